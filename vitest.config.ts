@@ -33,9 +33,26 @@ const programs = [
   'test/runner/explore.test.ts',
   'test/runner/mutation.test.ts',
   'test/runner/report-file.test.ts',
+  'test/search/shrink.test.ts',
+  'test/testing/check.test.ts',
+  'test/check/models/references.test.ts',
+  'test/testing/fast-check.test.ts',
+  'test/protocols/transactions/crashes.test.ts',
+  'test/world/nemesis.test.ts',
+  'test/run/vacuity.test.ts',
+  'test/testing/simulate.test.ts',
+  'test/protocols/raft/raft.test.ts',
+  'test/run/settings/draw.test.ts',
+  'test/scenario/mixed.test.ts',
+  'test/search/permissions.test.ts',
+  'test/run/read-back.test.ts',
+  'test/run/data-invariants.test.ts',
+  'test/exports.test.ts',
+  'test/reports/commands.test.ts',
+  'test/search/aimed.test.ts',
 ];
 /** Sweeps over the built-in scenarios. They run with `SKERRY_LONG=1`, or with a few seeds if the command names them. */
-const sweeps = ['correct', 'faults', 'known-bad', 'pins', 'saved-failures', 'shrunk', 'swarm'].map(
+const sweeps = ['correct', 'faults', 'known-bad', 'pins', 'saved-failures', 'shrunk', 'swarm', 'syncs'].map(
   (name) => `test/zoo/${name}.test.ts`,
 );
 const onlyPrograms = process.env.SKERRY_PROGRAMS === '1';

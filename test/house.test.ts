@@ -409,9 +409,11 @@ const readsNoSentences: Rule = ({ path, tree }) => {
   each(tree, (node) => {
     if (!ts.isCallExpression(node) || !ts.isPropertyAccessExpression(node.expression)) return;
     const { expression: receiver, name } = node.expression;
-    const takesLines = name.text === 'split' && node.arguments[0]?.getText(tree) === String.raw`'\n'`;
+    // Only what is split matters, and taking the lines of a text reads no facts.
+    const isSplit = name.text === 'split';
+    const takesLines = isSplit && node.arguments[0]?.getText(tree).includes(String.raw`\n`);
     if (!interpreters.includes(name.text) || takesLines) return;
-    const sentence = [receiver, ...node.arguments].find(isSentence);
+    const sentence = [receiver, ...(isSplit ? [] : node.arguments)].find(isSentence);
     if (sentence === undefined) return;
     const what = sentence.getText(tree);
     complaints.push(`${path}:${lineOf(tree, node)}: ${what} is for people: put the fact into its own field`);

@@ -229,8 +229,8 @@
   protocols: [locks/single-node, locks/redlock, locks/replicated, locks/raft]
   edits:
     - file: protocols/locks/table.ts
-      replace: "this.#leasesOf(key, nowMs).find((one) => one.owner === owner);"
-      with: "this.#leasesOf(key, nowMs).find((one) => one.owner === owner) ?? this.at(key, nowMs);"
+      replace: "this.#leasesOf(key, nowMs).find((candidate) => candidate.owner === owner);"
+      with: "this.#leasesOf(key, nowMs).find((candidate) => candidate.owner === owner) ?? this.at(key, nowMs);"
 
 - name: lock-regrant-not-extended
   about: "A repeated fair request is told that it has the lock, but the lease still counts from the first request."
@@ -283,7 +283,7 @@
   protocols: [membership/swim]
   edits:
     - file: protocols/membership/member.ts
-      replace: "if (claim.status !== 'alive' && own.incarnation > claim.incarnation) this.#announce(own.incarnation);"
+      replace: "if (claim.status !== 'alive' && current.incarnation > claim.incarnation)\n        this.#announce(current.incarnation);"
       with: ""
 
 - name: raft-snapshot-keeps-old-members
@@ -412,7 +412,7 @@
   protocols: [replication/primary-secondary]
   edits:
     - file: protocols/replication/primary-secondary/primary.ts
-      replace: "? Math.max(confirmations - own, stored.length)"
+      replace: "? Math.max(confirmations - ownVote, stored.length)"
       with: "? stored.length"
     - file: protocols/replication/primary-secondary/primary.ts
       replace: "const { acknowledgements, confirmations } = rules.quorums(options, voters.length);"
@@ -588,8 +588,8 @@
   protocols: [locks/single-node, locks/replicated, locks/raft]
   edits:
     - file: protocols/locks/table.ts
-      replace: "(one.key === key && one.owner === owner ? { ...one, untilMs } : one);"
-      with: "(one.key === key ? { ...one, untilMs } : one);"
+      replace: "waiter.key === key && waiter.owner === owner ? { ...waiter, untilMs } : waiter;"
+      with: "waiter.key === key ? { ...waiter, untilMs } : waiter;"
 
 # No check looked at the disks of the nodes.
 - name: lock-stop-not-persisted

@@ -239,7 +239,7 @@ export const violationsOfInvariants: Readonly<Record<string, () => Violation | u
   },
   serving: () => {
     const history = timeline('c1: [put x 1] [put x 2] [put x 3]').map(
-      (put) => ({ ...put, type: 'info', status: 500 }) as const,
+      (put) => ({ ...put, type: 'info', answer: { kind: 'error', label: '500' } }) as const,
     );
     return violationOf(serving(history, { recoveryUs: { from: 0, to: 90_000 }, dueUs: 0, firstFaultUs: 0 }));
   },

@@ -3,7 +3,9 @@ import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
 import { assertBody } from '../../sim/main.ts';
 
-const machines = { api: fileURLToPath(new URL('fixtures/machines/raw-http.cjs', import.meta.url)) };
+const machines = {
+  api: fileURLToPath(new URL('../process/fixtures/machines/raw-http.cjs', import.meta.url)),
+};
 
 test('a client understands how responses end, and keeps its connection while it can', () =>
   assertBody('client', { machines, seeds: 3, clients: 1 }, async (world) => {

@@ -3,7 +3,7 @@ import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import { check, type ScenarioValue } from '../../sim/main.ts';
 
-const posts = fileURLToPath(new URL('fixtures/machines/posts.cjs', import.meta.url));
+const posts = fileURLToPath(new URL('../process/fixtures/machines/posts.cjs', import.meta.url));
 const all = 'http://posts:8080/posts';
 
 const verdicts = async (model: string, requests: Record<string, string>) => {

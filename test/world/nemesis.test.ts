@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { Stage } from '../../sim/run/strategy.ts';
+import { shortForm } from '../../sim/scenario/machines/spec.ts';
 import { EventKinds } from '../../sim/search/strategies/events/event-kinds.ts';
 import { AimedFaults } from '../../sim/search/strategies/events/events.ts';
 import { Faults } from '../../sim/world/faults/faults.ts';
@@ -256,7 +257,7 @@ describe('a nemesis that waits for events', () => {
   test('kills hosts between two effects of a turn, and a script repeats that', async () => {
     const { arrived, lines } = await arrivals((world, faults) =>
       new AimedFaults(
-        { world, faults, scenario: {} } as Stage,
+        { world, faults, scenario: { machines: shortForm('raft') } } as Stage,
         new Nemesis(world, faults, kills, 3 * seconds),
       ).start(),
     );
