@@ -1,14 +1,16 @@
 /**
  * The one syntax of templates, for requests and for the responses of mocks. `{name}` and `{{name}}` stand for a variable, and
- * `{name.items.0}` for a part of its value. A backslash before the brace keeps the text as it is: `\{name}`. Two backslashes in that
+ * `{name.items.0}` for a part of its value. A path that can select several parts gives a list of them.
+ * A backslash before the brace keeps the text as it is: `\{name}`. Two backslashes in that
  * place stand for one. Braces and backslashes anywhere else are ordinary text.
  */
-import { select } from '../scenario/json-path.ts';
+import { isSingular, jsonPathProblem, select } from '../scenario/json-path.ts';
+import type { ProblemDetails } from '../scenario/problem.ts';
 
 /** By the name of the variable. */
 export type Values = Readonly<Record<string, unknown>>;
 
-const reference = String.raw`[A-Za-z_][\w-]*(?:\.[\w-]+|\[\d+\])*`;
+const reference = String.raw`[A-Za-z_][\w-]*(?:\.\.?(?:[\w-]+|\*)|\[[^{}[\]]+\])*`;
 const placeholders = new RegExp(String.raw`(\\*)(\{\{ *(${reference}) *\}\}|\{(${reference})\})`, 'g');
 
 const nameIn = (path: string): string => path.split(/[.[]/, 1)[0]!;
@@ -20,14 +22,23 @@ export const escapeHint = 'if it is meant as text, put a backslash before its br
 /** A template that gives exactly this text. */
 export const escapeTemplate = (text: string): string => text.replace(placeholders, '$1$1\\$2');
 
-/** The names of the variables in all texts and keys of a value, in order. */
-export function variablesIn(template: unknown): string[] {
+/** What stands between the braces of the placeholders in all texts and keys of a value, in order. */
+function pathsIn(template: unknown): string[] {
   if (typeof template === 'object' && template !== null)
-    return Object.entries(template).flat().flatMap(variablesIn);
+    return Object.entries(template).flat().flatMap(pathsIn);
   if (typeof template !== 'string') return [];
   return [...template.matchAll(placeholders)].flatMap(([, backslashes, , double, single]) =>
-    isEscaped(backslashes!) ? [] : [nameIn(double ?? single!)],
+    isEscaped(backslashes!) ? [] : [double ?? single!],
   );
+}
+
+/** The names of the variables in all texts and keys of a value, in order. */
+export const variablesIn = (template: unknown): string[] => pathsIn(template).map(nameIn);
+
+/** What is wrong with the first placeholder that has no valid path; undefined if there is none. */
+export function templateProblem(template: unknown): ProblemDetails | undefined {
+  const problem = pathsIn(template).map(jsonPathProblem).find(Boolean);
+  return problem && { ...problem, hint: `${problem.hint}; ${escapeHint}` };
 }
 
 /** What stands between the braces, if a text is a single placeholder. */
@@ -37,8 +48,11 @@ export function solePlaceholder(template: string): string | undefined {
 }
 
 /** Null for a part that the value of the variable lacks. */
-const valueAt = (path: string, values: Values): unknown =>
-  Object.hasOwn(values, path) ? values[path] : (select(values, path)[0]?.value ?? null);
+function valueAt(path: string, values: Values): unknown {
+  if (Object.hasOwn(values, path)) return values[path];
+  const parts = select(values, path).map(({ value }) => value);
+  return isSingular(path) ? (parts[0] ?? null) : parts;
+}
 
 export const asText = (value: unknown): string => (typeof value === 'string' ? value : JSON.stringify(value));
 

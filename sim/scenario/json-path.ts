@@ -104,7 +104,8 @@ const unescaped = (name: string): string =>
   );
 
 /** Whether a path can select one value at most. */
-export const isSingular = (path: string): boolean => stepsOf(path)?.includes('*') === false;
+export const isSingular = (path: string): boolean =>
+  stepsOf(path.replace(/\[-(\d+)\]/g, '[$1]'))?.includes('*') === false;
 
 /** Whether a path that selects nothing has only met empty or filtered data, rather than fields of other names. */
 export function endsAtEmptyData(value: unknown, path: string): boolean {

@@ -1,13 +1,14 @@
 /** The one syntax of templates. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { escapeTemplate, fillJson, fillText, variablesIn } from '../../sim/http/template.ts';
+import { escapeTemplate, fillJson, fillText, templateProblem, variablesIn } from '../../sim/http/template.ts';
 
 const values = { a: 1, body: { items: ['x'] } };
 
 test.each([
   ['{a} {{a}} {{ a }}', '1 1 1'],
   ['{body.items.0} {body.items[0]} {body.none}', 'x x null'],
+  ['{body.items[-1]} {body.items[*]} {body..none} {body.items[?@ == "x"]}', 'x ["x"] [] ["x"]'],
   [String.raw`\{a} \{{a}}`, '{a} {{a}}'],
   [String.raw`\\{a} \n { a }`, String.raw`\1 \n { a }`],
   ['{"count":{a}}', '{"count":1}'],
@@ -17,6 +18,11 @@ test.each([
 
 test('a text that is only a placeholder gets the type of its value, unless it is escaped', () => {
   expect(fillJson(['{a}', '{body.items}', String.raw`\{a}`], values)).toEqual([1, ['x'], '{a}']);
+});
+
+test('a placeholder with an invalid path is a problem, unless it is escaped', () => {
+  expect(templateProblem({ json: ['{a[i]}'] })?.message).toBe('a[i] is not a valid path');
+  expect(templateProblem(String.raw`\{a[i]} {a[0]}`)).toBeUndefined();
 });
 
 test('any text can be escaped', () => {

@@ -4,6 +4,8 @@ import { areIds, type FieldPath, type Fields, isMap, keyOf, leavesOf } from './f
 import type { Omission } from './omissions.ts';
 import {
   areAdjacentDates,
+  areClockReadings,
+  type ClockRange,
   datesIn,
   hasTime,
   isEpochTime,
@@ -17,13 +19,15 @@ import {
 export type SerialAnswer = Pick<Operation, 'type' | 'answer' | 'output' | 'request'>;
 
 /**
- * What serial runs have shown a field to be. A field without a role is data, unless its values look like times or random words.
+ * What serial runs have shown a field to be. A field without a role is data, unless its values are readings of the clock
+ * or random words.
  * - `sequence`: an id from a sequence, which may skip numbers but not repeat one.
  * - `reference`: it repeats the id that another field has handed out.
  * - `random`: an id that is drawn anew in each run.
+ * - `time`: it follows the clock at some distance, as an expiry does.
  * - `unstable`: it differs between serial runs in some other way, and cannot be compared.
  */
-export type Role = 'sequence' | 'reference' | 'random' | 'unstable';
+export type Role = 'sequence' | 'reference' | 'random' | 'time' | 'unstable';
 
 /** One place in which two answers differ. */
 export interface Mismatch {
@@ -49,6 +53,8 @@ export interface ComparisonRules {
   readonly isOrdered: boolean;
   /** Texts that clients have chosen. They are data, even if they look like ids or times. */
   readonly given: ReadonlySet<string>;
+  /** Times outside of this range are data, unless their field has the role `time`. Without it, any time may come from a clock. */
+  readonly clockRange?: ClockRange | undefined;
 }
 
 /** A one-to-one correspondence between the ids of two runs. */
@@ -198,17 +204,19 @@ export class Comparison {
     const isScalar = typeof observed === 'string' || typeof observed === 'number';
     if (!isScalar || typeof observed !== typeof serial) return exactly;
     const [left, right] = [String(observed), String(serial)];
-    const { given } = this.#rules;
+    const { given, clockRange } = this.#rules;
     const isNumber = typeof observed === 'number' || (/^\d+$/.test(left) && /^\d+$/.test(right));
     if (!isNumber && (given.has(left) || given.has(right))) return exactly;
     if (role === 'random' || (isRandomWord(left) && isRandomWord(right)))
       return this.#renames('random', left, right, place) ? 'id' : undefined;
-    const [id, otherId] = role === undefined ? [] : [numberedOf(observed), numberedOf(serial)];
+    const [id, otherId] =
+      role === undefined || role === 'time' ? [] : [numberedOf(observed), numberedOf(serial)];
     if (id !== undefined && otherId !== undefined && this.#isSameText(id.rest, otherId.rest, place)) {
       if (role === 'sequence') return this.#renames(keyOf(place.path), left, right, place) ? 'id' : undefined;
       if (this.#isRenamed(id.number, otherId.number, place)) return 'id';
     }
     if (left === right) return exactly;
+    if (role !== 'time' && clockRange && !areClockReadings(left, right, clockRange)) return undefined;
     if (isNumber) return isEpochTime(Number(left)) && isEpochTime(Number(right)) ? 'time' : undefined;
     if (!this.#isSameText(left, right, place)) return undefined;
     return hasTime(left) ? 'time' : withoutVolatileParts(left) === left ? 'id' : 'token';

@@ -19,7 +19,7 @@ import { keyOf, leavesOf, scalarsIn } from './fields.ts';
 import { distinctOmissions, type Omission } from './omissions.ts';
 import { findOrder, type Order, type OrderAttempt } from './orders.ts';
 import { type Performed, probingCalls, type Roles, rolesAfterShift, rolesInProbe } from './roles.ts';
-import { lookRandom, lookVolatile, numberedOf } from './shapes.ts';
+import { type ClockRange, hasTime, lookRandom, lookVolatile, numberedOf } from './shapes.ts';
 
 export interface ConcurrentRun extends Circumstances {
   readonly calls: readonly Call[];
@@ -34,6 +34,8 @@ export interface ConcurrentRun extends Circumstances {
   /** Whether anything but the `faults` made the run harder, such as a network that duplicates messages. */
   readonly hasHarshConditions: boolean;
   readonly endUs: number;
+  /** Absent if clocks were wrong, so that they may have shown any time. */
+  readonly clockRange?: ClockRange;
 }
 
 /**
@@ -88,7 +90,7 @@ class Judge {
   readonly #given: ReadonlySet<string>;
   readonly #allObligations: readonly Obligation[];
   #obligations: readonly Obligation[];
-  /** What serial runs have shown about fields. A role can only become `unstable` later. */
+  /** What serial runs have shown about fields. Any role can become `unstable` later. */
   readonly #roles: Roles = new Map();
   /** How often a role was assigned. */
   #lessons = 0;
@@ -198,7 +200,12 @@ class Judge {
     const found = differences();
     const fatal = found.find(({ mismatch }) => mismatch.kind === 'outcome');
     if (fatal !== undefined) return fatal;
-    await this.#findRandomIds(found);
+    const times = found.filter(
+      ({ mismatch: { kind, observed, serial } }) =>
+        kind === 'value' && [observed, serial].every((value) => hasTime(String(value))),
+    );
+    this.#learn(new Map(times.map(({ mismatch }) => [keyOf(mismatch.path), 'time'])));
+    await this.#findRandomIds(differences());
     // What still differs does not even correspond one to one.
     const unstable = differences();
     for (const disagreement of unstable) {
@@ -294,7 +301,8 @@ class Judge {
 
   #learn(roles: Roles): void {
     for (const [key, role] of roles) {
-      if (this.#roles.has(key)) continue;
+      // Some random ids contain a time.
+      if (this.#roles.has(key) && (this.#roles.get(key) !== 'time' || role === 'time')) continue;
       this.#roles.set(key, role);
       this.#lessons += 1;
     }
@@ -378,6 +386,7 @@ class Judge {
       roleOf: (path) => (this.#roles.size === 0 ? undefined : this.#roles.get(keyOf(path))),
       isOrdered: this.#run.consistency === 'strict',
       given: this.#given,
+      clockRange: this.#run.clockRange,
     });
   }
 }

@@ -21,6 +21,7 @@ export const withoutVolatileParts = (text: string): string =>
     .replace(/\d{10,16}/g, (digits) => (isEpochTime(Number(digits)) ? '*' : digits));
 
 const date = /\d{4}-\d\d-\d\d/g;
+const namedDate = /[A-Z][a-z]{2},? (?:\d\d [A-Z][a-z]{2}|[A-Z][a-z]{2} \d\d) \d{4}/g;
 const dayMs = 86_400_000;
 
 export const datesIn = (text: string): string[] => text.match(date) ?? [];
@@ -30,8 +31,33 @@ export const areAdjacentDates = (left: string, right: string): boolean =>
   Math.abs(new Date(left).getTime() - new Date(right).getTime()) <= dayMs;
 
 /** The text with `*` in place of dates, also those of HTTP and of `Date.prototype.toString`. */
-export const withoutDates = (text: string): string =>
-  text.replace(date, '*').replace(/[A-Z][a-z]{2},? (\d\d [A-Z][a-z]{2}|[A-Z][a-z]{2} \d\d) \d{4}/g, '*');
+export const withoutDates = (text: string): string => text.replace(date, '*').replace(namedDate, '*');
+
+/** What the clocks of a run may show, in milliseconds since 1970. It begins at midnight. */
+export interface ClockRange {
+  readonly fromMs: number;
+  readonly toMs: number;
+}
+
+const timeParts = new RegExp(String.raw`${date.source}|${namedDate.source}|\d\d?:\d\d:\d\d|\d{10,16}`, 'g');
+
+function isInRange(part: string, { fromMs, toMs }: ClockRange): boolean {
+  const timesMs = /^\d+$/.test(part)
+    ? [1e3, 1, 1e-3].map((unitMs) => Number(part) * unitMs)
+    : [fromMs + part.split(':').reduce((seconds, digits) => seconds * 60 + Number(digits), 0) * 1e3];
+  return timesMs.some((timeMs) => fromMs <= timeMs && timeMs <= toMs);
+}
+
+/** Whether the times in two texts differ only as two readings of such a clock do. Other dates never count as that. */
+export function areClockReadings(left: string, right: string, range: ClockRange): boolean {
+  const [parts = [], others = []] = [left, right].map((text) =>
+    [...(text.match(timeParts) ?? [])].filter(hasTime),
+  );
+  return parts.every((part, index) => {
+    const other = others[index] ?? part;
+    return part === other || (isInRange(part, range) && isInRange(other, range));
+  });
+}
 
 /** Whether a text is one random word, short enough to be an id. Longer ones are tokens, which often contain a time. */
 export const isRandomWord = (text: string): boolean =>

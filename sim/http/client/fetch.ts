@@ -5,6 +5,7 @@
  */
 import { brotliDecompressSync, unzipSync } from 'node:zlib';
 import { unguarded } from '../../guards/guards.ts';
+import { encodeBody } from './body.ts';
 import type { Connections, Head } from './connections.ts';
 
 // Node loads these classes when they are first used, which must not happen during a run.
@@ -39,7 +40,7 @@ export async function clientFetch(
     url: new URL(url),
     method: method.toUpperCase(),
     headers,
-    body: await bytesOf(init.body, headers),
+    body: await encodeBody(init.body, headers),
   };
   for (let count = 0; ; count += 1) {
     signal?.throwIfAborted();
@@ -50,16 +51,6 @@ export async function clientFetch(
     if (count === redirectsMax) throw failed(new Error('redirect count exceeded'));
     asked = redirected(asked, answer.status, location);
   }
-}
-
-/** Adds the type of the body to the headers, unless they have one. */
-async function bytesOf(body: RequestInit['body'], headers: Headers): Promise<Buffer | undefined> {
-  if (body === null || body === undefined) return undefined;
-  // A `Response` turns any kind of body into bytes, and derives the content type that belongs to it.
-  const whole = typeof body === 'string' ? undefined : new Response(body);
-  const type = whole === undefined ? 'text/plain;charset=UTF-8' : whole.headers.get('content-type');
-  if (type !== null && !headers.has('content-type')) headers.set('content-type', type);
-  return whole === undefined ? Buffer.from(body as string) : Buffer.from(await whole.arrayBuffer());
 }
 
 /** A redirect turns other requests than GET into GET, except for 307 and 308. */

@@ -6,7 +6,7 @@ import type { Issue } from '../../scenario/problem.ts';
 import type { WorkloadSpec } from '../../scenario/scenario.ts';
 import { isComparedSerially } from '../../scenario/serial.ts';
 import { needsSelfModel } from '../../scenario/workload-model.ts';
-import { escapeHint } from '../template.ts';
+import { escapeHint, templateProblem } from '../template.ts';
 import type { RequestSettings } from './notation.ts';
 import { builtInVariables, planRequests, type RequestPlan, type RequestTemplate } from './plan.ts';
 
@@ -104,7 +104,10 @@ function planIssues(plan: RequestPlan, machines: readonly string[]): Issue[] {
   const check = (request: RequestTemplate) => {
     const unknown = request.variables.filter((name) => !known.has(name));
     issues.push(...unknown.map((name) => unknownVariable(name, [...known], request.path)));
-    const wrongPath = request.resultAt === undefined ? undefined : jsonPathProblem(request.resultAt);
+    const { url, headers, body, json, form, resultAt } = request;
+    const wrongPath =
+      templateProblem([url, headers, body, json, form]) ??
+      (resultAt === undefined ? undefined : jsonPathProblem(resultAt));
     if (wrongPath !== undefined) issues.push({ ...wrongPath, path: request.path });
     issues.push(...bodyIssues(request), ...urlIssues(request, plan.target, machines));
   };

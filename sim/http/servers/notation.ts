@@ -7,7 +7,7 @@ import type { MachineKind } from '../../scenario/machines/kind.ts';
 import type { InfrastructureSpec, MachineSpec, Machines } from '../../scenario/machines/spec.ts';
 import { formatDuration, formatOdds } from '../../scenario/units.ts';
 import { map, odds, positiveDuration, text, whole } from '../../scenario/values.ts';
-import { escapeHint, variablesIn } from '../template.ts';
+import { escapeHint, templateProblem, variablesIn } from '../template.ts';
 
 type Json = z.core.util.JSONType;
 
@@ -99,6 +99,8 @@ function checkRoute(name: string, value: Route, context: Context): void {
     report(context, { code: 'invalid-value', expected: ['route'], message, hint }, [name]);
     return;
   }
+  const problem = templateProblem(value);
+  if (problem !== undefined) report(context, problem, [name]);
   const known = ['id', 'body', 'query', ...variablesIn(name)];
   const wrong = variablesIn(value).find((variable) => !known.includes(variable));
   if (wrong === undefined) return;

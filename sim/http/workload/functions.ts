@@ -3,6 +3,7 @@
 import type { Random } from '../../../protocols/host.ts';
 import type { History } from '../../check/index.ts';
 import type { ScriptedInvocation, SetUpFailure } from '../../scenario/content.ts';
+import { encodeBody } from '../client/body.ts';
 import type { Outgoing, Received } from '../messages.ts';
 import { isReadRequest } from '../requests/graphql.ts';
 import type { Identity } from './memory.ts';
@@ -58,13 +59,13 @@ function clientOf(
   const { host, memory, plan } = user;
   return {
     async fetch(url, { method = 'GET', headers, body } = {}) {
-      // A `Response` turns any kind of body into bytes, and derives the content type that belongs to it.
-      const content = new Response(body, { ...(headers && { headers }) });
+      const fields = new Headers(headers);
+      const bytes = await encodeBody(body, fields);
       const request = {
         method: method.toUpperCase(),
         url: String(url).startsWith('/') ? plan.target + url : String(url),
-        headers: Object.fromEntries(content.headers),
-        ...(body !== undefined && body !== null && { body: new Uint8Array(await content.arrayBuffer()) }),
+        headers: Object.fromEntries(fields),
+        ...(bytes !== undefined && { body: new Uint8Array(bytes) }),
       };
       if (!URL.canParse(request.url))
         throw new TypeError(`${url} names no machine, and the workload has no target`);

@@ -9,6 +9,7 @@ import {
 } from '../../check/index.ts';
 import { conditions } from '../../scenario/conditions.ts';
 import { withoutSelected } from '../../scenario/json-path.ts';
+import { epochUs } from '../../world/clock.ts';
 import type { World } from '../../world/world.ts';
 import { createFaultTimeline } from '../availability.ts';
 import { toJson } from '../exposed.ts';
@@ -22,6 +23,8 @@ const effectsName = 'effects';
 const readsMax = 60;
 /** How long a system may need to answer again after faults. Circuit breakers stay open for up to half a minute. */
 const patienceUs = 60_000_000;
+/** How much longer than the concurrent run a serial one may take. */
+const serialExtraUs = 120_000_000;
 
 /** Whether a run has a final state that some check compares with those of serial runs. */
 export const hasFinalState = ({ run: { scenario }, setUpFailure }: Clients): boolean =>
@@ -62,6 +65,9 @@ export async function readFinalState(clients: Clients): Promise<ConcurrentRun> {
     else finalReads.push(callOf(operation));
   }
   const effects = world.machines.flatMap(({ id }) => effectsOf(world, id) ?? []);
+  const hasWrongClocks =
+    scenario.clocks.skewUs > 0 || clients.run.faults.started.some(({ line }) => line.fault.kind === 'clock');
+  const clockRange = { fromMs: epochUs / 1000, toMs: (epochUs + world.nowUs + serialExtraUs) / 1000 };
   return {
     calls: recorder.history().map(callOf),
     finalReads: [...finalReads, ...effects.map((operation) => ({ operation, isRead: true }))],
@@ -72,6 +78,7 @@ export async function readFinalState(clients: Clients): Promise<ConcurrentRun> {
     hasSequences: world.machines.some(({ service }) => service?.hasSequences),
     hasHarshConditions: conditions.some(({ remove }) => remove(scenario) !== undefined),
     endUs: world.nowUs,
+    ...(!hasWrongClocks && { clockRange }),
   };
 }
 

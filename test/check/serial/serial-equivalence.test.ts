@@ -1,5 +1,5 @@
 /** Histories of a box office with two seats, which is its own model. */
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import {
   type Answer,
   type Call,
@@ -125,4 +125,40 @@ test('a system that needs time to settle is inconclusive', async () => {
 
 test('more orders than may be tried are inconclusive', async () => {
   expect(await verdictOf(Array(5).fill('book 1-2 ?').join(', '), 3)).toBe('inconclusive');
+});
+
+describe('a time outside of the run', () => {
+  const fromMs = Date.UTC(2026, 0, 1);
+  const answerAt = (minutes: number): SerialAnswer => ({
+    type: 'ok',
+    answer: answerFor(201),
+    output: { at: new Date(fromMs + minutes * 60_000).toISOString() },
+  });
+
+  /** Two bookings overlap, and get the times at these minutes. */
+  async function verdictFor(minutes: readonly number[], system: RunSerially, hasWrongClocks = false) {
+    const calls = ['book 1-3 201', 'book 2-4 201']
+      .map(callOf)
+      .map((call, at) => ({ ...call, operation: { ...call.operation, ...answerAt(minutes[at]!) } }));
+    const changes = {
+      calls,
+      finalReads: [],
+      ...(!hasWrongClocks && { clockRange: { fromMs, toMs: fromMs + 60_000 } }),
+    };
+    return verdictOf('book 1-3 201', 0, changes, system);
+  }
+
+  const appointments: RunSerially = async (calls) => calls.map((_, at) => answerAt(540 + 30 * at));
+  const expiries: RunSerially = async (calls, variant) =>
+    calls.map(() => answerAt(variant === 'shifted' ? 60.1 : 60));
+
+  test('is data if it does not move with the clock', async () => {
+    expect(await verdictFor([570, 540], appointments)).toBe('pass');
+    expect(await verdictFor([540, 540], appointments)).toBe('fail');
+  });
+
+  test('is left out if it does, or if clocks were wrong', async () => {
+    expect(await verdictFor([60.5, 60.5], expiries)).toBe('pass');
+    expect(await verdictFor([540, 540], appointments, true)).toBe('pass');
+  });
 });
