@@ -4,7 +4,15 @@
  */
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { chmodSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  chmodSync,
+  copyFileSync,
+  existsSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { gzipSync } from 'node:zlib';
 import { build } from 'esbuild';
@@ -39,6 +47,8 @@ if (!isFast) {
  * imported. Every file lies directly in `dist`, because modules find each other by `import.meta.url`.
  */
 async function bundlePackage() {
+  const jsonPath = 'jsonpath-rfc9535';
+  const fileOf = (name) => fileURLToPath(import.meta.resolve(name));
   await build({
     ...options,
     entryPoints: {
@@ -51,12 +61,15 @@ async function bundlePackage() {
       'trial-job': 'sim/cli/init/service/trial-job.ts',
       'judging-job': 'sim/cli/check/histories/judging-job.ts',
     },
+    // Every command needs this package, and Node takes 70 ms to load its 41 files.
+    alias: Object.fromEntries([jsonPath, `${jsonPath}/parser`].map((name) => [name, fileOf(name)])),
     outdir: 'dist',
     splitting: true,
     // Not linked: only reports of internal errors read them.
     sourcemap: 'external',
     sourcesContent: false,
   });
+  copyFileSync(`node_modules/${jsonPath}/LICENSE`, `dist/LICENSE.${jsonPath}`);
   for (const file of Object.values(manifest.bin)) chmodSync(file, 0o755);
 }
 

@@ -19,11 +19,15 @@ const titles: Readonly<Record<Omission['reason'], string>> = {
 
 const pathsMax = 8;
 
+/** Operations of a function are named after their URLs, so a dot would make a field look like a part of that. */
+const pathText = ([f = '', ...fields]: Omission['path']): string =>
+  f.includes('/') && fields.length > 0 ? `${f} → ${fields.join('.')}` : [f, ...fields].join('.');
+
 /** A line for each reason that applied in some run: `times: book.createdAt, list.*.createdAt`. */
 export function omissionLines(outcomes: readonly Pick<Outcome, 'notCompared'>[]): string[] {
   const paths = new Map(Object.keys(titles).map((reason) => [reason, new Set<string>()]));
   for (const { notCompared = [] } of outcomes) {
-    for (const { reason, path } of notCompared) paths.get(reason)!.add(path.join('.'));
+    for (const { reason, path } of notCompared) paths.get(reason)!.add(pathText(path));
   }
   return Object.entries(titles).flatMap(([reason, title]) => {
     const all = [...paths.get(reason)!].sort();

@@ -1,8 +1,10 @@
 /** `skerry cluster serve` and `skerry cluster state` as child processes. */
 import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { connect, createServer } from 'node:net';
 import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
 import { afterEach, describe, expect, test } from 'vitest';
 import { freePorts } from '../contract/node.ts';
@@ -214,8 +216,10 @@ test('a server that runs out of file descriptors continues', slow, async () => {
     ...words,
     'snapshotEntries=10',
   ];
-  const server = spawn('bash', limited, { cwd: folder, stdio: ['ignore', 'pipe', 'ignore'] });
-  await new Promise((resolve) => server.stdout.once('data', resolve));
+  const server = spawn('bash', limited, { cwd: folder, stdio: ['ignore', 'pipe', 'pipe'] });
+  const error = text(server.stderr);
+  const closed = once(server, 'close');
+  await Promise.race([once(server.stdout, 'data'), closed]);
   const hostile = Array.from({ length: 150 }, () => connect(port!, '127.0.0.1').on('error', () => {}));
   const { code } = await skerry(
     'cluster',
@@ -229,8 +233,8 @@ test('a server that runs out of file descriptors continues', slow, async () => {
   );
   for (const socket of hostile) socket.destroy();
   server.kill();
-  const ended = await new Promise((resolve) => server.once('close', resolve));
-  expect({ code, ended }).toEqual({ code: 0, ended: 0 });
+  const [ended] = await closed;
+  expect({ code, ended }, await error).toEqual({ code: 0, ended: 0 });
 });
 
 test('connections can be protected by a secret and TLS', slow, async () => {

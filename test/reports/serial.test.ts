@@ -97,9 +97,11 @@ test('lists what the runs of a sweep have not compared, each part once', () => {
     ...first,
     { reason: 'time', path: ['book', 'at'] },
     { reason: 'overlap', path: ['list'] },
+    { reason: 'token', path: ['GET /carts/*', 'tag'] },
   ] as const;
   expect(omissionLines([{ notCompared: first }, {}, { notCompared: second }])).toEqual([
     'times: book.at, list.*.at',
+    'tokens: GET /carts/* → tag',
     'reads during a write: list',
     'headers',
   ]);

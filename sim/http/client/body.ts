@@ -3,14 +3,19 @@
 // Node loads these classes when they are first used, which must not happen during a run.
 const { Response, FormData } = globalThis;
 
+const encode = (text: string): Uint8Array<ArrayBuffer> => new TextEncoder().encode(text);
+
 interface Content {
-  readonly bytes: Buffer;
+  readonly bytes: Uint8Array<ArrayBuffer>;
   /** The content type that belongs to this kind of body, if any. */
   readonly type: string | null;
 }
 
 /** The same body always gives the same bytes. Adds its type to the headers, unless they have one. */
-export async function encodeBody(body: RequestInit['body'], headers: Headers): Promise<Buffer | undefined> {
+export async function encodeBody(
+  body: RequestInit['body'],
+  headers: Headers,
+): Promise<Uint8Array<ArrayBuffer> | undefined> {
   if (body === null || body === undefined) return undefined;
   const { bytes, type } = await contentOf(body);
   if (type !== null && !headers.has('content-type')) headers.set('content-type', type);
@@ -18,10 +23,10 @@ export async function encodeBody(body: RequestInit['body'], headers: Headers): P
 }
 
 async function contentOf(body: NonNullable<RequestInit['body']>): Promise<Content> {
-  if (typeof body === 'string') return { bytes: Buffer.from(body), type: 'text/plain;charset=UTF-8' };
+  if (typeof body === 'string') return { bytes: encode(body), type: 'text/plain;charset=UTF-8' };
   if (body instanceof FormData) return encodeForm(body);
   const whole = new Response(body);
-  return { bytes: Buffer.from(await whole.arrayBuffer()), type: whole.headers.get('content-type') };
+  return { bytes: new Uint8Array(await whole.arrayBuffer()), type: whole.headers.get('content-type') };
 }
 
 const withCrLf = (text: string): string => text.replace(/\r\n?|\n/g, '\r\n');
@@ -29,22 +34,35 @@ const quoted = (name: string): string => `"${name.replace(/["\r\n]/g, encodeURIC
 
 /** `multipart/form-data` (HTML standard §4.10.21.8). Node would draw the boundary at random. */
 async function encodeForm(form: FormData): Promise<Content> {
-  const parts: Buffer[] = [];
+  const parts: Uint8Array[] = [];
   for (const [name, value] of form) {
     const head = `Content-Disposition: form-data; name=${quoted(withCrLf(name))}`;
     if (typeof value === 'string') {
-      parts.push(Buffer.from(`${head}\r\n\r\n${withCrLf(value)}`));
+      parts.push(encode(`${head}\r\n\r\n${withCrLf(value)}\r\n`));
       continue;
     }
     const type = value.type || 'application/octet-stream';
     const fileHead = `${head}; filename=${quoted(value.name)}\r\nContent-Type: ${type}\r\n\r\n`;
-    parts.push(Buffer.concat([Buffer.from(fileHead), Buffer.from(await value.arrayBuffer())]));
+    parts.push(joined([encode(fileHead), new Uint8Array(await value.arrayBuffer()), encode('\r\n')]));
   }
+  const text = new TextDecoder().decode(joined(parts));
   let boundary = '----formdata-boundary';
-  while (parts.some((part) => part.includes(boundary))) boundary += 'x';
-  const framed = parts.flatMap((part) => [Buffer.from(`--${boundary}\r\n`), part, Buffer.from('\r\n')]);
+  while (text.includes(boundary)) boundary += 'x';
   return {
-    bytes: Buffer.concat([...framed, Buffer.from(`--${boundary}--\r\n`)]),
+    bytes: joined([
+      ...parts.flatMap((part) => [encode(`--${boundary}\r\n`), part]),
+      encode(`--${boundary}--\r\n`),
+    ]),
     type: `multipart/form-data; boundary=${boundary}`,
   };
+}
+
+function joined(chunks: readonly Uint8Array[]): Uint8Array<ArrayBuffer> {
+  const bytes = new Uint8Array(chunks.reduce((length, chunk) => length + chunk.length, 0));
+  let offset = 0;
+  for (const chunk of chunks) {
+    bytes.set(chunk, offset);
+    offset += chunk.length;
+  }
+  return bytes;
 }

@@ -25,7 +25,7 @@ interface Asked {
   readonly url: URL;
   readonly method: string;
   readonly headers: Headers;
-  readonly body: Buffer | undefined;
+  readonly body: Uint8Array | undefined;
 }
 
 /** @throws TypeError as `fetch` does, with a cause */

@@ -65,7 +65,7 @@ function clientOf(
         method: method.toUpperCase(),
         url: String(url).startsWith('/') ? plan.target + url : String(url),
         headers: Object.fromEntries(fields),
-        ...(bytes !== undefined && { body: new Uint8Array(bytes) }),
+        ...(bytes !== undefined && { body: bytes }),
       };
       if (!URL.canParse(request.url))
         throw new TypeError(`${url} names no machine, and the workload has no target`);

@@ -153,12 +153,12 @@ describe('a time outside of the run', () => {
     calls.map(() => answerAt(variant === 'shifted' ? 60.1 : 60));
 
   test('is data if it does not move with the clock', async () => {
-    expect(await verdictFor([570, 540], appointments)).toBe('pass');
-    expect(await verdictFor([540, 540], appointments)).toBe('fail');
+    expect(await verdictFor([570, 540], appointments)).toBe('passed');
+    expect(await verdictFor([540, 540], appointments)).toBe('failed');
   });
 
   test('is left out if it does, or if clocks were wrong', async () => {
-    expect(await verdictFor([60.5, 60.5], expiries)).toBe('pass');
-    expect(await verdictFor([540, 540], appointments, true)).toBe('pass');
+    expect(await verdictFor([60.5, 60.5], expiries)).toBe('passed');
+    expect(await verdictFor([540, 540], appointments, true)).toBe('passed');
   });
 });
