@@ -210,7 +210,7 @@ test('a server that runs out of file descriptors continues', slow, async () => {
   ];
   const limited = [
     '-c',
-    'ulimit -n 100; exec "$0" "$@"',
+    'ulimit -n 150; exec "$0" "$@"',
     process.execPath,
     main,
     ...words,
@@ -220,7 +220,7 @@ test('a server that runs out of file descriptors continues', slow, async () => {
   const error = text(server.stderr);
   const closed = once(server, 'close');
   await Promise.race([once(server.stdout, 'data'), closed]);
-  const hostile = Array.from({ length: 150 }, () => connect(port!, '127.0.0.1').on('error', () => {}));
+  const hostile = Array.from({ length: 200 }, () => connect(port!, '127.0.0.1').on('error', () => {}));
   const { code } = await skerry(
     'cluster',
     'drive',
