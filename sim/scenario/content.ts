@@ -69,7 +69,7 @@ export interface Workload<Client = unknown> {
 }
 
 /** The keys that a workload adds to the section `workload`, besides its options. Their values are `WorkloadSpec.settings`. */
-export interface WorkloadNotation {
+interface WorkloadNotation {
   readonly keys: z.ZodRawShape;
   /**
    * The mistakes that the schemas of the keys cannot find.

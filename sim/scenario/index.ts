@@ -1,9 +1,8 @@
 /** Scenarios as data, and how files write them. */
 
 export { type FaultPage, faultKinds, faultPages } from './faults/kinds.ts';
-export { type Machines, systemName } from './machines/spec.ts';
 export { type System, systemOf } from './machines/system.ts';
-export { isModulePath, splitModulePath } from './module-path.ts';
+export { isModulePath } from './module-path.ts';
 export { editDistance, hintFor, listed, nearest } from './nearest.ts';
 export {
   type Parsed,
