@@ -161,4 +161,8 @@ describe('a time outside of the run', () => {
     expect(await verdictFor([60.5, 60.5], expiries)).toBe('passed');
     expect(await verdictFor([540, 540], appointments, true)).toBe('passed');
   });
+
+  test('must have the right date even then', async () => {
+    expect(await verdictFor([60.5, 60.5 + 30 * 24 * 60], expiries)).toBe('failed');
+  });
 });
