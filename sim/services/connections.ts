@@ -5,7 +5,7 @@ import type { Endpoint, StreamSocket } from '../world/sockets/api.ts';
 import type { World } from '../world/world.ts';
 import type { Causes } from './causes.ts';
 import type { Decoder, Dialect } from './dialect.ts';
-import { EngineLimit, type Peer, type Server, type ServerConnection, ServiceError } from './engine.ts';
+import { type Peer, type Server, type ServerConnection, ServiceError, ServiceLimit } from './engine.ts';
 import { type FindLine, Origins } from './origin.ts';
 
 export interface Wiring {
@@ -23,8 +23,14 @@ export interface Wiring {
   drive(task: () => void): void;
 }
 
-/** One request in so many is slow, by up to this factor. That widens the windows for races. */
+/** One service time in so many is long, by up to this factor. That widens the windows for races. */
 const slow = { oneIn: 20, factor: 25 };
+
+/** Draws how long a server takes to get to a request, or to carry out a part of it. */
+export function serviceTimeUs({ random }: ProcessHost, { serviceUs }: Dialect, label: string): number {
+  const isSlow = random.below(slow.oneIn, label) === slow.oneIn - 1;
+  return serviceUs / 2 + random.below(serviceUs * (isSlow ? slow.factor : 1), label);
+}
 
 /** @param number of the connection, for the trace */
 export function acceptClient(wiring: Wiring, socket: StreamSocket, number: number): void {
@@ -34,13 +40,21 @@ export function acceptClient(wiring: Wiring, socket: StreamSocket, number: numbe
   const decoder = origins && decoderOf(wiring, client, number);
   const peer = peerOf(socket);
   let connection: ServerConnection | undefined;
+  let isBusy = false;
+  const settled = () => {
+    if (!isBusy && world.machine(host.id).up) decoder?.settled();
+  };
   wiring.drive(() => {
     connection = server.accept(socket.remote, {
       ...peer,
       received(bytes) {
         decoder?.fromServer(bytes);
-        decoder?.settled();
+        settled();
         peer.received(bytes);
+      },
+      busy(now) {
+        isBusy = now;
+        settled();
       },
     });
     if (connection === undefined) socket.reset();
@@ -52,7 +66,7 @@ export function acceptClient(wiring: Wiring, socket: StreamSocket, number: numbe
       inOrder(() => {
         for (const [part, where] of origins?.split(bytes) ?? []) decoder?.fromClient(part, where);
         namingRequest(bytes, client, () => connection?.write(bytes));
-        if (world.machine(host.id).up) decoder?.settled();
+        settled();
       }),
     ended: () => inOrder(() => connection?.end()),
     failed: () => inOrder(() => connection?.reset()),
@@ -84,13 +98,11 @@ const peerOf = (socket: StreamSocket): Peer => ({
   closed: () => socket.close(),
 });
 
-/** The server computes in no time, so each input waits for a service time instead. */
+/** Each input waits for a service time before the server gets it. */
 function createQueue({ host, dialect, drive }: Wiring, client: string): (task: () => void) => void {
   const tasks: (() => void)[] = [];
-  const draw = (limit: number) => host.random.below(limit, `service time for ${client}`);
   const serveLater = () => {
-    const spanUs = dialect.serviceUs * (draw(slow.oneIn) === slow.oneIn - 1 ? slow.factor : 1);
-    host.clock.after((dialect.serviceUs / 2 + draw(spanUs)) / 1000, () => {
+    host.clock.after(serviceTimeUs(host, dialect, `service time for ${client}`) / 1000, () => {
       for (const task of tasks.splice(0)) drive(task);
     });
   };
@@ -119,7 +131,7 @@ function namingRequest(bytes: Uint8Array, client: string, task: () => void): voi
   try {
     task();
   } catch (error) {
-    if (!(error instanceof ServiceError) || error instanceof EngineLimit) throw error;
+    if (!(error instanceof ServiceError) || error instanceof ServiceLimit) throw error;
     const words =
       Buffer.from(bytes)
         .toString('latin1')

@@ -8,7 +8,7 @@ export interface ServiceEngine {
   /** The path of the server's program, if it is an installed one. */
   readonly command?: string;
   /** The files of a server that has never run. */
-  emptyImage(): Image;
+  emptyImage(spec: ServiceSpec): Image;
   /** Gives a service its own copy of an image. */
   instantiate(image: Image, spec: ServiceSpec): Instance;
 }
@@ -34,6 +34,12 @@ export interface Instance {
   release(): void;
 }
 
+/** What takes a server time: a part of a client's statement, and a sync of its disk. */
+export type Activity = 'executing' | 'syncing';
+
+/** Where skerry's own queries come from. They take no time. */
+export const directAddress = '127.0.0.1';
+
 /** All that a server knows of the world. */
 export interface ServerEnvironment {
   /** Determines the server's random bytes. */
@@ -46,6 +52,8 @@ export interface ServerEnvironment {
   wallUs(): number;
   /** Picks one of several processes that can run. */
   choose(count: number): number;
+  /** How long a process is busy with an activity, while others may run. */
+  durationUs(activity: Activity): number;
   /** The server opens a connection. */
   dial(to: Endpoint, connection: ServerConnection): Peer;
   /** The server has ended after `shutDown`. */
@@ -82,6 +90,8 @@ export interface ServerConnection {
 export interface Peer {
   received(bytes: Buffer): void;
   closed(): void;
+  /** The server has begun, or ceased, to spend time on a request of this peer. A wait for a lock does not count. */
+  busy?(isBusy: boolean): void;
 }
 
 /** A service cannot be simulated any further. The message is meant for the user. */
@@ -95,13 +105,20 @@ export class ServiceError extends Error {
   }
 }
 
-/** An embedded engine is asked for something that it is known to get wrong. The run ends as unsupported. */
-export class EngineLimit extends ServiceError {
+/** A server is asked for something that is not simulated. The run ends as unsupported. */
+export class ServiceLimit extends ServiceError {
   /** What is not supported, worded to follow "needs": `pg_sleep with engine: embedded`. */
   readonly capability: string;
+  constructor(capability: string, instead: string, message = `${capability} is not supported`) {
+    super(message, instead);
+    this.capability = capability;
+  }
+}
+
+/** An embedded engine is asked for something that it is known to get wrong. */
+export class EmbeddedLimit extends ServiceLimit {
   /** @param what the unsupported feature, worded to follow "needs" */
   constructor(what: string, instead = 'leave out "engine: embedded" to use the real server') {
-    super(`${what} is not supported with engine: embedded`, instead);
-    this.capability = `${what} with engine: embedded`;
+    super(`${what} with engine: embedded`, instead, `${what} is not supported with engine: embedded`);
   }
 }

@@ -121,7 +121,7 @@ export async function buildImage(
       instance.release();
     }
   };
-  let image = engine.emptyImage();
+  let image = engine.emptyImage(spec);
   const scripts: InitScript[] = [];
   for (const step of steps) {
     if (typeof step === 'function') image = await step(afterScripts(image, scripts.splice(0)), preparation);

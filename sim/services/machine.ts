@@ -2,6 +2,7 @@
 import type { Host, Timer } from '../../protocols/host.ts';
 import { refuse } from '../guards/unsupported.ts';
 import type { ServiceSpec } from '../scenario/machines/spec.ts';
+import type { SimulatedDisk } from '../world/host-disk.ts';
 import type { Machine } from '../world/machine.ts';
 import type { ProcessHost } from '../world/process-host.ts';
 import type { Service } from '../world/service.ts';
@@ -9,9 +10,9 @@ import { addressOf } from '../world/sockets/addresses.ts';
 import type { Storage } from '../world/spec.ts';
 import type { ServiceProgram, World } from '../world/world.ts';
 import { Causes } from './causes.ts';
-import { acceptClient, dial, type Wiring } from './connections.ts';
+import { acceptClient, dial, serviceTimeUs, type Wiring } from './connections.ts';
 import { type Dialect, QueryError } from './dialect.ts';
-import { EngineLimit, type Instance, type Server, type ServerEnvironment, ServiceError } from './engine.ts';
+import { type Instance, type Server, type ServerEnvironment, ServiceError, ServiceLimit } from './engine.ts';
 import type { FindLine } from './origin.ts';
 import { ServiceSession } from './session.ts';
 
@@ -47,7 +48,7 @@ export function serviceProgram(plan: ServicePlan): ServiceProgram {
   });
 }
 
-function reportUnsupported({ capability, hint = '' }: EngineLimit): void {
+function reportUnsupported({ capability, hint = '' }: ServiceLimit): void {
   try {
     refuse({ capability, instead: hint });
   } catch {
@@ -206,6 +207,12 @@ class ServiceMachine implements Service {
       monotonicUs: () => this.#monotonicUs(),
       wallUs: () => Math.round(this.#machine.clock.wallMs(this.#world.nowUs) * 1000),
       choose: (count) => host.random.below(count, 'server process'),
+      durationUs: (activity) =>
+        Math.round(
+          activity === 'syncing'
+            ? (host.disk as SimulatedDisk).durationUs('sync')
+            : serviceTimeUs(host, this.#plan.dialect, 'execution time'),
+        ),
       dial,
       stopped,
     };
@@ -238,7 +245,7 @@ class ServiceMachine implements Service {
       if (!(error instanceof ServiceError)) throw error;
       this.failure = error.hint === undefined ? error.message : `${error.message}; ${error.hint}`;
       this.#world.loop.stop();
-      if (error instanceof EngineLimit) reportUnsupported(error);
+      if (error instanceof ServiceLimit) reportUnsupported(error);
     } finally {
       this.#depth -= 1;
       this.#setAlarm();

@@ -1,6 +1,6 @@
 /** The traffic between a machine and its `Instance` as plain data, so that it can be recorded, replayed, or sent to another thread. */
 import type { Endpoint } from '../world/sockets/api.ts';
-import type { Instance, Peer, Server, ServerConnection, ServerEnvironment } from './engine.ts';
+import type { Activity, Instance, Peer, Server, ServerConnection, ServerEnvironment } from './engine.ts';
 
 /** Connections that a server accepts have positive numbers; those that it opens have negative ones. */
 type Request =
@@ -17,11 +17,13 @@ export type RemoteCall = Request & { readonly monotonicUs: number; readonly wall
 export type ServerEffect =
   | { readonly type: 'received'; readonly connection: number; readonly bytes: Uint8Array }
   | { readonly type: 'closed'; readonly connection: number }
+  | { readonly type: 'busy'; readonly connection: number; readonly isBusy: boolean }
   | { readonly type: 'dial'; readonly connection: number; readonly to: Endpoint }
   | { readonly type: 'draw'; readonly limit: number }
+  | { readonly type: 'duration'; readonly activity: Activity }
   | { readonly type: 'stopped' };
 
-/** Carries out an effect, which may lead to further calls. Returns the number for a `draw`. */
+/** Carries out an effect, which may lead to further calls. Returns the number for a `draw` or a `duration`. */
 export type Apply = (effect: ServerEffect) => number | undefined;
 
 export interface Remote extends Pick<Instance, 'snapshot' | 'release'> {
@@ -41,9 +43,11 @@ export function instanceOf(open: (apply: Apply) => Remote): Instance {
   let accepted = 0;
   const remote = open((effect) => {
     if (effect.type === 'draw') return draw(effect.limit);
+    if (effect.type === 'duration') return environment!.durationUs(effect.activity);
     if (effect.type === 'stopped') environment!.stopped();
     else if (effect.type === 'received') peers.get(effect.connection)?.received(Buffer.from(effect.bytes));
     else if (effect.type === 'closed') peers.get(effect.connection)?.closed();
+    else if (effect.type === 'busy') peers.get(effect.connection)?.busy?.(effect.isBusy);
     else peers.set(effect.connection, environment!.dial(effect.to, connectionOf(effect.connection)));
     return undefined;
   });
@@ -96,9 +100,11 @@ export function remoteOf(instance: Instance, apply: Apply): Remote {
   let server!: Server;
   let dialled = 0;
   const draw = (limit: number) => apply({ type: 'draw', limit })!;
+  const durationUs = (activity: Activity) => apply({ type: 'duration', activity })!;
   const peerOf = (connection: number): Peer => ({
     received: (bytes) => void apply({ type: 'received', connection, bytes }),
     closed: () => void apply({ type: 'closed', connection }),
+    busy: (isBusy) => void apply({ type: 'busy', connection, isBusy }),
   });
   const dial: ServerEnvironment['dial'] = (to, peer) => {
     dialled -= 1;
@@ -119,7 +125,7 @@ export function remoteOf(instance: Instance, apply: Apply): Remote {
           connections.set(call.connection, server.accept(call.from, peerOf(call.connection)));
           return Number(connections.get(call.connection) !== undefined);
         case 'start':
-          server = instance.start({ ...environment!, choose: draw, dial, stopped });
+          server = instance.start({ ...environment!, choose: draw, durationUs, dial, stopped });
           break;
         case 'wipe':
           instance.wipe();

@@ -9,7 +9,7 @@ import { gunzipSync, gzipSync } from 'node:zlib';
 import { type Instance, ServiceError } from './engine.ts';
 import { type Apply, instanceOf, type RemoteCall, remoteOf, type ServerEffect } from './remote.ts';
 
-/** The entries of one instance in order, each as JSON: a call, its effects, each `draw` with its result, then the result of the call. */
+/** The entries of one instance in order, each as JSON: a call, its effects, each `draw` and `duration` with its result, then the result of the call. */
 export type Transcript = readonly string[];
 
 /** The transcripts of each service, by its name. */
@@ -43,7 +43,7 @@ export function recorded(name: string, instance: Instance): Instance {
     const remote = remoteOf(instance, (effect) => {
       entries.push(effectEntry(effect));
       const value = apply(effect);
-      if (effect.type === 'draw') entries.push(resultEntry(value));
+      if (value !== undefined) entries.push(resultEntry(value));
       return value;
     });
     return {
@@ -143,7 +143,7 @@ class Player {
       const value = this.#apply(
         next.type === 'received' ? { ...next, bytes: Buffer.from(next.bytes, 'base64') } : next,
       );
-      if (next.type === 'draw') this.#follow(resultEntry(value));
+      if (value !== undefined) this.#follow(resultEntry(value));
     }
   }
 

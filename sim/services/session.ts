@@ -1,21 +1,23 @@
 /** A direct connection to a server, which bypasses the network. */
 import type { ServiceSpec } from '../scenario/machines/spec.ts';
 import { type Client, type Dialect, type Done, QueryError, type ServiceRequest } from './dialect.ts';
-import type { Server, ServerConnection } from './engine.ts';
-
-const loopback = { address: '127.0.0.1', port: 1 };
+import { directAddress, type Server, type ServerConnection } from './engine.ts';
 
 export class ServiceSession {
   readonly #client: Client;
   readonly #connection: ServerConnection | undefined;
   isClosed = false;
 
-  constructor(server: Server, dialect: Dialect, spec: ServiceSpec) {
+  /** @param address from which the connection seems to come; with another one, requests take time like those of programs */
+  constructor(server: Server, dialect: Dialect, spec: ServiceSpec, address = directAddress) {
     this.#client = dialect.client(spec, (bytes) => this.#connection?.write(bytes));
-    this.#connection = server.accept(loopback, {
-      received: (bytes) => this.#client.received(bytes),
-      closed: () => this.abandon(),
-    });
+    this.#connection = server.accept(
+      { address, port: 1 },
+      {
+        received: (bytes) => this.#client.received(bytes),
+        closed: () => this.abandon(),
+      },
+    );
     if (this.#connection === undefined) this.abandon();
   }
 

@@ -19,7 +19,7 @@ export class Standalone {
   constructor(
     instance: Instance,
     dialect: Dialect,
-    options: Partial<Pick<ServerEnvironment, 'seed' | 'choose' | 'turnMsMax'>> = {},
+    options: Partial<Pick<ServerEnvironment, 'seed' | 'choose' | 'durationUs' | 'turnMsMax'>> = {},
   ) {
     this.#dialect = dialect;
     this.server = instance.start({
@@ -29,6 +29,7 @@ export class Standalone {
       monotonicUs: () => 1_000_000 + this.#nowUs,
       wallUs: () => startWallUs + this.#nowUs,
       choose: () => 0,
+      durationUs: () => 0,
       ...options,
       dial(_, connection) {
         connection.reset();
@@ -41,8 +42,8 @@ export class Standalone {
     this.server.advance();
   }
 
-  connect(spec: ServiceSpec): ServiceSession {
-    return new ServiceSession(this.server, this.#dialect, spec);
+  connect(spec: ServiceSpec, address?: string): ServiceSession {
+    return new ServiceSession(this.server, this.#dialect, spec, address);
   }
 
   /**

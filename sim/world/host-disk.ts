@@ -175,22 +175,25 @@ export class SimulatedDisk implements Disk {
     return this.#begin<void>(operation, undefined, '').wait(throwIfFailed);
   }
 
+  /** Draws how long an operation takes, with the faults that are in force. */
+  durationUs(operation: DiskOperation): number {
+    const { diskFaults, world, index } = this.#incarnation.machine;
+    const latency = world.disk[operation];
+    const drawn = this.#delaysOf(operation).below(2 ** 32);
+    let delayUs = world.order?.diskLatencyUs?.(latency, drawn, index) ?? latency.sample(drawn);
+    for (const fault of diskFaults) delayUs = fault.delay?.(delayUs) ?? delayUs;
+    return delayUs;
+  }
+
   /**
    * Decides how long an operation takes, and whether a fault makes it fail.
    * @param method what the program called; without one, it cannot fail
    * @param file with the names of the mounts; empty for methods that concern all files
    */
   #begin<T>(operation: DiskOperation, method: keyof Disk | undefined, file: string): PendingDiskOperation<T> {
-    const { diskFaults, world, index } = this.#incarnation.machine;
-    const latency = world.disk[operation];
-    const drawn = this.#delaysOf(operation).below(2 ** 32);
-    let delayUs = world.order?.diskLatencyUs?.(latency, drawn, index) ?? latency.sample(drawn);
-    let error: unknown;
-    if (diskFaults.length > 0) {
-      if (method !== undefined) error = this.immediate.failure(operation, method, file);
-      for (const fault of diskFaults) delayUs = fault.delay?.(delayUs) ?? delayUs;
-    }
-    return new PendingDiskOperation(this.#incarnation, delayUs, error);
+    const mayFail = this.#faults.length > 0 && method !== undefined;
+    const error = mayFail ? this.immediate.failure(operation, method, file) : undefined;
+    return new PendingDiskOperation(this.#incarnation, this.durationUs(operation), error);
   }
 
   #delaysOf(operation: DiskOperation): RandomStream {

@@ -61,8 +61,8 @@ export async function services(runs: number): Promise<void> {
   for (const service of ['postgres', 'redis'] as const) {
     const { dialect, installed } = kinds[service];
     const engine = installed();
-    const image = engine.emptyImage();
     const spec: ServiceSpec = { kind: 'service', service, init: [], settings: {} };
+    const image = engine.emptyImage(spec);
     const simulatedMs = await msEach(runs, () => {
       const instance = engine.instantiate(image, spec);
       new Standalone(instance, dialect).server.advance();

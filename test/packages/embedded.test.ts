@@ -30,7 +30,7 @@ async function fresh(service: ServiceSpec['service'], changes: Partial<ServiceSp
   const engine = await embeddedEngine(spec, inPackages('.'));
   const image =
     script === undefined
-      ? engine.emptyImage()
+      ? engine.emptyImage(spec)
       : await buildImage(engine, dialect, spec, [{ file: 'init', text: script }]);
   const instance = engine.instantiate(image, spec);
   onTestFinished(() => instance.release());

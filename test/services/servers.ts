@@ -28,7 +28,7 @@ const images = new Map<Name, Image>();
 export function freshService(service: Name, settings: ServiceSpec['settings'] = {}) {
   const { dialect, installed } = kinds[service];
   const spec: ServiceSpec = { kind: 'service', service, init: [], settings };
-  if (!images.has(service)) images.set(service, installed().emptyImage());
+  if (!images.has(service)) images.set(service, installed().emptyImage(spec));
   const instance = installed().instantiate(images.get(service)!, spec);
   let isReleased = false;
   const release = () => {

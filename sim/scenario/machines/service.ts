@@ -61,6 +61,11 @@ export const serviceSchema = map({
   database: text(63)
     .optional()
     .describe('Of Postgres: the database in which `init` runs. Default: `postgres`.'),
+  locale: text(100)
+    .optional()
+    .describe(
+      'Of Postgres: how texts are sorted and change their case. A locale that is installed, such as `en_US.UTF-8`, or a language tag such as `en-US`, for which Postgres uses ICU. Default: `C`.',
+    ),
   settings: z
     .record(z.string().regex(/^[\w.-]+$/), scalar)
     .prefault({})
@@ -78,8 +83,11 @@ export const serviceSchema = map({
 }).transform(
   whenValid(
     ({ service: name, engine, init = [], settings, failoverAfter, ...texts }, context): ServiceSpec => {
-      const [key, owner] = name === 'redis' ? ['database', 'Postgres'] : ['failoverAfter', 'Redis'];
-      if ((name === 'redis' ? texts.database : failoverAfter) !== undefined) {
+      const { database, locale } = texts;
+      const [ofOther, owner] =
+        name === 'redis' ? [{ database, locale }, 'Postgres'] : [{ failoverAfter }, 'Redis'];
+      const [key] = Object.entries(ofOther).find(([, value]) => value !== undefined) ?? [];
+      if (key !== undefined) {
         return reject(context, { code: 'unsupported', message: `"${key}" is only for ${owner}` }, [key]);
       }
       return {
@@ -111,7 +119,7 @@ function checkReplication(name: string, spec: ServiceSpec, machines: Machines, c
   const services = new Map(entriesOf(machines, 'service'));
   const conflict = (key: string, message: string, hint: string) =>
     reject(context, { code: 'conflict', message, hint }, [name, key]);
-  const { replicaOf, user, password, database, init, failoverAfterUs: failoverAfter } = spec;
+  const { replicaOf, user, password, database, locale, init, failoverAfterUs: failoverAfter } = spec;
   if (replicaOf === undefined) {
     const hasReplica = [...services.values()].some((other) => other.replicaOf === name);
     if (failoverAfter !== undefined && !hasReplica)
@@ -127,7 +135,14 @@ function checkReplication(name: string, spec: ServiceSpec, machines: Machines, c
     const message = `"${replicaOf}" is not a primary with service: ${spec.service}`;
     conflict('replicaOf', message, 'name such an entry of machines');
   }
-  for (const [key, value] of Object.entries({ user, password, database, init: init[0], failoverAfter })) {
+  for (const [key, value] of Object.entries({
+    user,
+    password,
+    database,
+    locale,
+    init: init[0],
+    failoverAfter,
+  })) {
     if (value !== undefined) conflict(key, `a replica has no "${key}" of its own`, `move it to ${replicaOf}`);
   }
 }

@@ -50,6 +50,8 @@ export interface ServiceSpec {
   readonly user?: string;
   readonly password?: string;
   readonly database?: string;
+  /** Of Postgres: a locale of the C library, or a language tag for ICU. Absent for `C`. */
+  readonly locale?: string;
   /** In the server's own notation. */
   readonly settings: Readonly<Record<string, string>>;
   /** The name of the service that it follows. */

@@ -5,7 +5,7 @@ import { gunzipSync, gzipSync } from 'node:zlib';
 import { version as ownVersion, runsFromSource } from '../../installation.ts';
 import { findOptional, MissingPackageError } from '../../loader/optional-packages.ts';
 import type { ServiceSpec } from '../../scenario/machines/spec.ts';
-import { EngineLimit, type Image, type ServiceEngine, ServiceError } from '../engine.ts';
+import { EmbeddedLimit, type Image, type ServiceEngine, ServiceError } from '../engine.ts';
 import { cachedFile, digest } from '../real/cache.ts';
 import { type Apply, instanceOf, type Remote, type ServerEffect } from '../remote.ts';
 import type { Creation } from './messages.ts';
@@ -59,12 +59,13 @@ export async function embeddedEngine(spec: ServiceSpec, from: string): Promise<S
   };
 }
 
-function checkSpec({ service, replicaOf, user = 'default', settings }: ServiceSpec): void {
-  if (replicaOf !== undefined) throw new EngineLimit('a replica');
+function checkSpec({ service, replicaOf, locale, user = 'default', settings }: ServiceSpec): void {
+  if (replicaOf !== undefined) throw new EmbeddedLimit('a replica');
+  if (locale !== undefined) throw new EmbeddedLimit('a locale');
   if (service === 'postgres') return;
-  if (user !== 'default') throw new EngineLimit('a user of Redis');
+  if (user !== 'default') throw new EmbeddedLimit('a user of Redis');
   const setting = Object.keys(settings).find((name) => !redisSettings.includes(name));
-  if (setting !== undefined) throw new EngineLimit(`the setting ${setting}`);
+  if (setting !== undefined) throw new EmbeddedLimit(`the setting ${setting}`);
 }
 
 function findPackage(service: ServiceSpec['service'], from: string) {
@@ -115,7 +116,7 @@ function openRemote(thread: ServerThread, creation: Creation, apply: Apply): Rem
 }
 
 const powerLoss = () =>
-  new EngineLimit(
+  new EmbeddedLimit(
     'a power loss',
     'kill it with "storage: keep", or leave out "engine: embedded" to use the real server',
   );

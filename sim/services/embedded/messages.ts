@@ -31,7 +31,7 @@ export type ThreadAnswer =
       readonly data?: Uint8Array;
     }
   /**
-   * The thread cannot be used after either of these answers. `text` is the message of an `EngineLimit` or a
+   * The thread cannot be used after either of these answers. `text` is the message of an `EmbeddedLimit` or a
    * `ServiceError`, respectively.
    */
   | { readonly type: 'refused' | 'failed'; readonly text: string };

@@ -2,7 +2,7 @@
 import { MessageChannel, type MessagePort, receiveMessageOnPort, Worker } from 'node:worker_threads';
 import { unguarded } from '../../guards/guards.ts';
 import { expectSlowEvent } from '../../guards/pump.ts';
-import { EngineLimit, ServiceError } from '../engine.ts';
+import { EmbeddedLimit, ServiceError } from '../engine.ts';
 import { type Question, type Setup, slots, type ThreadAnswer } from './messages.ts';
 
 /** The time limit for questions that run no query. */
@@ -43,7 +43,7 @@ export class ServerThread {
     const answer = unguarded(() => this.#exchange(question, turnMsMax));
     if (answer?.type === 'done') return answer;
     unguarded(() => void this.#worker.terminate());
-    if (answer?.type === 'refused') this.#error = new EngineLimit(answer.text);
+    if (answer?.type === 'refused') this.#error = new EmbeddedLimit(answer.text);
     else if (answer !== undefined)
       this.#error = new ServiceError(`the embedded engine has failed: ${answer.text}`);
     else

@@ -10,22 +10,13 @@ import { type Image, type ServiceEngine, ServiceError } from '../engine.ts';
 import { cachedFile, digest } from '../real/cache.ts';
 import { findProgram, realInstance, versionText } from '../real/instance.ts';
 import { libraryPath, withLibrary } from '../real/library.ts';
+import { homePath } from '../real/server.ts';
 import { diskFull, serverAccount, writingFiles } from '../real/temporary.ts';
 import { Workspace } from '../real/workspace.ts';
 
 const majorMin = 15;
 const install = 'install it: apt-get install postgresql; or put the folder of its programs into PATH';
-const initdbArgs = [
-  '-U',
-  'postgres',
-  '-A',
-  'trust',
-  '-E',
-  'UTF8',
-  '--locale=C',
-  '--wal-segsize=1',
-  '--no-sync',
-];
+const initdbArgs = ['-U', 'postgres', '-A', 'trust', '-E', 'UTF8', '--wal-segsize=1', '--no-sync'];
 
 /** The settings that a scenario may change. All others stay as `initdb` leaves them. */
 const defaults = {
@@ -53,6 +44,7 @@ const required = (major: number): Record<string, string> => ({
   // A process that dies is reported, rather than hidden by a recovery.
   restart_after_crash: 'off',
   logging_collector: 'off',
+  log_destination: 'stderr',
   jit: 'off',
   ...(major >= 18 && { io_method: 'sync' }),
 });
@@ -71,9 +63,9 @@ export function installedPostgres(): ServiceEngine {
   return {
     title: `Postgres ${version}`,
     command,
-    emptyImage() {
-      const file = cachedFile(`postgres-${digest(command, text, library, ...initdbArgs)}`, (path) => {
-        const image = initdb(join(dirname(command), 'initdb'));
+    emptyImage({ locale = 'C' }) {
+      const file = cachedFile(`postgres-${digest(command, text, library, locale, ...initdbArgs)}`, (path) => {
+        const image = initdb(join(dirname(command), 'initdb'), locale);
         writingFiles(() => writeFileSync(path, gzipSync(serialize(image), { level: 1 })));
       });
       return deserialize(gunzipSync(readFileSync(file))) as Image;
@@ -82,7 +74,7 @@ export function installedPostgres(): ServiceEngine {
       const settings = { ...defaults, ...replicaSettings(spec), ...spec.settings, ...required(major) };
       const args = [
         '-D',
-        '.',
+        homePath,
         ...Object.entries(settings).flatMap(([name, value]) => ['-c', `${name}=${value}`]),
       ];
       // SIGINT is the fast shutdown, which service managers ask for.
@@ -107,14 +99,25 @@ function versionedFolders(): string[] {
   return [...inside('/usr/lib/postgresql', /^\d\d$/), ...inside('/usr', /^pgsql-\d\d$/)];
 }
 
+/** A language tag such as `en-US` is a locale of ICU, which comes with Postgres. All others are locales of the C library. */
+const isOfIcu = (locale: string): boolean => /^[a-z]{2,3}(-|$)/.test(locale);
+
+/** Messages stay in English. */
+const localeArgs = (locale: string): string[] => [
+  '--lc-messages=C',
+  ...(isOfIcu(locale)
+    ? ['--locale-provider=icu', `--icu-locale=${locale}`, '--locale=C.UTF-8']
+    : [`--locale=${locale}`]),
+];
+
 /** Runs `initdb` with the preloaded library, so that the result does not depend on the time. */
-function initdb(command: string): Image {
+function initdb(command: string, locale: string): Image {
   const workspace = Workspace.take(new Map());
   try {
     const { error, status, stderr } = withLibrary(
       { env: {}, stdio: ['ignore', 'ignore', 'pipe'] },
       (options) =>
-        spawnSync(command, ['-D', '.', ...initdbArgs], {
+        spawnSync(command, ['-D', '.', ...initdbArgs, ...localeArgs(locale)], {
           ...options,
           ...serverAccount(),
           cwd: workspace.data,
@@ -122,7 +125,12 @@ function initdb(command: string): Image {
     );
     if (status === 0) return workspace.snapshot();
     if (String(stderr).includes('No space left')) throw diskFull();
-    throw new ServiceError(`${command} has failed: ${error?.message ?? String(stderr).trim()}`);
+    const reason = error?.message ?? String(stderr).trim();
+    if (locale === 'C') throw new ServiceError(`${command} has failed: ${reason}`);
+    throw new ServiceError(
+      `Postgres cannot use the locale ${locale}: ${/error: (.*)/.exec(reason)?.[1] ?? reason}`,
+      'name a UTF-8 locale that "locale -a" lists, or a language tag such as en-US, which needs no installed locale',
+    );
   } finally {
     workspace.release();
   }

@@ -1,4 +1,4 @@
-/** The pair of FIFOs to one process of a server. `preload.c` has the same layouts and numbers. */
+/** The pair of FIFOs to one process of a server. `preload.c` and `preload.h` have the same layouts and numbers. */
 import { closeSync, constants, openSync, readSync, writeSync } from 'node:fs';
 
 export const reportKind = {
@@ -13,17 +13,31 @@ export const reportKind = {
   writing: 8,
   synced: 9,
   diskFull: 10,
+  refused: 11,
 } as const;
+
+/** What a parked process is doing, by its number. `contending` is the wait for an internal lock of the server. */
+export const activities = ['idle', 'executing', 'syncing', 'contending'] as const;
+
+/** What a process has tried to do, by its number. */
+export const refusals = [
+  'runsProgram',
+  'writesFile',
+  'readsFile',
+  'callsFunction',
+  'unknownVersion',
+] as const;
 
 export const turnKind = {
   run: 0,
-  signal: 1,
-  reap: 2,
-  accept: 3,
-  receive: 4,
-  end: 5,
-  reset: 6,
-  quit: 7,
+  proceed: 1,
+  signal: 2,
+  reap: 3,
+  accept: 4,
+  receive: 5,
+  end: 6,
+  reset: 7,
+  quit: 8,
 } as const;
 
 /** The most bytes that a turn can deliver. */

@@ -1,4 +1,4 @@
-/** Compiles `preload.c`, and starts programs with it. */
+/** Compiles `preload.c` with the hooks for Postgres, and starts programs with it. */
 import { spawnSync } from 'node:child_process';
 import { chmodSync, closeSync, openSync, readFileSync, readSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
@@ -7,7 +7,9 @@ import { ServiceError } from '../engine.ts';
 import { cachedFile, digest } from './cache.ts';
 import { serverAccount } from './temporary.ts';
 
-const source = fileURLToPath(new URL('sim/services/real/preload.c', packageRoot));
+const pathOf = (name: string) => fileURLToPath(new URL(`sim/services/${name}`, packageRoot));
+const sources = ['real/preload.c', 'postgres/hooks.c'].map(pathOf);
+const header = pathOf('real/preload.h');
 /** Fortified headers would define some of the same functions. */
 const flags = ['-O2', '-shared', '-fPIC', '-U_FORTIFY_SOURCE'];
 const libraries = ['-ldl', '-lpthread', '-lrt'];
@@ -27,7 +29,7 @@ interface ProgramOptions {
  */
 export function libraryPath(): string {
   compiled ??= cachedFile(
-    `preload-${digest(readFileSync(source), process.arch, glibcVersion())}.so`,
+    `preload-${digest(...[...sources, header].map((file) => readFileSync(file)), process.arch, glibcVersion())}.so`,
     compile,
   );
   return compiled;
@@ -83,7 +85,7 @@ function glibcVersion(): string {
 
 function compile(output: string): void {
   const compiler = process.env.CC || 'cc';
-  const { error, status, stderr } = spawnSync(compiler, [...flags, '-o', output, source, ...libraries], {
+  const { error, status, stderr } = spawnSync(compiler, [...flags, '-o', output, ...sources, ...libraries], {
     encoding: 'utf8',
   });
   const hint = 'install one, with the headers of the C library: apt-get install gcc libc6-dev';

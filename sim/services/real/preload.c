@@ -6,7 +6,8 @@
  *    deadline and blocks until the controller gives it another turn. Time stands still during a turn.
  * 2. Clocks, timers, random bytes and process ids come from the controller.
  * 3. TCP sockets never reach the network. Their bytes travel to and from the controller.
- * 4. Writes to files and syncs are reported, so that the controller can undo what a power loss would lose.
+ * 4. Writes to files and syncs are reported, so that the controller can undo what a power loss would lose. A sync takes time.
+ * 5. The server starts no program, and changes no file outside its working directory. This prevents accidents; it is no sandbox.
  *
  * Each process has two FIFOs in the parent of its working directory: it reads turns from one, and writes reports to the other, which the
  * controller sees closing when the process ends. `channel.ts` has the same layouts and numbers. Without a controller, as under initdb,
@@ -27,6 +28,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/auxv.h>
 #include <sys/epoll.h>
 #include <sys/mman.h>
 #include <sys/prctl.h>
@@ -40,6 +42,9 @@
 #include <sys/wait.h>
 #include <time.h>
 #include <unistd.h>
+#include <utime.h>
+
+#include "preload.h"
 
 /* The function of the C library that ours hides. */
 #define REAL(name) ({ static __typeof__(&name) real; real ? real : (real = dlsym(RTLD_NEXT, #name)); })
@@ -50,18 +55,27 @@
 enum { FIRST_PID = 100, PIDS_MAX = 1 << 20, FDS_MAX = 1 << 15, THREADS_MAX = 32, CHUNK_BYTES = 1 << 15 };
 
 /* Both kinds of message are followed by `size` bytes. */
-enum { PARKED, FORKED, SIGNALLED, LISTENING, CONNECTING, SENT, CLOSED, CONGESTED, WRITING, SYNCED, DISK_FULL };
+enum { PARKED, FORKED, SIGNALLED, LISTENING, CONNECTING, SENT, CLOSED, CONGESTED, WRITING, SYNCED, DISK_FULL, REFUSED };
 struct report { int32_t kind, size; int64_t a, b, c; };
-enum { RUN, SIGNAL, REAP, ACCEPT, RECEIVE, END, RESET, QUIT };
+enum { RUN, PROCEED, SIGNAL, REAP, ACCEPT, RECEIVE, END, RESET, QUIT };
 struct turn { int32_t kind, size; int64_t monotonic_us, wall_us, a, b; };
 
 /* What all processes of the server share. */
-static struct { uint64_t random; int next_pid, connections_made; pid_t real_pids[PIDS_MAX]; } *shared;
+static struct {
+  uint64_t random;
+  int next_pid, connections_made;
+  pid_t real_pids[PIDS_MAX];
+  const sem_t *awaited[PIDS_MAX];
+} *shared;
 static pid_t own_pid = FIRST_PID;
 static int turns = -1, reports = -1;
 static int64_t monotonic_us, wall_us = 946684800000000, alarm_us = NEVER;
 static timer_t watchdog;
 static int turn_ms_max;
+static enum activity activity;
+static uint64_t seed, schedule;
+/* The working directory with which the server has started. */
+static struct stat first_directory;
 
 /* ---- Talking to the controller ---- */
 
@@ -87,6 +101,12 @@ static void report(int kind, int64_t a, int64_t b, int64_t c, const void *bytes,
   struct report header = {kind, size, a, b, c};
   transfer(SYS_write, reports, &header, sizeof header);
   transfer(SYS_write, reports, bytes, size);
+}
+
+void refuse(enum refusal refusal, const char *what) {
+  report(REFUSED, refusal, 0, 0, what, strlen(what));
+  die();
+  __builtin_unreachable();
 }
 
 /* ---- Sockets ----
@@ -307,6 +327,8 @@ static int await_turn(void) {
   monotonic_us = turn.monotonic_us;
   wall_us = turn.wall_us;
   if (turn.kind == QUIT) quit();
+  if (turn.kind == PROCEED) activity = IDLE;
+  if (turn.kind == RECEIVE) begin_request();
   if (turn.kind == SIGNAL && turn.a) kill(own_pid, turn.a);
   if (turn.kind == REAP) {
     /* Until the child is really gone, SIGCHLD could arrive at any moment. */
@@ -326,7 +348,7 @@ static int park(int64_t until_us) {
   /* Postgres replaces this setting. It ends all processes if the simulator is killed. */
   prctl(PR_SET_PDEATHSIG, SIGKILL);
   arm_watchdog(0);
-  report(PARKED, until_us < alarm_us ? until_us : alarm_us, 0, 0, NULL, 0);
+  report(PARKED, until_us < alarm_us ? until_us : alarm_us, activity, 0, NULL, 0);
   int is_interrupted = await_turn();
   if (monotonic_us >= alarm_us) {
     alarm_us = NEVER;
@@ -337,7 +359,14 @@ static int park(int64_t until_us) {
   return is_interrupted;
 }
 
+/* The first process is left out: it is all of Redis, and in Postgres it only starts and watches the others. */
+void take_time(enum activity next) {
+  if (reports < 0 || own_thread || own_pid == FIRST_PID) return;
+  for (activity = next; activity != IDLE;) park(NEVER);
+}
+
 static void become_process(void) {
+  schedule = seed << 32 | own_pid;
   prctl(PR_SET_PDEATHSIG, SIGKILL);
   timer_create(CLOCK_MONOTONIC, &(struct sigevent){.sigev_notify = SIGEV_SIGNAL, .sigev_signo = SIGKILL}, &watchdog);
 }
@@ -349,10 +378,10 @@ __attribute__((constructor)) static void start(void) {
   shared->next_pid = FIRST_PID + 1;
   shared->real_pids[own_pid] = syscall(SYS_getpid);
   if (!getenv("SKERRY_SEED")) return;
-  shared->random = strtoull(getenv("SKERRY_SEED"), NULL, 10);
+  shared->random = seed = strtoull(getenv("SKERRY_SEED"), NULL, 10);
   turn_ms_max = atoi(getenv("SKERRY_TURN_MS_MAX"));
-  /* Programs that the server starts are no part of the simulation. */
-  unsetenv("LD_PRELOAD");
+  stat(".", &first_directory);
+  if (is_postgres()) hook_into_postgres();
   fcntl(turns = 3, F_SETFD, FD_CLOEXEC);
   fcntl(reports = 4, F_SETFD, FD_CLOEXEC);
   become_process();
@@ -367,7 +396,7 @@ static int open_fifo(pid_t pid, const char *name) {
   char path[64];
   snprintf(path, sizeof path, "../%d.%s", pid, name);
   mkfifo(path, 0600);
-  return open(path, O_RDWR | O_CLOEXEC);
+  return syscall(SYS_openat, AT_FDCWD, path, O_RDWR | O_CLOEXEC);
 }
 
 pid_t fork(void) {
@@ -417,6 +446,16 @@ pid_t waitpid(pid_t wanted, int *status, int options) {
     }
     if (options & WNOHANG) return 0;
   }
+}
+
+/* Under initdb these start Postgres. */
+FILE *popen(const char *command, const char *mode) {
+  if (reports >= 0) refuse(RUNS_PROGRAM, command);
+  return REAL(popen)(command, mode);
+}
+int system(const char *command) {
+  if (reports >= 0) refuse(RUNS_PROGRAM, command);
+  return REAL(system)(command);
 }
 
 /* Postgres keeps a small System V segment, which would outlive a kill. Anonymous memory does not. */
@@ -473,32 +512,105 @@ int nanosleep(const struct timespec *span, struct timespec *left) {
   WAIT_FOR(0, after(&(struct timeval){span->tv_sec, (span->tv_nsec + 999) / 1000}))
 }
 
-/* Rare: Postgres gets here only if a process has parked with one of its internal locks. */
+/* Postgres gets here if a process has parked with one of its internal locks, as one does while it syncs the log. */
 int sem_wait(sem_t *semaphore) {
-  while (sem_trywait(semaphore) < 0) park(after_ms(1));
+  shared->awaited[own_pid] = semaphore;
+  for (activity = CONTENDING; sem_trywait(semaphore) < 0;) park(NEVER);
+  shared->awaited[own_pid] = NULL;
+  activity = IDLE;
   return 0;
+}
+
+int sem_post(sem_t *semaphore) {
+  for (pid_t pid = FIRST_PID; shared && pid < shared->next_pid; pid++) {
+    if (shared->awaited[pid] == semaphore) report(SIGNALLED, pid, 0, 0, NULL, 0);
+  }
+  return REAL(sem_post)(semaphore);
 }
 
 /* ---- Randomness: SplitMix64 (Steele, Lea and Flood, "Fast splittable pseudorandom number generators", 2014) ---- */
 
+static uint64_t split_mix(uint64_t *state) {
+  uint64_t z = *state += 0x9e3779b97f4a7c15;
+  z = (z ^ z >> 30) * 0xbf58476d1ce4e5b9;
+  z = (z ^ z >> 27) * 0x94d049bb133111eb;
+  return z ^ z >> 31;
+}
+
+uint64_t draw_for_schedule(void) { return split_mix(&schedule); }
+
 ssize_t getrandom(void *bytes, size_t size, unsigned flags) {
   /* Other libraries may ask before ours has started. */
   static uint64_t early;
-  for (size_t index = 0; index < size; index++) {
-    uint64_t z = *(shared ? &shared->random : &early) += 0x9e3779b97f4a7c15;
-    z = (z ^ z >> 30) * 0xbf58476d1ce4e5b9;
-    z = (z ^ z >> 27) * 0x94d049bb133111eb;
-    ((unsigned char *)bytes)[index] = z >> 56;
-  }
+  for (size_t index = 0; index < size; index++) ((unsigned char *)bytes)[index] = split_mix(shared ? &shared->random : &early) >> 56;
   return size;
 }
 int getentropy(void *bytes, size_t size) { return getrandom(bytes, size, 0), 0; }
 int RAND_bytes(unsigned char *bytes, int size) { return getrandom(bytes, size, 0), 1; }
+/* libuuid mixes these numbers into every UUID, and seeds them with the real id of the thread. */
+long jrand48(unsigned short state[3]) { return (int32_t)split_mix(&shared->random); }
+
+/* ---- The working directory ----
+ * Its real path differs from run to run, so the server knows it by this one. `server.ts` has the same. */
+
+static const char home[] = "/proc/self/cwd";
+
+/* Postgres 15 leaves its directory for a moment and needs the real path to return. It shows the one that it was given. */
+char *getcwd(char *path, size_t size) {
+  if (reports < 0 || is_postgres()) return REAL(getcwd)(path, size);
+  return path ? strncpy(path, home, size) : strdup(home);
+}
+
+static int is_at_home(const char *path) {
+  if (!strncmp(path, home, strlen(home))) path += strlen(home);
+  else if (path[0] == '/') return 0;
+  for (const char *dots = strstr(path, ".."); dots; dots = strstr(dots + 1, "..")) {
+    if ((dots == path || dots[-1] == '/') && (dots[2] == '/' || dots[2] == 0)) return 0;
+  }
+  struct stat directory;
+  return stat(".", &directory) == 0 && directory.st_dev == first_directory.st_dev && directory.st_ino == first_directory.st_ino;
+}
+
+static int is_real(const char *path) { return reports >= 0 && !is_at_home(path) && strcmp(path, "/dev/null"); }
+
+static const char *changing(const char *path) {
+  if (is_real(path)) refuse(WRITES_FILE, path);
+  return path;
+}
+
+int mkdir(const char *path, mode_t mode) { return REAL(mkdir)(changing(path), mode); }
+int rmdir(const char *path) { return REAL(rmdir)(changing(path)); }
+int unlink(const char *path) { return REAL(unlink)(changing(path)); }
+int rename(const char *from, const char *to) { return REAL(rename)(changing(from), changing(to)); }
+int link(const char *from, const char *to) { return REAL(link)(changing(from), changing(to)); }
+int symlink(const char *from, const char *to) { return REAL(symlink)(changing(from), changing(to)); }
+int chmod(const char *path, mode_t mode) { return REAL(chmod)(changing(path), mode); }
+int truncate(const char *path, off_t size) { return REAL(truncate)(changing(path), size); }
+int utime(const char *path, const struct utimbuf *times) { return REAL(utime)(changing(path), times); }
+
+static int is_in_server(const void *code) {
+  Dl_info object, program;
+  return dladdr(code, &object) && dladdr((void *)getauxval(AT_PHDR), &program) && object.dli_fbase == program.dli_fbase;
+}
+
+/*
+ * Whether a file is to look as if it were missing. Libraries open real files on their own account, such as the configuration of OpenSSL
+ * and the counter of libuuid; they may read them. If the server itself opens one, a statement or a setting has asked for it.
+ */
+static int is_hidden(const char *path, int is_writing, const void *caller) {
+  if (is_at_home(path)) return 0;
+  if (!strncmp(path, "/proc/", 6) || !strncmp(path, "/sys/", 5)) return 1;
+  if (!is_real(path)) return 0;
+  if (!is_in_server(caller)) return is_writing;
+  if (is_writing) refuse(WRITES_FILE, path);
+  /* The first process reads what the scenario's settings name. */
+  if (is_postgres() && own_pid != FIRST_PID && !is_part_of_postgres(path)) refuse(READS_FILE, path);
+  return 0;
+}
 
 /* ---- Files ---- */
 
 static int is_random(const char *path) { return !strcmp(path, "/dev/urandom") || !strcmp(path, "/dev/random"); }
-static int shows_real_machine(const char *path) { return !strncmp(path, "/proc/", 6) || !strncmp(path, "/sys/", 5); }
 
 static long noting_full_disk(long result) {
   if (result < 0 && (errno == ENOSPC || errno == EDQUOT)) report(DISK_FULL, 0, 0, 0, NULL, 0);
@@ -518,13 +630,15 @@ int open(const char *path, int flags, ...) {
   int mode = va_arg(rest, int);
   va_end(rest);
   if (is_random(path)) return open_random();
-  return shows_real_machine(path) ? FAIL(ENOENT) : noting_full_disk(syscall(SYS_openat, AT_FDCWD, path, flags, mode));
+  if (is_hidden(path, flags & (O_WRONLY | O_RDWR | O_CREAT | O_TRUNC), __builtin_return_address(0))) return FAIL(ENOENT);
+  return noting_full_disk(syscall(SYS_openat, AT_FDCWD, path, flags, mode));
 }
 ALIAS(open64, open);
 
 FILE *fopen(const char *path, const char *mode) {
   if (is_random(path)) return fdopen(open_random(), "r");
-  return shows_real_machine(path) ? (errno = ENOENT, NULL) : REAL(fopen)(path, mode);
+  if (is_hidden(path, strpbrk(mode, "wa+") != NULL, __builtin_return_address(0))) return errno = ENOENT, NULL;
+  return REAL(fopen)(path, mode);
 }
 ALIAS(fopen64, fopen);
 
@@ -562,11 +676,13 @@ ssize_t write(int fd, const void *bytes, size_t size) { return pwrite(fd, bytes,
 ALIAS(pwritev64, pwritev);
 ALIAS(pwrite64, pwrite);
 
-/* The real files never need to be durable. */
+/* The real files never need to be durable. A crash while the sync takes time finds the writes still unsynced. */
 int fsync(int fd) {
   struct stat file;
   if (fstat(fd, &file) < 0) return -1;
-  if (S_ISREG(file.st_mode)) report(SYNCED, file.st_ino, 0, 0, NULL, 0);
+  if (!S_ISREG(file.st_mode)) return 0;
+  take_time(SYNCING);
+  report(SYNCED, file.st_ino, 0, 0, NULL, 0);
   return 0;
 }
 ALIAS(fdatasync, fsync);

@@ -4,7 +4,8 @@
  * Invariants
  * 1. Between calls, every process is parked and none can make progress. Nothing is polled, and no real time is waited.
  * 2. A process runs only if something has happened to it: its deadline, a signal, input, or the end of a child.
- * 3. Peers are called only when all processes are parked, so they may call the server again or kill it.
+ * 3. A process that executes a client's statement or syncs a file is parked for as long as the environment says.
+ * 4. Peers are called only when all processes are parked, so they may call the server again or kill it.
  */
 import { spawn } from 'node:child_process';
 import { closeSync, constants, openSync, readFileSync, rmSync } from 'node:fs';
@@ -12,6 +13,7 @@ import { join } from 'node:path';
 import { unguarded } from '../../guards/guards.ts';
 import type { Endpoint } from '../../world/sockets/api.ts';
 import {
+  directAddress,
   type Peer,
   type Server,
   type ServerConnection,
@@ -19,6 +21,7 @@ import {
   ServiceError,
 } from '../engine.ts';
 import {
+  activities,
   ControlChannel,
   chunkBytes,
   openAtOnce,
@@ -28,9 +31,13 @@ import {
   turnKind,
 } from './channel.ts';
 import { withLibrary } from './library.ts';
+import { limitOf } from './refusals.ts';
 import { diskFull, firstPid, isNearlyFull, serverAccount } from './temporary.ts';
 import type { UnsyncedWrites } from './unsynced.ts';
 import type { Workspace } from './workspace.ts';
+
+/** The path by which a server knows its working directory. Unlike the real one, it is the same in every run. */
+export const homePath = '/proc/self/cwd';
 
 /** How to run a server. Its working directory is the folder of its data. */
 export interface Launch {
@@ -47,13 +54,23 @@ interface Process {
   readonly parent: Process | undefined;
   readonly channel: ControlChannel;
   deadlineUs: number;
+  /** Whether it has work to do, as opposed to waiting for input, a lock of a transaction or a timer. */
+  isBusy: boolean;
+  /** When its activity ends, if it has one. */
+  busyUntilUs: number | undefined;
+  /** Where its last input has come from. */
+  serves: Link['source'] | undefined;
   /** The turns that the process has yet to get. */
   readonly turns: ProcessTurn[];
 }
 
 interface Link {
   readonly id: number;
+  /** `direct`: a session of skerry's own. */
+  readonly source: 'client' | 'direct';
   peer: Peer | undefined;
+  /** What the peer was last told about the server being busy. */
+  isBusy: boolean;
   /** The processes that have the socket open, oldest first. The oldest gets the input. */
   holders: Process[];
   /** What the socket has not taken yet. */
@@ -84,6 +101,8 @@ export class RealServer implements Server {
    */
   #isStarting = true;
   #aheadUs = 0;
+  /** Until the server first comes to rest, its syncs take no time, so that it is ready when programs start. */
+  #hasRested = false;
 
   constructor(
     launch: Launch,
@@ -115,7 +134,7 @@ export class RealServer implements Server {
     const first = this.#processes.get(firstPid);
     if (first === undefined || !this.#isListening) return undefined;
     this.#accepted += 1;
-    const link = this.#addLink(this.#accepted, first);
+    const link = this.#addLink(this.#accepted, first, from.address === directAddress ? 'direct' : 'client');
     link.peer = peer;
     first.turns.push({
       kind: turnKind.accept,
@@ -176,7 +195,16 @@ export class RealServer implements Server {
 
   #addProcess(pid: number, parent: Process | undefined): Process {
     const path = join(this.#workspace.folder, String(pid));
-    const process = { pid, parent, channel: new ControlChannel(path), deadlineUs: 0, turns: [] };
+    const process: Process = {
+      pid,
+      parent,
+      channel: new ControlChannel(path),
+      deadlineUs: 0,
+      isBusy: false,
+      busyUntilUs: undefined,
+      serves: undefined,
+      turns: [],
+    };
     this.#processes.set(pid, process);
     if (parent !== undefined) for (const ending of ['turns', 'reports']) rmSync(`${path}.${ending}`);
     for (const { holders } of this.#links.values()) {
@@ -185,8 +213,17 @@ export class RealServer implements Server {
     return process;
   }
 
-  #addLink(id: number, holder: Process): Link {
-    const link = { id, peer: undefined, holders: [holder], input: [], isCongested: false, output: [] };
+  #addLink(id: number, holder: Process, source: Link['source']): Link {
+    const link: Link = {
+      id,
+      source,
+      peer: undefined,
+      isBusy: false,
+      holders: [holder],
+      input: [],
+      isCongested: false,
+      output: [],
+    };
     this.#links.set(id, link);
     return link;
   }
@@ -218,7 +255,17 @@ export class RealServer implements Server {
         if (performance.now() - startMs > 2 * this.#environment.turnMsMax) this.#fail(this.#endless());
       }
     });
+    this.#hasRested = true;
+    for (const link of this.#links.values()) this.#tellIfBusy(link);
     while (this.#outbox.length > 0) this.#outbox.shift()!();
+  }
+
+  /** Whenever a peer receives something, it knows whether more may follow without a wait. */
+  #tellIfBusy(link: Link): void {
+    const { isBusy } = link.holders[0]!;
+    if (isBusy === link.isBusy) return;
+    link.isBusy = isBusy;
+    this.#outbox[isBusy ? 'unshift' : 'push'](() => link.peer?.busy?.(isBusy));
   }
 
   #monotonicUs(): number {
@@ -236,15 +283,22 @@ export class RealServer implements Server {
     }
     if (runnable.length > 0) {
       const process = runnable[runnable.length === 1 ? 0 : this.#environment.choose(runnable.length)]!;
-      this.#run(process, process.turns.shift() ?? { kind: turnKind.run });
+      this.#run(process, process.turns.shift() ?? this.#turnAtDeadline(process, nowUs));
       return true;
     }
     for (const link of this.#links.values()) {
       if (link.input.length === 0 || link.isCongested) continue;
+      link.holders[0]!.serves = link.source;
       this.#run(link.holders[0]!, link.input.shift()!);
       return true;
     }
     return false;
+  }
+
+  #turnAtDeadline(process: Process, nowUs: number): ProcessTurn {
+    if (process.busyUntilUs === undefined || process.busyUntilUs > nowUs) return { kind: turnKind.run };
+    process.busyUntilUs = undefined;
+    return { kind: turnKind.proceed };
   }
 
   #run(process: Process, turn: ProcessTurn): void {
@@ -257,15 +311,16 @@ export class RealServer implements Server {
   /** Handles the reports of a process until it parks or ends. */
   #listenTo(process: Process, turn?: ProcessTurn): void {
     const startMs = performance.now();
-    let isDiskFull = false;
+    let error: ServiceError | undefined;
     let report = process.channel.next();
     for (; report !== undefined && report.kind !== reportKind.parked; report = process.channel.next()) {
-      if (report.kind === reportKind.diskFull) isDiskFull = true;
+      if (report.kind === reportKind.diskFull) error = diskFull();
+      else if (report.kind === reportKind.refused) error = limitOf(Number(report.a), String(report.bytes));
       else this.#handle(report, process, turn);
     }
-    if (isDiskFull) this.#fail(diskFull());
+    if (error !== undefined) this.#fail(error);
     if (report !== undefined) {
-      process.deadlineUs = report.a > Number.MAX_SAFE_INTEGER ? Number.POSITIVE_INFINITY : Number(report.a);
+      this.#parked(process, report);
       return;
     }
     // After a turn this long, it was the watchdog inside the process that killed it.
@@ -273,6 +328,20 @@ export class RealServer implements Server {
     // The library does not see writes through stdio or mapped memory.
     if (isNearlyFull()) this.#fail(diskFull());
     this.#ended(process);
+  }
+
+  #parked(process: Process, { a, b }: ProcessReport): void {
+    const activity = activities[b]!;
+    process.isBusy = activity !== 'idle';
+    if (activity === 'executing' || activity === 'syncing') {
+      const takesTime =
+        activity === 'executing'
+          ? process.serves === 'client'
+          : process.serves !== 'direct' && this.#hasRested;
+      process.busyUntilUs ??= this.#monotonicUs() + (takesTime ? this.#environment.durationUs(activity) : 0);
+    }
+    const wantedUs = a > Number.MAX_SAFE_INTEGER ? Number.POSITIVE_INFINITY : Number(a);
+    process.deadlineUs = Math.min(wantedUs, process.busyUntilUs ?? wantedUs);
   }
 
   #handle({ kind, a, b, c, bytes }: ProcessReport, process: Process, turn: ProcessTurn | undefined): void {
@@ -298,7 +367,7 @@ export class RealServer implements Server {
         this.#closed(link!, process);
         break;
       case reportKind.connecting:
-        this.#dial(this.#addLink(id, process), b, c);
+        this.#dial(this.#addLink(id, process, 'client'), b, c);
         break;
       case reportKind.listening:
         // Children close their copies of the socket.

@@ -17,6 +17,7 @@ const required = {
   dir: '.',
   daemonize: 'no',
   logfile: '',
+  'syslog-enabled': 'no',
   'io-threads': '1',
   'jemalloc-bg-thread': 'no',
   // Otherwise a child process would block on a pipe to its parent.

@@ -1,0 +1,109 @@
+/*
+ * The part of the preloaded library that knows Postgres. It uses the hooks that Postgres exports for extensions (executor.h and
+ * objectaccess.h), and needs none of its headers. In another server, all the weak symbols below are null.
+ *
+ * Statements of different connections overlap because a process takes time at two kinds of places, where it holds no internal lock:
+ * 1. When a statement has its snapshot and its table locks, but has not touched a row.
+ * 2. Between two rows. The last such place comes after the last write and before the commit.
+ * The commit itself takes time in `fsync`, while its rows are locked but not yet visible.
+ */
+#include <stdbool.h>
+#include <stddef.h>
+#include <string.h>
+
+#include "../real/preload.h"
+
+/* The first fields of PlanState (execnodes.h) and QueryDesc (execdesc.h). They are the same from Postgres 15 to 18. */
+struct node {
+  int tag;
+  void *plan, *state;
+  void *(*next_row)(struct node *), *(*real_next_row)(struct node *);
+  void *instrumentation;
+};
+struct query {
+  int operation;
+  void *statement, *text, *snapshot, *crosscheck_snapshot, *destination, *parameters, *environment;
+  int instrument_options;
+  void *columns, *state;
+  struct node *root;
+};
+typedef bool visitor(struct node *, void *);
+
+#define FROM_POSTGRES extern __attribute__((weak))
+FROM_POSTGRES void (*ExecutorStart_hook)(struct query *, int);
+FROM_POSTGRES void standard_ExecutorStart(struct query *, int);
+/* The second name is that of Postgres 16 and later. */
+FROM_POSTGRES bool planstate_tree_walker(struct node *, visitor, void *), planstate_tree_walker_impl(struct node *, visitor, void *);
+FROM_POSTGRES struct { int64_t records; } pgWalUsage;
+FROM_POSTGRES void (*object_access_hook)(int access, unsigned catalog, unsigned object, int part, void *argument);
+FROM_POSTGRES char *get_func_name(unsigned function);
+FROM_POSTGRES void pfree(void *);
+FROM_POSTGRES char my_exec_path[], pkglib_path[];
+FROM_POSTGRES void get_share_path(const char *program, char *folder);
+
+enum { OAT_FUNCTION_EXECUTE = 4, MAXPGPATH = 1024 };
+
+int is_postgres(void) { return &ExecutorStart_hook != NULL; }
+
+/* ---- Overlapping statements ---- */
+
+/* After this many steps a request takes no more time, so that the watchdog ends an endless one. */
+enum { STEPS_MAX = 100000 };
+
+/* How many statements and rows the current request has begun, including those of its functions and triggers. */
+static uint64_t steps;
+
+void begin_request(void) { steps = 0; }
+
+/* Takes time with odds of `weight` in 16 at first. The odds fall, so that n steps take time about weight × ln(n / 16) times. */
+static void step(unsigned weight) {
+  if (steps < STEPS_MAX && draw_for_schedule() % (16 + steps++) < weight) take_time(EXECUTING);
+}
+
+/* Others notice a pause mostly if it follows the writing or locking of a row, and the log shows whether there was one. */
+static void *next_row(struct node *node) {
+  static int64_t records_before;
+  unsigned weight = pgWalUsage.records == records_before ? 1 : 8;
+  records_before = pgWalUsage.records;
+  step(weight);
+  return node->real_next_row(node);
+}
+
+static bool intercept_rows(struct node *node, void *unused) {
+  /* EXPLAIN ANALYZE uses the same field to count rows. */
+  if (!node->instrumentation) node->next_row = next_row;
+  return (planstate_tree_walker ? planstate_tree_walker : planstate_tree_walker_impl)(node, intercept_rows, NULL);
+}
+
+static void start_statement(struct query *query, int flags) {
+  standard_ExecutorStart(query, flags);
+  if (query->root->state != query->state) refuse(UNKNOWN_VERSION, "");
+  intercept_rows(query->root, NULL);
+  step(16);
+}
+
+/* ---- The real machine ---- */
+
+/* The beginnings of the names of functions that list or change real files, or show their times. */
+static const char *const file_functions[] = {"pg_ls_", "pg_stat_file", "pg_logdir_ls", "pg_file_"};
+
+static void check_function(int access, unsigned catalog, unsigned function, int part, void *argument) {
+  char *name = access == OAT_FUNCTION_EXECUTE ? get_func_name(function) : NULL;
+  if (!name) return;
+  for (size_t index = 0; index < sizeof file_functions / sizeof *file_functions; index++) {
+    if (!strncmp(name, file_functions[index], strlen(file_functions[index]))) refuse(CALLS_FUNCTION, name);
+  }
+  pfree(name);
+}
+
+int is_part_of_postgres(const char *path) {
+  char share_path[MAXPGPATH];
+  get_share_path(my_exec_path, share_path);
+  return !strncmp(path, share_path, strlen(share_path)) || !strncmp(path, pkglib_path, strlen(pkglib_path)) || strstr(path, "/zoneinfo");
+}
+
+/* Extensions such as pg_stat_statements come later, and call the hooks that they replace. */
+void hook_into_postgres(void) {
+  ExecutorStart_hook = start_statement;
+  object_access_hook = check_function;
+}

@@ -1,0 +1,25 @@
+/* What `preload.c`, which works for any server, and `../postgres/hooks.c` need from each other. */
+#include <stdint.h>
+
+#pragma GCC visibility push(hidden)
+
+/* What a parked process is doing. It is busy unless it is idle. `channel.ts` has the same numbers. */
+enum activity { IDLE, EXECUTING, SYNCING, CONTENDING };
+/* What a server must not do. `channel.ts` has the same numbers. */
+enum refusal { RUNS_PROGRAM, WRITES_FILE, READS_FILE, CALLS_FUNCTION, UNKNOWN_VERSION };
+
+/* Parks for as long as the controller decides that the activity takes. */
+void take_time(enum activity activity);
+/* Tells the controller, which ends the run. */
+__attribute__((noreturn)) void refuse(enum refusal refusal, const char *what);
+/* Random bits for the schedule of this process. They do not use up those that the server itself asks for. */
+uint64_t draw_for_schedule(void);
+
+int is_postgres(void);
+void hook_into_postgres(void);
+/* To be called when the process gets input from its client. */
+void begin_request(void);
+/* Whether a file has come with Postgres: an extension, a dictionary, a time zone. */
+int is_part_of_postgres(const char *path);
+
+#pragma GCC visibility pop
