@@ -121,7 +121,12 @@ const layers: readonly Layer[] = [
     mayImportTypes: interfaces,
     isPortable: true,
   },
-  { name: 'sim/installation', at: ['sim/installation.ts'], mayImport: ['node:'], isPortable: false },
+  {
+    name: 'sim/installation',
+    at: ['sim/installation.ts', 'sim/private-folder.ts'],
+    mayImport: ['node:'],
+    isPortable: false,
+  },
   {
     name: 'sim/guards',
     at: ['sim/guards/'],

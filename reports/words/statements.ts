@@ -1,16 +1,19 @@
 /** SQL statements and Redis commands in words. */
 import type { TraceEventOf } from '../../sim/index.ts';
+import { moment } from '../numbers.ts';
 
 const lengthMax = 240;
 
 const cut = (text: string): string => (text.length > lengthMax ? `${text.slice(0, lengthMax)}…` : text);
 
 /** `update stock set n = $1 [4] → UPDATE 1  (api.ts:12)`. */
-export function statementText({ stage, text, parameters, result, where }: TraceEventOf<'statement'>): string {
+export function statementText(statement: TraceEventOf<'statement'>): string {
+  const { stage, text, parameters, result, overlapsFromUs, where } = statement;
   const values = parameters === undefined ? '' : ` [${cut(parameters.join(', '))}]`;
   const isObvious = result?.toLowerCase() === text.toLowerCase().replace(/\s*;$/, '');
   const outcome = stage === 'wait' ? ' … waits' : isObvious ? '' : ` → ${cut(result ?? '')}`;
-  return `${cut(text)}${values}${outcome}${where === undefined ? '' : `  (${where})`}`;
+  const overlap = overlapsFromUs === undefined ? '' : `, running since ${moment(overlapsFromUs)}`;
+  return `${cut(text)}${values}${outcome}${overlap}${where === undefined ? '' : `  (${where})`}`;
 }
 
 /** Longer statements were probably generated. */

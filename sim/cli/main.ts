@@ -1,7 +1,10 @@
 #!/usr/bin/env node
 /** The entry of the program. It imports next to nothing, because scripts ask for the version often. */
 import module from 'node:module';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { version } from '../installation.ts';
+import { privateFolder } from '../private-folder.ts';
 
 const argv = process.argv.slice(2);
 
@@ -9,7 +12,9 @@ if (argv.length === 1 && argv[0] === '--version') process.stdout.write(`${versio
 else {
   // The compile cache exists since Node 22.1. It speeds up whatever is imported from here on.
   if ('enableCompileCache' in module && typeof module.enableCompileCache === 'function') {
-    module.enableCompileCache();
+    // Node's own default is a folder that any account can create.
+    const folder = privateFolder(join(tmpdir(), `skerry-compiled-${process.getuid?.() ?? 'all'}`));
+    if (folder !== undefined) module.enableCompileCache(folder);
   }
   await (await import('./program.ts')).main(argv);
 }

@@ -1,47 +1,74 @@
 /** Files that other threads and later runs use again. They may be deleted at any time. */
 import { createHash } from 'node:crypto';
-import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { mkdir, readFile } from 'node:fs/promises';
+import {
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { threadId } from 'node:worker_threads';
 import { packageRoot, runsFromSource } from '../installation.ts';
-import { writeWhole } from './whole-file.ts';
+import { isPrivateFile, privateFolder } from '../private-folder.ts';
 
 const msMax = 7 * 24 * 3600 * 1000;
 
-/** The folders of the cache. The second is for working directories that are read-only. */
+/** The folders of the cache. The second is for working directories that are read-only, or that others can write to. */
 const folders = (): string[] => [
   resolve('.skerry', 'cache'),
   join(tmpdir(), `skerry-cache-${process.getuid?.() ?? 'all'}`),
 ];
 
-/** Writes a file to the cache, and returns its path. */
-export async function cached(name: string, text: string): Promise<string> {
-  const places = folders();
-  for (let index = 0; ; index += 1) {
-    const file = join(places[index]!, name);
-    try {
-      await mkdir(dirname(file), { recursive: true, mode: 0o700 });
-      const present = await readFile(file, 'utf8').catch(() => undefined);
-      if (present !== text) {
-        await writeWhole(file, text);
-        forget(dirname(file));
-      }
-      return file;
-    } catch (error) {
-      if (index === places.length - 1) throw error;
-    }
+/** The real paths of the folders that this thread has checked. */
+const checked = new Map<string, string | undefined>();
+
+/** The places for a file in the cache, the best first. A folder is created only when its turn comes. */
+function* placesOf(name: string): Generator<string> {
+  for (const path of folders()) {
+    if (!checked.has(path)) checked.set(path, privateFolder(path));
+    const folder = checked.get(path);
+    if (folder !== undefined) yield join(folder, name);
   }
 }
 
-/** The content of a file in the cache, if it is there. */
-async function fromCache(name: string): Promise<string | undefined> {
-  for (const folder of folders()) {
-    const text = await readFile(join(folder, name), 'utf8').catch(() => undefined);
-    if (text !== undefined) return text;
+/** The content of a file in the cache, if it is there and no other account can have written it. */
+function contentOf(file: string): string | undefined {
+  try {
+    return isPrivateFile(file) ? readFileSync(file, 'utf8') : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/** Writes a file to the cache, or to a new temporary folder if the cache cannot be used, and returns its path. */
+export function cached(name: string, text: string): string {
+  for (const file of placesOf(name)) if (contentOf(file) === text || store(file, text)) return file;
+  const file = join(mkdtempSync(join(tmpdir(), 'skerry-cache-')), name);
+  writeFileSync(file, text);
+  return file;
+}
+
+/** The value in a file of the cache; undefined if it is missing or damaged. */
+function recall<T>(name: string): { readonly value: T } | undefined {
+  for (const file of placesOf(name)) {
+    try {
+      return { value: JSON.parse(contentOf(file) ?? '') as T };
+    } catch {
+      // The value is not cached in this folder.
+    }
   }
   return undefined;
+}
+
+/** Returns the value. If it cannot be stored, it is simply computed again next time. */
+function remember<T>(name: string, value: T): T {
+  for (const file of placesOf(name)) if (store(file, JSON.stringify(value))) break;
+  return value;
 }
 
 /**
@@ -55,12 +82,8 @@ export async function remembered<T>(
   compute: () => T | Promise<T>,
 ): Promise<T> {
   const name = `${createHash('sha256').update(source).digest('hex').slice(0, 32)}-${title}.json`;
-  const known = await fromCache(name);
-  if (known !== undefined) return JSON.parse(known) as T;
-  const value = await compute();
-  // If the value cannot be stored, it is simply computed again next time.
-  await cached(name, JSON.stringify(value)).catch(() => {});
-  return value;
+  const known = recall<T>(name);
+  return known === undefined ? remember(name, await compute()) : known.value;
 }
 
 /**
@@ -69,17 +92,9 @@ export async function remembered<T>(
  */
 export function rememberedSync<T>(title: string, source: string, compute: () => T): T {
   const hash = createHash('sha256').update(buildStamp()).update(source).digest('hex');
-  const files = folders().map((folder) => join(folder, `${hash.slice(0, 32)}-${title}.json`));
-  for (const file of files) {
-    try {
-      return JSON.parse(readFileSync(file, 'utf8')) as T;
-    } catch {
-      // The value is not cached in this folder.
-    }
-  }
-  const value = compute();
-  files.some((file) => store(file, JSON.stringify(value)));
-  return value;
+  const name = `${hash.slice(0, 32)}-${title}.json`;
+  const known = recall<T>(name);
+  return known === undefined ? remember(name, compute()) : known.value;
 }
 
 let stamp: string | undefined;
@@ -106,7 +121,7 @@ function store(file: string, text: string): boolean {
   const unfinished = `${file}.${process.pid}-${threadId}.tmp`;
   try {
     mkdirSync(dirname(file), { recursive: true, mode: 0o700 });
-    writeFileSync(unfinished, text);
+    writeFileSync(unfinished, text, { mode: 0o600 });
     renameSync(unfinished, file);
     forget(dirname(file));
     return true;

@@ -16,6 +16,8 @@ export interface Wiring {
   readonly dialect: Dialect;
   readonly findLine: FindLine | undefined;
   readonly causes: Causes | undefined;
+  /** When a statement last wrote or committed. Kept only in recorded runs. */
+  readonly lastChange: { atUs: number };
   /**
    * Runs a task that calls the server; every call must happen in one. Afterwards the server's next deadline is
    * scheduled. A `ServiceError` ends the run.
@@ -111,16 +113,33 @@ function createQueue({ host, dialect, drive }: Wiring, client: string): (task: (
   };
 }
 
-function decoderOf({ host, world, dialect, findLine }: Wiring, client: string, connection: number): Decoder {
-  return dialect.decoder((statement) => {
+function decoderOf(wiring: Wiring, client: string, connection: number): Decoder {
+  const { host, world, dialect, findLine, lastChange } = wiring;
+  /** When the running statement began. Undefined once it has been reported as waiting, which shows the overlap by itself. */
+  let startUs: number | undefined;
+  const decoder = dialect.decoder((statement, effect) => {
     const where = findLine?.(statement);
-    world.trace('statement', world.indexOf(host.id), () => ({
+    const isDone = statement.stage === 'done';
+    const overlaps = isDone && effect !== 'commit' && startUs !== undefined && lastChange.atUs > startUs;
+    const facts = {
       client,
       connection,
       ...statement,
+      ...(overlaps && { overlapsFromUs: startUs }),
       ...(where !== undefined && { where }),
-    }));
+    };
+    world.trace('statement', world.indexOf(host.id), () => facts);
+    if (effect !== undefined) lastChange.atUs = world.nowUs;
+    startUs = isDone ? world.nowUs : undefined;
   });
+  return {
+    fromClient(bytes, where) {
+      startUs = world.nowUs;
+      decoder.fromClient(bytes, where);
+    },
+    fromServer: (bytes) => decoder.fromServer(bytes),
+    settled: () => decoder.settled(),
+  };
 }
 
 /** The lengths in a command of Redis, and the start of a simple query of Postgres. */

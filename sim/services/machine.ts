@@ -104,6 +104,7 @@ class ServiceMachine implements Service {
         dialect,
         findLine,
         causes: this.#causes,
+        lastChange: { atUs: 0 },
         world: this.#world,
         drive: (task) => this.#drive(task),
         command: (text) => this.#session(server).requestNow({ text }),

@@ -26,7 +26,7 @@ export async function bundle(file: string): Promise<string> {
   });
   const { text } = outputFiles[0]!;
   const name = `${createHash('sha256').update(text).digest('hex').slice(0, 16)}-${basename(file)}.mjs`;
-  return pathToFileURL(await cached(name, text)).href;
+  return pathToFileURL(cached(name, text)).href;
 }
 
 /** The bundle lies elsewhere, so it names packages by their files, and each module keeps its own URL. */

@@ -46,6 +46,8 @@ export interface StatementFacts {
   /** In short: `UPDATE 1`, `(id: 1, n: 5)`, `ERROR 40P01: deadlock detected`. */
   readonly result?: string;
   readonly isError?: true;
+  /** When the statement began, if it did not have to wait and another connection has written or committed since. */
+  readonly overlapsFromUs?: number;
   /** The line of the program that has sent the statement, if it is known: `api.ts:12`. */
   readonly where?: string;
 }

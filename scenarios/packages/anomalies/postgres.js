@@ -161,7 +161,7 @@ export const anomalies = {
   'a join deadlocks with TRUNCATE': {
     setUp: 'create table a (); create table b ()',
     act: (db, { client, isFixed }) =>
-      failsWith(deadlock, db, client > 0 ? 'select from a, b' : `truncate ${isFixed ? 'a, b' : 'b, a'}`),
+      client < 2 && failsWith(deadlock, db, client > 0 ? 'select from a, b' : `truncate ${isFixed ? 'a, b' : 'b, a'}`),
   },
 
   // 9.17: nextval does not wait for other transactions.

@@ -1,5 +1,5 @@
 /** Turns the bytes of a Postgres connection into statements with their results. */
-import { type Decoder, type Statement, shownText, shownValue } from '../dialect.ts';
+import { type Decoder, type Report, type Statement, shownText, shownValue } from '../dialect.ts';
 import { type FieldReader, Framer, protocolVersion } from './wire.ts';
 
 const rowsShown = 3;
@@ -14,7 +14,7 @@ interface Pending {
 }
 
 export class PostgresDecoder implements Decoder {
-  readonly #report: (statement: Statement) => void;
+  readonly #report: Report;
   readonly #requests = new Framer();
   readonly #replies = new Framer();
   #hasStarted = false;
@@ -30,10 +30,11 @@ export class PostgresDecoder implements Decoder {
   #rows: string[] = [];
   #results: string[] = [];
   #isError = false;
+  #effect: Parameters<Report>[1];
   /** After an error, the server ignores everything up to the next Sync. */
   #isSkipping = false;
 
-  constructor(report: (statement: Statement) => void) {
+  constructor(report: Report) {
     this.#report = report;
   }
 
@@ -107,7 +108,9 @@ export class PostgresDecoder implements Decoder {
     else if (type === 'D') this.#rows.push(this.#rows.length < rowsShown ? this.#rowOf(fields, text) : '');
     else if (type === 'E') this.#failed(fields.error());
     else if (type === 'C' || type === 's' || type === 'I') {
-      this.#results.push(resultOf(type === 'C' ? fields.text() : '', this.#rows.splice(0)));
+      const tag = type === 'C' ? fields.text() : '';
+      this.#results.push(resultOf(tag, this.#rows.splice(0)));
+      this.#effect ??= effectOf(tag);
       if (first?.type === 'execute') this.#finish(this.#pending.shift()!.sent);
     } else if (type === 'Z' && first !== undefined) {
       this.#pending.shift();
@@ -135,13 +138,17 @@ export class PostgresDecoder implements Decoder {
 
   #finish(sent: Sent): void {
     const result = this.#results.splice(0).join('; ') || 'OK';
-    this.#report({ stage: 'done', ...sent, result, ...(this.#isError && { isError: true }) });
+    this.#report({ stage: 'done', ...sent, result, ...(this.#isError && { isError: true }) }, this.#effect);
+    this.#effect = undefined;
     this.#rows = [];
     this.#isError = false;
   }
 }
 
 const shown = (value: Buffer | null): string => (value === null ? 'null' : shownValue(value));
+
+const effectOf = (tag: string) =>
+  tag === 'COMMIT' ? 'commit' : /^(INSERT|UPDATE|DELETE|MERGE) .*(?<! 0)$/.test(tag) ? 'write' : undefined;
 
 /** @param tag such as `UPDATE 1` */
 function resultOf(tag: string, rows: readonly string[]): string {

@@ -2,9 +2,10 @@
  * The part of the preloaded library that knows Postgres. It uses the hooks that Postgres exports for extensions (executor.h and
  * objectaccess.h), and needs none of its headers. In another server, all the weak symbols below are null.
  *
- * Statements of different connections overlap because a process takes time at two kinds of places, where it holds no internal lock:
+ * Statements of different connections overlap because a process takes time at three kinds of places, where it holds no internal lock:
  * 1. When a statement has its snapshot and its table locks, but has not touched a row.
  * 2. Between two rows. The last such place comes after the last write and before the commit.
+ * 3. Between the objects that a statement creates, changes or empties, each of which it locks in turn.
  * The commit itself takes time in `fsync`, while its rows are locked but not yet visible.
  */
 #include <stdbool.h>
@@ -50,7 +51,7 @@ int is_postgres(void) { return &ExecutorStart_hook != NULL; }
 /* After this many steps a request takes no more time, so that the watchdog ends an endless one. */
 enum { STEPS_MAX = 100000 };
 
-/* How many statements and rows the current request has begun, including those of its functions and triggers. */
+/* How many statements, rows and objects the current request has begun, including those of its functions and triggers. */
 static uint64_t steps;
 
 void begin_request(void) { steps = 0; }
@@ -87,8 +88,8 @@ static void start_statement(struct query *query, int flags) {
 /* The beginnings of the names of functions that list or change real files, or show their times. */
 static const char *const file_functions[] = {"pg_ls_", "pg_stat_file", "pg_logdir_ls", "pg_file_"};
 
-static void check_function(int access, unsigned catalog, unsigned function, int part, void *argument) {
-  char *name = access == OAT_FUNCTION_EXECUTE ? get_func_name(function) : NULL;
+static void check_function(unsigned function) {
+  char *name = get_func_name(function);
   if (!name) return;
   for (size_t index = 0; index < sizeof file_functions / sizeof *file_functions; index++) {
     if (!strncmp(name, file_functions[index], strlen(file_functions[index]))) refuse(CALLS_FUNCTION, name);
@@ -102,8 +103,15 @@ int is_part_of_postgres(const char *path) {
   return !strncmp(path, share_path, strlen(share_path)) || !strncmp(path, pkglib_path, strlen(pkglib_path)) || strstr(path, "/zoneinfo");
 }
 
+/* ---- The hooks ---- */
+
+static void access_object(int access, unsigned catalog, unsigned object, int part, void *argument) {
+  if (access == OAT_FUNCTION_EXECUTE) check_function(object);
+  else step(2);
+}
+
 /* Extensions such as pg_stat_statements come later, and call the hooks that they replace. */
 void hook_into_postgres(void) {
   ExecutorStart_hook = start_statement;
-  object_access_hook = check_function;
+  object_access_hook = access_object;
 }

@@ -1,6 +1,6 @@
 /** Compiles `preload.c` with the hooks for Postgres, and starts programs with it. */
 import { spawnSync } from 'node:child_process';
-import { chmodSync, closeSync, openSync, readFileSync, readSync } from 'node:fs';
+import { closeSync, openSync, readFileSync, readSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { packageRoot } from '../../installation.ts';
 import { ServiceError } from '../engine.ts';
@@ -95,5 +95,4 @@ function compile(output: string): void {
     const reason = stderr.split('\n').find((line) => line.includes('error')) ?? stderr.trim();
     throw new ServiceError(`a C compiler is needed once, and ${compiler} has failed: ${reason}`, hint);
   }
-  chmodSync(output, 0o755);
 }

@@ -1,0 +1,49 @@
+/** Anomalies that real servers show under load also occur in simulations, and their fixes hold. The same program runs against both. */
+import { describe, expect, test } from 'vitest';
+import { assertBody } from '../../sim/main.ts';
+import { hasServers, withoutServers } from '../services/servers.ts';
+import { hasPackages, inPackages, withoutPackages } from './installed.ts';
+
+const rounds = 40;
+
+const services = {
+  postgres: { DATABASE_URL: 'postgres://postgres@db/postgres' },
+  redis: { REDIS_URL: 'redis://db' },
+} as const;
+
+type Service = keyof typeof services;
+
+const namesOf = async (service: Service): Promise<string[]> =>
+  hasPackages ? Object.keys((await import(inPackages(`anomalies/${service}.js`))).anomalies) : [];
+
+const cases = [
+  ...(await namesOf('postgres')).map((name) => ['postgres', name] as const),
+  ...(await namesOf('redis')).map((name) => ['redis', name] as const),
+];
+
+async function occurrences(service: Service, name: string, variant: 'broken' | 'fixed'): Promise<number> {
+  const app = {
+    run: inPackages('anomalies/load.js'),
+    args: [name, variant, String(rounds)],
+    env: services[service],
+  };
+  let count = Number.NaN;
+  await assertBody(
+    name,
+    { machines: { db: { service }, app }, seeds: ['1'], twice: false, shrink: false },
+    async (world) => {
+      await world.until(() => !world.isUp('app'), { within: '5m' });
+      const { stdout, stderr } = world.machine('app');
+      expect(stderr).toEqual([]);
+      count = Number(stdout[0]);
+    },
+  );
+  return count;
+}
+
+describe.skipIf(!hasPackages || !hasServers)(`anomalies (${withoutPackages}; ${withoutServers})`, () => {
+  test.for(cases)('%s: %s, but not with the fix', async ([service, name]) => {
+    expect(await occurrences(service, name, 'broken')).toBeGreaterThan(0);
+    expect(await occurrences(service, name, 'fixed')).toBe(0);
+  });
+});
