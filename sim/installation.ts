@@ -8,6 +8,9 @@ export const runsFromSource: boolean = import.meta.url.endsWith('.ts');
 /** The folder of package.json: the parent of both `sim` and `dist`. */
 export const packageRoot = new URL('../', import.meta.url);
 
+/** The versions of Node on which programs are known to run. */
+export const knownNodes = '20.19+, 22, 24 or 26';
+
 interface Manifest {
   readonly version: string;
   readonly exports: Readonly<Record<string, string | { readonly types: string; readonly default: string }>>;

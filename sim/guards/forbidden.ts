@@ -24,6 +24,12 @@ const collected = 'when memory is collected cannot be repeated; keep a plain ref
 export const globals: Readonly<Record<string, Forbidden>> = {
   Date: { instead: now, when: (args, isNew) => !isNew || args.length === 0 },
   'Date.now': { instead: now },
+  'Temporal.Now.instant': { instead: now },
+  'Temporal.Now.zonedDateTimeISO': { instead: now },
+  'Temporal.Now.plainDateTimeISO': { instead: now },
+  'Temporal.Now.plainDateISO': { instead: now },
+  'Temporal.Now.plainTimeISO': { instead: now },
+  'Temporal.Now.timeZoneId': { instead: machine },
   'performance.now': { instead: now },
   'performance.timeOrigin': { instead: now },
   'performance.mark': { instead: now },
@@ -92,6 +98,7 @@ export const modules: Readonly<Record<string, ForbiddenModule>> = {
       ...['randomBytes', 'pseudoRandomBytes', 'prng', 'rng', 'randomFill', 'randomFillSync', 'randomInt'],
       ...['randomUUID', 'getRandomValues', 'generateKey', 'generateKeySync', 'generateKeyPair'],
       ...['generateKeyPairSync', 'generatePrime', 'generatePrimeSync', 'pbkdf2', 'scrypt', 'hkdf'],
+      ...['randomUUIDv7', 'argon2', 'encapsulate'],
     ],
   },
   zlib: {

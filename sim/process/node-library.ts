@@ -5,6 +5,8 @@
  */
 import { Session } from 'node:inspector';
 import { compileFunction, runInThisContext } from 'node:vm';
+import { knownNodes } from '../installation.ts';
+import { closeGaps, knownBindings } from './gaps.ts';
 
 /** Node's internal modules and bindings have no published types. */
 // biome-ignore lint/suspicious/noExplicitAny: see above
@@ -64,7 +66,7 @@ function findInternals(): Internals {
     });
     return Reflect.get(process, key);
   } catch (cause) {
-    throw new Error(`skerry cannot simulate programs on Node ${process.version}; use Node 20, 22 or 24`, {
+    throw new Error(`skerry cannot simulate programs on Node ${process.version}; use Node ${knownNodes}`, {
       cause,
     });
   } finally {
@@ -76,6 +78,10 @@ function findInternals(): Internals {
 /** A real module or binding with some of its members replaced. */
 export const derive = (real: object, overrides: object): Untyped =>
   Object.create(real, Object.getOwnPropertyDescriptors(overrides));
+
+/** A class whose constructor has its first arguments already. Unlike a bound function, it has the `prototype` of the class. */
+export const bindClass = (Class: Untyped, ...args: unknown[]): unknown =>
+  Object.assign(Class.bind(undefined, ...args), { prototype: Class.prototype });
 
 /**
  * Factories of modules or bindings, by name. `below` returns the module as it would be without this part: from an
@@ -166,9 +172,10 @@ export class NodeLibrary {
 
   readonly binding = (name: string): Untyped => {
     if (!this.#bindings.has(name)) {
-      const create = this.#layered('bindings', name, () => nodeInternals().binding(name));
-      if (create === undefined) return nodeInternals().binding(name);
-      this.#bindings.set(name, create());
+      const real = nodeInternals().binding(name);
+      const create = this.#layered('bindings', name, () => real);
+      if (create === undefined && knownBindings.has(name)) return real;
+      this.#bindings.set(name, closeGaps(name, create?.() ?? {}, real));
     }
     return this.#bindings.get(name);
   };

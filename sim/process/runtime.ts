@@ -6,6 +6,7 @@ import { adaptIntrinsics } from './intrinsics/intrinsics.ts';
 import { addAsyncHooks } from './loop/async-hooks.ts';
 import { EventLoop } from './loop/event-loop.ts';
 import { type LibraryScope, NodeLibrary, type Untyped } from './node-library.ts';
+import { completeModule, refuseMissing } from './realm/builtins.ts';
 import type { Global } from './realm/intrinsics.ts';
 import { globalsOf } from './system/global-variables.ts';
 import { Lifetime } from './system/lifetime.ts';
@@ -69,12 +70,15 @@ export function createRuntime(host: ProcessHost, options: ProcessOptions, contex
     .add({
       modules: {
         process: () => process,
-        worker_threads: () => createWorkerThreads({ ...thread, threads, spawn }, worker),
+        // Node's own modules need all of its members, too.
+        worker_threads: () =>
+          completeModule('worker_threads', createWorkerThreads({ ...thread, threads, spawn }, worker)),
       },
     });
   const signal = (number: number) => supervision?.signal(number);
   completeProcess(process, { ...options, loop, library, signal, builtin });
   Object.assign(process, worker?.inherited);
+  refuseMissing(process);
 
   return {
     ...thread,

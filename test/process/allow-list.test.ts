@@ -8,16 +8,18 @@ import {
   type AllowListEntry,
   globals,
   handMade,
+  languageGlobals,
   modules,
   namesIn,
 } from '../../sim/process/realm/allow-list.ts';
 import { isRefusal } from '../../sim/process/realm/builtins.ts';
+import { ownNames } from '../../sim/process/realm/start-up.ts';
 import { printedBy, projectOf } from './projects.ts';
 
 /** In another process, because loading some modules changes others. Numbers, strings, symbols and `constants` are left out. */
 const survey = `const { builtinModules, isBuiltin } = require('module');
   const own = new Set(require('vm').runInNewContext('Object.getOwnPropertyNames(globalThis)'));
-  const found = { globalThis: Object.getOwnPropertyNames(globalThis).filter((name) => !own.has(name)) };
+  const found = { globalThis: Object.getOwnPropertyNames(globalThis).filter((name) => !own.has(name) && globalThis[name] !== undefined) };
   const ofFunctions = ['length', 'name', 'prototype', 'arguments', 'caller'];
   const names = [...builtinModules, 'sea', 'sqlite', 'test', 'test/reporters'].map((name) => name.replace('node:', ''));
   for (const name of names.filter((name) => isBuiltin('node:' + name))) {
@@ -44,6 +46,12 @@ test('every module, member and global variable is simulated, pure or refused', (
     return members.filter((key) => !listed.includes(key)).map((key) => `${name}.${key}`);
   });
   expect(unlisted).toEqual([]);
+});
+
+test('every global variable is recognized as JavaScript’s or as Node’s', () => {
+  const { language, globals: ofNode } = ownNames();
+  expect(language.filter((name) => !languageGlobals.has(name))).toEqual([]);
+  expect(offered().globalThis!.filter((name) => !ofNode.includes(name))).toEqual([]);
 });
 
 test('a process gets what the list says, and of Node’s own functions only the pure ones', async () => {

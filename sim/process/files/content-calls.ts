@@ -115,6 +115,22 @@ export function contentCalls(tree: FileTree, descriptors: Descriptors) {
       opened(file, flags, mode, function* (fd) {
         yield* write(fd, bytesOf(Buffer.from(text)), null);
       }),
+    /** Reads a small file. Any other stays open, and Node's JavaScript gets its descriptor and size. */
+    *readWhole(path: PathArgument, flags: number, bytesMax: number) {
+      const fd = yield* open(path, flags, 0o666);
+      const { size, isFolder } = descriptors.entry(fd).inode;
+      if (isFolder || size === 0 || size > bytesMax) return [undefined, fd, isFolder ? 0 : size];
+      try {
+        return [yield* on(fd, 'read', 'read', () => Buffer.from(readRest(fd))), -1];
+      } finally {
+        descriptors.close(fd);
+      }
+    },
+    writeWhole: (path: PathArgument, flags: number, mode: number, data: ArrayBufferView) =>
+      opened(path, flags, mode, function* (fd) {
+        yield* write(fd, bytesOf(data), null);
+        return [];
+      }),
     fstat: (fd: number, isBig: unknown) =>
       on(fd, 'read', 'fstat', () => numbersOf(descriptors.stat(fd), isBig)),
     fsync: (fd: number) => on(fd, 'sync', 'fsync', () => descriptors.sync(fd)),

@@ -1,7 +1,16 @@
-/** The parts of `fs.cpSync` that are native since Node 22. */
+/** The parts of `fs.cpSync` that are native since Node 22, and those of `fs.cp` since Node 26. */
 import type realFs from 'node:fs';
 import { posix } from 'node:path';
 import { decodePath, type PathArgument, withCode } from './arguments.ts';
+
+type Flags = [boolean, boolean, boolean, boolean, boolean, mode?: number];
+
+function optionsOf(flags: Flags) {
+  const [force, dereference, errorOnExist, verbatimSymlinks, preserveTimestamps, mode = 0] = flags;
+  const options = { force, dereference, errorOnExist, verbatimSymlinks, preserveTimestamps, mode };
+  // With a filter, Node walks through the folder in JavaScript.
+  return { ...options, recursive: true, filter: () => true };
+}
 
 /** @param module returns the `fs` of the process */
 export function copyingCalls(module: () => typeof realFs, cwd: () => string) {
@@ -41,11 +50,16 @@ export function copyingCalls(module: () => typeof realFs, cwd: () => string) {
       module().cpSync(from, to, { mode, preserveTimestamps, dereference: true });
     },
 
-    cpSyncCopyDir(from: string, to: string, ...flags: [boolean, boolean, boolean, boolean, boolean]): void {
-      const [force, dereference, errorOnExist, verbatimSymlinks, preserveTimestamps] = flags;
-      const options = { force, dereference, errorOnExist, verbatimSymlinks, preserveTimestamps };
-      // With a filter, Node walks through the folder in JavaScript.
-      module().cpSync(from, to, { ...options, recursive: true, filter: () => true });
+    cpSyncCopyDir(from: string, to: string, ...flags: Flags): void {
+      module().cpSync(from, to, optionsOf(flags));
+    },
+
+    CpDirJob: function CpDirJob(from: string, to: string, ...flags: Flags) {
+      return {
+        run(this: { ondone(error?: unknown): void }): void {
+          module().promises.cp(from, to, optionsOf(flags)).then(this.ondone, this.ondone);
+        },
+      };
     },
   };
 }

@@ -12,7 +12,7 @@ export class NativeFileHandle {
   #wantsData = false;
   #isReading = false;
 
-  constructor(fd: number, calls: ReturnType<typeof contentCalls>, requests: Requests) {
+  constructor(calls: ReturnType<typeof contentCalls>, requests: Requests, fd: number) {
     this.fd = fd;
     this.#calls = calls;
     this.#requests = requests;

@@ -1,19 +1,22 @@
 /** The modules `fs` and `fs/promises` of a simulated process: Node's own, on bindings for the simulated disk. */
+import { constants } from 'node:fs';
 import type { SimulatedDisk } from '../../world/host-disk.ts';
 import type { ProcessHost } from '../../world/process-host.ts';
-import { derive, nodeInternals } from '../node-library.ts';
+import { bindClass, derive, nodeInternals } from '../node-library.ts';
 import type { Project } from '../project.ts';
 import type { Runtime } from '../runtime.ts';
-import type { PathArgument } from './arguments.ts';
+import { decodePath, encoded, type PathArgument } from './arguments.ts';
 import { attributeCalls } from './attribute-calls.ts';
 import { contentCalls } from './content-calls.ts';
 import { copyingCalls } from './copying.ts';
 import { Descriptors, type Devices } from './descriptors.ts';
 import { NativeFileHandle } from './file-handle.ts';
-import { folderBinding, nameCalls } from './name-calls.ts';
-import { type AwaitDisk, FSReqCallback, kUsePromises, Requests } from './requests.ts';
+import { folderBinding, nameCalls, temporaryPath } from './name-calls.ts';
+import { type AwaitDisk, FSReqCallback, kUsePromises, Requests, step } from './requests.ts';
 import { type Caller, FileTree } from './tree.ts';
 import { createFSEvent, createStatWatcher, type WatchTools } from './watchers.ts';
+
+const { O_CREAT, O_EXCL, O_RDWR } = constants;
 
 /** What the file system needs from its process. */
 export type FileUser = Pick<Runtime, 'library' | 'loop' | 'process' | 'outputs'>;
@@ -53,18 +56,31 @@ function createBindings(user: FileUser, host: ProcessHost, project: Pick<Project
     void disk.delay(operation).then(loop.delayed('FSReqCallback', then));
   const requests = new Requests(disk.immediate, awaitDisk);
   const content = contentCalls(tree, descriptors);
+  const { readWhole, writeWhole, ...contentFunctions } = content;
   const tools: WatchTools = { loop, awaitDisk, ended: host.ended };
   const calls = requests.offerAll({
-    ...content,
+    ...contentFunctions,
     ...attributeCalls(tree, descriptors, files),
     ...nameCalls(tree, host.random),
     *openFileHandle(path: PathArgument, flags: number, mode: number) {
-      return new NativeFileHandle(yield* content.open(path, flags, mode), content, requests);
+      return new NativeFileHandle(content, requests, yield* content.open(path, flags, mode));
+    },
+    *mkstemp(prefix: PathArgument, encoding: unknown, request: unknown) {
+      const path = temporaryPath(prefix, host.random);
+      const call = { syscall: 'mkstemp', path: `${decodePath(prefix)}XXXXXX` };
+      const fd = yield* step('write', call, () => descriptors.open(path, O_RDWR | O_CREAT | O_EXCL, 0o600));
+      return [
+        encoded(path, encoding),
+        request === kUsePromises ? new NativeFileHandle(content, requests, fd) : fd,
+      ];
     },
   });
   const fs = {
     ...calls,
     ...copyingCalls(() => library.require('fs'), caller.cwd),
+    ReadFileJob: requests.job(readWhole),
+    WriteFileJob: requests.job(writeWhole),
+    FileHandle: bindClass(NativeFileHandle, content, requests),
     FSReqCallback,
     kUsePromises,
     kFsStatsFieldsNumber: 18,

@@ -3,7 +3,7 @@ import { constants } from 'node:fs';
 import { posix } from 'node:path';
 import type { Random } from '../../../protocols/host.ts';
 import { decodePath, encoded, type PathArgument } from './arguments.ts';
-import { errno } from './errors.ts';
+import { Errno, errno } from './errors.ts';
 import { type Requests, type Steps, step } from './requests.ts';
 import type { ExistingPath, FileTree } from './tree.ts';
 
@@ -18,6 +18,10 @@ const change = <T>(syscall: string, path: PathArgument, run: (path: string) => T
   step('write', { syscall, path: decodePath(path) }, () => run(decodePath(path)));
 const look = <T>(syscall: string, path: PathArgument, run: (path: string) => T) =>
   step('read', { syscall, path: decodePath(path) }, () => run(decodePath(path)));
+
+export const temporaryPath = (prefix: PathArgument, random: Random): string =>
+  decodePath(prefix) +
+  Array.from({ length: 6 }, () => letters[random.below(letters.length, 'mkdtemp')]).join('');
 
 export function nameCalls(tree: FileTree, random: Random) {
   /** Returns the first folder that it has created. */
@@ -42,6 +46,34 @@ export function nameCalls(tree: FileTree, random: Random) {
     yield* change('rm', path, (given) => tree.rmdir(given));
   }
 
+  /** A symbolic link may lead to a folder, too. */
+  function leadsToFolder({ path }: ExistingPath): boolean {
+    try {
+      return tree.existing(path).inode.isFolder;
+    } catch (error) {
+      if (error instanceof Errno) return false;
+      throw error;
+    }
+  }
+
+  /** Lists folder after folder, breadth first. With types, Node also wants to know how many names each folder has. */
+  function* readdirRecursive(path: PathArgument, encoding: unknown, withTypes: boolean): Steps<unknown[]> {
+    const folders = [''];
+    const [names, types, counts]: [unknown[], unknown[], number[]] = [[], [], []];
+    for (const folder of folders) {
+      const place = folder === '' ? path : posix.join(decodePath(path), folder);
+      const entries = yield* look('scandir', place, (given) => tree.list(tree.existing(given)));
+      counts.push(entries.length);
+      for (const entry of entries) {
+        const relative = posix.join(folder, posix.basename(entry.path));
+        names.push(withTypes ? nameOf(entry, encoding) : encoded(relative, encoding));
+        types.push(typeOf(entry));
+        if (leadsToFolder(entry)) folders.push(relative);
+      }
+    }
+    return withTypes ? [names, types, counts, folders.map((folder) => encoded(folder, encoding))] : names;
+  }
+
   const withTwoPaths = (syscall: 'rename' | 'link' | 'symlink') => (from: PathArgument, to: PathArgument) => {
     const call = { syscall, path: decodePath(from), dest: decodePath(to) };
     return step('write', call, () => tree[syscall](call.path, call.dest));
@@ -60,8 +92,7 @@ export function nameCalls(tree: FileTree, random: Random) {
       ),
     mkdtemp: (prefix: PathArgument, encoding: unknown) =>
       change('mkdtemp', `${decodePath(prefix)}XXXXXX`, () => {
-        const suffix = Array.from({ length: 6 }, () => letters[random.below(letters.length, 'mkdtemp')]);
-        const path = decodePath(prefix) + suffix.join('');
+        const path = temporaryPath(prefix, random);
         tree.mkdir(path, 0o700);
         return encoded(path, encoding);
       }),
@@ -71,6 +102,7 @@ export function nameCalls(tree: FileTree, random: Random) {
         const names = entries.map((entry) => nameOf(entry, encoding));
         return withTypes ? [names, entries.map(typeOf)] : names;
       }),
+    readdirRecursive,
     readlink: (path: PathArgument, encoding: unknown) =>
       look('readlink', path, (given) => {
         const { inode } = tree.existing(given, false);

@@ -25,6 +25,9 @@ export const kUsePromises = Symbol('fs_use_promises_symbol');
 /** Node passes an instance of this class as an argument if it wants a callback. */
 export class FSReqCallback {
   oncomplete!: (error: unknown, result?: unknown) => void;
+
+  /** The disk has always begun with a request, so it is too late for this. */
+  cancel(): void {}
 }
 
 /** Calls `then` as an event of the process when the disk has had the time for an operation. Until then, the process keeps running. */
@@ -60,6 +63,24 @@ export class Requests {
     const entries = Object.entries<(...args: never[]) => Steps<unknown>>(operations);
     const offered = entries.map(([name, operation]) => [name, this.offer(operation)]);
     return Object.fromEntries(offered) as Record<K, (...args: unknown[]) => unknown>;
+  }
+
+  /** Makes a class of a binding, whose instances perform an operation once, and pass its results to `ondone`. */
+  job(operation: (...args: never[]) => Steps<unknown[]>): unknown {
+    const inTime = this.#inTime.bind(this);
+    return class Job {
+      ondone!: (error: unknown, ...results: unknown[]) => void;
+      readonly #steps: Steps<unknown[]>;
+
+      constructor(...args: never[]) {
+        this.#steps = operation(...args);
+      }
+
+      run(): void {
+        const succeed = (results: unknown[]) => this.ondone(null, ...results);
+        inTime(this.#steps, this.#steps.next(), succeed, (error) => this.ondone(error));
+      }
+    };
   }
 
   atOnce<T>(steps: Steps<T>): T {

@@ -2,6 +2,7 @@
 import type { Global } from '../realm/intrinsics.ts';
 import { adaptDate, adaptSharedDates } from './date.ts';
 import { adaptIntl } from './locale.ts';
+import { adaptTemporal } from './temporal.ts';
 import { timeZoneOf } from './time-zone.ts';
 
 /** The simulated time, randomness and time zone that replace the real ones. */
@@ -22,6 +23,7 @@ export function adaptIntrinsics(global: Global, { now, random, timeZone }: Intri
   zoneOf();
   adaptDate(global, now, zoneOf);
   adaptIntl(global, now, zoneOf);
+  adaptTemporal(global, now, zoneOf);
   global.Math.random = random;
   Object.assign(global, { WeakRef: StrongRef, FinalizationRegistry: IdleRegistry });
   compileAtOnce(Reflect.get(global, 'WebAssembly'));

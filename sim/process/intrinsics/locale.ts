@@ -20,6 +20,12 @@ const methods = [
   ['String', 'toLocaleUpperCase', 0],
 ] as const;
 
+/** The classes of `Temporal` whose text does not depend on the time zone of the process. */
+const temporals = [
+  ...['Duration', 'PlainDate', 'PlainDateTime', 'PlainMonthDay', 'PlainTime', 'PlainYearMonth'],
+  'ZonedDateTime',
+];
+
 /** V8 falls back on the real locale if it knows none of the wanted ones. */
 const withFallback = (locales: Untyped): unknown =>
   isReal ? locales : locales === undefined ? locale : [...Intl.getCanonicalLocales(locales), locale];
@@ -44,6 +50,8 @@ export function adaptIntl(global: Global, now: () => number, zoneOf: () => TimeZ
   for (const name of ['toLocaleString', 'toLocaleDateString', 'toLocaleTimeString']) {
     adapt(global.Date.prototype, name, inZone);
   }
+  const { Temporal } = global as Untyped;
+  if (Temporal !== undefined) adapt(Temporal.Instant.prototype, 'toLocaleString', inZone);
   adapt(global.Intl, 'DateTimeFormat', inZone);
   formatNow(global.Intl.DateTimeFormat.prototype, now);
   if (isReal) return;
@@ -51,6 +59,8 @@ export function adaptIntl(global: Global, now: () => number, zoneOf: () => TimeZ
     Object.assign(args, { [position]: withFallback(args[position]) });
   for (const name of services) adapt(global.Intl, name, at(0));
   for (const [owner, name, position] of methods) adapt(global[owner].prototype, name, at(position));
+  if (Temporal !== undefined)
+    for (const name of temporals) adapt(Temporal[name].prototype, 'toLocaleString', at(0));
 }
 
 /** Without an argument, a format shows the current time. */

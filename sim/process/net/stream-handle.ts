@@ -63,6 +63,11 @@ export abstract class StreamHandle extends LoopHandle {
     return 0;
   }
 
+  /** An HTTP agent asks this before it uses a connection again. */
+  hasPendingRead(): boolean {
+    return this.#inbox.length > 0;
+  }
+
   useUserBuffer(buffer: Uint8Array): void {
     this.#userBuffer = buffer;
   }

@@ -80,6 +80,13 @@ export class LoopHandle {
     return this.#asyncId;
   }
 
+  /** An HTTP agent calls these two when it uses a connection again. The handle keeps its id. */
+  asyncReset(): void {}
+
+  getProviderType(): number {
+    return 0;
+  }
+
   ref(): void {
     this.#reference.ref();
   }

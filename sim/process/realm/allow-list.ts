@@ -1,5 +1,5 @@
 /**
- * Every built-in module, member and global variable of Node 20, 22 and 24. A process gets Node's own version of a member only if it
+ * Every built-in module, member and global variable of Node 20, 22, 24 and 26. A process gets Node's own version of a member only if it
  * is listed as pure. Whatever is not listed is refused when it is called, and makes a test fail until someone has looked at it.
  * Names are separated by spaces.
  */
@@ -26,24 +26,34 @@ const webStreams = `ReadableStream ReadableStreamDefaultReader ReadableStreamBYO
 const performanceClasses = `Performance PerformanceEntry PerformanceMark PerformanceMeasure PerformanceObserver
   PerformanceObserverEntryList PerformanceResourceTiming`;
 
-/**
- * The global variables of Node. The globals of JavaScript itself belong to the context of the process, and are not
- * listed.
- */
+export const namesIn = (list = ''): string[] => list.match(/\S+/g) ?? [];
+
+/** The global variables of JavaScript itself, and V8's `gc`. Each context has its own; `intrinsics/` adapts those that need it. */
+export const languageGlobals: Set<string> = new Set(
+  namesIn(`globalThis undefined NaN Infinity eval isFinite isNaN parseFloat parseInt decodeURI decodeURIComponent encodeURI
+    encodeURIComponent escape unescape Object Function Boolean Symbol Number BigInt String RegExp Array Map Set WeakMap WeakSet WeakRef
+    FinalizationRegistry Iterator Promise Proxy Reflect JSON Math Date Temporal Intl Atomics WebAssembly DisposableStack
+    AsyncDisposableStack Error AggregateError EvalError RangeError ReferenceError SuppressedError SyntaxError TypeError URIError
+    ArrayBuffer SharedArrayBuffer DataView Int8Array Int16Array Int32Array Uint8Array Uint8ClampedArray Uint16Array Uint32Array
+    BigInt64Array BigUint64Array Float16Array Float32Array Float64Array console gc`),
+);
+
+/** The global variables that Node adds. */
 export const globals: AllowListEntry = {
   simulated: `process global console setTimeout clearTimeout setInterval clearInterval setImmediate clearImmediate performance crypto
     fetch WebSocket navigator BroadcastChannel MessageChannel MessagePort CompressionStream DecompressionStream
-    structuredClone FormData Headers Request Response CloseEvent EventSource ${performanceClasses}`,
+    structuredClone FormData Headers Request Response CloseEvent ErrorEvent EventSource localStorage sessionStorage
+    ${performanceClasses}`,
   pure: `Buffer URL URLSearchParams URLPattern DOMException AbortController AbortSignal Event EventTarget CustomEvent MessageEvent
     TextEncoder TextDecoder atob btoa queueMicrotask Blob File Crypto CryptoKey
-    SubtleCrypto ${webStreams}`,
+    SubtleCrypto QuotaExceededError Storage ${webStreams}`,
   refused: 'Navigator',
 };
 
 const withSync = (names: string): string => names.replace(/\S+/g, '$& $&Sync');
 
-const fileOperations = `access appendFile chmod chown copyFile cp glob lchmod lchown link lstat lutimes mkdir mkdtemp open opendir
-  readdir readFile readlink realpath rename rm rmdir stat statfs symlink truncate unlink utimes writeFile`;
+const fileOperations = `access appendFile chmod chown copyFile cp glob lchmod lchown link lstat lutimes mkdir mkdtemp mkstemp open
+  opendir readdir readFile readlink realpath rename rm rmdir stat statfs symlink truncate unlink utimes writeFile`;
 
 const dns: AllowListEntry = {
   simulated: `lookup lookupService Resolver getServers setServers getDefaultResultOrder setDefaultResultOrder resolve resolve4 resolve6
@@ -75,7 +85,6 @@ const inspector: AllowListEntry = {
   simulated: 'url close console',
   refused: 'open waitForDebugger Session Network NetworkResources DOMStorage',
   instead: 'to debug a program, replay its seed with node --inspect-brk',
-  isAvoided: true,
 };
 
 const compressors =
@@ -115,18 +124,18 @@ export const modules: Readonly<Record<string, AllowListEntry>> = {
     simulated: 'createHook',
     pure: 'AsyncLocalStorage AsyncResource asyncWrapProviders executionAsyncId executionAsyncResource triggerAsyncId',
   },
-  buffer: { pure: 'Buffer SlowBuffer transcode isUtf8 isAscii btoa atob Blob File resolveObjectURL' },
+  buffer: {
+    pure: 'Buffer SlowBuffer transcode isUtf8 isAscii isLatin1 btoa atob Blob File resolveObjectURL',
+  },
   child_process: {
     simulated: 'exec',
     refused: '_forkChild ChildProcess execFile execFileSync execSync fork spawn spawnSync',
     instead: asMachine,
-    isAvoided: true,
   },
   cluster: {
     simulated: 'workers settings setupPrimary setupMaster _events _maxListeners',
     refused: 'Worker fork disconnect',
     instead: 'run the program of a worker directly, on several machines (count:)',
-    isAvoided: true,
   },
   constants: {},
   crypto: {
@@ -141,7 +150,10 @@ export const modules: Readonly<Record<string, AllowListEntry>> = {
     refused: 'setEngine setFips secureHeapUsed',
   },
   dgram: { simulated: '_createSocketHandle createSocket Socket' },
-  diagnostics_channel: { simulated: 'channel hasSubscribers subscribe tracingChannel unsubscribe Channel' },
+  diagnostics_channel: {
+    simulated:
+      'channel hasSubscribers subscribe tracingChannel unsubscribe Channel boundedChannel BoundedChannel',
+  },
   dns,
   'dns/promises': dns,
   domain: {
@@ -154,10 +166,17 @@ export const modules: Readonly<Record<string, AllowListEntry>> = {
     pure: `addAbortListener once on getEventListeners getMaxListeners setMaxListeners listenerCount init EventEmitter
       EventEmitterAsyncResource`,
   },
+  ffi: {
+    refused: `DynamicLibrary dlopen dlclose dlsym exportArrayBuffer exportArrayBufferView exportString exportBuffer getCurrentEventLoop
+      getRawPointer toString toArrayBuffer toBuffer types
+      ${'Int8 Uint8 Int16 Uint16 Int32 Uint32 Int64 Uint64 Float32 Float64'.replace(/\S+/g, 'get$& set$&')}`,
+    instead: 'use a build of the library in WebAssembly',
+    isAvoided: true,
+  },
   fs: {
     simulated: `${withSync(`${fileOperations} close exists fchmod fchown fdatasync fstat fsync ftruncate futimes read readv write writev`)}
-      mkdtempDisposableSync createReadStream createWriteStream openAsBlob watch watchFile unwatchFile Dir ReadStream WriteStream
-      FileReadStream FileWriteStream Utf8Stream promises`,
+      mkdtempDisposableSync createReadStream createWriteStream openAsBlob openAsBlobSync watch watchFile unwatchFile Dir ReadStream
+      WriteStream FileReadStream FileWriteStream Utf8Stream promises`,
     pure: 'Dirent Stats _toUnixTimestamp',
   },
   'fs/promises': { simulated: `${fileOperations} mkdtempDisposable watch` },
@@ -165,7 +184,7 @@ export const modules: Readonly<Record<string, AllowListEntry>> = {
     simulated:
       'Agent ClientRequest Server createServer get request globalAgent setMaxIdleHTTPParsers setGlobalProxyFromEnv WebSocket',
     pure: `_connectionListener METHODS STATUS_CODES IncomingMessage OutgoingMessage ServerResponse validateHeaderName validateHeaderValue
-      isValidHeaderName isValidHeaderValue CloseEvent MessageEvent`,
+      isValidHeaderName isValidHeaderValue CloseEvent MessageEvent websocketMask websocketUnmask`,
   },
   http2: {
     simulated: 'connect createServer createSecureServer performServerHandshake',
@@ -212,7 +231,7 @@ export const modules: Readonly<Record<string, AllowListEntry>> = {
   },
   sea: { pure: 'isSea', refused: 'getAsset getRawAsset getAssetAsBlob getAssetKeys' },
   sqlite: {
-    refused: 'DatabaseSync StatementSync Session backup',
+    refused: 'Database DatabaseSync Statement StatementSync Session backup',
     instead: 'use Postgres as a service of the scenario, or a SQLite in WebAssembly, such as sql.js',
     isAvoided: true,
   },
@@ -252,7 +271,6 @@ export const modules: Readonly<Record<string, AllowListEntry>> = {
     simulated: 'isatty',
     refused: 'ReadStream WriteStream',
     instead: 'use process.stdin and process.stdout',
-    isAvoided: true,
   },
   url: {
     simulated: 'pathToFileURL',
@@ -272,7 +290,7 @@ export const modules: Readonly<Record<string, AllowListEntry>> = {
       'deserialize getHeapStatistics getHeapSpaceStatistics getHeapCodeStatistics setFlagsFromString startupSnapshot',
     pure: 'serialize Serializer Deserializer DefaultSerializer DefaultDeserializer cachedDataVersionTag',
     refused: `getHeapSnapshot writeHeapSnapshot setHeapSnapshotNearHeapLimit getCppHeapStatistics takeCoverage stopCoverage promiseHooks
-      queryObjects GCProfiler isStringOneByteRepresentation startCpuProfile`,
+      queryObjects GCProfiler isStringOneByteRepresentation startCpuProfile startHeapProfile setHeapProfileNearHeapLimit`,
   },
   vm: {
     simulated: 'Script createScript createContext runInNewContext runInThisContext compileFunction',
@@ -292,11 +310,10 @@ export const modules: Readonly<Record<string, AllowListEntry>> = {
   },
   zlib: {
     simulated: `${compressors} ${compressors.replace(/\S+/g, 'create$&')} ${compressions}`,
-    pure: `${compressions.replace(/\S+/g, '$&Sync')} crc32 codes`,
+    pure: `${compressions.replace(/\S+/g, '$&Sync')} crc32 crc32c codes`,
+    refused: `ZipEntry ZipFile ZipBuffer createZipArchive createZipArchiveSync zipFiles getMaxZipContentSize setMaxZipContentSize`,
   },
 };
 
 /** Each process builds these from nothing, so they have no member of Node's. */
 export const handMade: readonly string[] = ['process', 'console'];
-
-export const namesIn = (list = ''): string[] => list.match(/\S+/g) ?? [];

@@ -2,9 +2,10 @@
 import { originalOf, unguarded } from '../../guards/guards.ts';
 import { insteadDefault, unsupported } from '../../guards/unsupported.ts';
 import { nodeInternals } from '../node-library.ts';
-import { type AllowListEntry, globals, handMade, modules, namesIn } from './allow-list.ts';
+import { type AllowListEntry, globals, handMade, languageGlobals, modules, namesIn } from './allow-list.ts';
 import { type Global, mainGlobal } from './intrinsics.ts';
 import { watch } from './shared-objects.ts';
+import { ownNames } from './start-up.ts';
 
 /** Gives a member to the module of one process. */
 type Step = (module: object) => void;
@@ -41,10 +42,21 @@ export function completeModule(name: string, simulated: object | undefined): obj
       unguarded(() => planFor(name, entry, real ?? {}, module)),
     );
   for (const step of plans.get(name)!) step(module);
-  if (modules[name] !== undefined) return module;
+  if (!entry.isAvoided || entry.simulated !== undefined || entry.pure !== undefined) return module;
+  // All of this module is refused, and without loading it there is no telling which members it has.
   return new Proxy(module, {
-    get: (_, key) => (key === 'then' ? undefined : refusal(`node:${name}`, entry)),
+    get: (_, key) =>
+      key in module || typeof key === 'symbol' || key === 'then' || key === '__esModule'
+        ? Reflect.get(module, key)
+        : refusalFor(`${name}.${key}`, entry, undefined),
   });
+}
+
+/** Gives the `process` of a thread a refusal for each function of the real one that it lacks. */
+export function refuseMissing(process: object): void {
+  for (const name of ownNames().process) {
+    if (!(name in process)) defineLazy(process, name, () => refusal(`process.${name}`, {}), true);
+  }
 }
 
 /** The names of the members of a module. */
@@ -167,18 +179,18 @@ function defineLazy(owner: object, key: string, create: () => unknown, enumerabl
   Reflect.defineProperty(owner, key, { get, set, configurable: true, enumerable });
 }
 
-const [simulatedGlobals, pureGlobals] = [namesIn(globals.simulated), new Set(namesIn(globals.pure))];
-const nodeGlobals = [...simulatedGlobals, ...pureGlobals, ...namesIn(globals.refused)].filter(
-  (name) => name in mainGlobal,
-);
+const pureGlobals = new Set(namesIn(globals.pure));
+const listedGlobals = [...namesIn(globals.simulated), ...pureGlobals].filter((name) => name in mainGlobal);
 const enumerableGlobals = new Set(Object.keys(mainGlobal));
 
 /**
- * Adds Node's global variables to a new context.
+ * Adds Node's global variables to a new context. Those that are not listed are refused, even if JavaScript itself has brought them.
  * @param simulated those that the process simulates; getters are called on first use
  */
 export function completeGlobals(global: Global, simulated: object): void {
-  for (const name of new Set([...nodeGlobals, ...Object.keys(simulated)])) {
+  const { language, globals: ofNode } = ownNames();
+  const unknown = language.filter((name) => !languageGlobals.has(name));
+  for (const name of new Set([...listedGlobals, ...ofNode, ...unknown, ...Object.keys(simulated)])) {
     const create = () => {
       if (name in simulated) return Reflect.get(simulated, name);
       return pureGlobals.has(name) ? shared(mainGlobal, name) : refusalFor(name, globals, undefined);

@@ -40,10 +40,13 @@ const arrays = [
 const classes = [
   ...['Object', 'Function', 'Array', 'Promise', 'Date', 'RegExp', 'Map', 'Set', 'WeakMap', 'WeakSet'],
   ...['ArrayBuffer', 'SharedArrayBuffer', 'DataView', ...arrays.map((name) => `${name}Array`), ...errors],
+  // The times of files.
+  ...('Temporal' in mainGlobal ? ['Temporal.Instant'] : []),
 ];
 
 type Class = { readonly prototype: object };
-const classIn = (global: object, name: string): Class => Reflect.get(global, name);
+const classIn = (global: object, name: string): Class =>
+  name.split('.').reduce<Untyped>((owner, key) => owner[key], global);
 
 /** The name of the class, by its prototype in any realm. */
 const names = new WeakMap<object, string>();

@@ -32,6 +32,11 @@ const getters = Object.entries<Getter>({
       },
     }),
   ...('navigator' in globalThis && { navigator: createNavigator }),
+  ...('sessionStorage' in globalThis && {
+    // Node has it only if the command line names a file for it.
+    localStorage: () => undefined,
+    sessionStorage: (library) => library.evaluate('internal/webstorage').sessionStorage,
+  }),
 });
 
 function createNavigator(library: NodeLibrary): object {

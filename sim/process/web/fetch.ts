@@ -11,6 +11,7 @@ const classes = [
   'Response',
   'WebSocket',
   'CloseEvent',
+  'ErrorEvent',
   'EventSource',
 ].filter((name) => name in globalThis);
 

@@ -1,7 +1,7 @@
 /** The binding `http_parser`: Node's own parser, and a list of connections that measures timeouts in virtual time. */
 import type { Clock } from '../../../protocols/host.ts';
 import type { ProcessHost } from '../../world/process-host.ts';
-import { derive, nodeInternals, type Untyped } from '../node-library.ts';
+import { bindClass, derive, nodeInternals, type Untyped } from '../node-library.ts';
 
 /** How far the request on a connection has come. */
 interface Progress {
@@ -114,6 +114,6 @@ export function createParserBinding(clock: Pick<Clock, 'elapsed'>, host: Process
   HTTPParser.prototype = Parser.prototype;
   return derive(real, {
     HTTPParser: Object.setPrototypeOf(HTTPParser, Parser),
-    ConnectionsList: ConnectionsList.bind(undefined, clock),
+    ConnectionsList: bindClass(ConnectionsList, clock),
   });
 }

@@ -12,7 +12,7 @@ export function httpPart({ host, loop, library }: SocketProcess): LibraryPart {
     return new RealDate(loop.clock.now());
   }
   return {
-    copies: /^(https?|_http_\w+)$/,
+    copies: /^(https?|_http_\w+|internal\/http\/\w+)$/,
     modules: { 'internal/http': () => library.evaluate('internal/http', { Date: MachineDate }) },
     bindings: { http_parser: () => createParserBinding(loop.clock, host) },
   };

@@ -3,7 +3,7 @@ import { EventEmitter } from 'node:events';
 import type http from 'node:http';
 import type { SocketProcess } from '../net/system.ts';
 import { Unanswered } from '../net/unanswered.ts';
-import type { Untyped } from '../node-library.ts';
+import { nodeInternals, type Untyped } from '../node-library.ts';
 
 interface Served {
   readonly request: http.IncomingMessage;
@@ -49,6 +49,12 @@ function watchBody(request: http.IncomingMessage): Pick<Answered, 'body'> {
   Object.defineProperty(request, 'push', { value: push, writable: true, configurable: true });
   return seen;
 }
+
+/** Node 26 has moved the parts of `http`. */
+const idOf = (part: string): string =>
+  `internal/http/${part}` in nodeInternals().binding('builtins').natives
+    ? `internal/http/${part}`
+    : `_http_${part}`;
 
 /** Returns a function that logs a request which Node does not publish. */
 export function observeRequests({ host, library }: SocketProcess): (request: Answered) => void {
@@ -105,8 +111,8 @@ export function observeRequests({ host, library }: SocketProcess): (request: Ans
   });
   library.add({
     modules: {
-      ...after('_http_server', observeServers),
-      ...after('_http_client', ({ ClientRequest }) => {
+      ...after(idOf('server'), observeServers),
+      ...after(idOf('client'), ({ ClientRequest }) => {
         observeClients(ClientRequest);
         // Both the undici in Node and the package from npm load `http`, so this is reached before either is used.
         observeUndici();

@@ -1,6 +1,6 @@
 /** The module `http2` of a simulated process: Node's own, on a simulated binding. The real one writes from the real event loop. */
 import type { SocketProcess } from '../../net/system.ts';
-import { derive, type LibraryPart } from '../../node-library.ts';
+import { bindClass, derive, type LibraryPart, type Untyped } from '../../node-library.ts';
 import { type Callbacks, callbackNames } from './callbacks.ts';
 import { FilePart, StreamPipe } from './file-pipe.ts';
 import { Http2Session } from './session.ts';
@@ -11,19 +11,24 @@ export function http2Part(system: SocketProcess, answered: Callbacks['answered']
   function setCallbackFunctions(...functions: unknown[]): void {
     for (const [index, name] of callbackNames.entries()) Reflect.set(callbacks, name, functions[index]);
   }
-  function FileHandle(fd: number, offset: number, length: number): FilePart {
-    return new FilePart(system.library.require('fs'), fd, offset, length);
-  }
+  /** Only `http2` asks for a handle to a part of a file. */
+  const withParts: ProxyHandler<Untyped> = {
+    construct: (Whole, [fd, offset, length]) =>
+      offset === undefined ? new Whole(fd) : new FilePart(system.library.require('fs'), fd, offset, length),
+  };
   return {
     copies: /^(http2|internal\/http2\/.*)$/,
     bindings: {
       http2: (below) =>
         derive(below(), {
-          Http2Session: Http2Session.bind(undefined, system, callbacks),
+          Http2Session: bindClass(Http2Session, system, callbacks),
           Http2Stream,
           setCallbackFunctions,
         }),
-      fs: (below) => derive(below(), { FileHandle }),
+      fs(below) {
+        const fs = below();
+        return derive(fs, { FileHandle: new Proxy(fs.FileHandle, withParts) });
+      },
       stream_pipe: () => ({ StreamPipe }),
     },
   };
