@@ -89,6 +89,10 @@ export async function warnOfChanges(
       warn(`the failure was recorded with ${then.version}, and ${name} is now ${now.version}`);
     }
   }
+  const { node } = process.versions;
+  if (Number.parseInt(failure.node ?? node, 10) !== Number.parseInt(node, 10)) {
+    warn(`the failure was recorded on Node ${failure.node}, and this is Node ${node}, so the run may differ`);
+  }
   if (failure.version !== version()) {
     warn(`the failure was recorded by skerry ${failure.version}, and this is ${version()}`);
   } else if (failure.program.hash !== loaded.programHash) {
@@ -175,6 +179,8 @@ function withOutcome({ draws, necessity, ...kept }: KeptShrunk, outcome: Outcome
 
 function differences({ failure, loaded }: NamedRun, original: Outcome, shrunk?: Outcome): Nondeterminism[] {
   if (failure?.program.hash !== loaded.programHash || failure.version !== version()) return [];
+  // Even a minor version of Node may change what its modules do in a program.
+  if (failure.node !== undefined && failure.node !== process.versions.node) return [];
   const pairs = [
     [failure, original],
     [failure.shrunk, shrunk],

@@ -18,6 +18,8 @@ import type { Servers } from './server-facts.ts';
 export interface Failure {
   /** The version of skerry that wrote the file. */
   readonly version: string;
+  /** The version of Node on which it ran: `24.1.0`. Older files lack it. */
+  readonly node?: string | undefined;
   readonly scenario: {
     /** The name of the scenario in reports: `raft/partition`. */
     readonly name: string;
@@ -135,6 +137,7 @@ const Stored = z.object({
   schema: z.literal(schemaNumber),
   tool: z.literal('skerry'),
   version: word,
+  node: word.optional(),
   scenario: z.object({
     name: word,
     file: word,
@@ -194,7 +197,7 @@ export function failurePath(scenario: string, seed: string, variant?: unknown): 
  * @returns `path`
  */
 export async function writeFailure(
-  failure: Omit<Failure, 'version'>,
+  failure: Omit<Failure, 'version' | 'node'>,
   folder = '.',
   path = failurePath(failure.scenario.name, failure.seed),
 ): Promise<string> {
@@ -203,6 +206,7 @@ export async function writeFailure(
     schema: schemaNumber,
     tool: 'skerry',
     version: version(),
+    node: process.versions.node,
     ...rest,
     ...(shrunk !== undefined && { shrunk: packShrunk(shrunk) }),
   };

@@ -1,9 +1,9 @@
 /** The entries of `machines` that run ordinary Node programs, as roles. */
 import type { Host } from '../../protocols/host.ts';
 import type { Role } from '../../protocols/protocol.ts';
-import { loadProgram } from '../process/process.ts';
 import type { ProgramSpec } from '../scenario/machines/spec.ts';
 import type { ProcessHost } from '../world/process-host.ts';
+import { loadOnTestedNode } from './self-test.ts';
 
 /**
  * Loads the program of an entry, and the version that it is upgraded to.
@@ -19,7 +19,7 @@ export async function loadVersions(name: string, spec: ProgramSpec, folder: stri
 }
 
 export async function loadRole(name: string, spec: ProgramSpec, folder: string) {
-  const { start, module } = await loadProgram(spec.run, folder);
+  const { start, module } = await loadOnTestedNode(spec.run, folder);
   const program = () => (host: Host<never>) =>
     void start(host as ProcessHost, { argv: spec.args, env: spec.env, ...endingOf(spec) });
   const role: Role = {

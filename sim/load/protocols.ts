@@ -89,8 +89,8 @@ async function nodeProgram(
     const { loadExecutable } = await import('./real-time.ts');
     return loadExecutable(path, from);
   }
-  const { loadProgram } = await import('../process/process.ts');
-  return loadProgram(path, from);
+  const { loadOnTestedNode } = await import('./self-test.ts');
+  return loadOnTestedNode(path, from);
 }
 
 /** Whether Node runs the file: because a script says so in its first line, or else because of its name. */

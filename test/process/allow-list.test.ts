@@ -51,7 +51,9 @@ test('every module, member and global variable is simulated, pure or refused', (
 test('every global variable is recognized as JavaScript’s or as Node’s', () => {
   const { language, globals: ofNode } = ownNames();
   expect(language.filter((name) => !languageGlobals.has(name))).toEqual([]);
-  expect(offered().globalThis!.filter((name) => !ofNode.includes(name))).toEqual([]);
+  // Node 26 adds `DOMException` to its global object in C++.
+  const recognized = [...ofNode, 'DOMException'];
+  expect(offered().globalThis!.filter((name) => !recognized.includes(name))).toEqual([]);
 });
 
 test('a process gets what the list says, and of Node’s own functions only the pure ones', async () => {
