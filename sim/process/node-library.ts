@@ -5,6 +5,7 @@
  */
 import { Session } from 'node:inspector';
 import { compileFunction, runInThisContext } from 'node:vm';
+import { unguarded } from '../guards/guards.ts';
 import { knownNodes } from '../installation.ts';
 import { closeGaps, knownBindings } from './gaps.ts';
 
@@ -163,7 +164,8 @@ export class NodeLibrary {
       // A real module is not remembered: a later part may replace it.
       return this.#parts.some(({ copies }) => copies?.test(id))
         ? this.evaluate(id)
-        : nodeInternals().require(id);
+        : // Some use randomness while they load, which happens once and is no part of any run.
+          unguarded(() => nodeInternals().require(id));
     }
     const exports = create();
     this.#modules.set(id, { exports });

@@ -89,7 +89,7 @@ test('the compiled command gives the same runs as the sources, whatever its fold
   expect(found.filter((line) => here.includes(line)).sort()).toEqual(here.sort());
 });
 
-const others = [20, 22, 24].filter((version) => !process.versions.node.startsWith(`${version}.`));
+const others = [20, 22, 24, 26].filter((version) => !process.versions.node.startsWith(`${version}.`));
 
 describe.each(others)('Node %i', (version) => {
   test('gives the same runs', { timeout: 600_000 }, async () => {

@@ -53,6 +53,10 @@ const sources: [what: string, task: () => unknown][] = [
   ['timers.promises.setTimeout', () => delay(1)],
 ];
 
+// Node 26 has it.
+const { Now = {} } = Reflect.get(globalThis, 'Temporal') ?? {};
+for (const name of Object.getOwnPropertyNames(Now)) sources.push([`Temporal.Now.${name}`, () => Now[name]()]);
+
 test.each(sources)('%s is out of bounds in a slice, and nowhere else', (what, task) => {
   const { guards, reports } = held();
   expect(() => within(guards, task)).toThrow(NondeterminismError);

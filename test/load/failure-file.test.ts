@@ -69,8 +69,9 @@ test('a failure file can be read back', async () => {
   const written = failure();
   const path = await writeFailure(written, folder);
   expect(path).toBe(join('.skerry', 'failures', 'locks-lease-42.json'));
-  const { version, ...read } = await readFailure(join(folder, path));
+  const { version, node, ...read } = await readFailure(join(folder, path));
   expect(read).toEqual(written);
+  expect(node).toBe(process.versions.node);
   expect(version).toMatch(/^\d+\.\d+\.\d+/);
   expect(await readdir(dirname(join(folder, path)))).toEqual(['locks-lease-42.json']);
   const { shrunk: _, ...whole } = written;

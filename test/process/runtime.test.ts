@@ -1,11 +1,13 @@
 /** What a comparison with real Node cannot show: that a process depends on its seed, and on nothing else. */
 import { executionAsyncId } from 'node:async_hooks';
 import { execFile } from 'node:child_process';
+import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { expect, test } from 'vitest';
 import { assertBody, type BodyOptions } from '../../sim/main.ts';
 import { checkBody } from '../../sim/testing/body.ts';
+import { printedBy, projectOf } from './projects.ts';
 
 const program = (name: string) => fileURLToPath(new URL(`fixtures/runtime/${name}.mjs`, import.meta.url));
 
@@ -74,3 +76,16 @@ test.each([
   const { outcomes } = await checkBody('refused', { machines, seeds: 1 }, (world) => world.sleep('1s'));
   expect(outcomes[0]?.unsupported).toMatchObject({ capability });
 });
+
+// Before Node 26, there is nothing to test.
+if ('Temporal' in globalThis)
+  test('all of Temporal.Now follows the clock and the time zone of the process', async () => {
+    const main = `process.env.TZ = 'Asia/Tokyo';
+      await new Promise((resolve) => setTimeout(resolve, 2500));
+      const names = ['instant', 'zonedDateTimeISO', 'plainDateTimeISO', 'plainDateISO', 'plainTimeISO'];
+      for (const name of names) console.log(Temporal.Now[name]().toString({ smallestUnit: 'second' }));`;
+    expect(await printedBy(join(projectOf({ 'main.mjs': main }), 'main.mjs'))).toEqual([
+      ...['2026-01-01T00:00:02Z', '2026-01-01T09:00:02+09:00[Asia/Tokyo]', '2026-01-01T09:00:02'],
+      ...['2026-01-01', '09:00:02'],
+    ]);
+  });
