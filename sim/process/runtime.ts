@@ -43,7 +43,7 @@ export function createRuntime(host: ProcessHost, options: ProcessOptions, contex
   const process = createEmptyProcess();
   const primordials = { DateNow: () => Math.floor(loop.clock.now()) };
   const library = new NodeLibrary({ process, primordials, globals: context.globals });
-  const loop: EventLoop = new EventLoop(host, library);
+  const loop: EventLoop = new EventLoop(host, library, worker !== undefined);
   const cleanUps: (() => void)[] = [];
   const outputs = worker?.outputs ?? outputsOf(host, options, cleanUps);
   const thread: Thread = { process, loop, outputs, cleanUps };

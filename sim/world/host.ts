@@ -29,6 +29,7 @@ import type { MessageKind, MessageKinds, NetworkCall, Packet, PacketRole } from 
 import type { OutputStream, ProcessHost, SharedRunState } from './process-host.ts';
 import type { ShutdownPolicy } from './shutdown.ts';
 import type { Sockets } from './sockets/api.ts';
+import { orderAfterStall, type Ready } from './stall-order.ts';
 
 /** How much of a line the trace contains. */
 const lineMax = 1000;
@@ -38,7 +39,7 @@ const colour = new RegExp(`${String.fromCharCode(0x1b)}\\[[\\d;]*m`, 'g');
 class SimulatedHost<W extends Wire> implements Host<W>, Omit<ProcessHost, keyof Host> {
   readonly id: HostId;
   readonly peers: readonly HostId[];
-  readonly clock: Clock;
+  readonly clock: SimulatedClock;
   readonly disk: Disk;
   readonly random: Random;
   readonly #incarnation: Incarnation;
@@ -186,6 +187,14 @@ class SimulatedHost<W extends Wire> implements Host<W>, Omit<ProcessHost, keyof 
       before?.();
       handler();
     };
+  }
+
+  afterWork(ms: number, task: () => void): void {
+    this.clock.after(ms, task).isWork = true;
+  }
+
+  orderAfterStall<T extends Ready>(ready: T[]): T[] {
+    return orderAfterStall(this.#incarnation.machine, ready);
   }
 
   print(stream: OutputStream, line: string): void {
@@ -391,6 +400,8 @@ export class SimulatedTimer implements Timer {
    * invalid.
    */
   isCancelled = false;
+  /** Whether it stands for work in the thread pool. */
+  isWork = false;
 
   constructor(incarnation: Incarnation, task: () => void, dueUs: number) {
     this.incarnation = incarnation;
@@ -466,7 +477,7 @@ class SimulatedClock implements Clock {
     });
   }
 
-  after(ms: number, task: () => void): Timer {
+  after(ms: number, task: () => void): SimulatedTimer {
     checkDuration(ms);
     return this.#set(ms, task);
   }

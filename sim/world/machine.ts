@@ -6,7 +6,8 @@
  *    promises never settle and its timers never fire.
  * 2. A kill can come between any two effects of a turn.
  * 3. A program that does not catch a disk error ends, as if it had crashed. An ordinary process may also exit by itself.
- * 4. A paused machine runs no code. Events that become due wait, and are handled in order when it resumes.
+ * 4. A paused machine runs no code. Events that become due wait, and are handled when it resumes. The seed decides in
+ *    which order, within the limits of `stall-order.ts`. The same goes for events that wait for a slow processor.
  * 5. Observers see what an incarnation exposes once more when it ends, even in the middle of a turn. So they have seen
  *    the state behind everything that it sent, and never see a state that only a dead incarnation had.
  */
@@ -21,21 +22,30 @@ import { StoredFiles } from './disk.ts';
 import type { DiskFaultHooks } from './disk-faults.ts';
 import type { Sampler } from './distribution.ts';
 import type { LostWrites } from './events.ts';
-import { handleMessage, replyFailure, startProgram } from './host.ts';
+import { handleMessage, replyFailure, type SimulatedTimer, startProgram } from './host.ts';
 import { Incarnation } from './incarnation.ts';
 import type { Packet } from './packet.ts';
 import type { ListeningPlace, ProgramOutput } from './process-host.ts';
 import type { Service } from './service.ts';
 import type { Shutdown } from './shutdown.ts';
 import type { Storage } from './spec.ts';
+import { orderAfterStall, type Ready } from './stall-order.ts';
 
 /** How long a supervisor waits before it restarts a program that ended because of a disk error. */
 const supervisorUs = 1_000_000;
 
 /** An event that is due but has to wait. */
-interface DeferredEvent {
+interface DeferredEvent extends Ready {
   readonly kind: number;
   readonly payload: unknown;
+}
+
+/** Datagrams count as one connection for each sender, which is how real hosts exchange their messages. */
+function sourceOf(kind: number, payload: unknown): unknown {
+  if (kind === eventKind.socket) return payload;
+  if (kind === eventKind.deliver) return (payload as Packet).from;
+  const isWork = kind === eventKind.disk || (kind === eventKind.timer && (payload as SimulatedTimer).isWork);
+  return isWork ? 'thread pool' : 'timers';
 }
 
 export class Machine implements MachineContext {
@@ -74,6 +84,10 @@ export class Machine implements MachineContext {
   #held: DeferredEvent[] = [];
   /** The events that wait for the processor. */
   #queued: DeferredEvent[] = [];
+  /** How many of them belong to the current iteration of the program's event loop, and have their final order. */
+  #inIteration = 0;
+  /** Whether the last iteration has ended with I/O while timers were due. Node runs those before it looks for more I/O. */
+  #areTimersNext = false;
   /** The loads on the machine. Each returns the processor time that an event takes. */
   readonly #loads = new Set<() => number>();
   #busyUntilUs = 0;
@@ -253,6 +267,8 @@ export class Machine implements MachineContext {
     if (this.paused || this.incarnation === undefined) return;
     this.paused = true;
     this.mayDefer = true;
+    this.#held = this.#takeQueued();
+    this.eventsHeld += this.#held.length;
     this.world.trace('pause', this.index, () => ({}));
     this.world.stateChanged(this.index);
   }
@@ -264,7 +280,7 @@ export class Machine implements MachineContext {
     const held = this.#held;
     this.#held = [];
     this.world.trace('resume', this.index, () => ({ events: held.length }));
-    this.#scheduleNow(held);
+    this.#scheduleNow(orderAfterStall(this, held));
     this.world.stateChanged(this.index);
   }
 
@@ -279,7 +295,7 @@ export class Machine implements MachineContext {
     this.#updateMayDefer();
     return () => {
       this.#loads.delete(load);
-      if (this.#loads.size === 0) this.#catchUp();
+      if (this.#loads.size === 0) this.#scheduleNow(this.#takeQueued());
       this.#updateMayDefer();
     };
   }
@@ -288,7 +304,7 @@ export class Machine implements MachineContext {
   defer(kind: number, payload: unknown): boolean {
     if (this.paused) {
       this.eventsHeld += 1;
-      this.#held.push({ kind, payload });
+      this.#held.push({ kind, payload, source: sourceOf(kind, payload) });
       return true;
     }
     const { nowUs } = this.world.loop;
@@ -298,17 +314,29 @@ export class Machine implements MachineContext {
     if (endUs === nowUs) return false;
     this.#busyUntilUs = endUs;
     this.eventsDelayed += 1;
-    const event = { kind, payload };
-    this.#queued.push(event);
-    if (this.#queued.length === 1) this.world.stateChanged(this.index);
+    const queued = this.#queued;
+    queued.push({ kind, payload, source: sourceOf(kind, payload) });
+    if (queued.length === 1) this.world.stateChanged(this.index);
     this.world.at(endUs, () => {
-      // By now the load may have ended, which schedules all queued events, or the machine may have crashed.
-      if (this.#queued[0] !== event) return;
-      this.#queued.shift();
-      if (!this.paused) this.world.handleDeferred(this.index, kind, payload);
-      else this.defer(kind, payload);
+      // By now the load may have ended, or the machine may have been paused or killed. Each of these takes the queue.
+      if (this.#queued === queued) this.#handleQueued();
     });
     return true;
+  }
+
+  /** The processor has had the time for one more event. */
+  #handleQueued(): void {
+    const queued = this.#queued;
+    if (this.#inIteration === 0) {
+      const ordered = orderAfterStall(this, queued, this.#areTimersNext ? 'timers' : undefined);
+      for (const [index, event] of ordered.entries()) queued[index] = event;
+      this.#inIteration = queued.length;
+    }
+    const { kind, payload, source } = queued.shift()!;
+    this.#inIteration -= 1;
+    this.#areTimersNext =
+      this.#inIteration === 0 && source !== 'timers' && queued.some((event) => event.source === 'timers');
+    this.world.handleDeferred(this.index, kind, payload);
   }
 
   /** Handles a packet that has arrived. Returns false if no code of the program ran. */
@@ -358,23 +386,23 @@ export class Machine implements MachineContext {
     this.service?.ended();
     this.incarnation = undefined;
     this.paused = false;
-    this.#busyUntilUs = 0;
     this.#updateMayDefer();
     const { network } = this.world;
-    for (const { kind, payload } of [...this.#held, ...this.#queued]) {
+    for (const { kind, payload } of [...this.#held, ...this.#takeQueued()]) {
       if (kind === eventKind.deliver) network.discard(payload as Packet);
     }
     this.#held = [];
-    this.#queued = [];
     network.stackOf(this.index).endProgram();
   }
 
-  /** Handles everything that waits for the processor without further delay. */
-  #catchUp(): void {
+  /** Frees the processor, and returns the events that have waited for it. */
+  #takeQueued(): DeferredEvent[] {
     const queued = this.#queued;
     this.#queued = [];
+    this.#inIteration = 0;
+    this.#areTimersNext = false;
     this.#busyUntilUs = 0;
-    this.#scheduleNow(queued);
+    return queued;
   }
 
   /** Schedules events in their order: with equal ties the queue is first in, first out. */

@@ -3,6 +3,7 @@ import type { Host } from '../../protocols/host.ts';
 import type { Disturbances } from './disturbances.ts';
 import type { ShutdownPolicy } from './shutdown.ts';
 import type { Sockets } from './sockets/api.ts';
+import type { Ready } from './stall-order.ts';
 
 /** What the machines of a run share. */
 export interface SharedRunState {
@@ -39,6 +40,10 @@ export interface ProcessHost extends Host<never> {
   uncaught(error: unknown): void;
   /** Adds a function that is called after each event, when all that the event made runnable has run. */
   onTurn(handler: () => void): void;
+  /** Like `clock.after`, for the end of work in the thread pool. After a stall, it need not keep its place among the timers. */
+  afterWork(ms: number, task: () => void): void;
+  /** Draws the order in which a thread handles what has arrived while it was blocked. */
+  orderAfterStall<T extends Ready>(ready: T[]): T[];
   /** Adds a line to the output of the machine. */
   print(stream: OutputStream, line: string): void;
 }

@@ -4,6 +4,9 @@
  *
  * What the world delivers is handled in the same event. Everything else starts an *iteration*, which is an event of its own and
  * lets a little time pass. So messages can arrive between two immediates, and a program that polls with them is no livelock.
+ *
+ * The phase in which a callback blocks the thread decides whether timers or I/O come next, as it does in Node. The seed decides what Node
+ * leaves to chance: the order of sockets after that, whether a timer of 1 ms is due before an immediate, and how fast a worker wakes up.
  */
 import { AsyncResource } from 'node:async_hooks';
 import { runInThisContext } from 'node:vm';
@@ -11,6 +14,7 @@ import type { Host, Timer } from '../../../protocols/host.ts';
 import { expectSlowEvent } from '../../guards/pump.ts';
 import { type RunningThread, setRunning } from '../../guards/running.ts';
 import type { ProcessHost } from '../../world/process-host.ts';
+import type { Ready } from '../../world/stall-order.ts';
 import { ActiveHandles, Handle } from '../active-handles.ts';
 import { type NodeLibrary, nodeInternals, type Untyped } from '../node-library.ts';
 import { ThreadClock } from './clock.ts';
@@ -26,12 +30,16 @@ const runTicks: () => void = realProcess._tickCallback;
  */
 const iterationsPerStep = 256;
 /**
- * The longest that an iteration takes. It is less than the shortest timer, so a single immediate never makes a timer
- * due.
+ * The longest that an iteration takes. It is less than the shortest timer, so a single immediate makes a timer due only
+ * if the seed says so.
  */
 const iterationUsMax = 500;
 /** How long the thread pool takes for one task. */
 const workUs = { min: 20, max: 400 };
+/** The longest that a worker takes to wake up. */
+const wakeUpUsMax = 400;
+/** What arrives within this time may be found by the same poll. */
+const pollMs = 1;
 
 /** The process or worker whose loop it is. */
 export interface LoopOwner extends RunningThread {
@@ -51,6 +59,12 @@ interface Usage {
 }
 
 type Task = () => void;
+
+/** A callback of the poll phase. Each socket is a source, and all other callbacks have one source together. */
+interface Polled extends Ready {
+  readonly resource: AsyncResource;
+  readonly task: Task;
+}
 
 /** The async context of a callback for which Node has no resource. Hooks are not told about it. */
 export class Scope extends AsyncResource {
@@ -79,15 +93,18 @@ export class EventLoop {
   readonly #library: NodeLibrary;
   readonly #timers: TimerBinding;
   readonly #conditions: (() => boolean)[] = [];
-  #polled: Task[] = [];
+  readonly #isWorker: boolean;
+  #polled: Polled[] = [];
   #closing: Task[] = [];
   /** For each operation that only waits for time to pass, the task that completes it. */
   readonly #delayed = new Set<Task>();
   readonly #hurriedTicks: Task[] = [];
   #mayHavePromises = false;
   #isTimerDue = false;
-  /** Whether timers are the next phase. That is the case after the first callback, which is the program itself. */
-  #areTimersNext: boolean | undefined;
+  /** The phase that has run last. Before the first one, Node runs the program itself. */
+  #phase: 'main' | 'timers' | 'poll' | 'check' | undefined;
+  /** Set from a callback that has blocked the thread until the next iteration. `early` of `#polled` have not arrived meanwhile. */
+  #stall: { readonly sinceMs: number; early: number } | undefined;
   #isEntered = false;
   #isStopped = false;
   #nextIteration: Timer | undefined;
@@ -96,9 +113,10 @@ export class EventLoop {
   /** Iterations since the loop last had nothing to do. */
   #streak = 0;
 
-  constructor(host: Host<never>, library: NodeLibrary) {
+  constructor(host: Host<never>, library: NodeLibrary, isWorker = false) {
     this.#host = host as ProcessHost;
     this.#library = library;
+    this.#isWorker = isWorker;
     this.clock = new ThreadClock(host.clock);
     this.#timers = new TimerBinding(host.clock, library, {
       clock: this.clock,
@@ -108,7 +126,10 @@ export class EventLoop {
       },
       alarm: () => {
         this.#isTimerDue = true;
-        if (this.aheadMs === 0) this.#enter(() => this.#timersPhase());
+        if (this.#isStalled) return;
+        // An iteration that has begun runs its immediates first.
+        const hasBegun = this.#nextIteration !== undefined && !this.#areTimersNext;
+        this.#enter(() => (hasBegun ? this.#allPhases() : this.#timersPhase()));
       },
     });
     const fail = (error: unknown) => this.#host.uncaught(error);
@@ -129,6 +150,14 @@ export class EventLoop {
   /** How far waiting for the clock has carried the thread ahead of its machine. */
   get aheadMs(): number {
     return this.clock.aheadMs;
+  }
+
+  get #isStalled(): boolean {
+    return this.#stall !== undefined || this.aheadMs > 0;
+  }
+
+  get #areTimersNext(): boolean {
+    return this.#phase === 'main' || this.#phase === 'check';
   }
 
   /** What keeps the loop alive, by the names that `process.getActiveResourcesInfo` uses. */
@@ -162,13 +191,19 @@ export class EventLoop {
 
   /** Runs a task in the poll phase, in the current async context. It may be called in any event of the world. */
   poll(task: Task): void {
-    this.#queue(new Scope(), task);
+    this.#queue(new Scope(), task, this);
   }
 
   /** Returns a function that has `callback` called in the poll phase, in the async context of this moment. */
   bind<A extends unknown[]>(type: string, callback: (...args: A) => void): (...args: A) => void {
     const resource = new AsyncResource(type);
-    return (...args) => this.#queue(resource, () => callback(...args));
+    return (...args) => this.#queue(resource, () => callback(...args), this);
+  }
+
+  /** Like `bind`, for the events of a socket. After a stall, they keep their order only among themselves. */
+  bindSocket<A extends unknown[]>(type: string, callback: (...args: A) => void): (...args: A) => void {
+    const resource = new AsyncResource(type);
+    return (...args) => this.#queue(resource, () => callback(...args), resource);
   }
 
   /** Like `bind`, for an operation that completes once and keeps the loop alive until then. */
@@ -201,7 +236,7 @@ export class EventLoop {
   /** Calls `task` when the thread pool would be done. That takes a random time, so tasks can overtake each other. */
   pool(type: string, task: Task): void {
     const us = workUs.min + this.#host.random.below(workUs.max - workUs.min, 'thread pool');
-    this.#host.clock.after(this.aheadMs + us / 1000, this.delayed(type, task));
+    this.#host.afterWork(this.aheadMs + us / 1000, this.delayed(type, task));
   }
 
   /** Like `pool`, for work that has a result. `compute` and `done` are both called when the work ends. */
@@ -260,9 +295,14 @@ export class EventLoop {
     return this.#polled.length + this.#closing.length + this.#timers.referencedImmediates > 0;
   }
 
-  #queue(resource: AsyncResource, task: Task): void {
+  #queue(resource: AsyncResource, task: Task, source: object): void {
     if (!this.isRunning) return;
-    this.#polled.push(() => this.#call(resource, task));
+    const stall = this.#stall;
+    // The poll whose callback blocks the thread may have found this, too.
+    const isClose =
+      stall?.early === this.#polled.length && this.#host.clock.elapsed() < stall.sinceMs + pollMs;
+    if (isClose && this.#phase === 'poll' && this.#host.random.chance([1, 2], 'same poll')) stall.early += 1;
+    this.#polled.push({ resource, task, source });
     this.#wake();
   }
 
@@ -285,23 +325,33 @@ export class EventLoop {
     if (this.#wakeUp !== undefined) {
       this.#wakeUp.cancel();
       this.#wakeUp = undefined;
-      if (this.aheadMs === 0) this.#enter(() => this.#pollPhase());
+      if (!this.#isStalled && !this.#isWorker) this.#enter(() => this.#pollPhase());
     }
     if (this.owner.idle !== undefined) this.#endIfIdle();
     if (!this.isRunning || this.#nextIteration !== undefined) return;
     const timers = this.#timers;
     // Immediates that are not referenced run when the loop wakes up for another reason.
     const immediates = this.#streak === 0 ? timers.immediates : timers.referencedImmediates;
-    const { aheadMs } = this;
-    if (immediates + this.#polled.length + this.#closing.length === 0 && aheadMs === 0) {
+    if (immediates + this.#polled.length + this.#closing.length === 0 && !this.#isStalled) {
       this.#streak = 0;
       return;
     }
     this.#streak += 1;
-    const ms = aheadMs + Math.min(Math.ceil(this.#streak / iterationsPerStep), iterationUsMax) / 1000;
+    const ms = this.aheadMs + this.#iterationUs() / 1000;
     this.usage.iterations += 1;
     this.usage.busyMs += ms;
     this.#nextIteration = this.#host.clock.after(ms, () => this.#iterate());
+  }
+
+  #iterationUs(): number {
+    const { random } = this.#host;
+    const us = Math.min(Math.ceil(this.#streak / iterationsPerStep), iterationUsMax);
+    const isAsleep = this.#isWorker && this.#streak === 1 && this.#polled.length > 0;
+    if (isAsleep) return us + random.below(wakeUpUsMax, 'worker wakes up');
+    // Node counts whole milliseconds, so a timer of 1 ms that has just been set may be due at once.
+    const isRace =
+      this.#areTimersNext && this.#timers.immediates > 0 && this.#timers.dueMs === this.clock.peek() + 1;
+    return isRace && random.chance([1, 2], 'timer before immediate') ? us + 1000 : us;
   }
 
   #endIfIdle(): void {
@@ -316,26 +366,32 @@ export class EventLoop {
   }
 
   #allPhases(): void {
+    const arrived = this.#stall && this.#host.orderAfterStall(this.#polled.splice(this.#stall.early));
+    this.#stall = undefined;
+    // A poll that has blocked the thread is not repeated until immediates and timers have had their turn.
+    const hasPolled = this.#phase === 'poll';
+    if (arrived !== undefined && !hasPolled) this.#polled = this.#polled.concat(arrived);
     if (this.#isTimerDue && this.#areTimersNext) this.#timersPhase();
     this.#pollPhase();
     if (this.#timers.immediates > 0) this.#untilDone(() => this.#timers.runImmediates());
     const closing = this.#closing;
     this.#closing = [];
     for (const task of closing) task();
-    this.#areTimersNext = true;
+    this.#phase = 'check';
     if (this.#isTimerDue) this.#timersPhase();
+    if (arrived !== undefined && hasPolled) this.#polled = arrived.concat(this.#polled);
   }
 
   #pollPhase(): void {
     const polled = this.#polled;
     this.#polled = [];
-    this.#areTimersNext = this.#areTimersNext === undefined;
-    for (const task of polled) task();
+    this.#phase = this.#phase === undefined ? 'main' : 'poll';
+    for (const { resource, task } of polled) this.#call(resource, task);
   }
 
   #timersPhase(): void {
     this.#isTimerDue = false;
-    this.#areTimersNext = false;
+    this.#phase = 'timers';
     this.#noteDelay(this.clock.peek() - this.#timers.dueMs);
     this.#untilDone(() => this.#timers.runTimers());
   }
@@ -350,7 +406,9 @@ export class EventLoop {
     } finally {
       this.#isEntered = false;
       this.clock.rest();
-      this.#noteDelay(this.aheadMs);
+      const { aheadMs } = this;
+      if (aheadMs > 0) this.#stall ??= { sinceMs: this.#host.clock.elapsed(), early: this.#polled.length };
+      this.#noteDelay(aheadMs);
       setRunning(before);
     }
   }

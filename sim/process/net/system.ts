@@ -71,7 +71,7 @@ export class LoopHandle {
     this.system = system;
     system.loop.sockets.add(this);
     this.#reference = system.loop.handle(name);
-    this.poll = system.loop.bind(type, (task: () => void) => {
+    this.poll = system.loop.bindSocket(type, (task: () => void) => {
       if (!this.isClosed) task();
     });
   }
