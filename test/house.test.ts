@@ -138,7 +138,7 @@ const layers: readonly Layer[] = [
   {
     name: 'sim/threads',
     at: ['sim/threads/'],
-    mayImport: ['sim/kernel', 'sim/loader', 'sim/installation', 'node:', 'esbuild'],
+    mayImport: ['sim/kernel', 'sim/guards', 'sim/loader', 'sim/installation', 'node:', 'esbuild'],
     isPortable: false,
   },
   {

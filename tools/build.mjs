@@ -55,6 +55,7 @@ async function bundlePackage() {
       ...libraryEntries(),
       skerry: 'sim/cli/main.ts',
       worker: 'sim/threads/worker.ts',
+      watchdog: 'sim/threads/watchdog.ts',
       job: 'sim/runner/job.ts',
       'embedded-worker': 'sim/services/embedded/worker.ts',
       'migration-job': 'sim/load/migration-job.ts',

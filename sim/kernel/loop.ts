@@ -23,7 +23,7 @@ export interface Pump {
   nowMs(): number;
   /**
    * Whether the event at this virtual time has to wait for real time; the loop asks again in the next macrotask. Absent if
-   * virtual time is free to jump.
+   * virtual time is free to jump. If it throws, the run fails with that error.
    */
   readonly isEarly?: (atUs: number, nowUs: number) => boolean;
   /** Called before a slice of events: turns guards on, and passes on rejections that no code handles. */
@@ -112,7 +112,7 @@ export class Loop {
     this.#stop ??= stop;
   }
 
-  /** Runs until `stop`, a limit, or the last pending event. Rejects only if the event handler throws. */
+  /** Runs until `stop`, a limit, or the last pending event. Rejects only if the event handler or the pump throws. */
   run(pump: Pump): Promise<Stop> {
     this.#startMs ??= pump.nowMs();
     const { drain } = pump;

@@ -9,6 +9,7 @@ import type { ProblemDetails } from '../scenario/problem.ts';
 import { type Draft, isMap, readValue, Source } from '../scenario/source.ts';
 import { readYaml } from '../scenario/yaml.ts';
 import { builtInFolder, builtInScenarios, fileProblem } from './scenario-files.ts';
+import { watchLoading } from './this-thread.ts';
 
 const isModule = (file: string): boolean => /\.[cm]?[jt]s$/.test(file);
 const isPath = (name: string): boolean =>
@@ -22,7 +23,7 @@ const isPath = (name: string): boolean =>
 export async function readDraft(file: string, extending: readonly string[] = []): Promise<Draft> {
   const chain = [...extending, await realpath(file)];
   if (!isModule(file)) return withBases(readYaml(await readFile(file, 'utf8'), file), dirname(file), chain);
-  const { exports } = await loadModule(file, { wanted: ['default', 'scenario'] });
+  const { exports } = await loadModule(file, { wanted: ['default', 'scenario'], watch: watchLoading });
   return withBases(readValue(exports.scenario ?? exports.default, file), dirname(file), chain);
 }
 

@@ -9,14 +9,16 @@ import { running } from '../guards/running.ts';
 import { insteadDefault, onRefusal, type Refusal, refusalHere } from '../guards/unsupported.ts';
 import type { Catalogue, Outcome, RunOptions, Scenario } from '../index.ts';
 import type { Heartbeat } from '../kernel/heartbeat.ts';
+import type { Pump } from '../kernel/loop.ts';
 import { simulate } from '../search/simulate.ts';
 import type { RealTime } from './real-time.ts';
+import { heartbeat as ownHeartbeat, watched, watchedPump } from './this-thread.ts';
 
 /**
- * There is no watchdog: a program with an endless loop blocks the thread.
  * @param options a function is called for each attempt: a run may start again, see `restartRun`
- * @param heartbeat see `PumpOptions`
+ * @param heartbeat that of a worker, which its pool watches. Without one, this thread watches itself
  * @param realTime the child processes of the run
+ * @throws LoopError the run has hung, and there is no `heartbeat`
  */
 export async function runGuarded(
   scenario: Scenario,
@@ -29,15 +31,12 @@ export async function runGuarded(
   for (let restarts = 0; ; restarts++) {
     const watch = new Watch(heartbeat !== undefined);
     try {
-      const pump = await makePump({ guards: watch, ...(heartbeat && { heartbeat }) });
+      const pump = await makePump({ guards: watch, heartbeat: heartbeat ?? ownHeartbeat });
+      const paced = realTime?.paced(pump) ?? pump;
       const resolved = typeof options === 'function' ? options() : options;
-      const outcome = await simulate(
-        scenario,
-        seed,
-        catalogue,
-        realTime?.paced(pump) ?? pump,
-        Object.assign({}, resolved, watch.hooks),
-      );
+      const run = (used: Pump) =>
+        simulate(scenario, seed, catalogue, used, Object.assign({}, resolved, watch.hooks));
+      const outcome = await (heartbeat === undefined ? watched(() => run(watchedPump(paced))) : run(paced));
       if (watch.preparations.size === 0) return outcome;
     } finally {
       watch.release();

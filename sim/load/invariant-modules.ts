@@ -5,6 +5,7 @@ import type { DataInvariant } from '../scenario/content.ts';
 import { splitModulePath } from '../scenario/module-path.ts';
 import type { InvariantSpec } from '../scenario/scenario.ts';
 import { joinModules, type WithMachines } from './machines.ts';
+import { watchLoading } from './this-thread.ts';
 
 /**
  * Adds the invariants to the catalogue. Their paths start from the folder of the machines' programs.
@@ -18,7 +19,7 @@ export async function withInvariants(
   let { module } = loaded;
   for (const run of new Set(specs.flatMap((spec) => spec.run ?? []))) {
     const { path, protocol: name = 'default' } = splitModulePath(run);
-    const added = await loadModule(path, { from: module.file });
+    const added = await loadModule(path, { from: module.file, watch: watchLoading });
     if (typeof added.exports[name] !== 'function') {
       const message = `it exports no function "${name}"`;
       const hint = `write export ${name === 'default' ? 'default function ' : `function ${name}`}({ query }) { … }`;

@@ -4,6 +4,7 @@ import { resolve } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import type { Host } from '../../protocols/host.ts';
 import type { Role } from '../../protocols/protocol.ts';
+import { LoopError } from '../guards/endless-loop.ts';
 import { type Catalogue, type Outcome, readScenario } from '../index.ts';
 import type { Heartbeat } from '../kernel/heartbeat.ts';
 import { ModuleError, near } from '../loader/module-error.ts';
@@ -15,6 +16,7 @@ import { kinds } from '../services/kinds.ts';
 import { type ServicePlan, serviceProgram } from '../services/machine.ts';
 import type { ProgramOutput } from '../world/process-host.ts';
 import { runGuarded } from './guarded.ts';
+import { reasonOf } from './watched.ts';
 
 /** The machine of a migration program. */
 export const migrator = 'skerry-init';
@@ -80,13 +82,23 @@ export async function migrate(run: MigrationRun, image: Image, context: Migratio
     (printed) => (output = printed),
     () => (result = instance!.snapshot()),
   );
+  const failure = (text: string) =>
+    new ModuleError([
+      {
+        file: near(resolve(context.folder, program.run)),
+        code: 'invalid-file',
+        message: `"init" has failed: ${text}`,
+      },
+    ]);
   const outcome = await runGuarded(
     parsed.scenario,
     seed,
     catalogue,
     { driver, record: 'full' },
     context.heartbeat,
-  );
+  ).catch((error) => {
+    throw error instanceof LoopError ? failure(reasonOf({ cause: 'hang', error })) : error;
+  });
   const reason = failureOf(outcome, (output?.stderr.length ?? 0) > 0);
   if (reason === undefined) return result;
   const lines = (output?.stderr.length ? output.stderr : (output?.stdout ?? []))
@@ -94,10 +106,7 @@ export async function migrate(run: MigrationRun, image: Image, context: Migratio
     .filter((line) => /\w/.test(line))
     .slice(0, linesShown);
   const printed = lines.length === 0 ? '' : `. It printed: ${lines.map((line) => line.trim()).join(' | ')}`;
-  const message = `"init" has failed: ${reason}${printed}`;
-  throw new ModuleError([
-    { file: near(resolve(context.folder, program.run)), code: 'invalid-file', message },
-  ]);
+  throw failure(reason + printed);
 }
 
 /** Waits for the migration to exit, shuts the service down, and ends the run. */

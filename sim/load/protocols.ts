@@ -10,6 +10,7 @@ import { isModulePath, splitModulePath } from '../scenario/module-path.ts';
 import type { ProcessHost } from '../world/process-host.ts';
 import type { RealTime } from './real-time.ts';
 import type { Servers } from './server-facts.ts';
+import { watchLoading } from './this-thread.ts';
 
 export interface Resolved {
   readonly catalogue: Catalogue;
@@ -46,7 +47,7 @@ export async function withProtocol(
   if (isMaelstromNode(protocol)) return maelstromNode(catalogue, protocol, known ?? path, from);
   const { loadModule } = await import('../loader/modules.ts');
   const { perIncarnation } = await import('./incarnations.ts');
-  const module = await loadModule(known ?? path, { from, plant });
+  const module = await loadModule(known ?? path, { from, plant, watch: watchLoading });
   const added = withModule(catalogue, protocol, perIncarnation(module));
   if (!added.ok)
     throw new ModuleError([{ file: near(module.file), code: 'invalid-file', message: added.message }]);

@@ -1,5 +1,5 @@
 /** Performs a single job in a worker of its own, so that a program which never returns cannot block the calling thread. */
-import { framesOf, whereIn } from '../guards/nondeterminism.ts';
+import { whereItLoops } from '../guards/endless-loop.ts';
 import { runsFromSource } from '../installation.ts';
 import { type AbortedJob, WorkerError, Workers } from '../threads/workers.ts';
 
@@ -36,9 +36,9 @@ export async function performWatched<Result>(
   return watched!;
 }
 
-function reasonOf({ cause, error }: AbortedJob): string {
+export function reasonOf({ cause, error }: Pick<AbortedJob, 'cause' | 'error'>): string {
   if (cause === 'error' || cause === 'exit')
     throw new WorkerError(cause === 'error' ? 'work' : 'crash', error);
-  const where = whereIn(framesOf(error.stack ?? ''));
+  const where = whereItLoops(error.stack);
   return `${cause === 'hang' ? 'it loops without an end' : 'it uses up the memory'}${where === undefined ? '' : ` (at ${where})`}`;
 }

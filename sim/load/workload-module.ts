@@ -4,6 +4,7 @@ import { createHttpWorkload } from '../http/workload/workload.ts';
 import { ModuleError, near } from '../loader/module-error.ts';
 import { loadModule } from '../loader/modules.ts';
 import { joinModules, type WithMachines } from './machines.ts';
+import { watchLoading } from './this-thread.ts';
 
 /**
  * Replaces the workload `http` by one that runs the functions of the module.
@@ -14,7 +15,7 @@ export async function withWorkloadModule(
   { catalogue, module }: WithMachines,
   path: string,
 ): Promise<WithMachines> {
-  const functions = await loadModule(path, { from: module.file, wanted: ['default'] });
+  const functions = await loadModule(path, { from: module.file, wanted: ['default'], watch: watchLoading });
   const wrong = ['default', 'setup', 'login'].find(
     (name) => name in functions.exports && typeof functions.exports[name] !== 'function',
   );

@@ -3,6 +3,7 @@ import { realpath, stat } from 'node:fs/promises';
 import { createRequire } from 'node:module';
 import { dirname, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
+import { LoopError, whereItLoops } from '../guards/endless-loop.ts';
 import { whileInstantiating, whileLoading } from '../guards/guards.ts';
 import { whereOf } from '../guards/nondeterminism.ts';
 import { type Preparation, restartRun } from '../guards/restart.ts';
@@ -52,6 +53,8 @@ export interface ModuleOptions {
   readonly from?: string;
   /** Plants bugs in the module. They are active in instances that are created while the function `activeMutant` exists. */
   readonly plant?: Plant | undefined;
+  /** Runs the module, and throws a `LoopError` if it does not end. */
+  readonly watch?: <T>(task: () => Promise<T>) => Promise<T>;
 }
 
 const kinds = /\.[cm]?[jt]s$/;
@@ -64,7 +67,7 @@ export const isSkerry = (file: string): boolean => dirname(file) === bundled;
 
 /**
  * Loads a module. Stack traces name lines of its sources.
- * @throws ModuleError it is missing, has a syntax error, throws while loading, or lacks a wanted export
+ * @throws ModuleError it is missing, has a syntax error, throws or loops while loading, or lacks a wanted export
  */
 export async function loadModule(path: string, options: ModuleOptions = {}): Promise<LoadedModule> {
   const file = resolve(options.from ?? '.', path);
@@ -88,12 +91,12 @@ export async function loadModule(path: string, options: ModuleOptions = {}): Pro
     isSkerry(specifier) ? (imported.get(specifier) ?? createRequire(specifier)(specifier)) : undefined;
   const graph = new ModuleGraph(sources, isSkerry);
   const run = () => new Loader(inSharedRealm({ sources, graph }, ofNode)).run(entry);
-  const load = () =>
-    whileLoading(async () => {
-      const { pending, exports } = run();
-      await pending;
-      return { exports: exports(), awaits: pending !== undefined };
-    });
+  const evaluate = async () => {
+    const { pending, exports } = run();
+    await pending;
+    return { exports: exports(), awaits: pending !== undefined };
+  };
+  const load = () => whileLoading(() => options.watch?.(evaluate) ?? evaluate());
   const { exports, awaits } = await load().catch((error) => {
     throw new ModuleError([loadProblem(error, name)]);
   });
@@ -166,8 +169,11 @@ export async function realFile(file: string): Promise<string> {
 function loadProblem(error: unknown, name: string): Problem {
   if (error instanceof SourceError) return error.problem;
   const { message } = error instanceof Error ? error : { message: String(error) };
-  const said = `it threw while it was loaded: ${message.split('\n')[0]}`;
-  const [, file, line, column] = /^(.+):(\d+):(\d+)$/.exec(whereOf(error) ?? '') ?? [];
+  const [said, where] =
+    error instanceof LoopError
+      ? ['it loops without an end while it is loaded', whereItLoops(error.stack)]
+      : [`it threw while it was loaded: ${message.split('\n')[0]}`, whereOf(error)];
+  const [, file, line, column] = /^(.+):(\d+):(\d+)$/.exec(where ?? '') ?? [];
   if (file === undefined) return { file: name, code: 'invalid-file', message: said };
   return { file, line: Number(line), column: Number(column), code: 'invalid-file', message: said };
 }

@@ -1,6 +1,7 @@
 /** The outcomes of runs that ended without one. */
 
 import type { HostId } from '../../protocols/host.ts';
+import { whereItLoops } from '../guards/endless-loop.ts';
 import { framesOf, whereIn } from '../guards/nondeterminism.ts';
 import type { Outcome, RunReason, Violation } from '../index.ts';
 import type { Loaded } from '../load/load.ts';
@@ -23,7 +24,10 @@ export function abortedOutcome(seed: string, abort: AbortedJob, loaded: Loaded):
     seed,
     verdict: violation === undefined ? 'inconclusive' : 'failed',
     violations: violation === undefined ? [] : [violation],
-    reasons: violation === undefined ? [reasonOf(abort, loaded.module !== undefined)] : [],
+    reasons:
+      violation === undefined
+        ? [reasonOf(abort, loaded.module !== undefined || loaded.isInMemory === true)]
+        : [],
     fingerprint: '0'.repeat(16),
     isAborted: true,
     events: abort.event,
@@ -47,13 +51,13 @@ function hostIn({ scenario: given, catalogue }: Loaded, seed: string, index: num
 }
 
 function buildViolation({ cause, event, error }: AbortedJob, host: HostId | undefined): Violation {
-  const where = whereIn(framesOf(error.stack ?? ''));
+  const where = whereItLoops(error.stack);
   const place = where === undefined ? '' : ` (at ${where})`;
   const moment = host === undefined ? `event ${event}` : `event ${event} on ${host}`;
   const about = host === undefined ? {} : { hosts: [host] };
   switch (cause) {
     case 'hang': {
-      const message = `${moment} never ended: a program loops without an end, or awaits in an endless loop${place}`;
+      const message = `${moment} never ended: the code loops without an end, or awaits in an endless loop${place}`;
       return { check: 'no-livelock', message, about };
     }
     case 'memory': {

@@ -1,5 +1,6 @@
 /** Performs one job in the current thread, which may be a worker. */
 
+import { LoopError } from '../guards/endless-loop.ts';
 import {
   type Catalogue,
   type Outcome,
@@ -13,6 +14,7 @@ import type { Heartbeat } from '../kernel/heartbeat.ts';
 import { runGuarded } from '../load/guarded.ts';
 import type { Loaded } from '../load/load.ts';
 import type { RealTime } from '../load/real-time.ts';
+import { abortedOutcome } from './aborted.ts';
 import { runTwice } from './difference.ts';
 import type { Job, JobResult } from './job-data.ts';
 import { SharedShrinkProgress } from './job-data.ts';
@@ -100,13 +102,17 @@ export async function performJob(job: Job, program: Program, heartbeat?: Heartbe
 
 /**
  * Runs jobs one after the other in the calling thread: test bodies and protocols that are given as values cannot be sent to a worker.
- * There is no watchdog, so a program with an endless loop blocks the thread, and a job that throws an error fails its batch.
+ * A job that hangs has the outcome of an aborted run, and one that throws an error fails its batch.
  */
 export const callingThread: JobRunner = {
   async run(loaded, { jobs, onResult, signal }) {
     for (const [index, job] of jobs.entries()) {
       if (signal?.aborted) return 'aborted';
-      onResult(index, await performJob(job, loaded));
+      const result = await performJob(job, loaded).catch((error) => {
+        if (!(error instanceof LoopError)) throw error;
+        return { outcome: abortedOutcome(job.seed, { ...error, cause: 'hang', error }, loaded) };
+      });
+      onResult(index, result);
     }
     return 'finished';
   },

@@ -52,7 +52,10 @@ export function holds(options: CheckOptions = {}): Predicate {
   const counts = { passed: 0, failed: 0, discarded: 0 };
   const repeat = (file: string) => `SKERRY_FAILURE=${shellWord(file)} ${testCommand(location)}`;
   let hasWarned = false;
+  let hasHung = false;
   const predicate = async (value: ScenarioValue): Promise<void> => {
+    // A scenario that hangs is not shrunk: each attempt would take seconds.
+    fc.pre(!hasHung);
     // All scenarios of a property have one owner, so a smaller failure replaces the file of a larger one.
     const owner = identifyTest(location);
     const generated = { loaded: { ...(await loadInput(value, options)).loaded, owner } };
@@ -67,6 +70,7 @@ export function holds(options: CheckOptions = {}): Predicate {
       { bail: true, shrink: false, ...options },
       { seeds, repeat },
     );
+    hasHung = result.failure?.outcome.isAborted === true;
     const fate = fateOf(result);
     counts[fate] += 1;
     const { passed, failed, discarded } = counts;

@@ -1,4 +1,4 @@
-/** The interface between a worker pool, its workers, and the module that performs the jobs. */
+/** The interface between a worker pool, its workers, and the module that performs the jobs; and that of a watchdog. */
 import type { Heartbeat } from '../kernel/heartbeat.ts';
 
 /** The export `work` of a module that performs jobs. */
@@ -35,6 +35,23 @@ export interface WorkerSetup {
   readonly memory: SharedArrayBuffer;
   readonly shared: unknown;
 }
+
+export interface WatchdogSetup {
+  /** The memory of the parent's `Heartbeat`, whose `job` is -1 while there is nothing to watch. */
+  readonly memory: SharedArrayBuffer;
+  /** The id of the parent. */
+  readonly threadId: number;
+  /** What is evaluated in the parent when it hangs. */
+  readonly expression: string;
+}
+
+export const watchdogMsDefault = 5_000;
+/** How much longer a job may take where no event is processed: while it is prepared, and while checks run. */
+const outsideFactor = 12;
+
+/** The processor time after which a thread hangs, unless its heartbeat changes. */
+export const limitMsOf = ({ isInSlice, isSlow }: Heartbeat, watchdogMs: number): number =>
+  watchdogMs * (isInSlice && !isSlow ? 1 : outsideFactor);
 
 export type ToWorker =
   /** A parcel: jobs whose reports are posted together. */

@@ -15,9 +15,18 @@ import { existsSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { Worker } from 'node:worker_threads';
+import { looksMax, whereItLoops } from '../guards/endless-loop.ts';
 import { runsFromSource } from '../installation.ts';
 import { Heartbeat } from '../kernel/heartbeat.ts';
-import { type ErrorData, errorAsData, type ToPool, type ToWorker, type WorkerSetup } from './job.ts';
+import {
+  type ErrorData,
+  errorAsData,
+  limitMsOf,
+  type ToPool,
+  type ToWorker,
+  type WorkerSetup,
+  watchdogMsDefault,
+} from './job.ts';
 import { stackOf } from './thread-stack.ts';
 
 /** Jobs that share data and options. */
@@ -71,12 +80,9 @@ const phaseWords = {
   crash: 'a worker exited',
 } as const;
 
-const watchdogMsDefault = 5_000;
 const observationsMs = 500;
 /** A program that uses up this much memory in one event may run out of it. */
 const growthBytes = 100 * 2 ** 20;
-/** How much longer a job may take where no event is processed: while it is prepared, and while checks run. */
-const outsideFactor = 12;
 /** After each job that hangs, the next ones get half the time, down to this part of it. */
 const timeoutPartMin = 0.2;
 /** A message costs a tenth of a short run, so short jobs travel in parcels that take about this long. */
@@ -352,7 +358,7 @@ class Run<Job, Result> {
     const residentBytes = process.memoryUsage.rss();
     const busy = [...this.#members].filter(({ jobs }) => jobs.length > 0);
     for (const member of busy) {
-      const { event, slice, isInSlice, isSlow, arrayBufferBytes, job } = member.heartbeat;
+      const { event, slice, isInSlice, arrayBufferBytes, job } = member.heartbeat;
       if (!member.jobs.includes(job)) continue;
       const { seen } = member;
       if (arrayBufferBytes > (this.#threads.memoryMb ?? Number.POSITIVE_INFINITY) * 2 ** 20) {
@@ -369,13 +375,12 @@ class Run<Job, Result> {
         if (isGrowing && seen.stack === undefined) member.seen = { ...seen, ...whereIs(member) };
         // Real time would blame a machine that is slow or was suspended. Workers that are busy share the processors equally.
         const spentMs = (processorMs - seen.processorMs) / busy.length;
-        const limitMs = watchdogMs * this.#timeoutPart * (isInSlice && !isSlow ? 1 : outsideFactor);
-        if (spentMs < limitMs) continue;
+        if (spentMs < limitMsOf(member.heartbeat, watchdogMs * this.#timeoutPart)) continue;
         this.#timeoutPart = Math.max(timeoutPartMin, this.#timeoutPart / 2);
         this.#replace(member, job, 'hang', {
           name: 'Error',
           message: 'it did not end',
-          ...whereIs(member),
+          ...whereIs(member, looksMax),
         });
       }
     }
@@ -394,9 +399,10 @@ class Run<Job, Result> {
   }
 }
 
-/** The stack of a thread that is about to be terminated. */
-function whereIs({ worker }: Member): Pick<ErrorData, 'stack'> {
-  const stack = stackOf(worker);
+/** The stack of a thread that is about to be terminated. It is read up to `looks` times, until it has a line of the user's code. */
+function whereIs({ worker }: Member, looks = 1): Pick<ErrorData, 'stack'> {
+  let stack = stackOf(worker);
+  for (let look = 1; look < looks && whereItLoops(stack) === undefined; look += 1) stack = stackOf(worker);
   return stack === undefined ? {} : { stack };
 }
 
@@ -412,7 +418,7 @@ const bundles = new Map<string, string>();
  * Not every supported version of Node can import TypeScript, so a module of the sources is bundled first. The bundle is in
  * the cache, which may have been deleted since.
  */
-async function importable({ href, pathname }: URL): Promise<string> {
+export async function importable({ href, pathname }: URL): Promise<string> {
   if (!pathname.endsWith('.ts')) return href;
   const known = bundles.get(href);
   if (known !== undefined && existsSync(new URL(known))) return known;

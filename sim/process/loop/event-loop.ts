@@ -101,7 +101,7 @@ export class EventLoop {
   readonly #hurriedTicks: Task[] = [];
   #mayHavePromises = false;
   #isTimerDue = false;
-  /** The phase that has run last. Before the first one, Node runs the program itself. */
+  /** The phase that has run last. The program of a process runs before the first one, that of a worker in a poll. */
   #phase: 'main' | 'timers' | 'poll' | 'check' | undefined;
   /** Set from a callback that has blocked the thread until the next iteration. `early` of `#polled` have not arrived meanwhile. */
   #stall: { readonly sinceMs: number; early: number } | undefined;
@@ -385,7 +385,7 @@ export class EventLoop {
   #pollPhase(): void {
     const polled = this.#polled;
     this.#polled = [];
-    this.#phase = this.#phase === undefined ? 'main' : 'poll';
+    this.#phase = this.#phase === undefined && !this.#isWorker ? 'main' : 'poll';
     for (const { resource, task } of polled) this.#call(resource, task);
   }
 

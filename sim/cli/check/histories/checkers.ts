@@ -17,7 +17,8 @@ export async function checkerFrom(name: string): Promise<Checker> {
   if (!isModelFile(name)) throw new RangeError(`there is no checker "${name}"`);
   // The loader is imported on first use: only users' modules need it, and it takes longer to load than most of skerry.
   const { loadModule } = await import('../../../loader/modules.ts');
-  const { exports, file } = await loadModule(name, { wanted: ['default'] });
+  const { watchLoading } = await import('../../../load/this-thread.ts');
+  const { exports, file } = await loadModule(name, { wanted: ['default'], watch: watchLoading });
   const wrong = problemIn(exports.default);
   if (wrong === undefined) return modelChecker(exports.default as Model);
   const hint = 'expected export default defineModel({ … }), with defineModel from skerry/check';

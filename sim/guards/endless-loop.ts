@@ -1,0 +1,28 @@
+/** What is known about code that was stopped because it did not end. */
+import { sep } from 'node:path';
+import type { Heartbeat } from '../kernel/heartbeat.ts';
+import { framesOf, whereIn } from './nondeterminism.ts';
+
+/** How often a stack is read to find a line of the loop. A loop of promises spends most of its time outside of any function. */
+export const looksMax = 100;
+
+/** The innermost line of the project in the stack of a loop, or else that of a package. */
+export function whereItLoops(stack = ''): string | undefined {
+  const frames = framesOf(stack);
+  return whereIn(frames.filter((frame) => !frame.includes(`${sep}node_modules${sep}`))) ?? whereIn(frames);
+}
+
+/** Code in this thread was stopped. The stack is that of the loop. */
+export class LoopError extends Error {
+  override readonly name = 'LoopError';
+  readonly event: number;
+  readonly machine: number;
+  readonly isInProgram: boolean;
+  constructor(stack: string, { event, machine, isInSlice }: Heartbeat) {
+    super('it did not end');
+    this.stack = stack;
+    this.event = event;
+    this.machine = machine;
+    this.isInProgram = isInSlice;
+  }
+}

@@ -1,0 +1,134 @@
+/**
+ * Ends endless loops in code that cannot be sent to a worker, such as the body of a test. The watchdog of `threads/watchdog.ts` calls
+ * `interrupt` in the middle of the loop, which notes where it is and has V8 terminate the running code. That skips every `catch` and
+ * `finally`: up to the end of the microtasks if the loop is in one, and otherwise up to Node's event loop.
+ */
+import inspector from 'node:inspector';
+import timers from 'node:timers';
+import { runInThisContext } from 'node:vm';
+import { isMainThread, MessageChannel, threadId, Worker } from 'node:worker_threads';
+import { LoopError, looksMax, whereItLoops } from '../guards/endless-loop.ts';
+import { stackHere } from '../guards/nondeterminism.ts';
+import { setRunning } from '../guards/running.ts';
+import { runsFromSource } from '../installation.ts';
+import { Heartbeat } from '../kernel/heartbeat.ts';
+import type { Pump } from '../kernel/loop.ts';
+import { nodeInternals } from '../process/node-library.ts';
+import type { WatchdogSetup } from '../threads/job.ts';
+import { importable } from '../threads/workers.ts';
+
+// Captured at load, because guards and fake timers replace them.
+const { setImmediate, setInterval, clearInterval } = timers;
+/** jest gives each test file a copy of `process`, which the inspector does not see. */
+const realProcess = runInThisContext('process');
+
+const memory = new SharedArrayBuffer(Heartbeat.bytes);
+/** Its `job` is -1 while nothing is watched, and otherwise changes as long as Node's event loop has turns. */
+export const heartbeat = new Heartbeat(memory);
+let beats = 0;
+let watchdog: Promise<void> | undefined;
+/** For each task that is watched, the function that fails it. */
+const failures = new Set<(error: LoopError) => void>();
+/** Fails the run whose slice of events is running. */
+let failSlice: ((error: LoopError) => void) | undefined;
+let looks = 0;
+
+/**
+ * Performs a task, unless it loops. With a debugger, nothing is watched.
+ * @throws LoopError the task has hung, or another one outside of its events
+ */
+export async function watched<T>(task: () => Promise<T>): Promise<T> {
+  if (inspector.url() !== undefined) return task();
+  let fail!: (error: LoopError) => void;
+  const failure = new Promise<never>((_, reject) => {
+    fail = reject;
+  });
+  failures.add(fail);
+  heartbeat.job = ++beats;
+  try {
+    watchdog ??= startWatchdog();
+    await watchdog;
+    return await Promise.race([failure, task()]);
+  } finally {
+    failures.delete(fail);
+    if (failures.size === 0) heartbeat.job = -1;
+  }
+}
+
+/** For `ModuleOptions.watch`. Workers are left out: the main thread has loaded their modules before. */
+export const watchLoading = <T>(task: () => Promise<T>): Promise<T> =>
+  isMainThread ? watched(task) : task();
+
+/** The watchdog ends when it finds nothing to watch. */
+async function startWatchdog(): Promise<void> {
+  const entry = new URL(runsFromSource ? '../threads/watchdog.ts' : './watchdog.js', import.meta.url);
+  // A thread may have several copies of skerry.
+  const key = `skerry.interrupt ${process.hrtime.bigint()}`;
+  const setup: WatchdogSetup = { memory, threadId, expression: `process[Symbol.for('${key}')]()` };
+  const worker = new Worker(new URL(await importable(entry)), { workerData: setup, execArgv: [] });
+  worker.unref();
+  realProcess[Symbol.for(key)] = interrupt;
+  const ticks = setInterval(() => {
+    heartbeat.job = failures.size === 0 ? -1 : ++beats;
+    if (failures.size > 0) return;
+    clearInterval(ticks);
+    delete realProcess[Symbol.for(key)];
+    watchdog = undefined;
+    void worker.terminate();
+  }, 1000).unref();
+}
+
+/** For a run in a watched task, whose pump has `heartbeat`. If an event hangs, the run throws a `LoopError` before the next one. */
+export function watchedPump(pump: Pump): Pump {
+  let hang: LoopError | undefined;
+  const runSlice = (slice: () => void) => {
+    let hasReturned = false;
+    failSlice = (error) => {
+      hang = error;
+      setImmediate(() => {
+        if (hasReturned) return;
+        // The slice is closed in its place, and begins again to throw the error.
+        setRunning(undefined);
+        pump.leave();
+        runSlice(slice);
+      });
+    };
+    slice();
+    hasReturned = true;
+    failSlice = undefined;
+  };
+  const watching: Partial<Pump> = {
+    isEarly(atUs, nowUs) {
+      if (hang !== undefined) throw hang;
+      return pump.isEarly?.(atUs, nowUs) === true;
+    },
+    macrotask: (slice) => pump.macrotask(() => inMessage(() => runSlice(slice))),
+  };
+  return Object.assign({}, pump, watching);
+}
+
+/** Node's list of immediates does not survive the termination of a callback. A port has no such list. */
+function inMessage(task: () => void): void {
+  const { port1, port2 } = new MessageChannel();
+  port1.once('message', () => {
+    port1.close();
+    task();
+  });
+  port2.postMessage(0);
+}
+
+function interrupt(): void {
+  const stack = stackHere();
+  if (whereItLoops(stack) === undefined && ++looks < looksMax) return;
+  looks = 0;
+  heartbeat.job = ++beats;
+  const error = new LoopError(stack, heartbeat);
+  if (failSlice !== undefined) failSlice(error);
+  else for (const fail of failures) setImmediate(fail, error);
+  const session = new inspector.Session();
+  session.connect();
+  setImmediate(() => session.disconnect());
+  // Node aborts if a callback ends without having left its async context.
+  nodeInternals().require('internal/async_hooks').clearAsyncIdStack();
+  session.post('Runtime.terminateExecution');
+}

@@ -1,0 +1,57 @@
+/**
+ * The code of a thread that watches its parent, for code that cannot be sent to a worker. When the parent hangs, the watchdog calls a
+ * function there again and again until it goes on: the inspector interrupts even an endless loop.
+ */
+import { Session } from 'node:inspector';
+import { workerData } from 'node:worker_threads';
+import { Heartbeat } from '../kernel/heartbeat.ts';
+import { limitMsOf, type WatchdogSetup, watchdogMsDefault } from './job.ts';
+
+const observationsMs = 250;
+const interruptsMs = 10;
+
+const { memory, threadId, expression } = workerData as WatchdogSetup;
+const heartbeat = new Heartbeat(memory);
+let seen = { place: '', processorMs: 0, realMs: 0 };
+let session: Session | undefined;
+/** Set while the parent hangs, as soon as it can be reached. */
+let interrupt: (() => void) | undefined;
+
+function observe(): void {
+  const { job, slice, event } = heartbeat;
+  const { user, system } = process.cpuUsage();
+  const now = {
+    place: `${job} ${slice} ${event}`,
+    processorMs: (user + system) / 1000,
+    realMs: performance.now(),
+  };
+  if (job < 0 || now.place !== seen.place) {
+    seen = now;
+    session?.disconnect();
+    [session, interrupt] = [undefined, undefined];
+  }
+  // Real time would blame a slow machine, and processor time includes that of other threads.
+  const spentMs = Math.min(now.processorMs - seen.processorMs, now.realMs - seen.realMs);
+  if (spentMs > limitMsOf(heartbeat, watchdogMsDefault)) session ??= connect();
+  interrupt?.();
+  setTimeout(observe, session === undefined ? observationsMs : interruptsMs);
+}
+
+/** Some test runners use worker threads. The inspector reaches those through the main thread. */
+function connect(): Session {
+  const main = new Session();
+  const call = { id: 1, method: 'Runtime.evaluate', params: { expression } };
+  main.connectToMainThread();
+  if (threadId === 0) interrupt = () => main.post(call.method, call.params);
+  else {
+    main.on('NodeWorker.attachedToWorker', ({ params: { sessionId, workerInfo } }) => {
+      if (!workerInfo.title.startsWith(`[worker ${threadId}]`)) return;
+      interrupt = () =>
+        main.post('NodeWorker.sendMessageToWorker', { sessionId, message: JSON.stringify(call) });
+    });
+    main.post('NodeWorker.enable', { waitForDebuggerOnStart: false });
+  }
+  return main;
+}
+
+observe();
