@@ -17,6 +17,7 @@ const programs = [
   'test/pages/',
   'test/cli/',
   'test/testing/pools.test.ts',
+  'test/testing/endless.test.ts',
   'test/protocols/real-hosts.test.ts',
   'test/determinism/process.test.ts',
   'test/runner/sweep-workers.test.ts',

@@ -4,7 +4,7 @@ import type { Heartbeat } from '../kernel/heartbeat.ts';
 import { framesOf, whereIn } from './nondeterminism.ts';
 
 /** How often a stack is read to find a line of the loop. A loop of promises spends most of its time outside of any function. */
-export const looksMax = 100;
+export const looksMax = 400;
 
 /** The innermost line of the project in the stack of a loop, or else that of a package. */
 export function whereItLoops(stack = ''): string | undefined {

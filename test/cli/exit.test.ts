@@ -72,7 +72,7 @@ describe('1: a violation', slow, () => {
     ['zero-time-loop', 'no-livelock', ''],
     ['endless-loop', 'no-livelock', ' on n'],
     ['endless-loop', 'no-livelock', 'endless-loop.ts:'],
-    ['endless-await', 'no-livelock', ''],
+    ['endless-await', 'no-livelock', 'endless-await.ts:'],
     ['leak', 'memory-bounded', ' on n'],
     ['throwing-handler', 'no-uncaught-error', 'the map is upside down'],
     ['throwing-program', 'no-uncaught-error', 'no map to be found'],

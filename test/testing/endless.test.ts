@@ -1,0 +1,23 @@
+import { expect, test } from 'vitest';
+import { checkBody } from '../../sim/testing/body.ts';
+
+test.each<[string, () => unknown]>([
+  [
+    'statements',
+    () => {
+      for (;;);
+    },
+  ],
+  [
+    'promises',
+    async () => {
+      for (;;) await null;
+    },
+  ],
+])('an endless loop of %s in a body ends with its place', async (name, body) => {
+  const { failure } = await checkBody(name, { protocol: 'raft' }, body);
+  expect(failure?.outcome.violations).toMatchObject([
+    { check: 'no-livelock', message: expect.stringContaining('endless.test.ts:') },
+  ]);
+  expect(await checkBody('the next', { protocol: 'raft', seeds: 1 }, () => {})).toMatchObject({ ok: true });
+});
