@@ -52,9 +52,9 @@ async function lease(stall: string, isPaused: boolean): Promise<string[]> {
   const seen = new Set<string>();
   await assertBody('a lease', { machines, seeds: 30 }, async (world) => {
     await world.sleep('250ms');
-    if (isPaused) world.pause('app');
+    const pause = isPaused ? world.pause('app') : undefined;
     await world.sleep('500ms');
-    if (isPaused) world.resume('app');
+    pause?.heal();
     await world.sleep('1s');
     seen.add(world.machine('app').stdout.join(' '));
   });
