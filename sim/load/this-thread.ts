@@ -8,6 +8,7 @@ import timers from 'node:timers';
 import { runInThisContext } from 'node:vm';
 import { isMainThread, MessageChannel, threadId, Worker } from 'node:worker_threads';
 import { LoopError, looksMax, whereItLoops } from '../guards/endless-loop.ts';
+import { unguarded } from '../guards/guards.ts';
 import { stackHere } from '../guards/nondeterminism.ts';
 import { setRunning } from '../guards/running.ts';
 import { runsFromSource } from '../installation.ts';
@@ -85,10 +86,9 @@ export function watchedPump(pump: Pump): Pump {
     let hasReturned = false;
     failSlice = (error) => {
       hang = error;
-      setImmediate(() => {
+      inMessage(() => {
         if (hasReturned) return;
         // The slice is closed in its place, and begins again to throw the error.
-        setRunning(undefined);
         pump.leave();
         runSlice(slice);
       });
@@ -123,7 +123,8 @@ function interrupt(): void {
   looks = 0;
   heartbeat.job = ++beats;
   const error = new LoopError(stack, heartbeat);
-  if (failSlice !== undefined) failSlice(error);
+  setRunning(undefined);
+  if (failSlice !== undefined) unguarded(() => failSlice!(error));
   else for (const fail of failures) setImmediate(fail, error);
   const session = new inspector.Session();
   session.connect();

@@ -159,18 +159,18 @@ describe('a paused machine', () => {
     await run(world);
     expect(log.filter((line) => line.startsWith('timer'))).toEqual([
       'timer 30 at 30',
-      'timer 50',
-      'timer 70',
+      'timer 50 at 100',
+      'timer 70 at 100',
       'timer 110 at 110',
     ]);
     expect(log.filter((line) => line.startsWith('tick'))).toEqual([
       'tick 0 at 35',
-      'tick 1',
-      'tick 2',
-      'tick 3',
-      'tick 4',
-      'tick 5',
-      'tick 6',
+      'tick 1 at 100',
+      'tick 2 at 100',
+      'tick 3 at 100',
+      'tick 4 at 100',
+      'tick 5 at 100',
+      'tick 6 at 100',
       'tick 7 at 105',
       'tick 8 at 115',
       'tick 9 at 125',
