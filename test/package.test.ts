@@ -138,7 +138,8 @@ describe('in an empty project', () => {
       'sim',
     ]);
     // It is compiled on first use.
-    expect(files).toContain(join('sim', 'services', 'real', 'preload.c'));
+    for (const name of ['real/preload.c', 'real/preload.h', 'postgres/hooks.c'])
+      expect(files).toContain(join('sim', 'services', name));
     expect(files.filter((name) => /(?<!\.d)\.ts$/.test(name))).toEqual([]);
     expect(files).toContain(join('scenarios', 'raft', 'partition.yaml'));
   });
