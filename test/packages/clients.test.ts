@@ -1,7 +1,8 @@
 /** The usual clients of Postgres and Redis, unchanged, against the real servers. Each program must also end by itself. */
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { assertBody, checkBody } from '../../sim/main.ts';
+import { statementText } from '../../reports/words/statements.ts';
+import { assertBody, checkBody, type TestFault } from '../../sim/main.ts';
 import { hasServers, withoutServers } from '../services/servers.ts';
 import { hasPackages, hasPrisma, inPackages, withoutPackages, withoutPrisma } from './installed.ts';
 
@@ -35,6 +36,32 @@ describe.skipIf(!hasPackages || !hasServers)(`clients (${withoutPackages}; ${wit
       const { stdout, stderr, exitStatus } = world.machine('app');
       expect({ stdout, stderr, exitStatus }).toEqual({ stdout: printed, stderr: [], exitStatus: 0 });
     });
+  });
+
+  test.for([
+    ['a slow processor makes a statement time out', { slow: { targets: ['db'], cost: '200ms' } }, '57014'],
+    ['a slow disk makes a commit slow', { disk: { targets: ['db'], slow: '400ms' } }, 'slow'],
+  ] as const)('%s', ([name, fault, printed]) => {
+    const machines = { db: { service: 'postgres' }, app: inPackages('clients/timed.js') } as const;
+    return assertBody(name, { machines, seeds: 1, shrink: false }, async (world) => {
+      await world.until(() => world.machine('app').stdout.length === 1);
+      world.fault(fault as TestFault);
+      await world.until(() => world.machine('app').stdout.length === 2, { within: '30s' });
+      expect(world.machine('app').stdout).toEqual(['quick', printed]);
+    });
+  });
+
+  test('a statement that overlaps a write says since when it has run, and is not said to wait', async () => {
+    const machines = { db: { service: 'postgres' }, app: inPackages('clients/overlap.js') } as const;
+    const { failure } = await checkBody('overlap', { machines, seeds: 1, shrink: false }, async (world) => {
+      await world.sleep('1s');
+      throw new Error('only failures are recorded');
+    });
+    const statements = failure!.run!.outcome.record!.trace.filter((event) => event.type === 'statement');
+    const [first, second] = statements.filter(({ result }) => result === 'INSERT 1');
+    expect(statements.filter(({ stage, text }) => stage === 'wait' && text.startsWith('insert'))).toEqual([]);
+    expect(statementText(first!)).not.toContain('running since');
+    expect(statementText(second!)).toMatch(/INSERT 1, running since 0\.\d{3}s/);
   });
 
   test.for(['knex', 'prisma'])(

@@ -182,8 +182,9 @@ const textOf = (result: unknown): string =>
 describe.skipIf(!hasServers)(`Hermitage (${withoutServers})`, () => {
   test.for(cases)('%s %s', ([level, , steps]) => {
     const { start, spec } = freshService('postgres');
-    const server = start();
-    const sessions = [0, 1, 2, 3].map(() => server.connect(spec));
+    // Statements take time, as those of programs do.
+    const server = start({ durationUs: () => 100 });
+    const sessions = [0, 1, 2, 3].map(() => server.connect(spec, '10.0.0.9'));
     server.run(sessions[0]!, {
       text: `create table test (id int primary key, value int); ${insert(1, 10)}; ${insert(2, 20)}`,
     });
@@ -194,6 +195,7 @@ describe.skipIf(!hasServers)(`Hermitage (${withoutServers})`, () => {
       sessions[transaction]!.request({ text }, (result) => {
         seen[index] = hasWaited ? waits(textOf(result)) : textOf(result);
       });
+      server.sleep(10_000);
       hasWaited = true;
     }
     expect(seen).toEqual(steps.map(([, , expected = '']) => expected));

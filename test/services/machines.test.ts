@@ -40,6 +40,22 @@ describe.skipIf(!hasServers)(`Postgres (${withoutServers})`, () => {
       expect(await world.query('db', 'select extract(hour from now())::int as hour')).toEqual([{ hour: 1 }]);
     }));
 
+  test.for([
+    [undefined, 'Z a', false],
+    ['en-US', 'a Z', true],
+  ] as const)('with the locale %s sorts "%s"', ([locale, sorted, ignoresCase]) =>
+    inWorld({ db: { service: 'postgres', ...(locale && { locale }) } }, async (world) => {
+      const text = `create extension citext;
+        select string_agg(word, ' ' order by word) as sorted, 'É'::citext = 'é' as "ignoresCase" from unnest(array['a', 'Z']) word`;
+      expect(await world.query('db', text)).toEqual([{ sorted, ignoresCase }]);
+    }),
+  );
+
+  test('says what to do about a locale that is not installed', () =>
+    expect(inWorld({ db: { service: 'postgres', locale: 'xx_YY.UTF-8' } }, async () => {})).rejects.toThrow(
+      /cannot use the locale xx_YY.UTF-8[\s\S]*such as en-US/,
+    ));
+
   test('recovers what was committed after a power loss, and nothing else', () =>
     inWorld({ db: notes }, async (world) => {
       await world.query('db', 'insert into note values (2)');

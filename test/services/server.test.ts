@@ -51,10 +51,10 @@ function fingerprint(name: 'postgres' | 'redis', seed: number): string {
   );
   const hash = createHash('sha256');
   for (const life of [0, 1]) {
-    const server = start({ seed: seed + life, choose: below });
+    const server = start({ seed: seed + life, choose: below, durationUs: () => below(40_000) });
     if (name === 'postgres' && life === 0) server.run(server.connect(spec), { text: schema });
     server.sleep(300_000);
-    const idle = [0, 1, 2, 3].map(() => server.connect(spec));
+    const idle = [0, 1, 2, 3].map(() => server.connect(spec, '10.0.0.9'));
     for (let step = 0; step < 80; step += 1) {
       server.sleep(below(60_000));
       const all = (name === 'postgres' ? statements : commands)(below);

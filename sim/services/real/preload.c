@@ -599,7 +599,7 @@ static int is_in_server(const void *code) {
  */
 static int is_hidden(const char *path, int is_writing, const void *caller) {
   if (is_at_home(path)) return 0;
-  if (!strncmp(path, "/proc/", 6) || !strncmp(path, "/sys/", 5)) return 1;
+  if (!is_writing && (!strncmp(path, "/proc/", 6) || !strncmp(path, "/sys/", 5))) return 1;
   if (!is_real(path)) return 0;
   if (!is_in_server(caller)) return is_writing;
   if (is_writing) refuse(WRITES_FILE, path);
