@@ -10,6 +10,7 @@ import { ModuleError } from '../loader/module-error.ts';
 import { findFailingSeed, runFully, shrinkFailure } from '../runner/engine.ts';
 import { shellWord } from '../runner/shell.ts';
 import type { JobRunner } from '../runner/worker-pool.ts';
+import { runsProcesses } from '../scenario/machines/spec.ts';
 import { blamed } from './blame.ts';
 import type { CommandContext } from './command.ts';
 import { failingRun } from './regressions.ts';
@@ -90,7 +91,10 @@ export async function warnOfChanges(
     }
   }
   const { node } = process.versions;
-  if (Number.parseInt(failure.node ?? node, 10) !== Number.parseInt(node, 10)) {
+  if (
+    dependsOnOtherNode(failure, loaded) ||
+    Number.parseInt(failure.node ?? node, 10) !== Number.parseInt(node, 10)
+  ) {
     warn(`the failure was recorded on Node ${failure.node}, and this is Node ${node}, so the run may differ`);
   }
   if (failure.version !== version()) {
@@ -177,10 +181,15 @@ function withOutcome({ draws, necessity, ...kept }: KeptShrunk, outcome: Outcome
   return { ...sizes, check, outcome, necessity: [], ...learned };
 }
 
+/** Even a minor version of Node may change what its modules do in a program. Protocols run the same on all versions. */
+const dependsOnOtherNode = (
+  { node }: NonNullable<NamedRun['failure']>,
+  { scenario }: NamedRun['loaded'],
+): boolean => node !== undefined && node !== process.versions.node && runsProcesses(scenario.machines);
+
 function differences({ failure, loaded }: NamedRun, original: Outcome, shrunk?: Outcome): Nondeterminism[] {
   if (failure?.program.hash !== loaded.programHash || failure.version !== version()) return [];
-  // Even a minor version of Node may change what its modules do in a program.
-  if (failure.node !== undefined && failure.node !== process.versions.node) return [];
+  if (dependsOnOtherNode(failure, loaded)) return [];
   const pairs = [
     [failure, original],
     [failure.shrunk, shrunk],

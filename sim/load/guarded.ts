@@ -12,7 +12,7 @@ import type { Heartbeat } from '../kernel/heartbeat.ts';
 import type { Pump } from '../kernel/loop.ts';
 import { simulate } from '../search/simulate.ts';
 import type { RealTime } from './real-time.ts';
-import { heartbeat as ownHeartbeat, watched, watchedPump } from './this-thread.ts';
+import { heartbeat as ownHeartbeat, watchedRun } from './this-thread.ts';
 
 /**
  * @param options a function is called for each attempt: a run may start again, see `restartRun`
@@ -36,7 +36,7 @@ export async function runGuarded(
       const resolved = typeof options === 'function' ? options() : options;
       const run = (used: Pump) =>
         simulate(scenario, seed, catalogue, used, Object.assign({}, resolved, watch.hooks));
-      const outcome = await (heartbeat === undefined ? watched(() => run(watchedPump(paced))) : run(paced));
+      const outcome = await (heartbeat === undefined ? watchedRun(paced, run) : run(paced));
       if (watch.preparations.size === 0) return outcome;
     } finally {
       watch.release();

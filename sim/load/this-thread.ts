@@ -6,7 +6,7 @@
 import inspector from 'node:inspector';
 import timers from 'node:timers';
 import { runInThisContext } from 'node:vm';
-import { isMainThread, MessageChannel, threadId, Worker } from 'node:worker_threads';
+import { MessageChannel, threadId, Worker, workerData } from 'node:worker_threads';
 import { LoopError, looksMax, whereItLoops } from '../guards/endless-loop.ts';
 import { unguarded } from '../guards/guards.ts';
 import { stackHere } from '../guards/nondeterminism.ts';
@@ -15,7 +15,7 @@ import { runsFromSource } from '../installation.ts';
 import { Heartbeat } from '../kernel/heartbeat.ts';
 import type { Pump } from '../kernel/loop.ts';
 import { nodeInternals } from '../process/node-library.ts';
-import type { WatchdogSetup } from '../threads/job.ts';
+import { placeOf, type WatchdogSetup, type WorkerSetup } from '../threads/job.ts';
 import { importable } from '../threads/workers.ts';
 
 // Captured at load, because guards and fake timers replace them.
@@ -38,7 +38,7 @@ let looks = 0;
  * Performs a task, unless it loops. With a debugger, nothing is watched.
  * @throws LoopError the task has hung, or another one outside of its events
  */
-export async function watched<T>(task: () => Promise<T>): Promise<T> {
+async function watched<T>(task: () => Promise<T>): Promise<T> {
   if (inspector.url() !== undefined) return task();
   let fail!: (error: LoopError) => void;
   const failure = new Promise<never>((_, reject) => {
@@ -47,7 +47,8 @@ export async function watched<T>(task: () => Promise<T>): Promise<T> {
   failures.add(fail);
   heartbeat.job = ++beats;
   try {
-    watchdog ??= startWatchdog();
+    // Without a watchdog, the task still runs.
+    watchdog ??= startWatchdog().catch(() => {});
     await watchdog;
     return await Promise.race([failure, task()]);
   } finally {
@@ -56,18 +57,19 @@ export async function watched<T>(task: () => Promise<T>): Promise<T> {
   }
 }
 
-/** For `ModuleOptions.watch`. Workers are left out: the main thread has loaded their modules before. */
-export const watchLoading = <T>(task: () => Promise<T>): Promise<T> =>
-  isMainThread ? watched(task) : task();
+const isInPool = (workerData as Partial<WorkerSetup> | null)?.memory instanceof SharedArrayBuffer;
+
+/** For `ModuleOptions.watch`. skerry's own workers are left out, because their pool watches them. */
+export const watchLoading = <T>(task: () => Promise<T>): Promise<T> => (isInPool ? task() : watched(task));
 
 /** The watchdog ends when it finds nothing to watch. */
 async function startWatchdog(): Promise<void> {
   const entry = new URL(runsFromSource ? '../threads/watchdog.ts' : './watchdog.js', import.meta.url);
   // A thread may have several copies of skerry.
   const key = `skerry.interrupt ${process.hrtime.bigint()}`;
-  const setup: WatchdogSetup = { memory, threadId, expression: `process[Symbol.for('${key}')]()` };
+  const setup: WatchdogSetup = { memory, threadId, callee: `process[Symbol.for('${key}')]` };
   const worker = new Worker(new URL(await importable(entry)), { workerData: setup, execArgv: [] });
-  worker.unref();
+  worker.on('error', () => {}).unref();
   realProcess[Symbol.for(key)] = interrupt;
   const ticks = setInterval(() => {
     heartbeat.job = failures.size === 0 ? -1 : ++beats;
@@ -79,8 +81,11 @@ async function startWatchdog(): Promise<void> {
   }, 1000).unref();
 }
 
-/** For a run in a watched task, whose pump has `heartbeat`. If an event hangs, the run throws a `LoopError` before the next one. */
-export function watchedPump(pump: Pump): Pump {
+/**
+ * Performs a run whose pump has `heartbeat`, unless it loops.
+ * @throws LoopError
+ */
+export function watchedRun<T>(pump: Pump, run: (watchedPump: Pump) => Promise<T>): Promise<T> {
   let hang: LoopError | undefined;
   const runSlice = (slice: () => void) => {
     let hasReturned = false;
@@ -104,7 +109,12 @@ export function watchedPump(pump: Pump): Pump {
     },
     macrotask: (slice) => pump.macrotask(() => inMessage(() => runSlice(slice))),
   };
-  return Object.assign({}, pump, watching);
+  return watched(async () => {
+    const result = await run(Object.assign({}, pump, watching));
+    // The event that has hung may have been the last one.
+    if (hang !== undefined) throw hang;
+    return result;
+  });
 }
 
 /** Node's list of immediates does not survive the termination of a callback. A port has no such list. */
@@ -117,7 +127,12 @@ function inMessage(task: () => void): void {
   port2.postMessage(0);
 }
 
-function interrupt(): void {
+function interrupt(place: string): void {
+  // Calls pile up during a native call, and may arrive after the thread has gone on.
+  if (place !== placeOf(heartbeat)) {
+    looks = 0;
+    return;
+  }
   const stack = stackHere();
   if (whereItLoops(stack) === undefined && ++looks < looksMax) return;
   looks = 0;

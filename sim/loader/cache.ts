@@ -1,15 +1,6 @@
 /** Files that other threads and later runs use again. They may be deleted at any time. */
 import { createHash } from 'node:crypto';
-import {
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { threadId } from 'node:worker_threads';
@@ -120,7 +111,8 @@ const tidied = new Set<string>();
 function store(file: string, text: string): boolean {
   const unfinished = `${file}.${process.pid}-${threadId}.tmp`;
   try {
-    mkdirSync(dirname(file), { recursive: true, mode: 0o700 });
+    // The folder may have been deleted since it was checked, and made again by someone else.
+    if (privateFolder(dirname(file)) !== dirname(file)) return false;
     writeFileSync(unfinished, text, { mode: 0o600 });
     renameSync(unfinished, file);
     forget(dirname(file));

@@ -24,7 +24,7 @@ export interface Dialect {
   /** Begins a session. The client sends nothing until it gets a request. */
   client(spec: ServiceSpec, send: (bytes: Uint8Array) => void): Client;
   /** Follows a connection from its first byte on. */
-  decoder(report: Report): Decoder;
+  decoder(report: StatementListener): Decoder;
   /** A statement that makes each sequence skip this many numbers. Absent if the service has no sequences. */
   advanceSequences?(count: number): string;
   /** Everything that the service stores, as plain data that is equal for equal contents. */
@@ -75,7 +75,7 @@ export interface Client {
 export type Statement = Omit<StatementFacts, 'client' | 'connection'>;
 
 /** @param effect whether the statement has changed rows, or has ended a transaction; only for servers whose statements overlap */
-export type Report = (statement: Statement, effect?: 'write' | 'commit') => void;
+export type StatementListener = (statement: Statement, effect?: 'write' | 'commit') => void;
 
 export interface Decoder {
   /** @param where the line of the program that has sent them */

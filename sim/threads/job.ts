@@ -41,9 +41,12 @@ export interface WatchdogSetup {
   readonly memory: SharedArrayBuffer;
   /** The id of the parent. */
   readonly threadId: number;
-  /** What is evaluated in the parent when it hangs. */
-  readonly expression: string;
+  /** An expression for the function that is called in the parent when it hangs. It gets the place, from `placeOf`. */
+  readonly callee: string;
 }
+
+/** Changes whenever a thread makes progress. */
+export const placeOf = ({ job, slice, event }: Heartbeat): string => `${job} ${slice} ${event}`;
 
 export const watchdogMsDefault = 5_000;
 /** How much longer a job may take where no event is processed: while it is prepared, and while checks run. */

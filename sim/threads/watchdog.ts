@@ -5,12 +5,12 @@
 import { Session } from 'node:inspector';
 import { workerData } from 'node:worker_threads';
 import { Heartbeat } from '../kernel/heartbeat.ts';
-import { limitMsOf, type WatchdogSetup, watchdogMsDefault } from './job.ts';
+import { limitMsOf, placeOf, type WatchdogSetup, watchdogMsDefault } from './job.ts';
 
 const observationsMs = 250;
 const interruptsMs = 10;
 
-const { memory, threadId, expression } = workerData as WatchdogSetup;
+const { memory, threadId, callee } = workerData as WatchdogSetup;
 const heartbeat = new Heartbeat(memory);
 let seen = { place: '', processorMs: 0, realMs: 0 };
 let session: Session | undefined;
@@ -18,14 +18,13 @@ let session: Session | undefined;
 let interrupt: (() => void) | undefined;
 
 function observe(): void {
-  const { job, slice, event } = heartbeat;
   const { user, system } = process.cpuUsage();
   const now = {
-    place: `${job} ${slice} ${event}`,
+    place: placeOf(heartbeat),
     processorMs: (user + system) / 1000,
     realMs: performance.now(),
   };
-  if (job < 0 || now.place !== seen.place) {
+  if (heartbeat.job < 0 || now.place !== seen.place) {
     seen = now;
     session?.disconnect();
     [session, interrupt] = [undefined, undefined];
@@ -40,12 +39,14 @@ function observe(): void {
 /** Some test runners use worker threads. The inspector reaches those through the main thread. */
 function connect(): Session {
   const main = new Session();
-  const call = { id: 1, method: 'Runtime.evaluate', params: { expression } };
+  const call = { id: 1, method: 'Runtime.evaluate', params: { expression: `${callee}('${seen.place}')` } };
   main.connectToMainThread();
   if (threadId === 0) interrupt = () => main.post(call.method, call.params);
   else {
     main.on('NodeWorker.attachedToWorker', ({ params: { sessionId, workerInfo } }) => {
-      if (!workerInfo.title.startsWith(`[worker ${threadId}]`)) return;
+      // The inspector has its own ids. Only the label of a worker contains that of its thread.
+      const { title: label } = workerInfo;
+      if (!label.startsWith(`[worker ${threadId}]`)) return;
       interrupt = () =>
         main.post('NodeWorker.sendMessageToWorker', { sessionId, message: JSON.stringify(call) });
     });

@@ -2,7 +2,7 @@
  * The order in which a program handles what has piled up during a stall. Node does not go by the time of arrival: it runs all timers that
  * are due, and reads each socket that is ready to its end. Which of them comes first depends on where in its loop the stall has found it.
  */
-import type { MachineContext } from './context.ts';
+import type { Choices } from '../kernel/choices.ts';
 
 /** Something that waits for a program. */
 export interface Ready {
@@ -15,7 +15,7 @@ export interface Ready {
  * @param first a source that no other may overtake
  */
 export function orderAfterStall<T extends Ready>(
-  { id, world }: MachineContext,
+  { id, world }: { readonly id: string; readonly world: { readonly choices: Choices } },
   ready: T[],
   first?: unknown,
 ): T[] {

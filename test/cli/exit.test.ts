@@ -211,15 +211,12 @@ describe('replay', slow, () => {
     }
   });
 
-  test('warns of another Node, and does not take another run there for nondeterminism', async () => {
+  test('warns of another Node', async () => {
     const path = failureIn(
       (await reported('run', 'throwing-handler.yaml', '--seed', '5', '--no-shrink')).report,
     );
     const stored = JSON.parse(readFileSync(join(folder, path), 'utf8'));
-    const file = write(
-      'elsewhere.json',
-      JSON.stringify({ ...stored, node: '18.1.0', fingerprint: '0'.repeat(16) }),
-    );
+    const file = write('elsewhere.json', JSON.stringify({ ...stored, node: '18.1.0' }));
     const { code, error } = await reported('replay', file, '--no-shrink');
     for (const node of ['18.1.0', process.versions.node]) expect(error).toContain(node);
     expect(code).toBe(1);

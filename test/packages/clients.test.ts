@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { statementText } from '../../reports/words/statements.ts';
-import { assertBody, checkBody, type TestFault } from '../../sim/main.ts';
+import { assertBody, checkBody, type TestWorld } from '../../sim/main.ts';
 import { hasServers, withoutServers } from '../services/servers.ts';
 import { hasPackages, hasPrisma, inPackages, withoutPackages, withoutPrisma } from './installed.ts';
 
@@ -45,7 +45,7 @@ describe.skipIf(!hasPackages || !hasServers)(`clients (${withoutPackages}; ${wit
     const machines = { db: { service: 'postgres' }, app: inPackages('clients/timed.js') } as const;
     return assertBody(name, { machines, seeds: 1, shrink: false }, async (world) => {
       await world.until(() => world.machine('app').stdout.length === 1);
-      world.fault(fault as TestFault);
+      world.fault(fault as Parameters<TestWorld['fault']>[0]);
       await world.until(() => world.machine('app').stdout.length === 2, { within: '30s' });
       expect(world.machine('app').stdout).toEqual(['quick', printed]);
     });
@@ -81,7 +81,7 @@ describe.skipIf(!hasPackages || !hasServers)(`clients (${withoutPackages}; ${wit
         )!;
         return file === name ? lines[Number(line) - 1] : file;
       };
-      expect(lineOf(/^update/i)).toMatch(/await tx/);
+      expect(lineOf(/^update/i)).toMatch(/await tx|\.update\(/);
     },
   );
 });

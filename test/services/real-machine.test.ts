@@ -14,6 +14,7 @@ describe.skipIf(!hasServers)(`a real server (${withoutServers})`, () => {
     ['postgres', ['select lo_create(1)', "select lo_export(1, 'FOLDER/file')"]],
     ['postgres', ["create tablespace outside location 'FOLDER'"]],
     ['postgres', ['create table line (text text)', "copy line from '/etc/passwd'"]],
+    ['postgres', ["select pg_read_file('/proc/uptime')"]],
     ['redis', ['config set dir FOLDER', 'save']],
   ] as const)('%s is stopped at %s', ([service, statements]) => {
     const folder = mkdtempSync(join(tmpdir(), 'skerry-outside-'));

@@ -6,7 +6,7 @@ import { freshService, hasServers, withoutServers } from './servers.ts';
 
 /** Functions that reach the real machine, and end the run. */
 const unsupported =
-  /^(lo_(im|ex)port|pg_read_(binary_)?file(_old)?|pg_stat_file|pg_ls_\w+|pg_logdir_ls|pg_file_\w+)$/;
+  /^(lo_(im|ex)port|pg_read_(binary_)?file(_old)?|pg_stat_file|pg_ls_\w+|pg_logdir_ls|pg_import_system_collations|pg_file_\w+)$/;
 
 /** Why this test cannot get a result from a function. Its error must repeat all the same. */
 const excluded: Readonly<Record<string, RegExp>> = {
@@ -19,7 +19,7 @@ const excluded: Readonly<Record<string, RegExp>> = {
     /^pg_(backup_stop|\w*_slot|replication_origin_(session|xact))/,
   'it needs a public key; pgp_sym_encrypt has the same source of randomness': /^pgp_pub_/,
   'it only decodes or validates what it is given':
-    /^(amvalidate|plpgsql_validator|(brin|gist)_page_items|gin_leafpage_items|hash_bitmap_info|tuple_data_split|xslt_process)$/,
+    /^(amvalidate|(brin|gist)_page_items|gin_leafpage_items|hash_bitmap_info|tuple_data_split|xslt_process|\w+_validator|pg_get_multixact_members|pg_restore_\w+_stats)$/,
   'it decodes files that only logical decoding and the summarizer write':
     /^pg_(get_logical_snapshot_|wal_summary_contents)/,
 };
@@ -60,10 +60,24 @@ const samples: Readonly<Record<string, readonly string[]>> = {
   name: ["'postgres'", "'pg_default'"],
   oid: ["'t'::regclass", '1', '5', '1663', '0', '950'],
   pg_lsn: ['pg_current_wal_flush_lsn()', '(select redo_lsn from pg_control_checkpoint())'],
+  real: ['0.5'],
+  numeric: ['1'],
+  refcursor: ["'t'"],
   regclass: relations,
+  regnamespace: ["'public'"],
+  tid: ["'(0,1)'"],
+  tsquery: ["'a'"],
+  xid: ['pg_current_xact_id()'],
+  xid8: ['pg_current_xact_id()'],
+  'integer[]': ["'{1}'"],
+  'text[]': ["'{}'"],
+  'tid[]': ["'{}'"],
   text: [...relations, "'main'", "'bf'", "'select words from t'", "'buffer'", "'wal'", "''"],
   'timestamp with time zone': ['now()'],
 };
+
+/** Makes a call fail. With null, most functions would not even be entered. */
+const noSample = 'no_sample_of_this_type';
 
 /** The first arguments of the functions that need particular ones. */
 const leading: readonly (readonly [RegExp, readonly string[]])[] = [
@@ -75,6 +89,7 @@ const leading: readonly (readonly [RegExp, readonly string[]])[] = [
   [/^gen_salt/, ["'bf'"]],
   [/^setval/, ["'t_id_seq'"]],
   [/^ts_stat/, ["'select words from t'"]],
+  [/^ts_rewrite/, ["'a'", "$$select 'a'::tsquery, 'b'::tsquery$$"]],
   [/^random$/, ['1', '1000000']],
   [/^set_config$/, ["'work_mem'", "'1MB'"]],
   [/^query_to_xml/, ["'select random()'"]],
@@ -104,7 +119,7 @@ function callsOf({ name, types }: Signature): string[] {
   if (name === 'pg_buffercache_pages') return ['select * from pg_buffercache'];
   const given = leading.find(([pattern]) => pattern.test(name))?.[1] ?? [];
   const choices = types.map((type, index) =>
-    (given[index] === undefined ? (samples[type] ?? ['null']) : [given[index]]).map((value) =>
+    (given[index] === undefined ? (samples[type] ?? [noSample]) : [given[index]]).map((value) =>
       type.includes('any') ? value : `(${value})::${type}`,
     ),
   );

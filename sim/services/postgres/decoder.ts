@@ -1,5 +1,5 @@
 /** Turns the bytes of a Postgres connection into statements with their results. */
-import { type Decoder, type Report, type Statement, shownText, shownValue } from '../dialect.ts';
+import { type Decoder, type Statement, type StatementListener, shownText, shownValue } from '../dialect.ts';
 import { type FieldReader, Framer, protocolVersion } from './wire.ts';
 
 const rowsShown = 3;
@@ -14,7 +14,7 @@ interface Pending {
 }
 
 export class PostgresDecoder implements Decoder {
-  readonly #report: Report;
+  readonly #report: StatementListener;
   readonly #requests = new Framer();
   readonly #replies = new Framer();
   #hasStarted = false;
@@ -30,11 +30,11 @@ export class PostgresDecoder implements Decoder {
   #rows: string[] = [];
   #results: string[] = [];
   #isError = false;
-  #effect: Parameters<Report>[1];
+  #effect: Parameters<StatementListener>[1];
   /** After an error, the server ignores everything up to the next Sync. */
   #isSkipping = false;
 
-  constructor(report: Report) {
+  constructor(report: StatementListener) {
     this.#report = report;
   }
 

@@ -514,6 +514,7 @@ int nanosleep(const struct timespec *span, struct timespec *left) {
 
 /* Postgres gets here if a process has parked with one of its internal locks, as one does while it syncs the log. */
 int sem_wait(sem_t *semaphore) {
+  if (!shared) return REAL(sem_wait)(semaphore);
   shared->awaited[own_pid] = semaphore;
   for (activity = CONTENDING; sem_trywait(semaphore) < 0;) park(NEVER);
   shared->awaited[own_pid] = NULL;
@@ -548,7 +549,10 @@ ssize_t getrandom(void *bytes, size_t size, unsigned flags) {
 int getentropy(void *bytes, size_t size) { return getrandom(bytes, size, 0), 0; }
 int RAND_bytes(unsigned char *bytes, int size) { return getrandom(bytes, size, 0), 1; }
 /* libuuid mixes these numbers into every UUID, and seeds them with the real id of the thread. */
-long jrand48(unsigned short state[3]) { return (int32_t)split_mix(&shared->random); }
+long jrand48(unsigned short state[3]) {
+  int32_t number;
+  return getrandom(&number, sizeof number, 0), number;
+}
 
 /* ---- The working directory ----
  * Its real path differs from run to run, so the server knows it by this one. `server.ts` has the same. */
@@ -561,12 +565,17 @@ char *getcwd(char *path, size_t size) {
   return path ? strncpy(path, home, size) : strdup(home);
 }
 
+static int leads_up(const char *path) {
+  for (const char *dots = strstr(path, ".."); dots; dots = strstr(dots + 1, "..")) {
+    if ((dots == path || dots[-1] == '/') && (dots[2] == '/' || dots[2] == 0)) return 1;
+  }
+  return 0;
+}
+
 static int is_at_home(const char *path) {
   if (!strncmp(path, home, strlen(home))) path += strlen(home);
   else if (path[0] == '/') return 0;
-  for (const char *dots = strstr(path, ".."); dots; dots = strstr(dots + 1, "..")) {
-    if ((dots == path || dots[-1] == '/') && (dots[2] == '/' || dots[2] == 0)) return 0;
-  }
+  if (leads_up(path)) return 0;
   struct stat directory;
   return stat(".", &directory) == 0 && directory.st_dev == first_directory.st_dev && directory.st_ino == first_directory.st_ino;
 }
@@ -599,13 +608,12 @@ static int is_in_server(const void *code) {
  */
 static int is_hidden(const char *path, int is_writing, const void *caller) {
   if (is_at_home(path)) return 0;
-  if (!is_writing && (!strncmp(path, "/proc/", 6) || !strncmp(path, "/sys/", 5))) return 1;
-  if (!is_real(path)) return 0;
-  if (!is_in_server(caller)) return is_writing;
-  if (is_writing) refuse(WRITES_FILE, path);
-  /* The first process reads what the scenario's settings name. */
-  if (is_postgres() && own_pid != FIRST_PID && !is_part_of_postgres(path)) refuse(READS_FILE, path);
-  return 0;
+  if (is_real(path) && is_in_server(caller)) {
+    if (is_writing) refuse(WRITES_FILE, path);
+    /* The first process reads what the scenario's settings name. */
+    if (is_postgres() && own_pid != FIRST_PID && (leads_up(path) || !is_part_of_postgres(path))) refuse(READS_FILE, path);
+  }
+  return (is_writing && is_real(path)) || !strncmp(path, "/proc/", 6) || !strncmp(path, "/sys/", 5);
 }
 
 /* ---- Files ---- */

@@ -11,6 +11,7 @@ import { spawn } from 'node:child_process';
 import { closeSync, constants, openSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { unguarded } from '../../guards/guards.ts';
+import { expectSlowEvent } from '../../guards/pump.ts';
 import type { Endpoint } from '../../world/sockets/api.ts';
 import {
   directAddress,
@@ -249,6 +250,8 @@ export class RealServer implements Server {
 
   /** Runs processes until none can make progress, then calls the peers. */
   #settle(): void {
+    // This class has limits of its own, whose message names the server.
+    expectSlowEvent();
     unguarded(() => {
       const startMs = performance.now();
       while (this.#step()) {
