@@ -51,10 +51,11 @@ describe.skipIf(!hasServers)(`Postgres (${withoutServers})`, () => {
     }),
   );
 
-  test('says what to do about a locale that is not installed', () =>
-    expect(inWorld({ db: { service: 'postgres', locale: 'xx_YY.UTF-8' } }, async () => {})).rejects.toThrow(
-      /cannot use the locale xx_YY.UTF-8[\s\S]*such as en-US/,
-    ));
+  test.for(['xx_YY.UTF-8', 'xx-YY'])('says what to do about the unknown locale %s', (locale) =>
+    expect(inWorld({ db: { service: 'postgres', locale } }, async () => {})).rejects.toThrow(
+      /cannot use the locale xx.YY[\s\S]*such as en-US/,
+    ),
+  );
 
   test('recovers what was committed after a power loss, and nothing else', () =>
     inWorld({ db: notes }, async (world) => {

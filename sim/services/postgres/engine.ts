@@ -102,6 +102,20 @@ function versionedFolders(): string[] {
 /** A language tag such as `en-US` is a locale of ICU, which comes with Postgres. All others are locales of the C library. */
 const isOfIcu = (locale: string): boolean => /^[a-z]{2,3}(-|$)/.test(locale);
 
+function isKnownLanguage(tag: string): boolean {
+  try {
+    return tag.startsWith('und') || Intl.Collator.supportedLocalesOf(tag).length > 0;
+  } catch {
+    return false;
+  }
+}
+
+const wrongLocale = (locale: string, reason: string): ServiceError =>
+  new ServiceError(
+    `Postgres cannot use the locale ${locale}: ${reason}`,
+    'name a UTF-8 locale that "locale -a" lists, or a language tag such as en-US, which needs no installed locale',
+  );
+
 /** Messages stay in English. */
 const localeArgs = (locale: string): string[] => [
   '--lc-messages=C',
@@ -112,6 +126,9 @@ const localeArgs = (locale: string): string[] => [
 
 /** Runs `initdb` with the preloaded library, so that the result does not depend on the time. */
 function initdb(command: string, locale: string): Image {
+  // ICU would fall back on its root locale without a word.
+  if (isOfIcu(locale) && !isKnownLanguage(locale))
+    throw wrongLocale(locale, 'ICU does not know this language');
   const workspace = Workspace.take(new Map());
   try {
     const { error, status, stderr } = withLibrary(
@@ -127,10 +144,7 @@ function initdb(command: string, locale: string): Image {
     if (String(stderr).includes('No space left')) throw diskFull();
     const reason = error?.message ?? String(stderr).trim();
     if (locale === 'C') throw new ServiceError(`${command} has failed: ${reason}`);
-    throw new ServiceError(
-      `Postgres cannot use the locale ${locale}: ${/error: (.*)/.exec(reason)?.[1] ?? reason}`,
-      'name a UTF-8 locale that "locale -a" lists, or a language tag such as en-US, which needs no installed locale',
-    );
+    throw wrongLocale(locale, /error: (.*)/.exec(reason)?.[1] ?? reason);
   } finally {
     workspace.release();
   }

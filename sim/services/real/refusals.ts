@@ -2,17 +2,13 @@
 import { ServiceLimit } from '../engine.ts';
 import { refusals } from './channel.ts';
 
-const throughClient = 'pass the data through the connection, as COPY … FROM STDIN and COPY … TO STDOUT do';
+const instead =
+  'leave out the statement or setting that asks for this; for COPY in Postgres, use FROM STDIN or TO STDOUT';
 
 const limits: Record<(typeof refusals)[number], (what: string) => ServiceLimit> = {
-  runsProgram: (command) =>
-    new ServiceLimit(
-      `a server that runs the real command "${command}"`,
-      `do without it, or ${throughClient}`,
-    ),
-  writesFile: (path) =>
-    new ServiceLimit(`a server that changes the real file ${path}`, `do without it, or ${throughClient}`),
-  readsFile: (path) => new ServiceLimit(`a server that reads the real file ${path}`, throughClient),
+  runsProgram: (command) => new ServiceLimit(`the real command "${command}"`, instead),
+  writesFile: (path) => new ServiceLimit(`write access to ${path} outside the server's own folder`, instead),
+  readsFile: (path) => new ServiceLimit(`read access to ${path} outside the server's own folder`, instead),
   callsFunction: (name) =>
     new ServiceLimit(`access to real files through ${name}()`, 'do without it in simulations'),
   unknownVersion: () =>
