@@ -12,6 +12,7 @@ const unsupported =
 const excluded: Readonly<Record<string, RegExp>> = {
   'it works only during CREATE EXTENSION, initdb or pg_upgrade':
     /^(pg_extension_config_dump|pg_nextoid|pg_stop_making_pinned_objects|binary_upgrade_)/,
+  'it needs NUMA, which the server cannot see': /_numa/,
   'it works only on a standby': /^(pg_promote|pg_\w*wal_replay_|pg_sync_replication_slots)/,
   'it needs another server, which it reaches only over the simulated network':
     /^(dblink|postgres_fdw_disconnect$)/,
@@ -84,6 +85,7 @@ const leading: readonly (readonly [RegExp, readonly string[]])[] = [
   [/^(pg_read_|lo_import)/, ["'/etc/passwd'"]],
   [/^lo_export/, ['1', "'/tmp/skerry-must-not-write-this'"]],
   [/^lo_open/, ['1', "x'40000'"]],
+  [/^pg_clear_\w+_stats/, ["'public'", "'t'", "'id'"]],
   [/^lo_put/, ['1']],
   [/^lowrite/, ['0']],
   [/^gen_salt/, ["'bf'"]],
