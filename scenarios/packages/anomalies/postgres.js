@@ -8,11 +8,11 @@ export async function connect() {
   return db;
 }
 
-export const reset = (db, setUp = '') => db.query(`drop schema public cascade; create schema public; ${setUp}`);
+export const reset = (db, setUp = '') =>
+  db.query(`drop schema public cascade; create schema public; ${setUp}`);
 
 const rowsOf = (sql) => async (db) => (await db.query(sql)).rowCount;
-const duplicatesOf = (column, table) =>
-  rowsOf(`select from ${table} group by ${column} having count(*) > 1`);
+const duplicatesOf = (column, table) => rowsOf(`select from ${table} group by ${column} having count(*) > 1`);
 
 /** Whether the statements end with this SQLSTATE. */
 const failsWith = (code, db, sql) =>
@@ -89,9 +89,15 @@ export const anomalies = {
       if (client !== 1 && client !== 2) return false;
       const leave = `delete from on_call where night = ${round} and doctor = ${client}
         and (select count(*) from on_call where night = ${round}) > 1`;
-      await failsWith(serializationFailure, db, `${isFixed ? 'set transaction isolation level serializable;' : ''} ${leave}`);
+      await failsWith(
+        serializationFailure,
+        db,
+        `${isFixed ? 'set transaction isolation level serializable;' : ''} ${leave}`,
+      );
     },
-    count: rowsOf('select generate_series(1, (select max(night) from on_call)) except select night from on_call'),
+    count: rowsOf(
+      'select generate_series(1, (select max(night) from on_call)) except select night from on_call',
+    ),
   },
 
   // 13.2.1: DO NOTHING yields to a row that the snapshot does not contain.
@@ -124,9 +130,11 @@ export const anomalies = {
 
   // The caution under "The Locking Clause" of SELECT.
   'order by … for update returns rows out of order': {
-    setUp: 'create table player (id int, score int); insert into player select n, n from generate_series(1, 5) n',
+    setUp:
+      'create table player (id int, score int); insert into player select n, n from generate_series(1, 5) n',
     async act(db, { client, isFixed }) {
-      if (client > 0) return void (await db.query(`update player set score = random() * 100 where id = ${client}`));
+      if (client > 0)
+        return void (await db.query(`update player set score = random() * 100 where id = ${client}`));
       const { rows } = await db.query(
         isFixed
           ? 'select score from (select score from player for update) as locked order by score'
@@ -153,7 +161,9 @@ export const anomalies = {
     act(db, { client, isFixed }) {
       const tables = isFixed ? ['purchase', 'customer'] : ['customer', 'purchase'];
       const migration = tables.map((table) => `alter table ${table} add if not exists note text`).join('; ');
-      return client < 2 && failsWith(deadlock, db, client === 0 ? migration : 'insert into purchase values (1)');
+      return (
+        client < 2 && failsWith(deadlock, db, client === 0 ? migration : 'insert into purchase values (1)')
+      );
     },
   },
 
@@ -161,7 +171,8 @@ export const anomalies = {
   'a join deadlocks with TRUNCATE': {
     setUp: 'create table a (); create table b ()',
     act: (db, { client, isFixed }) =>
-      client < 2 && failsWith(deadlock, db, client > 0 ? 'select from a, b' : `truncate ${isFixed ? 'a, b' : 'b, a'}`),
+      client < 2 &&
+      failsWith(deadlock, db, client > 0 ? 'select from a, b' : `truncate ${isFixed ? 'a, b' : 'b, a'}`),
   },
 
   // 9.17: nextval does not wait for other transactions.

@@ -32,7 +32,8 @@ export const anomalies = {
   // INCR, under "Pattern: Rate limiter 2": the key expires between the two commands.
   'a counter loses its expiry': {
     async act(db, { isFixed }) {
-      if (isFixed) await db.multi().set('calls', 0, 'PX', 2, 'NX').incr('calls').pexpire('calls', 2, 'NX').exec();
+      if (isFixed)
+        await db.multi().set('calls', 0, 'PX', 2, 'NX').incr('calls').pexpire('calls', 2, 'NX').exec();
       else if (!(await db.set('calls', 1, 'PX', 2, 'NX'))) await db.incr('calls');
       return (await db.pttl('calls')) === -1 && (await db.del('calls')) === 1;
     },

@@ -9,6 +9,9 @@ await db.query('set statement_timeout = 100');
 for (;;) {
   await sleep(1000);
   const startMs = Date.now();
-  const code = await db.query('insert into note values (1)').then(() => undefined, (error) => error.code);
+  const code = await db.query('insert into note values (1)').then(
+    () => undefined,
+    (error) => error.code,
+  );
   console.log(code ?? (Date.now() - startMs < 300 ? 'quick' : 'slow'));
 }
