@@ -50,7 +50,8 @@ async function watched<T>(task: () => Promise<T>): Promise<T> {
     // Without a watchdog, the task still runs.
     watchdog ??= startWatchdog().catch(() => {});
     await watchdog;
-    return await Promise.race([failure, task()]);
+    // The task begins in a microtask of its own. Otherwise its termination would also end this function.
+    return await Promise.race([failure, Promise.resolve().then(task)]);
   } finally {
     failures.delete(fail);
     if (failures.size === 0) heartbeat.job = -1;

@@ -38,14 +38,14 @@ describe.skipIf(!hasPackages || !hasServers)(`clients (${withoutPackages}; ${wit
     });
   });
 
-  test.for([
+  test.for<[string, Parameters<TestWorld['fault']>[0], string]>([
     ['a slow processor makes a statement time out', { slow: { targets: ['db'], cost: '200ms' } }, '57014'],
     ['a slow disk makes a commit slow', { disk: { targets: ['db'], slow: '400ms' } }, 'slow'],
-  ] as const)('%s', ([name, fault, printed]) => {
+  ])('%s', ([name, fault, printed]) => {
     const machines = { db: { service: 'postgres' }, app: inPackages('clients/timed.js') } as const;
     return assertBody(name, { machines, seeds: 1, shrink: false }, async (world) => {
       await world.until(() => world.machine('app').stdout.length === 1);
-      world.fault(fault as Parameters<TestWorld['fault']>[0]);
+      world.fault(fault);
       await world.until(() => world.machine('app').stdout.length === 2, { within: '30s' });
       expect(world.machine('app').stdout).toEqual(['quick', printed]);
     });

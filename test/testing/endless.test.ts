@@ -1,3 +1,4 @@
+import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
 import { checkBody } from '../../sim/testing/body.ts';
 
@@ -20,4 +21,11 @@ test.each<[string, () => unknown]>([
     { check: 'no-livelock', message: expect.stringContaining('endless.test.ts:') },
   ]);
   expect(await checkBody('the next', { protocol: 'raft', seeds: 1 }, () => {})).toMatchObject({ ok: true });
+});
+
+test('an endless loop at the top level of a module ends with its place', { timeout: 600_000 }, async () => {
+  const protocol = fileURLToPath(new URL('fixtures/loops-while-loading.ts', import.meta.url));
+  await expect(checkBody('loading', { protocol }, () => {})).rejects.toThrow(
+    /loops-while-loading\.ts:2.*it loops without an end while it is loaded/,
+  );
 });
