@@ -1,5 +1,6 @@
 /** What a simulated operating system process needs besides a `Host`: it ends by itself, and has sockets and an output. */
 import type { Host } from '../../protocols/host.ts';
+import type { Accesses } from './accesses.ts';
 import type { Disturbances } from './disturbances.ts';
 import type { ShutdownPolicy } from './shutdown.ts';
 import type { Sockets } from './sockets/api.ts';
@@ -10,6 +11,7 @@ export interface SharedRunState {
   /** Called when the run is over, to free what the garbage collector cannot. */
   readonly cleanUps: (() => void)[];
   readonly disturbances: Disturbances;
+  readonly accesses: Accesses;
   /** Whether someone looks at the trace. The run must be the same either way. */
   readonly isTraced: boolean;
 }

@@ -8,6 +8,7 @@ import type { Choices } from '../kernel/choices.ts';
 import type { EventHandle, EventQueue } from '../kernel/event-queue.ts';
 import { Fingerprint } from '../kernel/fingerprint.ts';
 import { type EventHandler, type Limits, Loop, type Pump, type Stop } from '../kernel/loop.ts';
+import { Accesses } from './accesses.ts';
 import { Buggify } from './buggify.ts';
 import type { PendingCall } from './call.ts';
 import { type DiskSamplers, eventKind, type WorldContext } from './context.ts';
@@ -130,6 +131,7 @@ export class World implements WorldContext, NetworkContext, EventHandler {
   /** Tasks to call when the run is over; see `SharedRunState`. */
   readonly cleanUps: (() => void)[] = [];
   readonly disturbances = new Disturbances(() => this.nowUs);
+  readonly accesses = new Accesses();
   readonly freezer = new MessageFreezer();
   readonly handlerSites: HandlerSites;
   readonly names: readonly HostId[];

@@ -12,6 +12,8 @@ export interface Sender {
   readonly client: ProgramClient;
   readonly jar: CookieJar;
   readonly timeoutMs: number;
+  /** The id of the operation to which the request belongs. It is not sent. */
+  readonly operation?: string;
 }
 
 export interface Retries {

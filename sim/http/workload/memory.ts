@@ -35,6 +35,7 @@ export interface Identity {
 
 /** What has become of an operation. */
 export interface Note {
+  readonly label: string;
   readonly url: string;
   readonly isRead: boolean;
   /** It belongs to `setup` or `login`. */

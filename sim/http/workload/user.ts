@@ -127,7 +127,7 @@ export class User {
     const described: Described = isDescribed(invocation.value) ? invocation.value : {};
     this.#identity.operations += 1;
     const { label = `${this.host.id}.${this.#identity.operations}` } = described;
-    const note: Note = { url: outgoing.url, isRead: request.isRead };
+    const note: Note = { label, url: outgoing.url, isRead: request.isRead };
     this.memory.notes.set(label, note);
     this.memory.noteUse(bindings);
 
@@ -160,7 +160,7 @@ export class User {
     const result: { response?: Received; error?: unknown } = {};
     const reply = await session.operate(invocation, async () => {
       const response = await sendWithRetries(
-        this.sender({ jar: isUnanswered ? jar.copy() : jar }),
+        { operation: note.label, ...this.sender({ jar: isUnanswered ? jar.copy() : jar }) },
         outgoing,
         {
           count: retries,

@@ -1,0 +1,62 @@
+/** What programs do outside their own memory, and on whose behalf. Processes and services report it; drivers and checks read it. */
+import type { HostId } from '../../protocols/host.ts';
+
+/** A request that a program serves, or work that it has begun by itself. */
+export interface Task {
+  /** What people call it: `POST /orders`, or `background`. */
+  readonly name: string;
+  /** The id of the client's operation that has caused it, also through a load balancer or another program. */
+  readonly operation?: string | undefined;
+}
+
+/** An SQL statement, a Redis command, a file operation or an outgoing call that has been carried out. */
+export interface Access {
+  readonly task: Task;
+  /** The machine of the program. */
+  readonly host: HostId;
+  /** The tables, keys, files or machines that it reads. Names begin with the machine that holds them: `db/account`. */
+  readonly reads: readonly string[];
+  /** Those that it asks to change, whether or not it did. */
+  readonly writes: readonly string[];
+  /** When it was carried out, in virtual microseconds. The program learns of that later. */
+  readonly atUs: number;
+  /**
+   * When others could first see its change: at once, or when its transaction was committed. Undefined until then, and for ever if it
+   * has changed nothing or was rolled back.
+   */
+  committedUs?: number | undefined;
+  /** Whether it ends a transaction that has changed something. */
+  readonly isCommit?: boolean | undefined;
+  /** Why it failed. For Postgres, `code` is the SQLSTATE, and `isSql` is true. */
+  readonly error?: { readonly code: string; readonly message: string; readonly isSql?: boolean } | undefined;
+}
+
+/** The result of an access, on its way to the program. */
+export interface PendingResult {
+  /** Keeps it back until the returned function is called, and with it all that follows on its connection. Absent for synchronous calls. */
+  hold?(): () => void;
+  /** Resets its connection, so that it never arrives. Absent for files. */
+  disconnect?(): void;
+}
+
+/** Is called when an access has been carried out, before the program can know its result. */
+export type AccessListener = (access: Access, result: PendingResult) => void;
+
+export class Accesses {
+  /** Following requests takes time, so runs whose log nobody reads switch it off before their first event. That does not change a run. */
+  isFollowing = true;
+  /** In the order in which they were carried out. */
+  readonly log: Access[] = [];
+  /** When a program last ended its response to each operation, in virtual microseconds. */
+  readonly answeredUs = new Map<string, number>();
+  readonly #listeners: AccessListener[] = [];
+
+  subscribe(listener: AccessListener): void {
+    this.#listeners.push(listener);
+  }
+
+  add(access: Access, result: PendingResult): void {
+    this.log.push(access);
+    for (const listener of this.#listeners) listener(access, result);
+  }
+}
