@@ -147,6 +147,7 @@ function jsonResult(scenario: string, outcome: Outcome, expected: boolean): Json
       outcome,
       'operations',
       'exercised',
+      'collisions',
       'notCompared',
       'availability',
       'messages',

@@ -4,7 +4,10 @@ import type { Omission, Outcome } from '../../sim/index.ts';
 /** In the order of the report: first what the scenario itself decides. */
 const titles: Readonly<Record<Omission['reason'], string>> = {
   ignored: 'what the scenario ignores',
-  eventual: 'responses, because only the final state counts',
+  stale: 'reads while they may be stale',
+  partial: 'what may show the partial state after an error',
+  background: 'reads during work in the background',
+  timing: 'the rest of a run after an answer that depends on the exact time',
   id: 'ids, except that they must correspond one to one',
   time: 'times',
   token: 'tokens',

@@ -104,17 +104,29 @@ export { setFull, stableLatenciesUs } from './jepsen/set-full.ts';
 export { uniqueIds } from './jepsen/unique-ids.ts';
 export { linearizable } from './linearizable/linearizable.ts';
 export { casRegister, illegal, kv, type Model, modelNamed, models, register } from './models/index.ts';
-export type { Call, Consistency, OperationTraits } from './serial/calls.ts';
+export {
+  type AcceptedDesign,
+  type Call,
+  type ConcurrentRun,
+  type Consistency,
+  type Copy,
+  finishesLater,
+  followsFault,
+  groupsOf,
+  type Interruption,
+  isRefusal,
+  isUnknown,
+  type OperationTraits,
+  wasCrashed,
+} from './serial/calls.ts';
 export type { SerialAnswer } from './serial/comparison.ts';
+export { changedBy, hasCycle, intersect, readBy } from './serial/conflicts.ts';
+export type { RunSerially, SerialVariant } from './serial/experiments.ts';
 export { serialEquivalenceCheck } from './serial/explain.ts';
+export type { CutOuts } from './serial/long-runs.ts';
 export type { Omission } from './serial/omissions.ts';
 export { sequenceShift } from './serial/roles.ts';
-export {
-  type ConcurrentRun,
-  type RunSerially,
-  type SerialVariant,
-  serialEquivalence,
-} from './serial/serial-equivalence.ts';
+export { serialEquivalence } from './serial/serial-equivalence.ts';
 export { isolated } from './transactions/isolated.ts';
 export { isolationLevelNamed, isolationLevels } from './transactions/levels.ts';
 export type { MicroOperation } from './transactions/transaction.ts';

@@ -10,7 +10,7 @@ import type { Scenario } from '../scenario/index.ts';
 import type { Machines } from '../scenario/machines/spec.ts';
 import { type System, systemOf } from '../scenario/machines/system.ts';
 import { withoutOpenSettings } from '../scenario/open.ts';
-import { isComparedSerially, selfModel } from '../scenario/serial.ts';
+import { selfModel } from '../scenario/serial.ts';
 import { workloadOf } from '../scenario/workload-model.ts';
 import type { TraceEvent } from '../world/events.ts';
 import { Faults } from '../world/faults/faults.ts';
@@ -24,6 +24,7 @@ import { createFaultTimeline } from './availability.ts';
 import { CheckRunner } from './check-runner.ts';
 import { DataInvariants } from './data-invariants.ts';
 import type { ActiveDriver, Driver, DriverContext } from './driver.ts';
+import { planRounds } from './drivers/rounds/plan.ts';
 import { scriptDriver } from './drivers/script.ts';
 import { roundsDriver, workloadDriver } from './drivers/workload.ts';
 import { Phases } from './phases.ts';
@@ -33,7 +34,7 @@ import { Recovery } from './recovery.ts';
 import { type ChosenSetting, withSettings } from './settings/chosen.ts';
 import { drawSettings } from './settings/draw.ts';
 import { type Timescales, withTimeToRecover } from './settings/timescales.ts';
-import type { Seed } from './strategy.ts';
+import { plainSeed, type Seed } from './strategy.ts';
 
 export interface BuildOptions {
   /** `full` adds `Outcome.record`. It does not change the run. */
@@ -60,8 +61,10 @@ export interface Run extends DriverContext {
 }
 
 /** Every machine is about to boot, and no fault is scheduled yet. */
-export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, options: BuildOptions): Run {
-  const { record, replay, driver = driverOf(given), watchTrace } = options;
+export function buildRun(written: Scenario, seed: Seed, catalogue: Catalogue, options: BuildOptions): Run {
+  const plan = options.driver === undefined ? planRounds(written, seed.base) : undefined;
+  const given = plan?.scenario ?? written;
+  const { record, replay, driver = plan ? roundsDriver(plan) : driverOf(given), watchTrace } = options;
   const choices = createChoices(seed, { record: record === 'full', ...(replay && { replay }) });
   const settings = settingsOf(given, seed, catalogue, options, choices);
   const system = systemOf(given, catalogue);
@@ -110,7 +113,8 @@ export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, opti
   const context: DriverContext = {
     scenario,
     settings,
-    seed,
+    // A seed that leaves out the random faults has no use for the strategy that would time them.
+    seed: given.nemesis === written.nemesis ? seed : { ...seed, strategy: plainSeed(seed.base).strategy },
     catalogue,
     system,
     workload: workloadOf(scenario.workload, catalogue),
@@ -137,10 +141,8 @@ export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, opti
   return run;
 }
 
-function driverOf({ workload }: Scenario): Driver {
-  if (workload.script !== undefined) return scriptDriver(workload.script);
-  return isComparedSerially(workload) ? roundsDriver : workloadDriver;
-}
+const driverOf = ({ workload: { script } }: Scenario): Driver =>
+  script === undefined ? workloadDriver : scriptDriver(script);
 
 /** What a seed draws in place of the scenario's values. The numbers of machines do not depend on `options.timescales`. */
 export function settingsOf(

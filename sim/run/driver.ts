@@ -1,6 +1,6 @@
 /** A driver tells the clients of a run what to do. `drivers/` has those for workloads, scripts, test bodies and serial runs. */
 import type { AnyProgram } from '../../protocols/host.ts';
-import type { ConcurrentRun, Verdict, Violation } from '../check/index.ts';
+import type { ConcurrentRun, Interruption, Operation, Verdict, Violation } from '../check/index.ts';
 import type { Catalogue } from '../scenario/catalogue.ts';
 import type { ConfiguredWorkload, SetUpFailure } from '../scenario/content.ts';
 import type { System } from '../scenario/machines/system.ts';
@@ -21,7 +21,7 @@ export interface Driver {
   readonly controlsRun: boolean;
   /** Whether the operations are given rather than random, and may therefore be too few to show anything. */
   readonly isScripted: boolean;
-  /** Whether clients perform only a few operations, and none after the faults. The final state shows what became of them. */
+  /** Whether clients act in rounds, and not after the faults. The final state shows what became of them. */
   readonly isSparse?: boolean;
   /** Whether it needs a machine of its own, which is called `test` and which no fault affects. */
   readonly hasMachine?: boolean;
@@ -35,6 +35,7 @@ export interface ActiveDriver {
   readonly boot: AnyProgram;
   /** The step in which clients read the final state, after the recovery phase. Undefined if this run has none. */
   finalReads?(): Step | undefined;
+  interruptionOf?(operation: Operation): Interruption | undefined;
   report(): DriverReport;
 }
 

@@ -9,13 +9,12 @@ import type { Exercised, KindCounts } from './outcome.ts';
 const faultFreeUsMin = 1_000_000;
 
 export function exercisedIn(run: Run): Exercised {
-  const { workload } = run.scenario;
   const finished = finishedRun(run);
   const { history, model } = finished;
   const finalReads = run.driving.report().concurrentRun?.finalReads.map(({ operation }) => operation);
   const readsBack =
     finalReads !== undefined
-      ? showsState([...(workload.consistency === 'eventual' ? [] : history), ...finalReads])
+      ? showsState([...history, ...finalReads])
       : model !== undefined
         ? leavesInitialState(history, model)
         : run.workload.mustReadBack

@@ -7,7 +7,7 @@ import { measureRunAvailability } from './availability.ts';
 import { finishedRun, type Run } from './build.ts';
 import { exercisedIn } from './exercised.ts';
 import { numbersIn } from './exposed.ts';
-import type { Outcome } from './outcome.ts';
+import type { Outcome, RunRecord } from './outcome.ts';
 import { unhealthyIn } from './unhealthy.ts';
 
 /** The parts of an outcome that are not the verdict. */
@@ -39,9 +39,18 @@ export function describeRun(run: Run, measurements: Measurements): Description {
         core: scenario.core,
         phases: run.phases.lengths,
         ...(readBack && { readBack }),
+        ...interruptionsIn(run),
       }),
     }),
   };
+}
+
+function interruptionsIn({ recorder, driving }: Run): Pick<RunRecord, 'interruptions'> {
+  const entries = recorder.history().flatMap((operation) => {
+    const interruption = driving.interruptionOf?.(operation);
+    return interruption === undefined ? [] : [[operation.call, interruption]];
+  });
+  return entries.length === 0 ? {} : { interruptions: Object.fromEntries(entries) };
 }
 
 /**

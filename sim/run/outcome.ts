@@ -1,13 +1,14 @@
 /** The results of runs, as plain data. */
 
 import type { HostId, Sketch } from '../../protocols/host.ts';
-import type { Availability, ClientGap, History, Omission, Violation } from '../check/index.ts';
+import type { Availability, ClientGap, History, Interruption, Omission, Violation } from '../check/index.ts';
 import type { Tape } from '../kernel/choices.ts';
 import type { ReadBackKind, Scenario } from '../scenario/scenario.ts';
 import type { DamageTotals } from '../world/damage-ledger.ts';
 import type { FaultFacts, ScriptedFault, TraceEvent } from '../world/events.ts';
 import type { ListeningPlace } from '../world/process-host.ts';
 import type { FaultKind } from '../world/spec.ts';
+import type { CutOut } from './cut-out.ts';
 import type { RunReason } from './reason.ts';
 import type { ChosenSetting } from './settings/chosen.ts';
 
@@ -53,6 +54,11 @@ export interface Outcome {
   readonly serialRuns?: number;
   /** With `model: self`: what the comparison with those runs has left out. Absent if the run has failed. */
   readonly notCompared?: readonly Omission[];
+  /** With `model: self`, for a run that has passed: how often operations have overlapped and a write among them has succeeded. */
+  readonly collisions?: number;
+  /** With `model: self`, for a long run that has failed: identifies its race, and (below) the part of the run that fails by itself. */
+  readonly race?: string;
+  readonly cutOut?: CutOut;
   /** What checks have measured, by name. */
   readonly figures?: Readonly<Record<string, number>>;
   /** The numbers that servers exposed at the end, by name: the largest of all servers. */
@@ -122,6 +128,8 @@ export interface RunRecord {
   readonly trace: readonly TraceEvent[];
   /** The operations of the clients, as checkers get them. */
   readonly history: History;
+  /** What was done to operations between their accesses, by their `call`. */
+  readonly interruptions?: Readonly<Record<number, Interruption>>;
   /** Absent if the run had no final reads. */
   readonly readBack?: ReadBackRecord;
   /** What the seed has drawn or chosen in place of the scenario's values. */

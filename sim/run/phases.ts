@@ -3,14 +3,18 @@ import type { Scenario } from '../scenario/index.ts';
 import type { Nemesis } from '../world/faults/nemesis.ts';
 import type { World } from '../world/world.ts';
 
+const postponedUs = 1_000_000;
+
 export class Phases {
-  /** Both are virtual times in microseconds. They can move forward during the run, but never back. */
+  /** Both are virtual times in microseconds. They can become earlier during the run, and later only through `isBusy`. */
   safetyEndUs: number;
   recoveryEndUs: number;
   /** A strategy raises it if the safety phase must not end while something that it has begun is under way. */
   safetyEndUsMin = 0;
   /** Is called once a short run has had its events, and ends the safety phase. A strategy may wait for a better moment. */
   finishShortRun = (): void => this.endSafetyAt(this.#world.nowUs + 2);
+  /** Whether a driver needs more time when the safety phase is due to end. Only for runs without random or timed faults. */
+  isBusy: (() => boolean) | undefined;
   readonly #shortRunEvents: number | undefined;
   readonly #lastTasks: (() => void)[] = [];
   readonly #world: World;
@@ -45,6 +49,10 @@ export class Phases {
       this.#afterEvents(events, () => this.finishShortRun());
       this.#afterEvents(2 * events, () => this.endSafetyAt(this.#world.nowUs + 2));
     }
+    this.#scheduleRecoveryEnd();
+  }
+
+  #scheduleRecoveryEnd(): void {
     const endUs = this.recoveryEndUs;
     this.#world.at(endUs, () => endUs === this.recoveryEndUs && this.#pause());
   }
@@ -80,8 +88,15 @@ export class Phases {
     if (this.#nemesis !== undefined) this.#world.at(endUs - 1, unlessMoved(runLastTasks));
     this.#world.at(
       endUs,
-      unlessMoved(() => this.#pause()),
+      unlessMoved(() => (this.isBusy?.() ? this.#postpone() : this.#pause())),
     );
+  }
+
+  #postpone(): void {
+    this.safetyEndUs += postponedUs;
+    this.recoveryEndUs += postponedUs;
+    this.#scheduleSafetyEnd();
+    this.#scheduleRecoveryEnd();
   }
 
   #pause(): void {

@@ -51,7 +51,10 @@ export class Recording {
   finish(
     world: World,
     { started }: Faults,
-    known: Pick<RunRecord, 'history' | 'readBack' | 'settings' | 'phases' | 'checks' | 'core'>,
+    known: Pick<
+      RunRecord,
+      'history' | 'interruptions' | 'readBack' | 'settings' | 'phases' | 'checks' | 'core'
+    >,
   ): RunRecord {
     return {
       trace: this.trace,

@@ -27,18 +27,19 @@ export async function runScenario(
   options: RunControls & RunHooks,
 ): Promise<Outcome> {
   const { watchNondeterminism, watchUnsupported, watchConsole, timescalesCache } = options;
-  const runAside = async (other: Scenario, base: string, more: SingleRunOptions) => {
+  const runAside = (other: Scenario, base: string, more: SingleRunOptions) => {
     const hooks = { ...more, watchNondeterminism, watchUnsupported, watchConsole };
-    return (await runOnce(other, plainSeed(base), catalogue, pump, hooks)).outcome;
+    return runOnce(other, plainSeed(base), catalogue, pump, hooks);
   };
   const runWith = (other: Scenario, base: string, driver: Driver) => runAside(other, base, { driver });
-  if (options.isTrial) return runWith(faultFreeScenario(scenario), seed.base, trialDriver(scenario));
+  if (options.isTrial)
+    return (await runWith(faultFreeScenario(scenario), seed.base, trialDriver(scenario))).outcome;
 
   // The settings that the seed draws are scaled to how fast the system is.
   let timescales = timescalesCache?.get(scenario);
   if (timescales === undefined && needsTimescales(scenario) && drawsSettings(seed, options)) {
-    const { observed } = await runAside(measuredScenario(scenario), '1', { observer: observeTimescales });
-    timescales = observed as Timescales;
+    const { outcome } = await runAside(measuredScenario(scenario), '1', { observer: observeTimescales });
+    timescales = outcome.observed as Timescales;
     timescalesCache?.set(scenario, timescales);
   }
 
@@ -46,10 +47,8 @@ export async function runScenario(
   const { run, outcome } = await runOnce(scenario, seed, catalogue, pump, { timescales, ...options });
 
   // With `model: self`, serial runs have the last word.
-  const { concurrentRun: concurrent } = run.driving.report();
-  if (concurrent === undefined || outcome.verdict === 'failed' || options.isAlone) return outcome;
-  const finished = { outcome, scenario: run.scenario, concurrent };
-  const compared = await comparedSerially(finished, seed.base, runWith, options.serialCache);
+  if (run.driving.report().concurrentRun === undefined || options.isAlone) return outcome;
+  const compared = await comparedSerially({ run, outcome }, runWith, options);
   return { ...compared, wallMs: pump.nowMs() - startMs };
 }
 

@@ -20,6 +20,7 @@ import type {
 import type { Shutdown } from '../world/shutdown.ts';
 import type { MachineKind } from './machines/kind.ts';
 import type { Issue, Path } from './problem.ts';
+import type { Action, Gate, Turn } from './rounds.ts';
 import type { WorkloadSpec } from './scenario.ts';
 import type { Invocation, Reply, Session } from './session.ts';
 
@@ -60,12 +61,12 @@ export interface Workload<Client = unknown> {
   program(context: WorkloadContext<Client>): AnyProgram;
   /**
    * Performs given operations in one session of a client, as its program would. Each promise resolves when the operation
-   * has ended, whatever its result. Scripts and shrinking need it.
+   * has ended, whatever its result. Scripts and shrinking need it. Only operations that go through the `gate` can be interrupted.
    */
   performer?(
     context: WorkloadContext<Client>,
     host: Host<never>,
-  ): (invocation: Invocation) => Promise<unknown>;
+  ): (invocation: Invocation, gate?: Gate) => Promise<unknown>;
 }
 
 /** The keys that a workload adds to the section `workload`, besides its options. Their values are `WorkloadSpec.settings`. */
@@ -102,8 +103,14 @@ export interface SerialSupport<Client = unknown> {
   readonly checks: readonly string[];
   /** The parts of answers that operations do not contain, and that are therefore never compared. */
   readonly unrecorded?: readonly string[];
-  /** The program of each client. It must wait for its next round each time before it acts. */
-  program(context: WorkloadContext<Client>, nextRound: (host: Host<never>) => Promise<Round>): AnyProgram;
+  readonly actions: readonly Action[];
+  /** Whether a client can take a second turn during the first, and (below) whether the system knows clients as different users. */
+  readonly overlapsItself?: boolean;
+  readonly hasUsers?: boolean;
+  /** The program of each client. It must wait for its next turn each time before it acts. */
+  program(context: WorkloadContext<Client>, nextTurn: (host: Host<never>) => Promise<Turn>): AnyProgram;
+  /** The longest time for which some read may be stale, in microseconds. */
+  readonly staleUs?: number;
   traitsOf(context: WorkloadContext<Client>, operation: Operation): OperationTraits;
   /** The operations that show the final state. */
   finalReads(context: WorkloadContext<Client>, history: History): readonly ScriptedInvocation[];
@@ -137,14 +144,6 @@ export interface SetUpFailure {
   readonly path: Path;
   readonly message: string;
   readonly hint?: string;
-}
-
-/** A moment at which clients act, with `model: self`. */
-export interface Round {
-  /** From 0. */
-  readonly round: number;
-  /** Whether several clients act in it. */
-  readonly isShared: boolean;
 }
 
 /** What the clients of a workload work with. */

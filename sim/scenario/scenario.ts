@@ -2,6 +2,7 @@
 
 import type { HostId, Ratio } from '../../protocols/host.ts';
 import type { OptionValues } from '../../protocols/options.ts';
+import type { Interruption } from '../check/index.ts';
 import type {
   BuggifySpec,
   ClockSpec,
@@ -152,6 +153,9 @@ export interface ScriptedOperation {
   readonly f: string;
   readonly key?: string;
   readonly value?: unknown;
+  /** It does not wait for the previous operation of its client. */
+  readonly overlaps?: boolean;
+  readonly interrupt?: Interruption;
 }
 
 export interface CheckSpec {

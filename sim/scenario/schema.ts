@@ -138,6 +138,20 @@ const scriptedOperation = map({
   f: text(100).describe('The function, such as `get` or `put`.'),
   key: text(1_000).optional(),
   value: z.json().optional().describe('The argument: the value to write, or `[from, to]` for `cas`.'),
+  overlaps: z
+    .boolean()
+    .optional()
+    .describe('For HTTP requests: it does not wait for the previous operation of the client.'),
+  interrupt: map({
+    by: nameOf('interruption', ['others', 'kill', 'disconnect']).describe(
+      '`others`: the result is held back while other requests go ahead. `kill`: the program is killed, and starts again. `disconnect`: the connection is reset.',
+    ),
+    after: whole(1, 100_000).optional().describe('After which of them, from 1. Default: after each.'),
+  })
+    .optional()
+    .describe(
+      'For HTTP requests: what happens after one of its statements, commands, file operations or calls, before the program learns the result.',
+    ),
 }).transform(whenValid(({ at, ...value }): ScriptedOperation => ({ ...value, atUs: at })));
 
 const workload = z

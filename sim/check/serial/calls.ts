@@ -1,88 +1,138 @@
-/** What a serial run must have in common with each operation of a concurrent one. */
-import { isThrottled } from '../answers.ts';
+/** The operations of a concurrent run, with all that is known about them. */
 import type { FaultPeriod } from '../availability.ts';
 import type { Operation } from '../history.ts';
+import type { Footprint } from './conflicts.ts';
+import type { FieldPath } from './fields.ts';
 import type { Omission } from './omissions.ts';
-import type { Interval } from './orders.ts';
+import type { ClockRange } from './shapes.ts';
+
+/** The ways in which a scenario accepts that an operation is not atomic. */
+export interface AcceptedDesign {
+  /** A read may miss the writes of so many microseconds before it. */
+  readonly staleUs?: number | undefined;
+  /** A write is finished after its answer. */
+  readonly isBackground?: boolean | undefined;
+  /** A write that ends in an error may have been done in part. */
+  readonly mayBePartial?: boolean | undefined;
+}
+
+/** A value that an operation has taken from an earlier answer, and has sent. */
+export interface Copy {
+  /** The id of the operation that got that answer. */
+  readonly from: string;
+  /** Where the answer has it. */
+  readonly path: FieldPath;
+  readonly value: unknown;
+}
 
 /** What only the workload knows about an operation. */
-export interface OperationTraits {
+export interface OperationTraits extends AcceptedDesign {
+  /** Identifies it in its run, and in the log of accesses. */
+  readonly id?: string;
   /** It is not meant to change anything. */
   readonly isRead: boolean;
   /** Later operations use a part of its answer. */
   readonly isUsed?: boolean;
+  /** The ids of the operations without whose answers it cannot be repeated. */
+  readonly uses?: readonly string[];
+  readonly copies?: readonly Copy[];
   /** It was sent again after an attempt of unknown outcome, so its answer may be one for duplicates. */
   readonly wasRepeated?: boolean;
 }
 
+/** What is done to an operation after one of its accesses, before the program learns the result. */
+export interface Interruption {
+  /**
+   * - `others`: the result is held back while other operations go ahead.
+   * - `kill`: the program is killed, and starts again.
+   * - `disconnect`: the connection on which the result would arrive is reset.
+   */
+  readonly by: 'others' | 'kill' | 'disconnect';
+  /** The number of the access, from 1. Default: each of them. */
+  readonly after?: number | undefined;
+}
+
 export interface Call extends OperationTraits {
   readonly operation: Operation;
+  readonly footprint?: Footprint;
+  /** When the program has answered, in virtual microseconds. */
+  readonly answeredUs?: number | undefined;
+  /** If its outcome is unknown: the position in the history after which it can no longer take effect, if there is one. */
+  readonly end?: number | undefined;
+  readonly interruption?: Interruption | undefined;
 }
 
 /**
  * - `strict`: every answer counts, and the order of lists.
  * - `relaxed`: a read that overlaps a write may see a part of it, as a read with several statements does. Lists may have any order.
- * - `eventual`: only the final state counts.
+ * - `eventual`: moreover, any write may be finished in the background.
  */
 export type Consistency = 'strict' | 'relaxed' | 'eventual';
 
-export interface Circumstances {
+export interface ConcurrentRun {
+  readonly calls: readonly Call[];
+  /** The reads of the final state, after everything has settled. */
+  readonly finalReads: readonly Call[];
   readonly consistency: Consistency;
   readonly faults: readonly FaultPeriod[];
-}
-
-/** An operation that may have taken effect. */
-export interface Obligation extends Interval {
-  readonly source: Call;
-  /** What a serial run must answer if it contains the operation: the same, any success, or anything. */
-  readonly demands: 'answer' | 'success' | 'nothing';
-  /** Why its answer is not compared, if less than that is demanded or an order leaves it out. */
-  readonly waiver?: Omission['reason'];
-  /** A read without a demand, which matters only if it changes something after all. */
-  readonly isIdle: boolean;
+  /** Whether anything but the `faults` made the run harder, such as a network that duplicates messages. */
+  readonly hasHarshConditions: boolean;
+  /** The changes that belong to no operation, such as those of a queue's worker. */
+  readonly background?: Footprint;
+  /** How long work in the background may take. Default: any time. */
+  readonly settleUs?: number;
+  /** The part of an output that is compared. Default: all of it. */
+  readonly comparedPart?: (f: string, output: unknown) => unknown;
+  /** What the run has left out before any comparison. */
+  readonly omissions?: readonly Omission[];
+  /** Whether the system has databases whose sequences the variant `renumbered` advances. */
+  readonly hasSequences?: boolean;
+  readonly endUs: number;
+  /** Absent if clocks were wrong, so that they may have shown any time. */
+  readonly clockRange?: ClockRange;
 }
 
 /** Whether the system has turned an operation down. Without a classification, that is a condition which did not hold. */
 export const isRefusal = ({ answer, output }: Pick<Operation, 'answer' | 'output'>): boolean =>
   answer === undefined ? output === false : answer.kind !== 'success';
 
-const isUnknown = ({ operation, wasRepeated = false }: Call): boolean =>
+export const isUnknown = ({ operation, wasRepeated = false }: Call): boolean =>
   operation.type === 'info' || (wasRepeated && isRefusal(operation));
 
-const endOf = (call: Call): number => (isUnknown(call) ? Number.POSITIVE_INFINITY : call.operation.return!);
+export const wasCrashed = ({ interruption }: Call): boolean =>
+  interruption !== undefined && interruption.by !== 'others';
+
+export const finishesLater = (call: Call, { consistency }: Pick<ConcurrentRun, 'consistency'>): boolean =>
+  call.isBackground === true || (consistency === 'eventual' && !call.isRead);
+
+export const endOf = (call: Call): number =>
+  isUnknown(call) ? (call.end ?? Number.POSITIVE_INFINITY) : call.operation.return!;
 
 /** Whether two operations may have been under way at the same time. */
 export const overlaps = (left: Call, right: Call): boolean =>
   left !== right && left.operation.call <= endOf(right) && right.operation.call <= endOf(left);
 
-export function obligationsOf(all: readonly Call[], { consistency, faults }: Circumstances): Obligation[] {
-  const calls = all.filter(({ operation }) => operation.type !== 'fail' && !isThrottled(operation));
-  const writes = calls.filter(({ isRead }) => !isRead);
-  return calls.map((source): Obligation => {
-    const { operation, isRead, isUsed = false, wasRepeated = false } = source;
-    const { callUs = 0 } = operation;
-    const returnUs = operation.returnUs ?? Number.POSITIVE_INFINITY;
-    const usual = { source, call: operation.call, end: endOf(source), isOptional: false, isIdle: false };
-    const isContended = writes.some((write) => overlaps(source, write));
-    // Services report the failure of a database in many ways, also some time after it has ended.
-    const mayBeError = isRefusal(operation) && faults.some(({ fromUs }) => fromUs <= returnUs);
-    if (isRead) {
-      const mayDiffer = consistency === 'eventual' || (consistency === 'relaxed' && isContended);
-      if (!isUnknown(source) && !mayDiffer && !mayBeError) return { ...usual, demands: 'answer' };
-      const waiver = !mayDiffer ? 'refusal' : consistency === 'eventual' ? 'eventual' : 'overlap';
-      return { ...usual, demands: 'nothing', waiver, isOptional: !isUsed, isIdle: !isUsed };
-    }
-    if (isUnknown(source)) return { ...usual, demands: 'nothing', waiver: 'retry', isOptional: true };
-    if (consistency === 'eventual')
-      return { ...usual, demands: 'nothing', waiver: 'eventual', isOptional: isRefusal(operation) };
-    if (!isRefusal(operation))
-      return { ...usual, demands: wasRepeated ? 'success' : 'answer', waiver: 'retry' };
-    const isDisturbed = faults.some(({ fromUs, toUs }) => fromUs <= returnUs && callUs <= toUs);
-    return {
-      ...usual,
-      demands: isDisturbed ? 'nothing' : 'answer',
-      waiver: 'refusal',
-      isOptional: isContended || mayBeError,
-    };
-  });
+/** Services report the failure of a database in many ways, also some time after it has ended. */
+export const followsFault = ({ returnUs }: Operation, faults: readonly FaultPeriod[]): boolean =>
+  faults.some(({ fromUs }) => fromUs <= (returnUs ?? Number.POSITIVE_INFINITY));
+
+/** Splits a history wherever no client waits for an answer. */
+export function groupsOf(calls: readonly Call[]): Call[][] {
+  const groups: Call[][] = [];
+  let end = -1;
+  for (const call of calls) {
+    if (call.operation.call > end) groups.push([]);
+    groups.at(-1)!.push(call);
+    end = Math.max(end, call.operation.return ?? call.operation.call);
+  }
+  return groups;
+}
+
+/** Those of `all` that are wanted, or whose answers the wanted ones need. */
+export function withSources(wanted: readonly Call[], all: readonly Call[]): Call[] {
+  const needed = new Set(wanted);
+  for (const { uses = [] } of needed) {
+    for (const call of all) if (call.id !== undefined && uses.includes(call.id)) needed.add(call);
+  }
+  return all.filter((call) => needed.has(call));
 }

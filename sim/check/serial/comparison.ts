@@ -1,5 +1,6 @@
 /** Compares the answers of one run with those of another, up to a renaming of ids. */
 import type { Operation } from '../history.ts';
+import type { OperationTraits } from './calls.ts';
 import { areIds, type FieldPath, type Fields, isMap, keyOf, leavesOf } from './fields.ts';
 import type { Omission } from './omissions.ts';
 import {
@@ -10,13 +11,15 @@ import {
   hasTime,
   isEpochTime,
   isRandomWord,
+  lookVolatile,
   numberedOf,
   withoutDates,
   withoutVolatileParts,
 } from './shapes.ts';
 
 /** How an operation ended. */
-export type SerialAnswer = Pick<Operation, 'type' | 'answer' | 'output' | 'request'>;
+export type SerialAnswer = Pick<Operation, 'type' | 'answer' | 'output' | 'request'> &
+  Pick<OperationTraits, 'copies'>;
 
 /**
  * What serial runs have shown a field to be. A field without a role is data, unless its values are readings of the clock
@@ -35,8 +38,9 @@ export interface Mismatch {
    * - `outcome`: the answers have different types or labels.
    * - `length`: two lists have these numbers of elements.
    * - `distinct`: the ids in two lists have these numbers of different values.
+   * - `sent`: the requests themselves differ, in a value that they have taken from this place in an earlier answer.
    */
-  readonly kind: 'outcome' | 'length' | 'distinct' | 'value';
+  readonly kind: 'outcome' | 'length' | 'distinct' | 'sent' | 'value';
   readonly path: FieldPath;
   readonly observed: unknown;
   readonly serial: unknown;
@@ -83,6 +87,9 @@ interface Place {
   readonly pairs: readonly string[];
 }
 
+/** A shorter text that varies between runs may be a version number in quotes, or an amount. */
+const opaqueMin = 10;
+
 /** Two ids that correspond, by their numbers if they have any. */
 const pairOf = (observed: unknown, serial: unknown): string =>
   [observed, serial].map((id) => numberedOf(id)?.number ?? id).join(' ');
@@ -122,6 +129,14 @@ export class Comparison {
     );
     const mismatches = mismatchesIn(differences);
     return mismatches.length > 0 ? mismatches : this.#repeatedIds(f, observed, serial, renamed);
+  }
+
+  /** Compares what two requests have taken from earlier answers. Ids and tokens may differ, but data such as a balance may not. */
+  copies(path: FieldPath, observed: unknown, serial: unknown): Mismatch[] {
+    if (lookVolatile(observed, serial) && typeof observed === 'string' && observed.length >= opaqueMin)
+      return [];
+    const differences = this.#values(observed, serial, { path, isInList: true, pairs: [] });
+    return mismatchesIn(differences).map((mismatch) => ({ ...mismatch, kind: 'sent' }));
   }
 
   /** A list must not have an id twice where the other list has two ids. */

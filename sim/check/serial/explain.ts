@@ -1,9 +1,10 @@
 /** Says what no serial run explains, in the words of the workload. */
 import type { SerialEvidence, SerialRow } from '../evidence.ts';
 import { shownByOperations, type Violation } from '../verdict.ts';
-import { type Call, type Obligation, overlaps } from './calls.ts';
+import { type Call, overlaps, wasCrashed } from './calls.ts';
 import type { Mismatch, SerialAnswer } from './comparison.ts';
 import type { FieldPath } from './fields.ts';
+import type { Obligation } from './obligations.ts';
 import type { Omission } from './omissions.ts';
 import type { Fit, OrderAttempt } from './orders.ts';
 
@@ -16,6 +17,8 @@ export interface SerialFit extends Fit {
   readonly wrong: Wrong | undefined;
   /** The differences that did not count. */
   readonly omissions: readonly Omission[];
+  /** How much had been learnt about fields when the answers were compared. */
+  readonly lessons: number;
 }
 
 interface Wrong {
@@ -26,6 +29,7 @@ interface Wrong {
 }
 
 interface Explained {
+  /** Those that the explanation may mention. */
   readonly calls: readonly Call[];
   readonly finalReads: readonly Call[];
   readonly endUs: number;
@@ -43,6 +47,7 @@ export function violationOf(
   const isFinal = finalReads.includes(wrong.call);
   const earlier = obligations
     .map(({ source }) => source)
+    .filter((call) => calls.includes(call))
     .filter(({ operation }) => isFinal || operation.call <= wrong.call.operation.return!);
   const writes = earlier.filter(({ isRead }) => !isRead);
   const rowOf = (call: Call): SerialRow => {
@@ -65,7 +70,7 @@ export function violationOf(
   const suspects = shown.filter((call) => call === wrong.call || isSuspect(call, shown));
   return {
     check: serialEquivalenceCheck,
-    message: isFinal || wrong.call.isRead ? readText(wrong, writes, shown) : writeText(wrong, writes, shown),
+    message: (isFinal || isPlainRead(wrong.call, shown) ? readText : writeText)(wrong, writes, shown),
     about: shownByOperations((suspects.length > 0 ? suspects : shown).map(({ operation }) => operation))
       .about,
     // The final state is part of the evidence, so the run cannot end earlier.
@@ -74,10 +79,17 @@ export function violationOf(
   };
 }
 
-const withoutRequest = ({ request: _, ...answer }: SerialAnswer) => answer;
+const withoutRequest = ({ request: _, copies: __, ...answer }: SerialAnswer) => answer;
+
+/** Whether a wrong answer only shows what others have done before. */
+const isPlainRead = (call: Call, all: readonly Call[]): boolean =>
+  call.isRead && !all.some((other) => other.operation.type === 'ok' && overlaps(call, other));
 
 const isSuspect = (call: Call, all: readonly Call[]): boolean =>
-  call.operation.type === 'info' || call.wasRepeated === true || all.some((other) => overlaps(call, other));
+  call.operation.type === 'info' ||
+  call.wasRepeated === true ||
+  wasCrashed(call) ||
+  all.some((other) => overlaps(call, other));
 
 /** `GET /stock`, `get "a"`. */
 export const titleOf = ({ operation: { title, f, key, value } }: Call): string =>
@@ -90,6 +102,8 @@ function namesOf(calls: readonly Call[]): string {
   const kinds = new Set(calls.map(({ operation }) => operation.f));
   const clients = new Set(calls.map(({ operation }) => `${operation.client}'s`));
   const kind = kinds.size === 1 ? ` "${[...kinds][0]}"` : '';
+  if (calls.length === 2 && clients.size === 1)
+    return `${[...clients][0]} ${kind === '' ? `"${[...kinds].join('" and "')}"` : `two${kind} operations`}`;
   if (calls.length > 3 || clients.size < calls.length) return `${calls.length}${kind} operations`;
   const names = kind === '' ? calls.map(nameOf) : [...clients];
   return `${names.length === 1 ? '' : `${names.slice(0, -1).join(', ')} and `}${names.at(-1)}${kind}`;
@@ -98,8 +112,12 @@ function namesOf(calls: readonly Call[]): string {
 /** `c1's and c2's "book" both got 201; one at a time, the second gets 409`. */
 function writeText({ call, mismatches }: Wrong, writes: readonly Call[], all: readonly Call[]): string {
   const mismatch = mismatches[0]!;
-  const [got, gets] = [sideText(mismatch, 'observed'), sideText(mismatch, 'serial')];
-  const others = writes.filter((other) => overlaps(call, other) && other.operation.type === 'ok');
+  const [got, gets] = [sideText(mismatch, 'observed') + errorText(call), sideText(mismatch, 'serial')];
+  if (mismatch.kind === 'sent')
+    return `${causeText(writes, all)}${nameOf(call)} sent ${got}, which it had read; one at a time, it reads ${gets}`;
+  const others = (call.isRead ? all : writes).filter(
+    (other) => overlaps(call, other) && other.operation.type === 'ok',
+  );
   const twin = others.find(({ operation }) => {
     if (operation.f !== call.operation.f || operation.answer?.label !== call.operation.answer?.label)
       return false;
@@ -122,10 +140,18 @@ function writeText({ call, mismatches }: Wrong, writes: readonly Call[], all: re
 /** `after c1's and c2's "add" ran at the same time, GET /stock returned 3; one at a time, it returns 5`. */
 function readText({ call, mismatches }: Wrong, writes: readonly Call[], all: readonly Call[]): string {
   const mismatch = mismatches[0]!;
-  const [got, gets] = [sideText(mismatch, 'observed'), sideText(mismatch, 'serial')];
+  const [got, gets] = [sideText(mismatch, 'observed') + errorText(call), sideText(mismatch, 'serial')];
   const unknown = writes.filter(({ operation }) => operation.type === 'info');
   const either = unknown.length === 0 ? '' : `; no outcome of ${namesOf(unknown)} explains that`;
   return `${causeText(writes, all)}${titleOf(call)} returned ${got}; one at a time, it returns ${gets}${either}`;
+}
+
+/** The failed access behind a server error: ` (SQLSTATE 40P01: deadlock detected)`. */
+function errorText({ operation, footprint = [] }: Call): string {
+  // Later errors tend to follow from the first, as in a transaction that it has aborted.
+  const { error } = footprint.find((access) => access.error !== undefined) ?? {};
+  if (operation.answer?.kind !== 'error' || error === undefined) return '';
+  return ` (${error.isSql ? `SQLSTATE ${error.code}: ` : ''}${error.message})`;
 }
 
 function causeText(writes: readonly Call[], all: readonly Call[]): string {
@@ -145,7 +171,7 @@ function causeText(writes: readonly Call[], all: readonly Call[]): string {
 export function disagreementText(call: Call, mismatch: Mismatch): string {
   const [first, second] = [sideText(mismatch, 'observed'), sideText(mismatch, 'serial')];
   const field = mismatch.path.slice(mismatch.path.length > 1 ? 1 : 0).join('.');
-  const eventual = 'if the system needs time to settle, write consistency: eventual';
+  const eventual = 'if a request is finished after its response, give it background: true';
   const advice =
     mismatch.kind === 'outcome'
       ? `${eventual}; otherwise leave this operation out`
@@ -166,6 +192,7 @@ function sideText(mismatch: Mismatch, side: 'observed' | 'serial'): string {
       return `${value} ${value === 1 ? 'entry' : 'entries'}${field.length === 0 ? '' : ` in ${field.join('.')}`}`;
     case 'distinct':
       return `${value} different ${value === 1 ? 'value' : 'values'}${field.length === 0 ? '' : ` of ${field.join('.')}`}`;
+    case 'sent':
     case 'value': {
       const other = mismatch[side === 'observed' ? 'serial' : 'observed'];
       if (value === undefined) return field.length === 0 ? 'nothing' : `no ${field.join('.')}`;

@@ -11,7 +11,10 @@ export interface Omission {
    *
    * Of whole answers:
    * - `overlap`: a read overlapped a write, and the consistency is `relaxed`.
-   * - `eventual`: only the final state counts.
+   * - `background`: a read came while work in the background may have been under way.
+   * - `stale`: the scenario allows a read to be stale, and there was a write within that time.
+   * - `partial`: an operation may have seen a write that was done in part, as the scenario allows.
+   * - `timing`: an answer depends on the exact time, and from there on the serial run took another course.
    * - `refusal`: an operation was turned down under contention, after a fault, or by a rate limit.
    * - `retry`: a repeated operation only had to succeed.
    * - `unread`: the final state has more reads than are performed.
@@ -27,7 +30,10 @@ export interface Omission {
     | 'unstable'
     | 'order'
     | 'overlap'
-    | 'eventual'
+    | 'background'
+    | 'stale'
+    | 'partial'
+    | 'timing'
     | 'refusal'
     | 'retry'
     | 'unread'

@@ -10,6 +10,10 @@ export interface Interval {
   readonly end: number;
   /** Whether an order may leave it out. */
   readonly isOptional: boolean;
+  /** Whether the likeliest order does so. */
+  readonly isUnlikely?: boolean | undefined;
+  /** Its place in the likeliest order, as a time. Default: its end, or without one, its call. */
+  readonly moment?: number;
 }
 
 /** Indexes of intervals. */
@@ -42,7 +46,7 @@ export async function findOrder<F extends Fit>(
   const orders = new Orders(intervals);
   const attempts: OrderAttempt<F>[] = [];
   for (
-    let order: Order | undefined = orders.likeliest();
+    let order: Order | undefined = likeliestOrder(intervals);
     order !== undefined;
     order = orders.next(attempts)
   ) {
@@ -54,6 +58,16 @@ export async function findOrder<F extends Fit>(
   }
   return { result: 'refuted', attempts };
 }
+
+function byMoment(intervals: readonly Interval[]): Order {
+  return intervals
+    .map(({ call, end, moment = Number.isFinite(end) ? end : call }, index) => ({ call, moment, index }))
+    .sort((left, right) => left.moment - right.moment || left.call - right.call)
+    .map(({ index }) => index);
+}
+
+export const likeliestOrder = (intervals: readonly Interval[]): Order =>
+  byMoment(intervals).filter((index) => !intervals[index]!.isUnlikely);
 
 /** A node in the tree of the orders that were tried. */
 interface Prefix {
@@ -77,12 +91,7 @@ class Orders {
 
   constructor(intervals: readonly Interval[]) {
     this.#intervals = intervals;
-    this.#all = intervals.map((_, index) => index).sort((a, b) => this.#moment(a) - this.#moment(b));
-  }
-
-  /** An operation usually takes effect just before its answer, or without one, soon after its call. */
-  likeliest(): Order {
-    return this.#all;
+    this.#all = byMoment(intervals);
   }
 
   refute(order: Order, wrongAt: number): void {
@@ -156,10 +165,5 @@ class Orders {
 
   #precedes(earlier: number, later: number): boolean {
     return this.#intervals[earlier]!.end < this.#intervals[later]!.call;
-  }
-
-  #moment(index: number): number {
-    const { call, end } = this.#intervals[index]!;
-    return Number.isFinite(end) ? end : call;
   }
 }

@@ -5,7 +5,9 @@ interface Cookie {
   readonly path: string;
   readonly name: string;
   readonly value: string;
-  readonly expiresMs: number;
+  expiresMs: number;
+  /** The operation whose response has given it its value. Undefined for those of the set-up. */
+  readonly from: string | undefined;
 }
 
 /** `name=value; Path=/` as its name and value, followed by its attributes. */
@@ -15,6 +17,9 @@ export const partsOfCookie = (header: string): (readonly [string, string])[] =>
     return [name.trim(), value.join('=').trim()];
   });
 
+const isSame = (cookie: Cookie, { host, path, name }: Pick<Cookie, 'host' | 'path' | 'name'>): boolean =>
+  cookie.host === host && cookie.path === path && cookie.name === name;
+
 export class CookieJar {
   #cookies: readonly Cookie[] = [];
 
@@ -22,6 +27,20 @@ export class CookieJar {
     const jar = new CookieJar();
     jar.#cookies = this.#cookies;
     return jar;
+  }
+
+  /** The operations from which its cookies come. */
+  get sources(): string[] {
+    return [...new Set(this.#cookies.flatMap(({ from }) => from ?? []))];
+  }
+
+  /** Takes over the cookies that an operation has put into another jar. */
+  adopt(other: CookieJar, operation: string): void {
+    const added = other.#cookies.filter(({ from }) => from === operation);
+    this.#cookies = [
+      ...this.#cookies.filter((old) => !added.some((cookie) => isSame(cookie, old))),
+      ...added,
+    ];
   }
 
   /** The header `Cookie` of a request; empty without any. */
@@ -34,20 +53,21 @@ export class CookieJar {
   }
 
   /** Takes a header `Set-Cookie`. Returns whether it changes a value. */
-  store(header: string, { hostname: host, pathname }: URL, nowMs: number): boolean {
+  store(header: string, { hostname: host, pathname }: URL, nowMs: number, from?: string): boolean {
     const [[name, value] = ['', ''], ...rest] = partsOfCookie(header);
     const attributes = new Map(rest.map(([key, setting]) => [key.toLowerCase(), setting]));
     const path = attributes.get('path') || pathname.replace(/\/[^/]*$/, '') || '/';
     const [maxAge, expires] = [attributes.get('max-age'), attributes.get('expires')];
     const endMs = maxAge === undefined ? new Date(expires ?? '').getTime() : nowMs + 1000 * Number(maxAge);
     const expiresMs = Number.isNaN(endMs) ? Number.POSITIVE_INFINITY : endMs;
-    const old = this.#cookies.find(
-      (cookie) => cookie.host === host && cookie.path === path && cookie.name === name,
-    );
-    this.#cookies = [
-      ...this.#cookies.filter((cookie) => cookie !== old),
-      { host, path, name, value, expiresMs },
-    ];
+    const old = this.#cookies.find((cookie) => isSame(cookie, { host, path, name }));
+    // A rolling session keeps its value, and with it its source.
+    if (old?.value === value && expiresMs >= old.expiresMs) old.expiresMs = expiresMs;
+    else
+      this.#cookies = [
+        ...this.#cookies.filter((cookie) => cookie !== old),
+        { host, path, name, value, expiresMs, from },
+      ];
     return old?.value !== value;
   }
 }

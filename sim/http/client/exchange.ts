@@ -18,8 +18,8 @@ export interface Sender {
 
 export interface Retries {
   readonly count: number;
-  /** Whether the first attempt may be given up at once, as by a user with a bad connection. */
-  readonly mayBeImpatient: boolean;
+  /** The first attempt is given up after this time, as by a user with a bad connection. */
+  readonly hangUpMs: number | undefined;
   /** Is called before a request is repeated that may have taken effect. */
   onRepeat(): void;
 }
@@ -27,25 +27,24 @@ export interface Retries {
 const impatienceMsMax = 30;
 const backoffMs = 100;
 
+/** Draws `Retries.hangUpMs`. */
+export const drawHangUpMs = ({ random }: Host<never>): number | undefined =>
+  random.below(3, 'impatient') === 2 ? 1 + random.below(impatienceMsMax, 'patience') : undefined;
+
 /** @throws Refused if no attempt has left this machine; another error if there is no response */
 export async function sendWithRetries(
   sender: Sender,
   request: Outgoing,
   retries: Retries,
 ): Promise<Received> {
-  const { clock, random } = sender.host;
+  const { clock } = sender.host;
   let isUnknown = false;
   for (let attempt = 0; ; attempt += 1) {
     const isLast = attempt === retries.count;
-    const isImpatient =
-      attempt === 0 && !isLast && retries.mayBeImpatient && random.below(3, 'impatient') === 2;
+    const isImpatient = attempt === 0 && !isLast && retries.hangUpMs !== undefined;
     if (isUnknown) retries.onRepeat();
     try {
-      const received = await send(
-        sender,
-        request,
-        isImpatient ? 1 + random.below(impatienceMsMax, 'patience') : undefined,
-      );
+      const received = await send(sender, request, isImpatient ? retries.hangUpMs : undefined);
       if (!isServerFailure(received.answer.kind) || isLast) return received;
       isUnknown = true;
     } catch (error) {
@@ -107,7 +106,7 @@ async function follow(
       });
     const [{ status }, bytes] = [response, await bytesOf(response, sender)];
     for (const header of isLate() ? [] : response.headers.getSetCookie()) {
-      if (jar.store(header, url, host.clock.now())) changesCookies = true;
+      if (jar.store(header, url, host.clock.now(), sender.operation)) changesCookies = true;
     }
     const location = response.headers.get('location');
     const isFollowed =

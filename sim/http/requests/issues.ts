@@ -18,13 +18,41 @@ export function requestIssues(spec: WorkloadSpec, machines: readonly string[]): 
   const plan = planRequests(settings);
   const steps = plan.flows.flatMap((flow) => flow.steps);
   const hasReads = plan.observe.length > 0 || steps.some(({ isRead }) => isRead);
-  const issues = planIssues(plan, machines);
+  const issues = [
+    ...planIssues(plan, machines),
+    ...[...steps, ...plan.observe].flatMap((step) => designIssues(step, spec)),
+  ];
   if (spec.consistency !== 'eventual' || steps.length === 0 || hasReads) return issues;
   const [message, hint] = [
-    'only the final state is compared, but no request reads it',
+    'only the final state shows what writes have done in the background, but no request reads it',
     'write observe: [GET /items]',
   ];
   return [...issues, { path: ['workload', 'consistency'], code: 'no-effect', message, hint }];
+}
+
+/** Declarations of an accepted design that would have no effect. */
+function designIssues({ accepted = {}, isRead, path }: RequestTemplate, spec: WorkloadSpec): Issue[] {
+  const declared = {
+    stale: accepted.staleUs !== undefined,
+    background: accepted.isBackground,
+    partial: accepted.mayBePartial,
+  };
+  return Object.entries(declared).flatMap(([key, isDeclared]): Issue[] => {
+    if (!isDeclared) return [];
+    if (!isComparedSerially(spec)) return [{ ...needsSelfModel(key), path: [...path, key] }];
+    if (isRead === (key === 'stale')) return [];
+    const [wanted, actual] = isRead ? ['write', 'read'] : ['read', 'write'];
+    const message = `${key} applies to a ${wanted}, but this request is a ${actual}`;
+    return [
+      {
+        path: [...path, key],
+        at: 'key',
+        code: 'no-effect',
+        message,
+        hint: `move it to the ${wanted}, or write read: ${!isRead}`,
+      },
+    ];
+  });
 }
 
 /** Keys that are missing, or that do not fit together. */

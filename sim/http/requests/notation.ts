@@ -2,7 +2,8 @@
 
 import { z } from 'zod';
 import { reject, whenValid } from '../../scenario/issues.ts';
-import { map, text, whole } from '../../scenario/values.ts';
+import { formatDuration } from '../../scenario/units.ts';
+import { duration, map, text, whole } from '../../scenario/values.ts';
 import { captureProblem } from '../responses/captures.ts';
 
 const line = text(10_000)
@@ -60,6 +61,24 @@ const stepKeys = {
     .optional()
     .describe(
       'With `model: self`: whether it changes nothing, like a search by `POST`. Default: true for `GET`, `HEAD`, `OPTIONS` and GraphQL queries.',
+    ),
+  stale: duration
+    .transform(whenValid(formatDuration))
+    .optional()
+    .describe(
+      'With `model: self`, for a read: for how long after a write it may still return older data, as a cache with a time to live does.',
+    ),
+  background: z
+    .boolean()
+    .optional()
+    .describe(
+      'With `model: self`, for a write: it is finished after its response, within the time of `recovery`. Reads that may see it are not compared until then.',
+    ),
+  partial: z
+    .boolean()
+    .optional()
+    .describe(
+      'With `model: self`, for a write: if a fault makes it fail, a part of it may remain. The data that it has changed is then no longer compared.',
     ),
 };
 
@@ -133,6 +152,9 @@ interface StepOptions {
   readonly retries?: number;
   readonly status?: number;
   readonly read?: boolean;
+  readonly stale?: string;
+  readonly background?: boolean;
+  readonly partial?: boolean;
 }
 
 export interface FullStep extends StepOptions {

@@ -1,6 +1,8 @@
 /** The requests of a scenario in one form, however they were written. */
 
+import type { AcceptedDesign } from '../../check/index.ts';
 import type { Path } from '../../scenario/problem.ts';
+import { parseDuration } from '../../scenario/units.ts';
 import { variablesIn } from '../template.ts';
 import { isReadRequest, withEscapedSelections } from './graphql.ts';
 import type { FullStep, RequestSettings, WrittenFlow, WrittenStep } from './notation.ts';
@@ -27,6 +29,7 @@ export interface RequestTemplate {
   readonly status?: number;
   /** Whether it changes nothing. */
   readonly isRead: boolean;
+  readonly accepted?: AcceptedDesign;
   /** The names of the variables that it uses. */
   readonly variables: readonly string[];
 }
@@ -114,6 +117,12 @@ function templateOf(
     retries,
     ...(status !== undefined && { status }),
     isRead: step.read ?? isReadRequest({ method, url, body, json }, true),
+    accepted: acceptedIn(step),
     variables: [...new Set(variablesIn([url, headers, body, json, form]))],
   };
+}
+
+function acceptedIn({ stale = '', background, partial }: FullStep): AcceptedDesign {
+  const reading = parseDuration(stale);
+  return { staleUs: reading.ok ? reading.value : undefined, isBackground: background, mayBePartial: partial };
 }

@@ -1,39 +1,47 @@
 /** What clients do with the requests that a scenario lists. */
 
-import type { Round, ScriptedInvocation, WorkloadContext } from '../../scenario/content.ts';
+import type { ScriptedInvocation, WorkloadContext } from '../../scenario/content.ts';
+import type { Action, Turn } from '../../scenario/rounds.ts';
 import type { Invocation } from '../../scenario/session.ts';
 import { think } from '../../scenario/think.ts';
 import type { Flow, RequestPlan, RequestTemplate } from '../requests/plan.ts';
-import type { Bindings } from './memory.ts';
-import { isSuccess, type User } from './user.ts';
-import { freshVariables, Variables } from './variables.ts';
+import { type Bindings, createMemory } from './memory.ts';
+import { credentialsOf, isSuccess, type Sent, type User } from './user.ts';
+import { lasting, Variables } from './variables.ts';
 
-/** What the first client of a round has chosen, by round. The others often choose the same. */
-const createLeads = () => new Map<number, { readonly flow: Flow; readonly bindings: Bindings }>();
+/** The flows of a plan, and a flow for each read that only observes. Each is known by the name of its first request. */
+const allFlows = ({ flows, observe }: RequestPlan): Flow[] => [
+  ...flows,
+  ...observe.map((request) => ({ weight: 0, steps: [request] })),
+];
 
-/** With `model: self`: one flow in each round. */
-export async function runInRounds(
-  context: WorkloadContext,
-  user: User,
-  nextRound: () => Promise<Round>,
-): Promise<void> {
-  const { host, variables } = user;
-  const leads = context.shared!(createLeads);
+export function actionsOf(plan: RequestPlan): Action[] {
+  const capturesOf = (steps: Flow['steps']) => steps.flatMap(({ capture }) => Object.keys(capture));
+  const own = capturesOf(plan.login);
+  const captured = plan.flows.flatMap(({ steps }) => capturesOf(steps)).filter((name) => !own.includes(name));
+  return allFlows(plan).map(({ weight, steps }) => ({
+    name: steps[0]!.name,
+    weight,
+    isRead: steps.every(({ isRead }) => isRead),
+    reads: steps.filter(({ isRead }) => isRead).map(({ name }) => name),
+    needs: steps.flatMap(({ variables }, at) =>
+      variables.filter((name) => captured.includes(name) && !capturesOf(steps.slice(0, at)).includes(name)),
+    ),
+    gives: capturesOf(steps),
+  }));
+}
+
+/** With `model: self`: the flow that each turn names. */
+export async function runInRounds(user: User, nextTurn: () => Promise<Turn>): Promise<void> {
+  const flows = allFlows(user.plan);
   for (;;) {
-    const { round, isShared } = await nextRound();
-    const lead = leads.get(round);
-    const imitates = lead !== undefined && host.random.below(2, 'same request') === 0;
-    // Reads alone cannot collide.
-    const candidates = usable(user, user.plan.flows);
-    const writes = candidates.filter(({ steps }) => steps.some(({ isRead }) => !isRead));
-    const flow = imitates
-      ? lead.flow
-      : choose(user, isShared && lead === undefined && writes.length > 0 ? writes : candidates);
-    if (flow === undefined) continue;
-    const shared = Object.entries(lead?.bindings ?? {}).filter(() => host.random.below(4, 'same value') < 3);
-    const bindings = variables.bind(flow.steps[0]!, lasting(Object.fromEntries(shared)), host) ?? {};
-    if (lead === undefined) leads.set(round, { flow, bindings });
-    await runFlow(user, flow, bindings, ({ name }) => ({ f: name }));
+    const turn = await nextTurn();
+    const { action, only, given = {} } = turn.cue;
+    const { steps } = flows.find((flow) => flow.steps[0]!.name === action)!;
+    const chosen = steps.filter(({ name }) => name === (only ?? name));
+    void runFlow(user, chosen, given, ({ name }) => ({ f: name }), turn).then(({ bindings }) =>
+      turn.end(bindings),
+    );
   }
 }
 
@@ -57,7 +65,7 @@ export async function runAtRate(context: WorkloadContext, user: User): Promise<v
     const hasKey = ({ variables }: RequestTemplate) => variables.includes('key');
     const key = flow.steps.some(hasKey) ? keys[host.random.below(keys.length, 'key')]! : '';
     let value: number | undefined;
-    const reply = await runFlow(user, flow, {}, (request) => {
+    const { reply } = await runFlow(user, flow.steps, {}, (request) => {
       value = hasValue(request) ? context.fresh() : undefined;
       return {
         f: request.name,
@@ -71,25 +79,26 @@ export async function runAtRate(context: WorkloadContext, user: User): Promise<v
   }
 }
 
-/** Stops at the first request that does not succeed. Returns the last reply. */
+/** Stops at the first request that does not succeed. Returns the last reply, and all that was chosen and captured. */
 async function runFlow(
   user: User,
-  { steps }: Flow,
+  steps: Flow['steps'],
   first: Bindings,
   invocationOf: (request: RequestTemplate) => Invocation,
+  turn?: Turn,
 ) {
   let bindings = first;
+  let sent: Sent | undefined;
   for (const request of steps) {
-    const sent = await user.perform(request, bindings, invocationOf(request));
-    const goesOn = request !== steps.at(-1) && sent !== undefined && isSuccess(sent.response);
-    if (!goesOn) return sent?.reply;
-    bindings = lasting({ ...bindings, ...sent.bindings });
+    sent = await user.perform(request, bindings, invocationOf(request), {
+      gate: turn?.gate,
+      avoided: turn?.cue.avoided,
+    });
+    bindings = lasting({ ...bindings, ...sent?.bindings });
+    if (!isSuccess(sent?.response)) break;
   }
-  return undefined;
+  return { reply: sent?.reply, bindings };
 }
-
-const lasting = (bindings: Bindings): Bindings =>
-  Object.fromEntries(Object.entries(bindings).filter(([name]) => !freshVariables.includes(name)));
 
 const usable = ({ variables, host }: User, flows: readonly Flow[]): Flow[] =>
   flows.filter(({ weight, steps }) => weight > 0 && variables.canBind(steps[0]!, host.id));
@@ -113,7 +122,16 @@ export function listedReads(context: WorkloadContext, plan: RequestPlan): Script
     reads
       .filter((request) => index === 0 || login.length > 0 || request.variables.includes('client'))
       .flatMap((request) =>
-        variables.combinations(request, client).map((value) => ({ client, f: request.name, value })),
+        variables
+          .combinations(request, client)
+          .map((value) => ({
+            client,
+            f: request.name,
+            value: {
+              ...credentialsOf(context.shared!(createMemory).identityOf(client), request.variables),
+              ...value,
+            },
+          })),
       ),
   );
 }

@@ -1,14 +1,14 @@
 /** Workloads that users write as plain functions with `fetch`. */
 
-import type { Random } from '../../../protocols/host.ts';
 import type { History } from '../../check/index.ts';
 import type { ScriptedInvocation, SetUpFailure } from '../../scenario/content.ts';
+import type { Gate, Turn } from '../../scenario/rounds.ts';
 import { encodeBody } from '../client/body.ts';
 import type { Outgoing, Received } from '../messages.ts';
 import { isReadRequest } from '../requests/graphql.ts';
-import type { Identity } from './memory.ts';
+import type { Identity, Memory } from './memory.ts';
 import { sendUnrecorded } from './set-up.ts';
-import { type Described, isSuccess, type User, unlisted } from './user.ts';
+import { credentialsOf, type Described, isSuccess, type User, unlisted } from './user.ts';
 
 /**
  * What the functions in the module of `workload.run` get. Its default export is one turn of a client. `setup` runs once before that,
@@ -54,7 +54,7 @@ interface Exchanged {
 function clientOf(
   user: User,
   exchange: (request: Outgoing) => Promise<Exchanged>,
-  random?: Random,
+  pickIndex: (count: number) => number = () => 0,
 ): HttpClient {
   const { host, memory, plan } = user;
   return {
@@ -73,7 +73,7 @@ function clientOf(
       return user.references.watched(label, response);
     },
     client: host.id,
-    pick: (items) => items[random?.below(items.length, 'pick') ?? 0]!,
+    pick: (items) => items[pickIndex(items.length)]!,
     sleep: (ms) => host.clock.sleep(ms),
     data: memory.setup.values.returned,
     session: memory.identityOf(host.id).values.returned,
@@ -116,11 +116,20 @@ export async function prepare(
 export async function runTurns(
   user: User,
   functions: WorkloadFunctions,
-  nextTurn: () => Promise<unknown>,
+  nextTurn: () => Promise<Turn | undefined>,
 ): Promise<void> {
   const { host, references } = user;
   for (;;) {
-    await nextTurn();
+    const turn = await nextTurn();
+    // The picks of a function are its variables: a partner that repeats them asks for the same things.
+    const picks: Record<string, number> = {};
+    const pickIndex = (count: number) => {
+      const name = `pick ${Object.keys(picks).length + 1} of ${count}`;
+      picks[name] = (turn?.cue.given?.[name] as number | undefined) ?? host.random.below(count, 'pick');
+      return picks[name];
+    };
+    const gate: Gate | undefined =
+      turn && ((next, send) => turn.gate({ ...next, variables: { ...picks } }, send));
     const labels: string[] = [];
     let hasFailed = false;
     const exchange = async (outgoing: Outgoing): Promise<Exchanged> => {
@@ -133,7 +142,7 @@ export async function runTurns(
           f,
           value: { request },
         },
-        outgoing,
+        { original: outgoing, gate },
       );
       hasFailed ||= !isSuccess(sent?.response);
       if (sent?.response === undefined) throw new TypeError('fetch failed', { cause: sent?.error });
@@ -141,10 +150,11 @@ export async function runTurns(
       return { label: sent.label, response: sent.response };
     };
     try {
-      await functions.default(clientOf(user, exchange, host.random));
+      await functions.default(clientOf(user, exchange, pickIndex));
     } catch (error) {
       if (!hasFailed) throw error;
     }
+    turn?.end();
   }
 }
 
@@ -153,11 +163,11 @@ const nameOf = ({ method, url }: Outgoing): string =>
   `${method} ${new URL(url).pathname.replace(/(?<=\/)(?!v\d+\/)[^/]*\d[^/]*/g, '*')}`.slice(0, 100);
 
 /** Every read that the function has made, once more. */
-export function repeatedReads(history: History): ScriptedInvocation[] {
+export function repeatedReads(history: History, memory: Memory): ScriptedInvocation[] {
   const reads = history.flatMap(({ client = '', f, value }) => {
-    const { label: _, ...rest } = value as Described;
+    const { label: _, cookiesFrom: __, ...rest } = value as Described;
     return rest.request !== undefined && isReadRequest(rest.request, true)
-      ? [{ client, f, value: rest }]
+      ? [{ client, f, value: { ...credentialsOf(memory.identityOf(client), []), ...rest } }]
       : [];
   });
   return [...new Map(reads.map((read) => [JSON.stringify(read), read])).values()];

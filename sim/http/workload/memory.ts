@@ -1,5 +1,7 @@
 /** What the clients of one run have learned from responses. It outlasts their restarts, as a browser's storage does. */
 import type { HostId } from '../../../protocols/host.ts';
+import type { AcceptedDesign, Copy, OperationTraits } from '../../check/index.ts';
+import { stepsOf } from '../../scenario/json-path.ts';
 import { CookieJar } from '../client/cookies.ts';
 import type { Received } from '../messages.ts';
 import { findAgain, likenessAt } from '../responses/captures.ts';
@@ -27,22 +29,32 @@ export type Bindings = Readonly<Record<string, unknown>>;
 /** What belongs to one client. */
 export interface Identity {
   jar: CookieJar;
+  /** The cookies that it had before its first operation. */
+  firstJar?: CookieJar;
   /** What its login has captured. */
   readonly values: Record<string, unknown>;
+  /** Those of them that later responses have replaced, such as a token that rotates. */
+  readonly renewed: Record<string, Reference>;
   operations: number;
   uuids: number;
 }
 
 /** What has become of an operation. */
-export interface Note {
+export interface Note extends Pick<OperationTraits, 'uses' | 'copies'> {
   readonly label: string;
+  readonly f?: string;
   readonly url: string;
   readonly isRead: boolean;
+  readonly accepted?: AcceptedDesign | undefined;
   /** It belongs to `setup` or `login`. */
   readonly isSetUp?: true;
+  /** The cookies that it has sent, and those that it has received. */
+  readonly jar?: CookieJar;
   response?: Received;
   isUsed?: boolean;
   wasRepeated?: boolean;
+  /** Whether a write was under way at the same time. */
+  isContended?: boolean;
 }
 
 export class Memory {
@@ -53,16 +65,61 @@ export class Memory {
   /** By variable: each capture with the bindings that belong to it, the latest last. */
   readonly #captures = new Map<string, Bindings[]>();
   readonly #identities = new Map<HostId, Identity>();
+  readonly #underWay = new Set<Note>();
 
   identityOf(client: HostId): Identity {
     if (!this.#identities.has(client)) this.#identities.set(client, newIdentity());
     return this.#identities.get(client)!;
   }
 
+  /** Notes an operation, and which others it overlaps. */
+  async during<T>(note: Note, perform: () => Promise<T>): Promise<T> {
+    this.notes.set(note.label, note);
+    for (const label of note.uses ?? []) this.notes.get(label)!.isUsed = true;
+    for (const other of this.#underWay) {
+      other.isContended ||= !note.isRead;
+      note.isContended ||= !other.isRead;
+    }
+    this.#underWay.add(note);
+    return perform().finally(() => this.#underWay.delete(note));
+  }
+
   /** @param from the label of an operation that has a response */
   referenceTo(from: string, at: string): Reference {
-    const like = likenessAt(at, this.notes.get(from)!.response!);
-    return { from, at, ...(like !== undefined && { like }) };
+    const note = this.notes.get(from)!;
+    const like = likenessAt(at, note.response!);
+    return like === undefined ? { from: this.#witnessOf(note, at).label, at } : { from, at, like };
+  }
+
+  /**
+   * A read that overlaps a write may come after it in a serial run, and get a newer version there. So what it has read is rather taken
+   * from a response of the same address that has the same value and a certain place: that of a lone read, or of the write that made it.
+   */
+  #witnessOf(note: Note, at: string): Note {
+    if (!note.isRead || !note.isContended) return note;
+    const valueIn = ({ label }: Note) => JSON.stringify(this.#valueOf({ from: label, at }));
+    const equal = [...this.notes.values()].filter(
+      (other) =>
+        other.url === note.url &&
+        other.response?.answer.kind === 'success' &&
+        valueIn(other) === valueIn(note),
+    );
+    return (
+      equal.findLast(({ isRead, isContended }) => isRead && !isContended) ??
+      equal.findLast(({ isRead }) => !isRead) ??
+      equal[0] ??
+      note
+    );
+  }
+
+  /** The cookies of a client if it has only got the responses to these operations. */
+  jarAfter({ firstJar, jar: present }: Identity, labels: readonly string[]): CookieJar {
+    const jar = (firstJar ?? present).copy();
+    for (const label of labels) {
+      const other = this.notes.get(label)?.jar;
+      if (other !== undefined) jar.adopt(other, label);
+    }
+    return jar;
   }
 
   capture(name: string, bindings: Bindings): void {
@@ -81,8 +138,21 @@ export class Memory {
     return entries.some(([, value]) => value === undefined) ? undefined : Object.fromEntries(entries);
   }
 
-  noteUse(bindings: Bindings): void {
-    for (const { from } of Object.values(bindings).filter(isReference)) this.notes.get(from)!.isUsed = true;
+  /** The values that a request takes from earlier responses, in the order of their names. */
+  copiesIn(bindings: Bindings): Copy[] {
+    const references = Object.keys(bindings)
+      .sort()
+      .map((name) => bindings[name])
+      .filter(isReference);
+    return references.map((reference) => {
+      const { from, at } = reference;
+      const steps = (at.startsWith('$') && stepsOf(at)) || [at];
+      const path = [
+        this.notes.get(from)!.f ?? from,
+        ...steps.map((step) => (typeof step === 'number' ? '*' : step)),
+      ];
+      return { from, path, value: this.#valueOf(reference) };
+    });
   }
 
   #valueOf(bound: unknown): unknown {
@@ -92,7 +162,13 @@ export class Memory {
   }
 }
 
-const newIdentity = (): Identity => ({ jar: new CookieJar(), values: {}, operations: 0, uuids: 0 });
+const newIdentity = (): Identity => ({
+  jar: new CookieJar(),
+  values: {},
+  renewed: {},
+  operations: 0,
+  uuids: 0,
+});
 
 /** For `WorkloadContext.shared`. */
 export const createMemory = (): Memory => new Memory();

@@ -4,8 +4,9 @@ import type { ProgramClient } from '../../../protocols/clients.ts';
 import { hashText } from '../../../protocols/hash.ts';
 import type { Host } from '../../../protocols/host.ts';
 import type { WorkloadContext } from '../../scenario/content.ts';
+import type { Cue, Gate } from '../../scenario/rounds.ts';
 import type { Invocation, Reply, Session } from '../../scenario/session.ts';
-import { type Sender, sendWithRetries } from '../client/exchange.ts';
+import { drawHangUpMs, type Sender, sendWithRetries } from '../client/exchange.ts';
 import { bodyText, type Outgoing, type Received } from '../messages.ts';
 import { fill, type Template } from '../requests/fill.ts';
 import { isReadRequest } from '../requests/graphql.ts';
@@ -15,7 +16,7 @@ import { modelReply, wholeReply } from '../responses/replies.ts';
 import { variablesIn } from '../template.ts';
 import { type Bindings, createMemory, type Identity, type Memory, type Note } from './memory.ts';
 import { References } from './references.ts';
-import { contextOf, Variables } from './variables.ts';
+import { contextOf, fresh, lasting, Variables } from './variables.ts';
 
 /** The value of an operation that says everything about its request. */
 export type Described = Bindings & {
@@ -23,6 +24,10 @@ export type Described = Bindings & {
   readonly label?: string;
   /** A request that the scenario does not list. */
   readonly request?: Template;
+  /** The operations from whose responses its cookies come, besides those of the login. */
+  readonly cookiesFrom?: readonly string[];
+  /** Its first attempt is given up after this time. */
+  readonly hangUpMs?: number;
 };
 
 /** A request that was sent. */
@@ -57,6 +62,22 @@ interface UserOptions {
   readonly plan: RequestPlan;
   /** Whether operations contain whole requests and responses, rather than the keys and values of a model. */
   readonly recordsResponses: boolean;
+}
+
+interface SendOptions {
+  /** What a function has given to `fetch`. It is sent as it is, and the template only serves to repeat it. */
+  readonly original?: Outgoing;
+  readonly avoided?: Cue['avoided'];
+  readonly gate?: Gate | undefined;
+}
+
+/** What a client has received since its login and sends with a request that has these variables: cookies, and renewed tokens. */
+export function credentialsOf(
+  { jar: { sources }, renewed }: Identity,
+  variables: readonly string[],
+): Described {
+  const tokens = Object.entries(renewed).filter(([name]) => variables.includes(name));
+  return { ...(sources.length > 0 && { cookiesFrom: sources }), ...Object.fromEntries(tokens) };
 }
 
 export class User {
@@ -96,90 +117,122 @@ export class User {
   }
 
   /** Performs an operation of a script or of another run. Does nothing if it refers to a response that this run lacks. */
-  async repeat(invocation: Invocation): Promise<void> {
+  async repeat(invocation: Invocation, gate?: Gate): Promise<void> {
     const { f, value } = invocation;
-    const { label: _, request: template, ...bindings } = isDescribed(value) ? value : {};
+    const {
+      label: _,
+      cookiesFrom: __,
+      hangUpMs: ___,
+      request: template,
+      ...bindings
+    } = isDescribed(value) ? value : {};
     const { flows, observe } = this.plan;
     const request =
       template === undefined
         ? [...flows.flatMap(({ steps }) => steps), ...observe].find(({ name }) => name === f)!
         : unlisted(f, template, Object.keys(bindings));
-    await this.perform(request, bindings, invocation);
+    await this.perform(request, bindings, invocation, { gate });
   }
 
   /**
    * Sends a request and records it. Undefined if something that it needs was not captured.
    * @param given the variables that are chosen already
    * @param invocation how it is recorded; with `model: self`, its bindings are added
-   * @param original what a function has given to `fetch`. It is sent as it is, and the template only serves to repeat it
    */
   async perform(
     request: RequestTemplate,
     given: Bindings,
     invocation: Invocation,
-    original?: Outgoing,
+    { original, avoided, gate = (_, send) => send() }: SendOptions = {},
   ): Promise<Sent | undefined> {
-    const bindings = this.variables.bind(request, { ...given, ...modelValues(invocation) }, this.host);
-    const values = bindings && this.memory.valuesOf(bindings);
-    if (bindings === undefined || values === undefined) return undefined;
+    const { host, memory, plan } = this;
+    const identity = this.#identity;
+    const { isRead, accepted } = request;
+    const chosen = this.variables.bind(request, { ...given, ...modelValues(invocation) }, host, avoided);
+    if (chosen === undefined) return undefined;
+    const written: Described = isDescribed(invocation.value) ? invocation.value : {};
+    identity.firstJar ??= identity.jar.copy();
+    identity.operations += 1;
+    // An operation with a label is being repeated, and sends what it has sent before. A new one sends what its client has now.
+    const described = written.label === undefined ? { ...this.#describeNew(request), ...written } : written;
+    const { label = '', cookiesFrom = [] } = described;
+    const renewed = request.variables.filter((name) => name in identity.values && name in described);
+    const bindings = { ...chosen, ...Object.fromEntries(renewed.map((name) => [name, described[name]])) };
+    const values = memory.valuesOf(bindings);
+    if (values === undefined) return undefined;
     const outgoing =
-      original ?? fill(request, { ...this.variables.knownValues(this.host.id), ...values }, this.plan.target);
-    const described: Described = isDescribed(invocation.value) ? invocation.value : {};
-    this.#identity.operations += 1;
-    const { label = `${this.host.id}.${this.#identity.operations}` } = described;
-    const note: Note = { label, url: outgoing.url, isRead: request.isRead };
-    this.memory.notes.set(label, note);
-    this.memory.noteUse(bindings);
+      original ?? fill(request, { ...this.variables.knownValues(host.id), ...values }, plan.target);
+    const [jar, copies] = [memory.jarAfter(identity, cookiesFrom), memory.copiesIn(bindings)];
+    const uses = [...jar.sources, ...copies.map(({ from }) => from)];
+    const { f } = invocation;
+    const note: Note = { label, f, url: outgoing.url, isRead, accepted, jar, uses, copies };
 
     const isWhole = this.#recordsResponses || described.request !== undefined;
     const recorded = isWhole
       ? {
-          f: invocation.f,
-          title: titleOf(request, outgoing, bindings, this.plan.target),
+          f,
+          title: titleOf(request, outgoing, bindings, plan.target),
           request: identityOf(outgoing),
-          value: { label, ...described, ...bindings },
+          value: { ...described, ...bindings },
         }
       : invocation;
-    const { response, error, reply } = await this.#record(recorded, request, outgoing, note, invocation);
-    if (response === undefined || invocation.isUnanswered) return { label, bindings, error };
-    note.response = response;
-    note.isUsed ||= response.changesCookies;
-    const captured = isSuccess(response) ? this.#capture(request, label, bindings, note) : {};
-    return { label, bindings: { ...bindings, ...captured }, response, reply };
-  }
-
-  async #record(
-    invocation: Invocation,
-    { retries, resultAt }: RequestTemplate,
-    outgoing: Outgoing,
-    note: Note,
-    { isUnanswered = false, isUndisturbed = false }: Invocation,
-  ): Promise<Pick<Sent, 'response' | 'error' | 'reply'>> {
-    const session = this.#idleSessions.pop() ?? this.#context.session(this.host);
-    const { jar } = this.#identity;
     const result: { response?: Received; error?: unknown } = {};
-    const reply = await session.operate(invocation, async () => {
-      const response = await sendWithRetries(
-        { operation: note.label, ...this.sender({ jar: isUnanswered ? jar.copy() : jar }) },
-        outgoing,
-        {
-          count: retries,
-          mayBeImpatient: !isUndisturbed && !note.isRead,
-          onRepeat: () => {
-            note.wasRepeated = true;
-          },
+    const exchange = async (): Promise<Reply> => {
+      const retries = {
+        count: request.retries,
+        hangUpMs: invocation.isUndisturbed ? undefined : described.hangUpMs,
+        onRepeat: () => {
+          note.wasRepeated = true;
         },
+      };
+      const response = await sendWithRetries(
+        { operation: label, ...this.sender({ jar }) },
+        outgoing,
+        retries,
       ).catch((error) => {
         result.error = error;
         throw error;
       });
       result.response = response;
-      const { value } = invocation;
+      const { value } = recorded;
       if (isDescribed(value)) return wholeReply(response);
-      return modelReply(response, { value, resultAt, wasRepeated: note.wasRepeated === true });
-    });
+      return modelReply(response, {
+        value,
+        resultAt: request.resultAt,
+        wasRepeated: note.wasRepeated === true,
+      });
+    };
+    const next = {
+      f,
+      id: label,
+      isRead,
+      isBackground: accepted?.isBackground,
+      variables: lasting(chosen),
+      fresh: fresh(chosen),
+    };
+    const reply = await gate(next, () => memory.during(note, () => this.#record(recorded, exchange)));
+    const { response, error } = result;
+    if (response === undefined || invocation.isUnanswered) return { label, bindings: chosen, error };
+    note.response = response;
+    identity.jar.adopt(jar, label);
+    const captured = isSuccess(response) ? this.#capture(request, label, chosen, note) : {};
+    return { label, bindings: { ...chosen, ...captured }, response, reply };
+  }
+
+  #describeNew({ retries, isRead, variables }: RequestTemplate): Described {
+    const hangUpMs = retries > 0 && !isRead ? drawHangUpMs(this.host) : undefined;
+    return {
+      label: `${this.host.id}.${this.#identity.operations}`,
+      ...credentialsOf(this.#identity, variables),
+      ...(hangUpMs !== undefined && { hangUpMs }),
+    };
+  }
+
+  async #record(invocation: Invocation, exchange: () => Promise<Reply>): Promise<Reply | undefined> {
+    const session = this.#idleSessions.pop() ?? this.#context.session(this.host);
+    const reply = await session.operate(invocation, exchange);
     this.#idleSessions.push(session);
-    return { ...result, reply };
+    return reply;
   }
 
   /** What a login captures stays with its client. Everything else is for all clients. */
@@ -200,10 +253,7 @@ export class User {
       if (!(name in this.#identity.values)) {
         for (const index of all.keys())
           this.memory.capture(name, { ...contextOf(request, bindings), ...together(index) });
-      } else if (all.length > 0) {
-        this.#identity.values[name] = all[0]!.value;
-        note.isUsed = true;
-      }
+      } else if (all.length > 0) this.#identity.renewed[name] = reference(all[0]!.at);
     }
     return together(0);
   }

@@ -12,7 +12,21 @@ const latestCaptures = 2;
 const observedMax = 8;
 
 /** Variables with a new value in every request. */
-export const freshVariables = ['value', 'to', 'from', 'uuid'];
+const freshVariables = ['value', 'to', 'from', 'uuid'];
+/** How often values are drawn in order to find some that are not avoided. */
+const drawsMax = 8;
+
+/** The bindings of such variables, and (below) those of all others. */
+export const fresh = (bindings: Bindings): Bindings =>
+  only(
+    Object.keys(bindings).filter((name) => freshVariables.includes(name)),
+    bindings,
+  );
+export const lasting = (bindings: Bindings): Bindings =>
+  only(
+    Object.keys(bindings).filter((name) => !freshVariables.includes(name)),
+    bindings,
+  );
 
 export class Variables {
   readonly #context: WorkloadContext;
@@ -43,8 +57,27 @@ export class Variables {
   /**
    * The bindings of a request, besides the client's own values. Undefined if something was not captured yet.
    * @param given those that are chosen already
+   * @param avoided the combinations that are only chosen if there seem to be no others
    */
-  bind(request: RequestTemplate, given: Bindings, host: Host<never>): Bindings | undefined {
+  bind(
+    request: RequestTemplate,
+    given: Bindings,
+    host: Host<never>,
+    avoided: readonly Bindings[] = [],
+  ): Bindings | undefined {
+    const isAvoided = (bindings: Bindings) =>
+      avoided.some(
+        (other) =>
+          Object.keys(other).some((name) => name in bindings && !(name in given)) &&
+          agree(other, bindings, this.#memory),
+      );
+    let bindings = this.#draw(request, given, host);
+    for (let draws = 1; bindings !== undefined && draws < drawsMax && isAvoided(bindings); draws += 1)
+      bindings = this.#draw(request, { ...given, ...fresh(bindings) }, host);
+    return bindings;
+  }
+
+  #draw(request: RequestTemplate, given: Bindings, host: Host<never>): Bindings | undefined {
     const names = this.#chosenIn(request, host.id);
     let bindings = given;
     // The later of two ids in a URL is that of the child, which implies its parent.

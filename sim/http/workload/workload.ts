@@ -3,6 +3,7 @@ import { type ProgramClient, programClients } from '../../../protocols/clients.t
 import type { Host } from '../../../protocols/host.ts';
 import { duration } from '../../../protocols/options.ts';
 import type { ConfiguredWorkload, SerialSupport, Workload, WorkloadContext } from '../../scenario/content.ts';
+import { anyAction } from '../../scenario/rounds.ts';
 import type { WorkloadSpec } from '../../scenario/scenario.ts';
 import { isComparedSerially } from '../../scenario/serial.ts';
 import { think } from '../../scenario/think.ts';
@@ -10,7 +11,7 @@ import { patientAnswers } from '../checks.ts';
 import { requestIssues } from '../requests/issues.ts';
 import { type RequestSettings, requestKeys } from '../requests/notation.ts';
 import { planRequests, type RequestPlan } from '../requests/plan.ts';
-import { listedReads, runAtRate, runInRounds } from './flows.ts';
+import { actionsOf, listedReads, runAtRate, runInRounds } from './flows.ts';
 import { prepare, repeatedReads, runTurns, type WorkloadFunctions } from './functions.ts';
 import { createMemory } from './memory.ts';
 import { awaitPrograms, sendInOrder, tryCaptures } from './set-up.ts';
@@ -63,28 +64,35 @@ function configure(
     consistency: 'relaxed',
     unrecorded: ['headers'],
     checks: ['requests-answered', 'graceful-shutdown'],
-    program: (context, nextRound) => (host: Host<never>) => {
+    actions: settings.run === undefined ? actionsOf(plan) : [anyAction],
+    // A function may count on being the only one that acts for its user.
+    overlapsItself: settings.run === undefined,
+    hasUsers: plan.login.length > 0 || steps.some(({ variables }) => variables.includes('client')),
+    staleUs: Math.max(0, ...[...steps, ...plan.observe].map(({ accepted }) => accepted?.staleUs ?? 0)),
+    program: (context, nextTurn) => (host: Host<never>) => {
       const [user, functions] = [userOn(context, host), functionsOf(context)];
-      const wait = () => nextRound(host);
-      return functions === undefined ? runInRounds(context, user, wait) : runTurns(user, functions, wait);
+      const wait = () => nextTurn(host);
+      return functions === undefined ? runInRounds(user, wait) : runTurns(user, functions, wait);
     },
     traitsOf(context, { value }) {
-      const { isRead, isUsed, wasRepeated } = context.shared!(createMemory).notes.get(
-        (value as Described).label!,
-      )!;
-      return { isRead, isUsed, wasRepeated };
+      const id = (value as Described).label!;
+      const { isRead, isUsed, wasRepeated, uses, copies, accepted } =
+        context.shared!(createMemory).notes.get(id)!;
+      return { id, isRead, isUsed, wasRepeated, uses, copies, ...accepted };
     },
     finalReads: (context, history) =>
-      [...listedReads(context, plan), ...repeatedReads(history)].map((read, index) => ({
-        ...read,
-        value: { label: `final.${index + 1}`, ...(read.value as Described) },
-      })),
+      [...listedReads(context, plan), ...repeatedReads(history, context.shared!(createMemory))].map(
+        (read, index) => ({
+          ...read,
+          value: { label: `final.${index + 1}`, ...(read.value as Described) },
+        }),
+      ),
   };
 
   return {
     ...unconfigured,
     ...(steps.length > 0 && {
-      operations: steps.map(({ name }) => name),
+      operations: [...steps, ...plan.observe].map(({ name }) => name),
       mustReadBack: spec.model === undefined,
     }),
     requiredOperations: plan.flows.flatMap((flow) =>
@@ -96,11 +104,11 @@ function configure(
       const [user, functions] = [userOn(context, host), functionsOf(context)];
       return functions === undefined
         ? runAtRate(context, user)
-        : runTurns(user, functions, () => think(context, host));
+        : runTurns(user, functions, async () => void (await think(context, host)));
     },
     performer(context, host) {
       const user = userOn(context, host);
-      return (invocation) => user.repeat(invocation);
+      return (invocation, gate) => user.repeat(invocation, gate);
     },
     serial,
   };

@@ -5,6 +5,7 @@ import { clientIds, hostsOf } from '../../scenario/hosts.ts';
 import { alarm } from '../../world/host.ts';
 import type { Incarnation } from '../../world/incarnation.ts';
 import type { DriverContext } from '../driver.ts';
+import { Interruptions } from './interruptions.ts';
 
 export const slowSetUp: SetUpFailure = {
   path: ['duration'],
@@ -22,11 +23,13 @@ export class Clients {
   setUpFailure: SetUpFailure | undefined;
   /** How clients read back at the end of the run. */
   readonly readers = new Map<Incarnation, Reader>();
+  readonly interruptions: Interruptions;
   readonly #hosts = new Map<HostId, Host<never>>();
 
   /** @throws TypeError if the system has no clients of the kind that the workload needs */
   constructor(run: DriverContext) {
     this.run = run;
+    this.interruptions = new Interruptions(run.world, run.faults);
     this.hasSetUp = run.workload.setUp !== undefined;
     this.context = this.#createContext();
   }
@@ -36,6 +39,12 @@ export class Clients {
     const { world } = this.run;
     await alarm(world.machine(client).incarnation!, Math.max(0, atUs - world.nowUs));
     return task(this.#hosts.get(client)!);
+  }
+
+  /** Resolves after so many virtual microseconds, whatever happens to any machine. */
+  sleep(us: number): Promise<void> {
+    const { world } = this.run;
+    return new Promise((resolve) => world.at(world.nowUs + us, resolve));
   }
 
   /**

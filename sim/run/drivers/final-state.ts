@@ -2,13 +2,18 @@
 import {
   type Call,
   type ConcurrentRun,
+  followsFault,
+  isRefusal,
   isThrottled,
+  isUnknown,
   type Omission,
   type Operation,
   serialEquivalenceCheck,
+  wasCrashed,
 } from '../../check/index.ts';
 import { conditions } from '../../scenario/conditions.ts';
 import { withoutSelected } from '../../scenario/json-path.ts';
+import { withoutMachineFaults } from '../../scenario/machines/spec.ts';
 import { epochUs } from '../../world/clock.ts';
 import type { World } from '../../world/world.ts';
 import { createFaultTimeline } from '../availability.ts';
@@ -34,16 +39,12 @@ export const hasFinalState = ({ run: { scenario }, setUpFailure }: Clients): boo
 export async function readFinalState(clients: Clients): Promise<ConcurrentRun> {
   const { scenario, world, recovery, recorder, workload } = clients.run;
   const support = serialSupportOf(workload);
-  const callOf = (operation: Operation): Call => ({
-    ...support.traitsOf(clients.context, operation),
-    operation,
-  });
   const faults = [
     ...createFaultTimeline(clients.run.faults.started, world.nowUs).faults,
     ...world.disturbances.periods,
   ];
   // What the network still retransmits has the same time to take effect as everything else.
-  const atUs = Math.max(world.nowUs, recovery.settledUs + scenario.recoveryUs);
+  const atUs = Math.max(world.nowUs, recovery.settledUs + scenario.recoveryUs) + (support.staleUs ?? 0);
   const isTransient = (attempt: Operation) =>
     (isThrottled(attempt) || attempt.type === 'fail' || (attempt.type === 'info' && faults.length > 0)) &&
     world.nowUs < atUs + patienceUs;
@@ -62,24 +63,79 @@ export async function readFinalState(clients: Clients): Promise<ConcurrentRun> {
     const operation = await inTurn.perform(invocation, atUs, isTransient);
     if (operation === undefined) continue;
     if (isThrottled(operation)) omissions.push({ reason: 'refusal', path: [operation.f] });
-    else finalReads.push(callOf(operation));
+    else finalReads.push(callOf(clients, operation));
   }
   const effects = world.machines.flatMap(({ id }) => effectsOf(world, id) ?? []);
   const hasWrongClocks =
     scenario.clocks.skewUs > 0 || clients.run.faults.started.some(({ line }) => line.fault.kind === 'clock');
   const clockRange = { fromMs: epochUs / 1000, toMs: (epochUs + world.nowUs + serialExtraUs) / 1000 };
+  const calls = callsOf(clients, faults);
+  const firstUs = calls[0]?.operation.callUs ?? 0;
   return {
-    calls: recorder.history().map(callOf),
-    finalReads: [...finalReads, ...effects.map((operation) => ({ operation, isRead: true }))],
+    calls,
+    background: world.accesses.log.filter(
+      ({ task, committedUs = -1 }) => task.operation === undefined && committedUs >= firstUs,
+    ),
+    settleUs: scenario.recoveryUs,
+    finalReads: [
+      ...finalReads,
+      ...effects.map((operation) => ({
+        operation,
+        isRead: true,
+        footprint: [{ reads: [operation.client!, `${operation.client}/*`], writes: [], atUs }],
+      })),
+    ],
     faults,
     consistency,
     ...(ignore.length > 0 && { comparedPart: (f, output) => withoutSelected(f, output, ignore) }),
     omissions,
     hasSequences: world.machines.some(({ service }) => service?.hasSequences),
-    hasHarshConditions: conditions.some(({ remove }) => remove(scenario) !== undefined),
+    // The faults of mocks are among the others, if any has struck.
+    hasHarshConditions:
+      world.order !== undefined ||
+      conditions.some(
+        ({ remove }) =>
+          remove({ ...scenario, machines: withoutMachineFaults(scenario.machines) }) !== undefined,
+      ),
     endUs: world.nowUs,
     ...(!hasWrongClocks && { clockRange }),
   };
+}
+
+function callOf({ run: { workload, world }, context, interruptions }: Clients, operation: Operation): Call {
+  const traits = serialSupportOf(workload).traitsOf(context, operation);
+  const { id = '' } = traits;
+  return {
+    operation,
+    footprint: interruptions.footprintOf(id),
+    answeredUs: world.accesses.answeredUs.get(id),
+    interruption: interruptions.byOperation.get(id),
+    ...traits,
+  };
+}
+
+/** The history, with what the log of accesses adds to it. */
+function callsOf(clients: Clients, faults: ConcurrentRun['faults']): Call[] {
+  const calls = clients.run.recorder.history().map((operation) => callOf(clients, operation));
+  const namesOf = (some: readonly Call[]) => new Set(some.map(({ operation }) => operation.f));
+  const succeeding = namesOf(
+    calls.filter(({ operation }) => operation.type === 'ok' && !isRefusal(operation)),
+  );
+  const writing = namesOf(
+    calls.filter(
+      ({ footprint = [] }) => footprint.length < 2 || footprint.some(({ writes }) => writes.length > 0),
+    ),
+  );
+  return calls.map((call) => {
+    const { operation, footprint = [], answeredUs } = call;
+    // Whatever it is called, an operation that only ever makes several queries may see a part of a write, as any such read does.
+    const isRead = call.isRead || (succeeding.has(operation.f) && !writing.has(operation.f));
+    const isOver = wasCrashed(call) || (answeredUs !== undefined && !followsFault(operation, faults));
+    if (!isUnknown(call) || !isOver || operation.return === null) return { ...call, isRead };
+    const lastUs = Math.max(answeredUs ?? 0, footprint.at(-1)?.atUs ?? 0);
+    const last = calls.findLast((other) => other.operation.callUs! <= lastUs);
+    return { ...call, isRead, end: Math.max(operation.return, last?.operation.call ?? 0) };
+  });
 }
 
 /** The calls that a mock has recorded, as the output of an operation. Undefined for other machines. */

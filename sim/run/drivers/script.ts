@@ -1,6 +1,7 @@
 /** The driver that has clients perform given operations, each at its time or after the previous one of its client has ended. */
 import type { Host } from '../../../protocols/host.ts';
 import type { ScriptedOperation } from '../../scenario/index.ts';
+import type { Gate } from '../../scenario/rounds.ts';
 import { alarm } from '../../world/host.ts';
 import type { Driver } from '../driver.ts';
 import { Clients } from './clients.ts';
@@ -15,17 +16,24 @@ export const scriptDriver = (script: readonly ScriptedOperation[]): Driver => ({
     if (workload.performer === undefined)
       throw new TypeError(`workload "${workload.name}" does not support scripts`);
     const clients = new Clients(run);
+    const { interruptions } = clients;
     return driveClients(clients, async (host: Host<never>) => {
       const { incarnation, boots } = world.machine(host.id);
       // Operations that were due while the client was down are skipped. Those that were due during the set-up are only late.
       const fromUs = clients.hasSetUp && boots === 1 ? 0 : world.nowUs;
       const perform = workload.performer!(clients.context, host);
-      for (const { client, atUs, ...invocation } of script) {
+      const running: Promise<unknown>[] = [];
+      for (const { client, atUs, overlaps, interrupt, ...invocation } of script) {
         if (client !== host.id || atUs < fromUs) continue;
+        for (const earlier of overlaps ? [] : running.splice(0)) await earlier;
         // An alarm goes by the time of the run, whereas the clock of the client may be wrong.
         if (atUs > world.nowUs) await alarm(incarnation!, atUs - world.nowUs);
-        await perform(invocation);
+        if (interruptions.awaited !== undefined)
+          await interruptions.awaited.then(() => alarm(incarnation!, 0));
+        const gate: Gate = ({ id }, send) => interruptions.during(id, interrupt, send);
+        running.push(perform(invocation, gate));
       }
+      await Promise.all(running);
     });
   },
 });

@@ -1,5 +1,6 @@
 /** How `model: self` uses a workload that knows nothing about it, such as that of a protocol. */
 import type { ConfiguredWorkload, SerialSupport, WorkloadContext } from '../../scenario/content.ts';
+import { anyAction } from '../../scenario/rounds.ts';
 
 const isRead = (f: string): boolean => f === 'get' || f === 'read';
 
@@ -7,11 +8,21 @@ export const serialSupportOf = (workload: ConfiguredWorkload): SerialSupport =>
   workload.serial ?? {
     consistency: 'strict',
     checks: [],
-    program(context, nextRound) {
-      // Each operation waits for a round, in place of the time that its client would think.
+    actions: [anyAction],
+    program(context, nextTurn) {
+      // Each operation waits for a turn, in place of the time that its client would think.
       const session: WorkloadContext['session'] = (host) => {
         const { operate } = context.session(host);
-        return { operate: (invocation, run) => nextRound(host).then(() => operate(invocation, run)) };
+        return {
+          async operate(invocation, run) {
+            const [turn, { f }] = [await nextTurn(host), invocation];
+            const reply = await turn.gate({ f, isRead: isRead(f), variables: {} }, () =>
+              operate(invocation, run),
+            );
+            turn.end();
+            return reply;
+          },
+        };
       };
       return workload.program({ ...context, thinkUs: 0, session });
     },

@@ -2,11 +2,15 @@
  * Writes a run as a script: its random faults and operations become entries of the scenario. With the same seed, the script
  * is the same run, because all other random choices keep their labels.
  */
-import type { History } from '../../check/index.ts';
+import { scriptOf } from '../../run/cut-out.ts';
+import { interruptionLabel } from '../../run/drivers/interruptions.ts';
 import { finalRestartLabel } from '../../run/drivers/read-back.ts';
+import { planRounds } from '../../run/drivers/rounds/plan.ts';
 import type { Outcome } from '../../run/outcome.ts';
 import { type ChosenSetting, withSettings } from '../../run/settings/chosen.ts';
-import type { Scenario, ScriptedOperation } from '../../scenario/index.ts';
+import type { Scenario } from '../../scenario/index.ts';
+import { isComparedSerially } from '../../scenario/serial.ts';
+import { parseSeed } from '../seed.ts';
 
 /**
  * @param includesOperations false if the workload does not support scripts; its operations then stay random
@@ -21,36 +25,27 @@ export function toScript(
 ): Scenario {
   const { record } = outcome;
   if (record === undefined) throw new TypeError('only a recorded run can be written as a script');
-  const { nemesis: _, shortRunEvents: __, killsOutsideCore: ___, ...rest } = withSettings(scenario, settings);
+  const played = planRounds(scenario, parseSeed(outcome.seed).base)?.scenario ?? scenario;
+  const { nemesis: _, shortRunEvents: __, killsOutsideCore: ___, ...rest } = withSettings(played, settings);
   const { workload } = rest;
   const { readBack } = record;
-  const operations = record.history.slice(0, readBack?.operationsBefore);
+  const operations = record.history
+    .slice(0, readBack?.operationsBefore)
+    .map((operation) => ({ operation, interruption: record.interruptions?.[operation.call] }));
   return {
     ...rest,
     ...record.phases,
     checks: record.checks,
     core: record.core,
-    faults: record.faults.filter(({ label }) => label !== finalRestartLabel),
+    faults: record.faults.filter(({ label }) => label !== finalRestartLabel && label !== interruptionLabel),
     ...(readBack && { readBack: readBack.kind }),
     // The operations of an existing script may have started later than it says, so they are not replaced.
     ...(includesOperations && {
-      workload: { ...workload, script: workload.script ?? operationsOf(operations) },
+      workload: {
+        ...workload,
+        script: workload.script ?? scriptOf(operations, isComparedSerially(workload)),
+      },
     }),
     atLeast: { operations: 0, overlapping: [0, 1], faults: 0 },
   };
 }
-
-const operationsOf = (history: History): ScriptedOperation[] =>
-  history.flatMap(({ client, callUs, f, key, value }) =>
-    client === undefined || callUs === undefined
-      ? []
-      : [
-          {
-            client,
-            atUs: callUs,
-            f,
-            ...(key !== undefined && { key }),
-            ...(value !== undefined && { value }),
-          },
-        ],
-  );

@@ -6,6 +6,8 @@
 
 import type { Violation } from '../../check/index.ts';
 import type { ChoicesOptions, Tape } from '../../kernel/choices.ts';
+import { withCutOut } from '../../run/cut-out.ts';
+import { planRounds } from '../../run/drivers/rounds/plan.ts';
 import type { Outcome } from '../../run/outcome.ts';
 import type { ChosenSetting } from '../../run/settings/chosen.ts';
 import type { Catalogue } from '../../scenario/catalogue.ts';
@@ -135,6 +137,7 @@ const otherSeedsPart = 0.4;
 
 class Search {
   readonly #outcome: Outcome;
+  readonly #before: Size;
   readonly #check: string;
   readonly #kind: string;
   /** Whether the check judges rates, and (below) whether it belongs to the recovery phase. */
@@ -182,16 +185,24 @@ class Search {
       options.isStopped,
     );
     this.#settings = outcome.record?.settings ?? [];
-    this.#scripted = (settings) =>
-      asRegression(toScript(scenario, outcome, scriptsOperations, settings), check, options.catalogue);
+    this.#before = sizeOf(toScript(scenario, outcome, scriptsOperations), outcome);
+    this.#scripted = (settings) => {
+      const whole = toScript(scenario, outcome, scriptsOperations, settings);
+      return asRegression(
+        outcome.cutOut ? withCutOut(whole, outcome.cutOut) : whole,
+        check,
+        options.catalogue,
+      );
+    };
     this.#best = this.#scripted(this.#settings);
     this.#quietUs = quietUsOf(this.#best);
-    this.#seed = outcome.seed;
+    const { base } = parseSeed(outcome.seed);
+    const { aim = 'faults' } = planRounds(scenario, base) ?? {};
+    this.#seed = aim === 'faults' && outcome.cutOut === undefined ? outcome.seed : base;
     this.#context = { violatedUs: 0, system: systemOf(scenario, options.catalogue) };
   }
 
   async run(): Promise<Shrunk | undefined> {
-    const before = sizeOf(this.#best, this.#outcome);
     // The first run does not depend on the budget: it shows whether the script is the same run.
     const first = await this.#attempt(this.#best, this.#seed);
     if (!this.#isSame(first)) return undefined;
@@ -230,7 +241,7 @@ class Search {
       seed: this.#seed,
       outcome,
       check: this.#check,
-      before,
+      before: this.#before,
       after: sizeOf(this.#best, outcome),
       necessity,
       ...(draws !== undefined && { draws }),

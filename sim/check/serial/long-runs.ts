@@ -1,0 +1,245 @@
+/**
+ * Judges a run with too many collisions to try all of their orders. The log proposes one order, and one serial run checks it. Where an
+ * answer is wrong, either the proposal is, and another order of one group repairs it; or there is a race, and that group fails again
+ * when it is cut out and run by itself. Only that short run, all of whose orders are tried, can make a long one fail.
+ */
+import { failed, inconclusive } from '../verdict.ts';
+import { type Call, groupsOf, isRefusal, isUnknown, wasCrashed, withSources } from './calls.ts';
+import { changedBy, hasCycle } from './conflicts.ts';
+import type { Attempt, Experiments, SerialVerdict } from './experiments.ts';
+import { titleOf, violationOf } from './explain.ts';
+import { isOpaque, mayDependOn } from './obligations.ts';
+import { findOrder, likeliestOrder, type Order } from './orders.ts';
+
+/** Operations that overlap, or a single one. */
+type Group = readonly Call[];
+
+export interface CutOuts {
+  /** Whether a new run fails in which these calls come one at a time, except that those of the suspect overlap as they did. */
+  fails(calls: readonly Call[], suspect: Group): Promise<boolean>;
+  /** The races that other runs have proven, which need no further cut-outs. */
+  readonly proven: readonly string[];
+}
+
+/** `race` names the operations that have collided in a failure, and the field that was wrong. */
+export type LongRunVerdict = SerialVerdict & { readonly race?: string };
+
+/** How often the proposal is repaired, how many groups are suspected of one wrong answer, and how many orders each of them gets. */
+const [repairsMax, suspectsMax, groupOrdersMax] = [40, 8, 6];
+
+const isDisturbed = (call: Call): boolean => isUnknown(call) || call.wasRepeated === true || wasCrashed(call);
+
+/** The groups that no serial run repeats as they were. */
+export const suspectsIn = (calls: readonly Call[]): Group[] =>
+  groupsOf(calls).filter((group) => group.length > 1 || group.some(isDisturbed));
+
+/** Groups of one kind have taken the same course, as far as one can tell from the outside. */
+const kindOf = (group: Group): string =>
+  JSON.stringify(
+    group.map(({ operation: { f, answer, client }, interruption, wasRepeated, footprint }) => [
+      [f, answer?.label, client === group[0]!.operation.client],
+      [interruption, wasRepeated, footprint?.length],
+    ]),
+  );
+
+const looksWrong = (group: Group): boolean =>
+  group.some(isDisturbed) || group.every(isOpaque) || hasCycle(group.map(({ footprint = [] }) => footprint));
+
+/** Whether two operations are about something that the same earlier one has returned. */
+const areRelated = ({ id, uses = [] }: Call, other: Call): boolean =>
+  other.uses?.some((used) => used === id || uses.includes(used)) === true;
+
+export class LongRun {
+  readonly #experiments: Experiments;
+  readonly #cutOuts: CutOuts;
+  readonly #suspects: readonly Group[];
+  /** The groups that have passed by themselves. */
+  readonly #cleared = new Set<Group>();
+  /** How many orders were tried for the present wrong answer. */
+  #orders = 1;
+
+  constructor(experiments: Experiments, cutOuts: CutOuts) {
+    this.#experiments = experiments;
+    this.#cutOuts = cutOuts;
+    this.#suspects = suspectsIn(experiments.run.calls);
+  }
+
+  async verdict(): Promise<LongRunVerdict> {
+    let attempt = await this.#propose();
+    for (let repairs = 0; attempt.fit.wrong !== undefined; repairs += 1) {
+      // biome-ignore format: DBG
+      if (process.env.DBG) (process as any)._rawDebug(`  wrong at ${attempt.fit.wrong.at}/${attempt.order.length} ${titleOf(attempt.fit.wrong.call)} ${JSON.stringify(attempt.fit.wrong.mismatches[0]).slice(0, 500)}`); // DBG
+      const next = repairs < repairsMax ? await this.#explain(attempt) : undefined;
+      if (next === undefined) {
+        const what = `the answer to ${titleOf(attempt.fit.wrong.call)}`;
+        return inconclusive(
+          `no order that was tried explains ${what}, but no round fails by itself: use fewer rounds`,
+          'steps',
+        );
+      }
+      if ('verdict' in next) return next;
+      attempt = next;
+    }
+    return this.#experiments.accept(attempt);
+  }
+
+  #propose(): Promise<Attempt> {
+    return this.#experiments.attempt(likeliestOrder(this.#experiments.obligations));
+  }
+
+  /** Finds out why an answer is wrong, the cheapest explanations first. Returns an attempt that gets further, or the verdict. */
+  async #explain(attempt: Attempt): Promise<Attempt | LongRunVerdict | undefined> {
+    const experiments = this.#experiments;
+    const { lessons } = experiments;
+    const afterLesson = () => (experiments.lessons > lessons ? experiments.refit(attempt) : undefined);
+    const suspects = this.#suspectsOf(attempt);
+    this.#orders = 1;
+    return (
+      (await experiments.findRandomFields(attempt).then(afterLesson)) ??
+      (await experiments.renumber(attempt).then(afterLesson)) ??
+      (await this.#examine(attempt, suspects.slice(0, 1))) ??
+      (await experiments.probe(attempt).then(afterLesson)) ??
+      ((await experiments.admitsIdleReads(attempt.order)) ? await this.#propose() : undefined) ??
+      ((await experiments.dependsOnTime(attempt))
+        ? await this.#allowForTiming(attempt, suspects)
+        : afterLesson()) ??
+      (await experiments.calibrate(attempt)) ??
+      afterLesson() ??
+      (await this.#examine(attempt, suspects.slice(1)))
+    );
+  }
+
+  /** The groups that may have caused the wrong answer, the likeliest first, and at most two of each kind. */
+  #suspectsOf({ order, fit }: Attempt): Group[] {
+    const { call: wrong, at } = fit.wrong!;
+    const scoreOf = (group: Group) =>
+      16 * Number(group.includes(wrong)) +
+      8 * Number(group.some((call) => mayDependOn(wrong, call))) +
+      4 * Number(looksWrong(group)) +
+      2 * Number(group.some((call) => areRelated(call, wrong)));
+    const earlier = this.#suspects.filter(
+      ([first]) => at >= order.length || first!.operation.call <= wrong.operation.call,
+    );
+    // Clients read back after a collision, so a read that is wrong has most often found the damage of the last one.
+    const last = at < order.length ? earlier.at(-1) : undefined;
+    const ranked = earlier
+      .map((group) => ({ group, kind: kindOf(group), score: scoreOf(group) + 5 * Number(group === last) }))
+      .reverse()
+      .sort((left, right) => right.score - left.score);
+    return ranked
+      .filter(({ kind }, place) => ranked.slice(0, place).filter((other) => other.kind === kind).length < 2)
+      .slice(0, suspectsMax)
+      .map(({ group }) => group);
+  }
+
+  async #examine(
+    attempt: Attempt,
+    suspects: readonly Group[],
+  ): Promise<Attempt | LongRunVerdict | undefined> {
+    for (const suspect of suspects) {
+      const result = (await this.#reorder(attempt, suspect)) ?? (await this.#confirm(attempt, suspect));
+      if (result !== undefined) return result;
+    }
+    return undefined;
+  }
+
+  /** A serial run cannot keep the exact times for long. Cut-outs are short enough to do so, and have the last word. */
+  async #allowForTiming(attempt: Attempt, suspects: readonly Group[]): Promise<Attempt | LongRunVerdict> {
+    const experiments = this.#experiments;
+    for (const suspect of suspects.filter(looksWrong)) {
+      const failure = await this.#confirm(attempt, suspect);
+      if (failure !== undefined) return failure;
+    }
+    return experiments.leaveOutWrongField(attempt) ? experiments.refit(attempt) : experiments.accept(attempt);
+  }
+
+  /** Looks for an order of one group that gets past the wrong answer. Later groups of its kind then get the same order. */
+  async #reorder({ order, fit }: Attempt, suspect: Group): Promise<Attempt | undefined> {
+    const experiments = this.#experiments;
+    const members = this.#membersOf(suspect);
+    const isFinal = fit.wrong!.at >= order.length;
+    const search = await findOrder(
+      members.map((index) => experiments.obligations[index]!),
+      async (places) => {
+        const changed = this.#arranged(order, members, places);
+        const refuted = { wrongAt: places.length, distance: 1 };
+        if (changed.join() === order.join()) return refuted;
+        const calls = experiments.callsOf(changed);
+        const length = 1 + calls.findLastIndex((call) => call === fit.wrong!.call || suspect.includes(call));
+        this.#orders += 1;
+        const other = (await experiments.attempt(changed, 'usual', isFinal ? undefined : length)).fit;
+        const isBetter =
+          other.wrong === undefined ||
+          (isFinal
+            ? other.wrong.at >= changed.length && other.distance < fit.distance
+            : other.wrong.at >= length);
+        return isBetter ? { wrongAt: undefined, distance: 0 } : refuted;
+      },
+      groupOrdersMax,
+    );
+    if (search.result !== 'found') return undefined;
+    const courseOf = (group: Group) => {
+      const intervals = this.#membersOf(group).map((index) => experiments.obligations[index]!);
+      const relations = intervals.map(({ end, isOptional }) => [
+        isOptional,
+        intervals.map(({ call }) => end < call),
+      ]);
+      return JSON.stringify([kindOf(group), likeliestOrder(intervals), relations]);
+    };
+    const alike = this.#suspects.filter(
+      (group) =>
+        !isFinal &&
+        group[0]!.operation.call > fit.wrong!.call.operation.call &&
+        courseOf(group) === courseOf(suspect),
+    );
+    return experiments.attempt(
+      [suspect, ...alike].reduce(
+        (all, group) => this.#arranged(all, this.#membersOf(group), search.order),
+        order,
+      ),
+    );
+  }
+
+  #membersOf(group: Group): number[] {
+    return this.#experiments.obligations.flatMap(({ source }, index) =>
+      group.includes(source) ? index : [],
+    );
+  }
+
+  /** @param places which of the members of a group the order gets, as indexes into them */
+  #arranged(order: Order, members: readonly number[], places: Order): Order {
+    const { obligations } = this.#experiments;
+    const first = Math.min(...members.map((index) => obligations[index]!.call));
+    const others = order.filter((index) => !members.includes(index));
+    const at = others.findLastIndex((index) => obligations[index]!.end < first) + 1;
+    return others.toSpliced(at, 0, ...places.map((place) => members[place]!));
+  }
+
+  /** Cuts a group out: with only what it refers to, then with the earlier writes to the same things, and then with all earlier writes. */
+  async #confirm(attempt: Attempt, suspect: Group): Promise<LongRunVerdict | undefined> {
+    const { run, obligations } = this.#experiments;
+    const { call: wrong, mismatches } = attempt.fit.wrong!;
+    if (this.#cleared.has(suspect)) return undefined;
+    const race = JSON.stringify([suspect.map(({ operation }) => operation.f).sort(), mismatches[0]!.path]);
+    const ordered = this.#experiments.callsOf(attempt.order).filter((call) => !suspect.includes(call));
+    const isEarlier = ({ operation }: Call) => operation.call < suspect[0]!.operation.call;
+    const all = [...ordered.filter(isEarlier), ...suspect, ...ordered.filter((call) => !isEarlier(call))];
+    const isBeforeWrong = (call: Call) =>
+      run.finalReads.includes(wrong) ? isEarlier(call) : call.operation.call < wrong.operation.call;
+    const writes = ordered
+      .filter(isBeforeWrong)
+      .filter((call) => changedBy(call.footprint).length > 0 || !(call.isRead || isRefusal(call.operation)));
+    const related = writes.filter((call) => suspect.some((other) => areRelated(call, other)));
+    let length = 0;
+    for (const past of [[], related, writes]) {
+      const calls = withSources([...past, ...suspect, wrong], all);
+      if (calls.length === length) continue;
+      length = calls.length;
+      if (!this.#cutOuts.proven.includes(race) && !(await this.#cutOuts.fails(calls, suspect))) continue;
+      const shown = withSources([...suspect, wrong], run.calls);
+      return { ...failed(violationOf({ ...run, calls: shown }, obligations, attempt, this.#orders)), race };
+    }
+    this.#cleared.add(suspect);
+    return undefined;
+  }
+}

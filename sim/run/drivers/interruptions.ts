@@ -1,0 +1,142 @@
+/** Steps into operations between two of their accesses: to let other operations go ahead, or to cut them off. */
+import type { Interruption } from '../../check/index.ts';
+import type { Access, PendingResult } from '../../world/accesses.ts';
+import type { Faults } from '../../world/faults/faults.ts';
+import type { World } from '../../world/world.ts';
+
+/** The label of the kills. Scripts leave them out, because their operations bring them about again. */
+export const interruptionLabel = 'interruption';
+
+/** A result is let go when the others have done nothing for this long. They may be waiting for one of its locks. */
+const quietUs = 30_000;
+/** An operation is held for at most this long in all, which is less than programs usually allow for one statement. */
+const heldUsMax = 200_000;
+const restartUs = 20_000;
+
+interface Running {
+  readonly interruption: Interruption | undefined;
+  heldUs: number;
+  /** Says that others need not wait for it any longer. */
+  reach(): void;
+}
+
+export class Interruptions {
+  /** By the id of the operation. A crash only counts once it has happened. */
+  readonly byOperation = new Map<string, Interruption>();
+  /** Resolves when the last operation that is to be held after a given access has got there, or has ended. Undefined from then on. */
+  awaited: Promise<void> | undefined;
+  readonly #world: World;
+  readonly #faults: Faults;
+  readonly #footprints = new Map<string, Access[]>();
+  readonly #running = new Map<string, Running>();
+  /** The functions that let the held results go. */
+  readonly #held = new Set<() => void>();
+  #progressUs = 0;
+
+  constructor(world: World, faults: Faults) {
+    this.#world = world;
+    this.#faults = faults;
+    world.accesses.subscribe((access, result) => this.#accessed(access, result));
+  }
+
+  /** The accesses of an operation so far. */
+  footprintOf(id: string | undefined): readonly Access[] {
+    return this.#footprints.get(id ?? '') ?? [];
+  }
+
+  /** Performs an operation. Those without an interruption must come through here, too, because held ones wait for them. */
+  async during<T>(
+    id: string | undefined,
+    interruption: Interruption | undefined,
+    perform: () => Promise<T>,
+  ): Promise<T> {
+    if (id === undefined) return perform();
+    const running: Running = { interruption, heldUs: 0, reach() {} };
+    if (interruption?.by === 'others') this.byOperation.set(id, interruption);
+    if (interruption?.by === 'others' && interruption.after !== undefined) {
+      const awaited = new Promise<void>((resolve) => {
+        running.reach = () => {
+          if (this.awaited === awaited) this.awaited = undefined;
+          resolve();
+        };
+      });
+      this.awaited = awaited;
+    }
+    this.#running.set(id, running);
+    this.#progressUs = this.#world.nowUs;
+    try {
+      return await perform();
+    } finally {
+      this.#running.delete(id);
+      running.reach();
+      this.#releaseAll();
+    }
+  }
+
+  #accessed(access: Access, result: PendingResult): void {
+    const id = access.task.operation;
+    if (id === undefined) return;
+    const footprint = this.#footprints.get(id) ?? [];
+    this.#footprints.set(id, footprint);
+    footprint.push(access);
+    this.#progressUs = this.#world.nowUs;
+    const running = this.#running.get(id);
+    if (running?.interruption === undefined) return;
+    const { by, after } = running.interruption;
+    if (after !== undefined && after !== footprint.length) return;
+    if (by !== 'others') {
+      if (this.#crash(by, access, result)) this.byOperation.set(id, running.interruption);
+    } else if (after !== undefined || this.#running.size > 1) {
+      this.#releaseAll();
+      this.#hold(running, result);
+    }
+  }
+
+  #hold(running: Running, result: PendingResult): void {
+    const world = this.#world;
+    world.at(world.nowUs, running.reach);
+    const letGo = running.heldUs < heldUsMax ? result.hold?.() : undefined;
+    if (letGo === undefined) return;
+    const fromUs = world.nowUs;
+    const release = () => {
+      this.#held.delete(release);
+      running.heldUs += world.nowUs - fromUs;
+      letGo();
+    };
+    const releaseWhenDue = () => {
+      if (!this.#held.has(release)) return;
+      const dueUs = Math.min(this.#progressUs + quietUs, fromUs + heldUsMax - running.heldUs);
+      if (world.nowUs < dueUs) world.at(dueUs, releaseWhenDue);
+      else release();
+    };
+    this.#held.add(release);
+    releaseWhenDue();
+  }
+
+  #releaseAll(): void {
+    for (const release of [...this.#held]) release();
+  }
+
+  /** Returns false if the access has no connection that could be reset. */
+  #crash(by: 'kill' | 'disconnect', { host }: Access, result: PendingResult): boolean {
+    const world = this.#world;
+    if (by === 'disconnect') {
+      if (result.disconnect === undefined) return false;
+      world.disturbances.begin(0);
+      result.disconnect();
+      return true;
+    }
+    const letGo = result.hold?.();
+    const kill = () => {
+      this.#faults.start(
+        { kind: 'kill', targets: [host], storage: 'keep' },
+        { label: interruptionLabel, forUs: restartUs },
+      );
+      letGo?.();
+    };
+    // After a synchronous call, the program would go on at once.
+    if (letGo === undefined) kill();
+    else world.at(world.nowUs, kill);
+    return true;
+  }
+}

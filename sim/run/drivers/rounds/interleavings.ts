@@ -1,0 +1,87 @@
+/**
+ * The interleavings that are worth trying, from what operations read and write (after Warszawski and Bailis, *ACIDRain*, SIGMOD 2017,
+ * §3). Most races need only one switch from an operation to another (Musuvathi and Qadeer, *Iterative Context Bounding for Systematic
+ * Testing of Multithreaded Programs*, PLDI 2007, §4), or that two operations take turns.
+ */
+import { intersect, readBy } from '../../../check/index.ts';
+import type { RandomStream } from '../../../kernel/choices.ts';
+import type { Access } from '../../../world/accesses.ts';
+import type { Profile, Profiles } from './profiles.ts';
+
+export interface Interleaving {
+  readonly first: Profile;
+  readonly second: Profile;
+  /** The access of `first` after which `second` begins and goes ahead, from 1. Undefined if both begin at once, and take turns. */
+  readonly after?: number | undefined;
+}
+
+interface Candidate extends Interleaving {
+  readonly key: string;
+  /** One that is less promising is tried so many times less often. */
+  readonly rarity: number;
+}
+
+/** A run has seen enough when the most promising interleavings have had so many tries, with other clients and values. */
+const triesMax = 12;
+
+export class Interleavings {
+  readonly #profiles: Profiles;
+  readonly #random: RandomStream;
+  readonly #tries = new Map<string, number>();
+  #candidates: readonly Candidate[] = [];
+  #version = 0;
+
+  constructor(profiles: Profiles, random: RandomStream) {
+    this.#profiles = profiles;
+    this.#random = random;
+  }
+
+  /** One of those that were tried the least. Undefined if all were tried enough, or have used up their data. */
+  next(): Interleaving | undefined {
+    const profiles = this.#profiles;
+    if (this.#version !== profiles.version) {
+      const all = profiles.all.filter(({ action }) => action.weight > 0);
+      this.#candidates = all.flatMap((first) => all.flatMap((second) => candidatesOf(first, second)));
+      this.#version = profiles.version;
+    }
+    const rankOf = ({ key, rarity }: Candidate) => rarity * (1 + (this.#tries.get(key) ?? 0));
+    const open = this.#candidates.filter(
+      ({ first, second }) => !profiles.isUsedUp(first) && !profiles.isUsedUp(second),
+    );
+    const best = open.reduce((least, candidate) => Math.min(least, rankOf(candidate)), triesMax + 1);
+    if (best > triesMax) return undefined;
+    const chosen = this.#random.pick(open.filter((candidate) => rankOf(candidate) === best));
+    this.#tries.set(chosen.key, 1 + (this.#tries.get(chosen.key) ?? 0));
+    return chosen;
+  }
+}
+
+function candidatesOf(first: Profile, second: Profile): Candidate[] {
+  if (first.isPure && second.isPure) return [];
+  const [read, written] = [readBy(second.footprint), second.footprint.flatMap(({ writes }) => writes)];
+  const conflicts = ({ reads, writes }: Access) =>
+    intersect(writes, read) || intersect(writes, written) || intersect(reads, written);
+  // A read that overlaps a write may see anything. It can still end in an error, or leave something stale in memory.
+  const rarity = first.isPure || second.isPure ? 4 : first.isRead ? 2 : 1;
+  const candidate = (after: number | undefined, factor: number): Candidate => ({
+    first,
+    second,
+    after,
+    key: JSON.stringify([first.f, second.f, after]),
+    rarity: rarity * factor,
+  });
+  const { footprint } = first;
+  const [from, to] = [footprint.findIndex(conflicts), footprint.findLastIndex(conflicts)];
+  // Without accesses, all that an operation knows is in memory, where it may conflict with any other.
+  const isOpaque = footprint.length === 0 || second.footprint.length === 0;
+  if (from < 0) return first === second || isOpaque ? [candidate(undefined, first === second ? 1 : 2)] : [];
+  return [
+    candidate(undefined, first === second ? 1 : 2),
+    // Only a switch between two conflicts can close a cycle.
+    ...footprint.flatMap((access, at) =>
+      conflicts(access) || (access.isCommit && at > from)
+        ? candidate(at + 1, at < to || first.isPure ? 1 : 3)
+        : [],
+    ),
+  ];
+}
