@@ -34,8 +34,6 @@ interface EntryContext {
   readonly folder: string;
   /** What a failure file says about the services. */
   readonly recorded: Servers;
-  /** The absolute paths of the sources of all entries. Must not be called before all entries are loaded. */
-  files(): readonly string[];
 }
 
 interface LoadedEntry {
@@ -89,9 +87,8 @@ export async function loadMachines(
   const sources: Sources[] = [];
   const roles = new Map<string, (spec: MachineSpec) => Role>();
   const services: Record<string, ServerFacts> = {};
-  const files = () => asOneModule(sources, folder).modules.map((path) => join(folder, path));
   for (const [name, spec] of Object.entries(machines)) {
-    const entry = await loadEntry(name, spec, { catalogue, machines, folder, recorded, files });
+    const entry = await loadEntry(name, spec, { catalogue, machines, folder, recorded });
     catalogue = entry.catalogue ?? catalogue;
     sources.push(...(entry.modules ?? []));
     if (entry.role !== undefined) roles.set(name, entry.role);

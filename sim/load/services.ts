@@ -9,7 +9,6 @@ import { embeddedEngine } from '../services/embedded/engine.ts';
 import { type Image, type Instance, type ServiceEngine, ServiceError } from '../services/engine.ts';
 import { buildImage, type InitScript, type Migration, readSteps, sharedImage } from '../services/init.ts';
 import { kinds } from '../services/kinds.ts';
-import { createLineFinder } from '../services/origin.ts';
 import { recorded, replaying } from '../services/replies.ts';
 import { type MigrationContext, migrate, migrator, serviceRole } from './migration.ts';
 import { sha256 } from './program-hash.ts';
@@ -26,8 +25,6 @@ export interface ServiceContext {
   readonly catalogue: Catalogue;
   /** What a failure file says about the service. */
   readonly recorded: ServerFacts | undefined;
-  /** The absolute paths of the sources of all programs. Not called before the programs are loaded. */
-  files(): readonly string[];
 }
 
 /** @throws ModuleError the server is missing, or `init` has failed */
@@ -46,7 +43,6 @@ export async function loadService(
     const role = serviceRole(name, {
       ...kinds[spec.service],
       spec,
-      findLine: createLineFinder(context.files, spec.service),
       instantiate: () => recorded(name, instantiate()),
     });
     const module = {
@@ -157,6 +153,7 @@ async function findEngine(spec: ServiceSpec, folder: string): Promise<ServiceEng
 
 async function loadSteps(name: string, spec: ServiceSpec, context: MigrationContext) {
   const { dialect } = kinds[spec.service];
+  await dialect.load();
   const steps: Step[] = [];
   for (const step of readSteps(spec, dialect, context.folder)) {
     if ('text' in step) {

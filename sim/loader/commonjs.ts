@@ -93,10 +93,12 @@ export function createCommonJs(environment: ModuleEnvironment, esModules: EsModu
       }
       const outer = environment.evaluate(source.asCommonJs(scope.names));
       const run = outer(esModules.importFor(source), ...scope.values) as (...all: unknown[]) => unknown;
-      return environment.loading(
+      const result = environment.loading(
         file,
         run.bind(this.exports, this.exports, requireFor(this), this, path, dirname(path)),
       );
+      environment.loaded?.(file, () => this.exports);
+      return result;
     }
 
     static _load(specifier: string, parent: Parent | null | undefined, isMain = false): unknown {

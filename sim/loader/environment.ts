@@ -18,6 +18,8 @@ export interface ModuleEnvironment {
   addon(file: string): unknown;
   /** Runs the code of a module. */
   loading<T>(file: string, run: () => T): T;
+  /** Called when the code of a module has run, before others use its exports. */
+  loaded?(file: string, exports: () => unknown): void;
   /** The exports of a module that is not loaded from its file, such as skerry itself; undefined for all others. */
   outside(file: string): object | undefined;
   /** The path by which the program knows a real file. */

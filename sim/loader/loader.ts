@@ -110,7 +110,7 @@ export class Loader {
     const known = this.#esModules.get(source.file + query);
     if (known !== undefined) return known;
     expectSlowEvent();
-    const { graph, scope, evaluate, loading } = this.#environment;
+    const { graph, scope, evaluate, loading, loaded } = this.#environment;
     const linked = graph.link(source, scope.names);
     const create = (connections: ModuleBindings) => {
       const meta = source.mentionsMeta ? this.#metaOf(source, query) : undefined;
@@ -122,7 +122,11 @@ export class Loader {
       ];
       return evaluate(linked.compiled)(...parameters, ...scope.values) as () => unknown;
     };
-    const module = new EsModule(source, linked, create, (run) => loading(source.file, run));
+    const module: EsModule = new EsModule(source, linked, create, (run) => {
+      const pending = loading(source.file, run);
+      if (pending === undefined) loaded?.(source.file, () => module.exports());
+      return pending;
+    });
     this.#esModules.set(source.file + query, module);
     try {
       const { requests } = source.interface!;

@@ -2,22 +2,13 @@
 import type { ServiceSpec } from '../scenario/machines/spec.ts';
 import type { ProcessHost } from '../world/process-host.ts';
 import type { Endpoint, StreamSocket } from '../world/sockets/api.ts';
-import type { World } from '../world/world.ts';
-import type { Causes } from './causes.ts';
-import type { Decoder, Dialect } from './dialect.ts';
+import type { Dialect } from './dialect.ts';
 import { type Peer, type Server, type ServerConnection, ServiceError, ServiceLimit } from './engine.ts';
-import { type FindLine, Origins } from './origin.ts';
+import { ConnectionObserver, type ObservedServer } from './observer.ts';
 
-export interface Wiring {
-  readonly host: ProcessHost;
-  readonly world: World;
+export interface Wiring extends ObservedServer {
   readonly server: Server;
   readonly spec: ServiceSpec;
-  readonly dialect: Dialect;
-  readonly findLine: FindLine | undefined;
-  readonly causes: Causes | undefined;
-  /** When a statement last wrote or committed. Kept only in recorded runs. */
-  readonly lastChange: { atUs: number };
   /**
    * Runs a task that calls the server; every call must happen in one. Afterwards the server's next deadline is
    * scheduled. A `ServiceError` ends the run.
@@ -38,19 +29,19 @@ export function serviceTimeUs({ random }: ProcessHost, { serviceUs }: Dialect, l
 export function acceptClient(wiring: Wiring, socket: StreamSocket, number: number): void {
   const { host, server, world, dialect, spec } = wiring;
   const client = host.sockets.nameOf(socket.remote.address) ?? socket.remote.address;
-  const origins = world.isTraced ? new Origins(socket, wiring.causes) : undefined;
-  const decoder = origins && decoderOf(wiring, client, number);
+  const isObserved = world.isTraced || world.accesses.isFollowing;
+  const observer = isObserved ? new ConnectionObserver(wiring, socket, client, number) : undefined;
   const peer = peerOf(socket);
   let connection: ServerConnection | undefined;
   let isBusy = false;
   const settled = () => {
-    if (!isBusy && world.machine(host.id).up) decoder?.settled();
+    if (!isBusy && world.machine(host.id).up) observer?.settled();
   };
   wiring.drive(() => {
     connection = server.accept(socket.remote, {
       ...peer,
       received(bytes) {
-        decoder?.fromServer(bytes);
+        observer?.fromServer(bytes);
         settled();
         peer.received(bytes);
       },
@@ -66,7 +57,7 @@ export function acceptClient(wiring: Wiring, socket: StreamSocket, number: numbe
   socket.handler = {
     received: (bytes) =>
       inOrder(() => {
-        for (const [part, where] of origins?.split(bytes) ?? []) decoder?.fromClient(part, where);
+        observer?.fromClient(bytes);
         namingRequest(bytes, client, () => connection?.write(bytes));
         settled();
       }),
@@ -110,35 +101,6 @@ function createQueue({ host, dialect, drive }: Wiring, client: string): (task: (
   };
   return (task) => {
     if (tasks.push(task) === 1) serveLater();
-  };
-}
-
-function decoderOf(wiring: Wiring, client: string, connection: number): Decoder {
-  const { host, world, dialect, findLine, lastChange } = wiring;
-  /** When the running statement began. Undefined once it has been reported as waiting, which shows the overlap by itself. */
-  let startUs: number | undefined;
-  const decoder = dialect.decoder((statement, effect) => {
-    const where = findLine?.(statement);
-    const isDone = statement.stage === 'done';
-    const overlaps = isDone && effect !== 'commit' && startUs !== undefined && lastChange.atUs > startUs;
-    const facts = {
-      client,
-      connection,
-      ...statement,
-      ...(overlaps && { overlapsFromUs: startUs }),
-      ...(where !== undefined && { where }),
-    };
-    world.trace('statement', world.indexOf(host.id), () => facts);
-    if (effect !== undefined) lastChange.atUs = world.nowUs;
-    startUs = isDone ? world.nowUs : undefined;
-  });
-  return {
-    fromClient(bytes, where) {
-      startUs = world.nowUs;
-      decoder.fromClient(bytes, where);
-    },
-    fromServer: (bytes) => decoder.fromServer(bytes),
-    settled: () => decoder.settled(),
   };
 }
 

@@ -1,5 +1,7 @@
 /** What differs between the kinds of service, whichever engine runs them: their wire protocols and their scripts. */
+
 import type { ServiceSpec } from '../scenario/machines/spec.ts';
+import type { Access, Origin } from '../world/accesses.ts';
 import type { StatementFacts } from '../world/events.ts';
 
 export interface Dialect {
@@ -23,8 +25,10 @@ export interface Dialect {
   split(script: string): ScriptStatement[];
   /** Begins a session. The client sends nothing until it gets a request. */
   client(spec: ServiceSpec, send: (bytes: Uint8Array) => void): Client;
+  /** Loads what decoders need to understand statements. */
+  load(): Promise<void>;
   /** Follows a connection from its first byte on. */
-  decoder(report: StatementListener): Decoder;
+  decoder(listener: StatementListener): Decoder;
   /** A statement that makes each sequence skip this many numbers. Absent if the service has no sequences. */
   advanceSequences?(count: number): string;
   /** Everything that the service stores, as plain data that is equal for equal contents. */
@@ -72,14 +76,41 @@ export interface Client {
   closed(): void;
 }
 
-export type Statement = Omit<StatementFacts, 'client' | 'connection'>;
+export type Statement = Pick<StatementFacts, 'stage' | 'text' | 'parameters' | 'result' | 'isError'>;
 
-/** @param effect whether the statement has changed rows, or has ended a transaction; only for servers whose statements overlap */
-export type StatementListener = (statement: Statement, effect?: 'write' | 'commit') => void;
+/** The tables or keys that a statement reads, and those that it asks to change. */
+export type Footprint = Pick<Access, 'reads' | 'writes'>;
+
+/** Stands for all tables or keys, where it is not known which a statement touches. */
+export const anything = '*';
+
+/** What one statement does. The decoder completes it as the replies come. */
+export interface Effect {
+  readonly origin: Origin;
+  readonly footprint: Footprint;
+  /** Whether it has changed rows. Only for servers whose statements overlap. */
+  hasChanged?: boolean;
+  /** Set if it commits a transaction: whether that has changed something. */
+  isCommit?: boolean;
+  error?: Access['error'];
+}
+
+export interface StatementListener {
+  /** Whether somebody reads the texts, parameters and results of statements. Otherwise they may be incomplete. */
+  readonly isDetailed: boolean;
+  /**
+   * Who has sent the bytes that are being decoded.
+   * @param key that of a `Claim`, if they make the server carry out a statement
+   */
+  originOf(key?: string): Origin;
+  /** @param offset where its reply begins in the stream of the server; absent if it waits, or only concerns the connection */
+  report(statement: Statement, effect: Effect, offset?: number): void;
+  /** Others can now see the change of a statement that has been reported. */
+  committed(effect: Effect): void;
+}
 
 export interface Decoder {
-  /** @param where the line of the program that has sent them */
-  fromClient(bytes: Uint8Array, where: string | undefined): void;
+  fromClient(bytes: Uint8Array): void;
   fromServer(bytes: Uint8Array): void;
   /** Called when the server has done what it can for now, so any statement without a result is waiting. */
   settled(): void;

@@ -9,11 +9,9 @@ import type { Service } from '../world/service.ts';
 import { addressOf } from '../world/sockets/addresses.ts';
 import type { Storage } from '../world/spec.ts';
 import type { ServiceProgram, World } from '../world/world.ts';
-import { Causes } from './causes.ts';
 import { acceptClient, dial, serviceTimeUs, type Wiring } from './connections.ts';
 import { type Dialect, QueryError } from './dialect.ts';
 import { type Instance, type Server, type ServerEnvironment, ServiceError, ServiceLimit } from './engine.ts';
-import type { FindLine } from './origin.ts';
 import { ServiceSession } from './session.ts';
 
 /** Everything that is the same in all runs. */
@@ -22,7 +20,6 @@ export interface ServicePlan {
   readonly spec: ServiceSpec;
   readonly dialect: Dialect;
   instantiate(): Instance;
-  readonly findLine?: FindLine;
   /** Called after each boot, when the server has started. */
   readonly supervise?: (runningServer: RunningServer) => void;
 }
@@ -62,8 +59,6 @@ class ServiceMachine implements Service {
   readonly #machine: Machine;
   readonly #world: World;
   #instance: Instance | undefined;
-  /** Follows the causes of statements. Present only in recorded runs. */
-  #causes: Causes | undefined;
   #running: { readonly host: ProcessHost; readonly server: Server } | undefined;
   #alarm: { readonly timer: Timer; readonly atUs: number } | undefined;
   /** How many calls of the server are under way. */
@@ -86,8 +81,7 @@ class ServiceMachine implements Service {
   }
 
   boot(host: ProcessHost): void {
-    const { spec, dialect, findLine, supervise } = this.#plan;
-    if (findLine !== undefined && this.#world.isTraced) this.#causes ??= new Causes();
+    const { spec, dialect, supervise } = this.#plan;
     let stopped = () => {};
     this.#drive(() => {
       this.#instance ??= this.#plan.instantiate();
@@ -102,8 +96,6 @@ class ServiceMachine implements Service {
         server,
         spec,
         dialect,
-        findLine,
-        causes: this.#causes,
         lastChange: { atUs: 0 },
         world: this.#world,
         drive: (task) => this.#drive(task),
@@ -194,7 +186,6 @@ class ServiceMachine implements Service {
   }
 
   release(): void {
-    this.#causes?.stop();
     this.#running = undefined;
     this.#instance?.release();
     this.#instance = undefined;

@@ -9,6 +9,41 @@ export interface Task {
   readonly operation?: string | undefined;
 }
 
+/** Who has asked for something. */
+export interface Origin {
+  readonly task: Task;
+  /** The lines of the user's code that have led to it, innermost first: `api.ts:12`. Only in recorded runs. */
+  readonly callers?: () => string[];
+  /** The statements that a database driver has collected for its next write. */
+  readonly batch?: Claim[] | undefined;
+}
+
+/** Says whose statement a driver is about to send among those of others. */
+export interface Claim {
+  /** The text of the SQL, or the name of the Redis command in lower case. */
+  key(): string | undefined;
+  readonly origin: Origin;
+}
+
+/** Says who has written to a connection from this byte on. */
+export interface NotedWrite {
+  readonly offset: number;
+  readonly origin: Origin;
+  readonly claims: readonly Claim[] | undefined;
+}
+
+/** An HTTP request, as its receiver learns of it beside the bytes. */
+export interface Call {
+  readonly operation: string | undefined;
+}
+
+/** What one end of a connection tells the simulator at the other end. Programs cannot see it, and it is no part of the run. */
+export interface SocketNotes {
+  readonly writes: NotedWrite[];
+  /** The latest request. */
+  call?: Call | undefined;
+}
+
 /** An SQL statement, a Redis command, a file operation or an outgoing call that has been carried out. */
 export interface Access {
   readonly task: Task;
@@ -49,6 +84,8 @@ export class Accesses {
   readonly log: Access[] = [];
   /** When a program last ended its response to each operation, in virtual microseconds. */
   readonly answeredUs = new Map<string, number>();
+  /** The task of all that no request has caused. */
+  readonly background: Task = { name: 'background' };
   readonly #listeners: AccessListener[] = [];
 
   subscribe(listener: AccessListener): void {
@@ -56,6 +93,7 @@ export class Accesses {
   }
 
   add(access: Access, result: PendingResult): void {
+    if (!this.isFollowing) return;
     this.log.push(access);
     for (const listener of this.#listeners) listener(access, result);
   }

@@ -1,6 +1,7 @@
 /** The trace of a run: a plain object for everything that happens in a world. Only reports turn it into words. */
 
 import type { DiskErrorCode, HostId } from '../../protocols/host.ts';
+import type { Task } from './accesses.ts';
 import type { LostName } from './directory.ts';
 import type { LossReason, PacketRole, SocketFacts } from './packet.ts';
 import type { Fault, Storage, TimedFault } from './spec.ts';
@@ -33,8 +34,20 @@ export interface PacketFacts extends Partial<SocketFacts> {
   readonly dueUs?: number;
 }
 
+/** Who has asked for an access, and what it touches. */
+export interface AccessFacts {
+  readonly task: Task;
+  /** Tables, keys, files or machines, as in `Access`. */
+  readonly reads: readonly string[];
+  readonly writes: readonly string[];
+  /** The line of the program that has asked for it, if that is known: `api.ts:12`. In a recording, it is the first that is no shared helper. */
+  readonly where?: string;
+  /** The lines of the user's code that have led to it, innermost first. */
+  readonly callers?: readonly string[];
+}
+
 /** An SQL statement or a Redis command, as the server saw it. */
-export interface StatementFacts {
+export interface StatementFacts extends AccessFacts {
   /** The machine that has sent the statement. */
   readonly client: HostId;
   /** Numbers the connections of the service from 1. */
@@ -48,8 +61,6 @@ export interface StatementFacts {
   readonly isError?: true;
   /** When the statement began, if it did not have to wait and another connection has written or committed since. */
   readonly overlapsFromUs?: number;
-  /** The line of the program that has sent the statement, if it is known: `api.ts:12`. */
-  readonly where?: string;
 }
 
 /** How many unsynced writes to a file a power loss has undone. */

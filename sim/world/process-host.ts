@@ -12,6 +12,8 @@ export interface SharedRunState {
   readonly cleanUps: (() => void)[];
   readonly disturbances: Disturbances;
   readonly accesses: Accesses;
+  /** Virtual time since the start of the run. */
+  readonly nowUs: number;
   /** Whether someone looks at the trace. The run must be the same either way. */
   readonly isTraced: boolean;
 }

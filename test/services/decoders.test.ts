@@ -1,7 +1,11 @@
 /** Statements as traces show them, from the bytes that a real server has exchanged. */
+
 import { describe, expect, test } from 'vitest';
 import type { Statement } from '../../sim/services/dialect.ts';
+import { kinds } from '../../sim/services/kinds.ts';
 import { freshService, hasServers, withoutServers } from './servers.ts';
+
+for (const { dialect } of Object.values(kinds)) await dialect.load();
 
 /** Two sessions whose bytes reach their decoders one by one. */
 function observed(name: 'postgres' | 'redis') {
@@ -11,9 +15,14 @@ function observed(name: 'postgres' | 'redis') {
   const report = ({ text, parameters = [], result = 'waits' }: Statement) =>
     lines.push([text, ...parameters, '→', result].join(' '));
   const connect = () => {
-    const decoder = dialect.decoder(report);
+    const decoder = dialect.decoder({
+      isDetailed: true,
+      originOf: () => ({ task: { name: '' } }),
+      report,
+      committed() {},
+    });
     const client = dialect.client(spec, (bytes) => {
-      for (const byte of bytes) decoder.fromClient(Uint8Array.of(byte), undefined);
+      for (const byte of bytes) decoder.fromClient(Uint8Array.of(byte));
       connection.write(bytes);
       decoder.settled();
     });

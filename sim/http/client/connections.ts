@@ -2,14 +2,22 @@
  * The HTTP/1.1 connections of a client. They are kept and reused like those of Node's default agent, but without the module `http`:
  * loading and warming it up for each client would take a fifth of a run.
  */
+
 import type { Socket } from 'node:net';
 import type { Clock, Timer } from '../../../protocols/host.ts';
 import type { NodeLibrary, Untyped } from '../../process/node-library.ts';
+import { announceCall } from '../../process/tasks/calls.ts';
 
 export interface Head {
   readonly status: number;
   readonly statusText: string;
   readonly headers: [name: string, value: string][];
+}
+
+export interface Destination {
+  readonly url: URL;
+  /** The id of the operation to which the request belongs. It travels beside the bytes. */
+  readonly operation: string | undefined;
 }
 
 /** Hears of one response. The last call is `ended` or `failed`. */
@@ -38,11 +46,12 @@ export class Connections {
    * @param request its head and its body
    * @returns a function that hangs up, unless the response has ended
    */
-  send(url: URL, request: Buffer, isHead: boolean, listener: Listener): () => void {
+  send({ url, operation }: Destination, request: Buffer, isHead: boolean, listener: Listener): () => void {
     const idle = this.#idle.get(url.origin) ?? new Map<Connection, Timer>();
     this.#idle.set(url.origin, idle);
     const connection = [...idle.keys()].findLast(({ socket }) => socket.writable) ?? this.#open(url, idle);
     forget(idle, connection);
+    announceCall(connection.socket, { operation });
     return connection.send(request, isHead, listener);
   }
 

@@ -90,21 +90,18 @@ async function follow(
   signal: AbortSignal,
   isLate: () => boolean,
 ): Promise<Received> {
-  const { host, client, jar } = sender;
+  const { host, client, jar, operation } = sender;
   const { method, body } = request;
   let url = new URL(request.url);
   let changesCookies = false;
   for (let redirects = 0; ; redirects += 1) {
     const cookie = [request.headers.cookie, jar.header(url, host.clock.now())].filter(Boolean).join('; ');
     const headers = { ...request.headers, ...(cookie !== '' && { cookie }) };
-    const response = await client
-      .fetch(url.href, { method, headers, signal, redirect: 'manual', ...(body !== undefined && { body }) })
-      .catch((error) => {
-        const { code } = (error as { readonly cause?: { readonly code?: string } }).cause ?? {};
-        throw redirects === 0 && (code === 'ECONNREFUSED' || code === 'ENOTFOUND')
-          ? new Refused(code)
-          : error;
-      });
+    const init = { method, headers, signal, operation, ...(body !== undefined && { body }) };
+    const response = await client.fetch(url.href, { redirect: 'manual', ...init }).catch((error) => {
+      const { code } = (error as { readonly cause?: { readonly code?: string } }).cause ?? {};
+      throw redirects === 0 && (code === 'ECONNREFUSED' || code === 'ENOTFOUND') ? new Refused(code) : error;
+    });
     const [{ status }, bytes] = [response, await bytesOf(response, sender)];
     for (const header of isLate() ? [] : response.headers.getSetCookie()) {
       if (jar.store(header, url, host.clock.now())) changesCookies = true;

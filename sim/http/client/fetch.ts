@@ -6,7 +6,7 @@
 import { brotliDecompressSync, unzipSync } from 'node:zlib';
 import { unguarded } from '../../guards/guards.ts';
 import { encodeBody } from './body.ts';
-import type { Connections, Head } from './connections.ts';
+import type { Connections, Destination, Head } from './connections.ts';
 
 // Node loads these classes when they are first used, which must not happen during a run.
 const { Response, Headers, ReadableStream } = globalThis;
@@ -21,8 +21,7 @@ const decoders: Readonly<Record<string, (bytes: Buffer) => Buffer>> = {
   br: brotliDecompressSync,
 };
 
-interface Asked {
-  readonly url: URL;
+interface Asked extends Destination {
   readonly method: string;
   readonly headers: Headers;
   readonly body: Uint8Array | undefined;
@@ -32,12 +31,13 @@ interface Asked {
 export async function clientFetch(
   connections: Connections,
   url: string,
-  init: RequestInit = {},
+  init: RequestInit & Partial<Pick<Destination, 'operation'>> = {},
 ): Promise<Response> {
   const { signal, redirect = 'follow', method = 'GET' } = init;
   const headers = new Headers(init.headers);
   let asked: Asked = {
     url: new URL(url),
+    operation: init.operation,
     method: method.toUpperCase(),
     headers,
     body: await encodeBody(init.body, headers),
@@ -54,13 +54,17 @@ export async function clientFetch(
 }
 
 /** A redirect turns other requests than GET into GET, except for 307 and 308. */
-function redirected({ url, method, headers, body }: Asked, status: number, location: string): Asked {
+function redirected(
+  { url, operation, method, headers, body }: Asked,
+  status: number,
+  location: string,
+): Asked {
   const next = new URL(location, url);
   const isGet = status === 303 ? method !== 'HEAD' : status < 303 && method === 'POST';
-  if (!isGet) return { url: next, method, headers, body };
+  if (!isGet) return { url: next, operation, method, headers, body };
   const left = new Headers(headers);
   for (const name of ['content-type', 'content-length']) left.delete(name);
-  return { url: next, method: 'GET', headers: left, body: undefined };
+  return { url: next, operation, method: 'GET', headers: left, body: undefined };
 }
 
 function encode({ url, method, headers, body }: Asked): Buffer {
@@ -99,7 +103,7 @@ async function send(
       hangUp();
       fail(signal?.reason);
     };
-    const hangUp = connections.send(asked.url, encode(asked), asked.method === 'HEAD', {
+    const hangUp = connections.send(asked, encode(asked), asked.method === 'HEAD', {
       began(given) {
         head = given;
         if (!valueIn(head, 'content-type')?.startsWith('text/event-stream')) return;

@@ -1,6 +1,8 @@
 /** An HTTP load balancer: it takes turns among the replicas that pass their health checks. */
+
 import type http from 'node:http';
 import type net from 'node:net';
+import { announceCall, callOn } from '../../process/tasks/calls.ts';
 import type { ProcessHost } from '../../world/process-host.ts';
 import { modulesOn } from '../client/on-machine.ts';
 import { type BalancerSpec, originOf } from './notation.ts';
@@ -139,6 +141,7 @@ class Balancer {
       'x-forwarded-proto': 'http',
       connection: 'close',
     };
+    announceCall(socket, callOn(request.socket));
     const createConnection = () => socket.setKeepAlive(true, probeMs);
     const sent = this.#http.request({ method, path, headers, createConnection }, (received) => {
       response.writeHead(received.statusCode!, endToEnd(received.headers));

@@ -8,6 +8,7 @@
  * The phase in which a callback blocks the thread decides whether timers or I/O come next, as it does in Node. The seed decides what Node
  * leaves to chance: the order of sockets after that, whether a timer of 1 ms is due before an immediate, and how fast a worker wakes up.
  */
+
 import { AsyncResource } from 'node:async_hooks';
 import { runInThisContext } from 'node:vm';
 import type { Host, Timer } from '../../../protocols/host.ts';
@@ -17,6 +18,7 @@ import type { ProcessHost } from '../../world/process-host.ts';
 import type { Ready } from '../../world/stall-order.ts';
 import { ActiveHandles, Handle } from '../active-handles.ts';
 import { type NodeLibrary, nodeInternals, type Untyped } from '../node-library.ts';
+import { Tasks } from '../tasks/tasks.ts';
 import { ThreadClock } from './clock.ts';
 import { TimerBinding } from './timers.ts';
 
@@ -78,6 +80,7 @@ const ended = Symbol('the thread has ended');
 
 export class EventLoop {
   readonly clock: ThreadClock;
+  readonly tasks: Tasks;
   readonly activeHandles = new ActiveHandles();
   /** The handles of the thread's open sockets. */
   readonly sockets = new Set<{ close(): void }>();
@@ -118,6 +121,7 @@ export class EventLoop {
     this.#library = library;
     this.#isWorker = isWorker;
     this.clock = new ThreadClock(host.clock);
+    this.tasks = new Tasks(this.#host.run);
     this.#timers = new TimerBinding(host.clock, library, {
       clock: this.clock,
       drain: () => {
@@ -402,6 +406,7 @@ export class EventLoop {
     this.#isEntered = true;
     try {
       this.onEnter?.();
+      this.tasks.resume();
       phases();
     } finally {
       this.#isEntered = false;

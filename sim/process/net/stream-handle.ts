@@ -1,4 +1,5 @@
 /** What the handles of TCP and Unix sockets have in common: a stream of libuv on a socket of the world. */
+import type { Origin } from '../../world/accesses.ts';
 import type { ListeningSocket, SocketErrorCode, StreamSocket } from '../../world/sockets/api.ts';
 import { nodeInternals } from '../node-library.ts';
 import { attempt, LoopHandle, statusOf, UvRequest, type UvStatus } from './system.ts';
@@ -47,6 +48,8 @@ export abstract class StreamHandle extends LoopHandle {
   #connected: ((status: UvStatus) => void) | undefined;
   /** Set from `shutdown` until FIN is sent. */
   #shutDown: ((status: UvStatus) => void) | undefined;
+  /** Who has last written to a connection that this end has opened. What arrives is taken to be the answer. */
+  #asker: Origin | undefined;
 
   /** A handle for a connection that this one has accepted. */
   protected abstract newHandle(): StreamHandle;
@@ -93,6 +96,7 @@ export abstract class StreamHandle extends LoopHandle {
     }
     const { streamBaseState, kBytesWritten, kLastWriteWasAsync, kLastWriteErr } = streamBinding();
     let rest = bytes;
+    if (this.#asker !== undefined) this.#noteWrite();
     const status =
       this.socket === undefined || this.isClosed
         ? statusOf('EBADF')
@@ -168,6 +172,8 @@ export abstract class StreamHandle extends LoopHandle {
     if (this.socket !== undefined) return statusOf(this.#connected === undefined ? 'EISCONN' : 'EALREADY');
     const status = attempt(() => this.attach(connect()));
     if (status === 0) this.#connected = this.whenConnected(type, request);
+    const { tasks } = this.system.loop;
+    if (status === 0 && tasks.areFollowed) this.#asker = tasks.current;
     return status;
   }
 
@@ -197,6 +203,15 @@ export abstract class StreamHandle extends LoopHandle {
     else this.socket?.close();
     this.#endConnecting(statusOf('ECANCELED'));
     this.#endWrites(statusOf('ECANCELED'));
+  }
+
+  #noteWrite(): void {
+    const origin = this.system.loop.tasks.here();
+    const { task, batch, callers } = origin;
+    const { writes } = this.socket!.notes;
+    if (writes.at(-1)?.origin !== origin || batch !== undefined)
+      writes.push({ offset: this.bytesWritten, origin, claims: batch?.splice(0) });
+    this.#asker = callers === undefined ? origin : { task, batch };
   }
 
   #endConnecting(status: UvStatus): void {
@@ -233,6 +248,7 @@ export abstract class StreamHandle extends LoopHandle {
   }
 
   #passOn(): void {
+    if (this.#asker !== undefined) this.system.loop.tasks.enter(this.#asker);
     while (this.#isReading && !this.isClosed && this.#inbox.length > 0) {
       const item = this.#inbox.shift()!;
       if (typeof item === 'number') {

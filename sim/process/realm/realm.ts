@@ -1,4 +1,5 @@
 /** The JavaScript side of a simulated thread: a context with its own global object and intrinsics, and its own modules. */
+
 import { EventEmitter } from 'node:events';
 import { dirname } from 'node:path';
 import stream from 'node:stream';
@@ -10,6 +11,7 @@ import { names } from '../../loader/syntax.ts';
 import type { Untyped } from '../node-library.ts';
 import { nodeHostFile, type Project } from '../project.ts';
 import type { Runtime } from '../runtime.ts';
+import { Drivers } from '../tasks/drivers.ts';
 import { Addons } from './addons.ts';
 import { modules as allowList } from './allow-list.ts';
 import { completeGlobals, completeModule } from './builtins.ts';
@@ -124,6 +126,7 @@ export class Realm {
   #environment(): ModuleEnvironment {
     const project = this.#project;
     const addons = new Addons(project, this.#simulated.runtime.loop);
+    const drivers = new Drivers(this.#simulated.runtime.loop.tasks);
     return {
       sources: project.sources,
       graph: project.graph,
@@ -133,6 +136,7 @@ export class Realm {
       builtin: (name) => this.builtin(name),
       addon: (file) => addons.load(file),
       loading: (file, run) => addons.loading(file, run),
+      loaded: (file, exports) => drivers.adapt(file, exports),
       outside: (file) => (file === nodeHostFile() ? this.#nodeHost() : addons.finder(file)),
       pathOf: (file) => project.pathOf(file),
       fileOf: (path) => project.fileOf(path),

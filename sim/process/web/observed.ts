@@ -1,9 +1,11 @@
 /** Follows the HTTP requests of a program: for its log, and for the check `requests-answered`. */
+
 import { EventEmitter } from 'node:events';
 import type http from 'node:http';
 import type { SocketProcess } from '../net/system.ts';
 import { Unanswered } from '../net/unanswered.ts';
 import { nodeInternals, type Untyped } from '../node-library.ts';
+import { announceCall, followRequest } from '../tasks/calls.ts';
 
 interface Served {
   readonly request: http.IncomingMessage;
@@ -57,7 +59,8 @@ const idOf = (part: string): string =>
     : `_http_${part}`;
 
 /** Returns a function that logs a request which Node does not publish. */
-export function observeRequests({ host, library }: SocketProcess): (request: Answered) => void {
+export function observeRequests(system: SocketProcess): (request: Answered) => void {
+  const { host, library, loop } = system;
   const observer = () => observerOf(host);
   const subscribe = (name: string, listener: (message: Untyped) => void) =>
     library.require('diagnostics_channel').subscribe(name, listener);
@@ -67,6 +70,7 @@ export function observeRequests({ host, library }: SocketProcess): (request: Ans
     subscribe('http.server.request.start', ({ request, response }: Served) => {
       const { method, url } = request;
       unanswered.receive(request, response);
+      followRequest(system, request, response);
       const seen = host.run.isTraced ? watchBody(request) : {};
       response.once('finish', () => log('request', { method, url, ...seen, status: response.statusCode }));
     });
@@ -80,6 +84,9 @@ export function observeRequests({ host, library }: SocketProcess): (request: Ans
       if (!(this.writableEnded || this.destroyed || this.res)) unanswered.send(this);
       return Reflect.apply(inherited.end, this, args);
     }
+    subscribe('http.client.request.start', ({ request }) =>
+      announceCall(request.socket, { operation: loop.tasks.current.task.operation }),
+    );
     Object.defineProperty(prototype, 'end', { value: end, writable: true, configurable: true });
   }
 
@@ -97,6 +104,9 @@ export function observeRequests({ host, library }: SocketProcess): (request: Ans
       );
       unanswered.send(sent as unknown as http.ClientRequest);
     });
+    subscribe('undici:client:sendHeaders', ({ socket }) =>
+      announceCall(socket, { operation: loop.tasks.current.task.operation }),
+    );
     for (const event of ['headers', 'error']) {
       subscribe(`undici:request:${event}`, ({ request }) => waiting.get(request)?.emit('close'));
     }

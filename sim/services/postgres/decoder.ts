@@ -1,23 +1,41 @@
 /** Turns the bytes of a Postgres connection into statements with their results. */
-import { type Decoder, type Statement, type StatementListener, shownText, shownValue } from '../dialect.ts';
+
+import {
+  type Decoder,
+  type Effect,
+  type Statement,
+  type StatementListener,
+  shownText,
+  shownValue,
+} from '../dialect.ts';
+import { footprintOf } from './footprint.ts';
+import { Transaction } from './transaction.ts';
 import { type FieldReader, Framer, protocolVersion } from './wire.ts';
 
 const rowsShown = 3;
 
-type Sent = Pick<Statement, 'text' | 'parameters' | 'where'>;
+interface Sent {
+  readonly sql: string;
+  readonly shown: Pick<Statement, 'text' | 'parameters'>;
+}
+
+/** What the server does without a statement. */
+const unsent = (text: string): Sent => ({ sql: '', shown: { text } });
 
 /** A message to which the server owes an answer. */
 interface Pending {
-  readonly type: 'query' | 'parse' | 'execute' | 'sync';
+  readonly type: 'query' | 'parse' | 'execute' | 'sync' | 'connection';
   readonly sent: Sent;
+  readonly effect: Effect;
   isWaiting?: boolean;
 }
 
 export class PostgresDecoder implements Decoder {
-  readonly #report: StatementListener;
+  readonly #listener: StatementListener;
   readonly #requests = new Framer();
   readonly #replies = new Framer();
   #hasStarted = false;
+  #isLoggedIn = false;
   /** Requests for encryption that have not been refused yet. */
   #refusalsOwed = 0;
   readonly #prepared = new Map<string, Sent>();
@@ -26,26 +44,27 @@ export class PostgresDecoder implements Decoder {
   readonly #columns = new Map<string, readonly string[]>();
   #pending: Pending[] = [];
   /** What was prepared or bound last. */
-  #latest: Sent = { text: '' };
+  #latest: Sent = unsent('');
   #rows: string[] = [];
   #results: string[] = [];
-  #isError = false;
-  #effect: Parameters<StatementListener>[1];
+  readonly #transaction = new Transaction();
+  /** Where the reply to the running statement begins. */
+  #replyOffset = 0;
   /** After an error, the server ignores everything up to the next Sync. */
   #isSkipping = false;
 
-  constructor(report: StatementListener) {
-    this.#report = report;
+  constructor(listener: StatementListener) {
+    this.#listener = listener;
   }
 
-  fromClient(bytes: Uint8Array, where: string | undefined): void {
+  fromClient(bytes: Uint8Array): void {
     this.#requests.add(bytes);
     for (
       let next = this.#requests.next(this.#hasStarted);
       next;
       next = this.#requests.next(this.#hasStarted)
     ) {
-      if (this.#hasStarted) this.#request(next.type, next.fields, where === undefined ? {} : { where });
+      if (this.#hasStarted) this.#request(next.type, next.fields);
       else if (next.fields.integer(2) === protocolVersion >> 16) this.#hasStarted = true;
       else this.#refusalsOwed += 1;
     }
@@ -64,7 +83,7 @@ export class PostgresDecoder implements Decoder {
     const running = this.#running();
     if (running === undefined || running.isWaiting === true) return;
     running.isWaiting = true;
-    this.#report({ stage: 'wait', ...running.sent });
+    this.#listener.report({ stage: 'wait', ...running.sent.shown }, running.effect);
   }
 
   #running(): Pending | undefined {
@@ -72,50 +91,69 @@ export class PostgresDecoder implements Decoder {
     return first?.type === 'parse' && second?.type === 'execute' ? second : first;
   }
 
-  #request(type: string, fields: FieldReader, place: Pick<Sent, 'where'>): void {
-    if (type === 'Q') this.#expect('query', { text: shownText(fields.text()), ...place });
-    else if (type === 'S') this.#expect('sync', { text: '(implicit commit)', ...place });
+  #request(type: string, fields: FieldReader): void {
+    if (type === 'Q') this.#expect('query', this.#sentOf(fields.text()));
+    else if (type === 'S') this.#expect('sync', unsent('(implicit commit)'));
     else if (type === 'E') this.#expect('execute', this.#portals.get(fields.text()) ?? this.#latest);
     else if (type === 'P') {
       const name = fields.text();
-      this.#latest = { text: shownText(fields.text()), ...place };
+      this.#latest = this.#sentOf(fields.text());
       this.#prepared.set(name, this.#latest);
       this.#expect('parse', this.#latest);
     } else if (type === 'B') {
       const [portal, name] = [fields.text(), fields.text()];
-      fields.list(() => fields.integer(2));
-      const parameters = fields.values().map(shown);
-      const prepared = this.#prepared.get(name) ?? { text: `EXECUTE ${name}` };
-      this.#latest = { ...prepared, ...(parameters.length > 0 && { parameters }), ...place };
+      const prepared = this.#prepared.get(name) ?? this.#sentOf(`EXECUTE ${name}`);
+      this.#latest = this.#listener.isDetailed ? withParameters(prepared, fields) : prepared;
       this.#portals.set(portal, this.#latest);
     }
   }
 
+  #sentOf(sql: string): Sent {
+    return { sql, shown: { text: this.#listener.isDetailed ? shownText(sql) : sql } };
+  }
+
+  #pendingOf(type: Pending['type'], sent: Sent): Pending {
+    const origin = this.#listener.originOf(type === 'query' || type === 'execute' ? sent.sql : undefined);
+    return { type, sent, effect: { origin, footprint: footprintOf(sent.sql) } };
+  }
+
   #expect(type: Pending['type'], sent: Sent): void {
+    const pending = this.#pendingOf(type, sent);
     if (type === 'sync') this.#isSkipping = false;
-    if (!this.#isSkipping) this.#pending.push({ type, sent });
+    if (!this.#isSkipping) this.#pending.push(pending);
   }
 
   #reply(type: string, fields: FieldReader): void {
     const [first] = this.#pending;
-    const { text } = first === undefined || first.type === 'sync' ? this.#latest : first.sent;
     if (type === '1' && first?.type === 'parse') this.#pending.shift();
+    else if (type === 'E') this.#failed(fields.error());
+    else if (type === 'Z') this.#ready(fields.rest().toString() !== 'I');
+    else if (first !== undefined && 'CsI'.includes(type)) {
+      const tag = type === 'C' ? fields.text() : '';
+      const step = footprintOf(first.sent.sql).steps[this.#results.length];
+      if (type !== 'I') this.#transaction.completed(first.effect, tag, step);
+      this.#results.push(resultOf(tag, this.#rows.splice(0)));
+      if (first.type === 'execute') this.#finish(this.#pending.shift()!);
+    } else if (this.#listener.isDetailed) this.#noteRows(type, fields);
+  }
+
+  #ready(isInTransaction: boolean): void {
+    const first = this.#isLoggedIn ? this.#pending.shift() : undefined;
+    this.#isLoggedIn = true;
+    if (first?.type === 'query' || first?.isWaiting === true) this.#finish(first);
+    for (const effect of this.#transaction.ready(isInTransaction)) this.#listener.committed(effect);
+    this.#replyOffset = this.#replies.offset;
+  }
+
+  #noteRows(type: string, fields: FieldReader): void {
+    const [first] = this.#pending;
+    const { sql } = first === undefined || first.type === 'sync' ? this.#latest : first.sent;
+    if (type === 'D') this.#rows.push(this.#rows.length < rowsShown ? this.#rowOf(fields, sql) : '');
     else if (type === 'T')
       this.#columns.set(
-        text,
+        sql,
         fields.columns().map(({ name }) => name),
       );
-    else if (type === 'D') this.#rows.push(this.#rows.length < rowsShown ? this.#rowOf(fields, text) : '');
-    else if (type === 'E') this.#failed(fields.error());
-    else if (type === 'C' || type === 's' || type === 'I') {
-      const tag = type === 'C' ? fields.text() : '';
-      this.#results.push(resultOf(tag, this.#rows.splice(0)));
-      this.#effect ??= effectOf(tag);
-      if (first?.type === 'execute') this.#finish(this.#pending.shift()!.sent);
-    } else if (type === 'Z' && first !== undefined) {
-      this.#pending.shift();
-      if (first.type === 'query' || first.isWaiting === true) this.#finish(first.sent);
-    }
   }
 
   #rowOf(fields: FieldReader, text: string): string {
@@ -125,30 +163,37 @@ export class PostgresDecoder implements Decoder {
   }
 
   #failed({ severity, code, message }: ReturnType<FieldReader['error']>): void {
-    const running = this.#running();
+    const running = this.#running() ?? this.#pendingOf('connection', unsent('(connection)'));
     this.#results.push(`${severity} ${code}: ${message}`);
-    this.#isError = true;
-    if (running?.type === 'query' && severity === 'ERROR') return;
-    this.#finish(running?.sent ?? { text: '(connection)' });
+    this.#transaction.failed();
+    running.effect.error = { code, message, isSql: true };
+    if (running.type === 'query' && severity === 'ERROR') return;
+    this.#finish(running);
     const sync = this.#pending.findIndex(({ type }) => type === 'sync');
     this.#pending = sync < 0 ? [] : this.#pending.slice(sync);
     this.#isSkipping = sync < 0;
-    if (running !== undefined) running.isWaiting = false;
+    running.isWaiting = false;
   }
 
-  #finish(sent: Sent): void {
+  #finish({ type, sent, effect }: Pending): void {
     const result = this.#results.splice(0).join('; ') || 'OK';
-    this.#report({ stage: 'done', ...sent, result, ...(this.#isError && { isError: true }) }, this.#effect);
-    this.#effect = undefined;
+    const isError = effect.error !== undefined;
+    const isAccess = type === 'sync' ? isError : type !== 'connection';
+    const statement: Statement = { stage: 'done', ...sent.shown, result, ...(isError && { isError }) };
+    this.#listener.report(statement, effect, isAccess ? this.#replyOffset : undefined);
+    this.#replyOffset = this.#replies.offset;
     this.#rows = [];
-    this.#isError = false;
   }
 }
 
-const shown = (value: Buffer | null): string => (value === null ? 'null' : shownValue(value));
+/** @param fields those of a Bind message, after its names */
+function withParameters(prepared: Sent, fields: FieldReader): Sent {
+  fields.list(() => fields.integer(2));
+  const parameters = fields.values().map(shown);
+  return parameters.length === 0 ? prepared : { ...prepared, shown: { ...prepared.shown, parameters } };
+}
 
-const effectOf = (tag: string) =>
-  tag === 'COMMIT' ? 'commit' : /^(INSERT|UPDATE|DELETE|MERGE) .*(?<! 0)$/.test(tag) ? 'write' : undefined;
+const shown = (value: Buffer | null): string => (value === null ? 'null' : shownValue(value));
 
 /** @param tag such as `UPDATE 1` */
 function resultOf(tag: string, rows: readonly string[]): string {

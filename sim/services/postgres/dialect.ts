@@ -1,6 +1,7 @@
 import type { Dialect } from '../dialect.ts';
 import { PostgresClient } from './client.ts';
 import { PostgresDecoder } from './decoder.ts';
+import { loadParser } from './footprint.ts';
 import { splitSql } from './script.ts';
 
 const port = 5432;
@@ -45,7 +46,8 @@ export const postgres: Dialect = {
 
   split: splitSql,
   client: (spec, send) => new PostgresClient(spec, send),
-  decoder: (report) => new PostgresDecoder(report),
+  load: loadParser,
+  decoder: (listener) => new PostgresDecoder(listener),
 
   advanceSequences: (count) => `select setval(id, next + ${count}, false) from (
     select format('%I.%I', schemaname, sequencename) as id, nextval(format('%I.%I', schemaname, sequencename)) as next

@@ -68,6 +68,8 @@ export class FieldReader {
 
 /** Cuts a stream into messages. */
 export class Framer {
+  /** How many bytes of the stream have been taken. */
+  offset = 0;
   #unread: Buffer = Buffer.alloc(0);
 
   add(bytes: Uint8Array): void {
@@ -78,6 +80,7 @@ export class Framer {
   skipByte(): boolean {
     const hasByte = this.#unread.length > 0;
     this.#unread = this.#unread.subarray(1);
+    this.offset += Number(hasByte);
     return hasByte;
   }
 
@@ -89,6 +92,7 @@ export class Framer {
     const end = start + Math.max(4, unread.readUInt32BE(start));
     if (unread.length < end) return undefined;
     this.#unread = unread.subarray(end);
+    this.offset += end;
     return {
       type: unread.toString('latin1', 0, start),
       fields: new FieldReader(unread.subarray(start + 4, end)),

@@ -1,5 +1,14 @@
 /** Turns the bytes of a Redis connection into commands with their results. */
-import { type Decoder, QueryError, type Statement, shownText, shownValue } from '../dialect.ts';
+
+import {
+  type Decoder,
+  type Effect,
+  QueryError,
+  type StatementListener,
+  shownText,
+  shownValue,
+} from '../dialect.ts';
+import { type Command, footprintOf, hasChanged } from './footprint.ts';
 import { Parser, type Value } from './wire.ts';
 
 const elementsShown = 8;
@@ -12,37 +21,42 @@ const routine = /^(auth|client|command|hello|info|ping|replconf)$/;
 const offer = /^client (setinfo|maint_notifications)$/i;
 const subscription = /^[ps]?(un)?subscribe$/;
 
-interface Pending {
-  readonly name: string;
+interface Pending extends Command {
   readonly isOffer: boolean;
-  readonly sent: Pick<Statement, 'text' | 'where'>;
+  readonly text: string;
+  readonly effect: Effect;
   isWaiting?: boolean;
 }
 
 export class RedisDecoder implements Decoder {
-  readonly #report: (statement: Statement) => void;
+  readonly #listener: StatementListener;
   readonly #requests = new Parser();
   readonly #replies = new Parser();
   readonly #pending: Pending[] = [];
+  /** The commands since MULTI; undefined outside a transaction. */
+  #queued: Pending[] | undefined;
   #hasSubscribed = false;
   /** The connection has become a stream of something else: replication, or the output of MONITOR. */
   #isStream = false;
 
-  constructor(report: (statement: Statement) => void) {
-    this.#report = report;
+  constructor(listener: StatementListener) {
+    this.#listener = listener;
   }
 
-  fromClient(bytes: Uint8Array, where: string | undefined): void {
+  fromClient(bytes: Uint8Array): void {
     if (this.#isStream) return;
     for (const { value } of this.#requests.add(bytes)) {
       if (!Array.isArray(value) || value.length === 0) continue;
       const name = String(value[0]).toLowerCase();
-      const words = name === 'auth' || name === 'hello' ? [] : value.slice(1).map(word);
+      const args = value.slice(1).map(String);
+      const isShown = this.#listener.isDetailed && name !== 'auth' && name !== 'hello';
+      const words = isShown ? value.slice(1).map(word) : [];
       this.#isStream ||= /^(p?sync|monitor)$/.test(name);
       this.#hasSubscribed ||= subscription.test(name);
       const text = shownText([name.toUpperCase(), ...words].join(' '));
-      const isOffer = offer.test(`${name} ${words[0]}`);
-      this.#pending.push({ name, isOffer, sent: { text, ...(where !== undefined && { where }) } });
+      const isOffer = offer.test(`${name} ${args[0]}`);
+      const effect = { origin: this.#listener.originOf(name), footprint: footprintOf({ name, args }) };
+      this.#pending.push({ name, args, isOffer, text, effect });
     }
   }
 
@@ -54,22 +68,45 @@ export class RedisDecoder implements Decoder {
       // A subscription is confirmed once for each channel.
       if (isPush && kind !== this.#pending[0]?.name) continue;
       const command = this.#pending.shift();
-      const isError = value instanceof QueryError;
-      if (command === undefined || (routine.test(command.name) && !isError) || command.isOffer) continue;
-      this.#report({
-        stage: 'done',
-        ...command.sent,
-        result: shownText(shown(value)),
-        ...(isError && { isError }),
-      });
+      if (command !== undefined && !command.isOffer) this.#finish(command, value);
     }
+  }
+
+  #finish(command: Pending, reply: Value): void {
+    const { name, text, effect } = command;
+    const listener = this.#listener;
+    const changes = this.#carriedOut(command, reply).filter(
+      ([done, result]) => done.effect.footprint.writes.length > 0 && hasChanged(done, result),
+    );
+    const isError = reply instanceof QueryError;
+    const isRoutine = routine.test(name);
+    if (isRoutine && !isError) return;
+    if (isError) effect.error = { code: reply.code, message: reply.message };
+    if (name === 'exec') effect.isCommit = changes.length > 0;
+    const result = listener.isDetailed ? shownText(shown(reply)) : '';
+    const offset = isRoutine ? undefined : this.#replies.offset;
+    listener.report({ stage: 'done', text, result, ...(isError && { isError }) }, effect, offset);
+    for (const [change] of changes) listener.committed(change.effect);
+  }
+
+  /** The commands that take effect with a reply, each with its result. */
+  #carriedOut(command: Pending, reply: Value): (readonly [Pending, Value])[] {
+    const { name } = command;
+    const queued = this.#queued;
+    if (queued === undefined) {
+      if (name === 'multi' && !(reply instanceof QueryError)) this.#queued = [];
+      return [[command, reply]];
+    }
+    if (['exec', 'discard', 'reset'].includes(name)) this.#queued = undefined;
+    else if (!(reply instanceof QueryError)) queued.push(command);
+    return Array.isArray(reply) ? queued.map((done, at) => [done, reply[at]]) : [];
   }
 
   settled(): void {
     const [first] = this.#pending;
     if (this.#isStream || first === undefined || first.isWaiting === true || routine.test(first.name)) return;
     first.isWaiting = true;
-    this.#report({ stage: 'wait', ...first.sent });
+    this.#listener.report({ stage: 'wait', text: first.text }, first.effect);
   }
 }
 

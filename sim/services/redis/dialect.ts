@@ -1,6 +1,7 @@
 import type { Dialect } from '../dialect.ts';
 import { RedisClient } from './client.ts';
 import { RedisDecoder } from './decoder.ts';
+import { loadCommands } from './footprint.ts';
 
 const port = 6379;
 
@@ -49,7 +50,8 @@ export const redis: Dialect = {
       .filter(({ text }) => text !== '' && !text.startsWith('#')),
 
   client: (spec, send) => new RedisClient(spec, send),
-  decoder: (report) => new RedisDecoder(report),
+  load: loadCommands,
+  decoder: (listener) => new RedisDecoder(listener),
 
   contents: (query) =>
     Object.fromEntries(

@@ -12,6 +12,8 @@ export interface ParsedReply {
 
 /** Cuts a stream into values. A line without a type is an inline command. */
 export class Parser {
+  /** Where the value that was yielded last begins in the stream. */
+  offset = 0;
   #unread: Buffer = Buffer.alloc(0);
   #at = 0;
 
@@ -24,6 +26,7 @@ export class Parser {
       const type = this.#unread.toString('latin1', 0, 1);
       this.#unread = this.#unread.subarray(this.#at);
       yield { type, value };
+      this.offset += this.#at;
     }
   }
 

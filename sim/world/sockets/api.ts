@@ -2,6 +2,7 @@
  * The sockets of a machine, as its program uses them. They behave like those of Linux: `tcp.ts` describes what happens to a
  * connection under faults.
  */
+import type { PendingResult, SocketNotes } from '../accesses.ts';
 
 /** A numeric IPv4 or IPv6 address, and a port. */
 export interface Endpoint {
@@ -108,8 +109,11 @@ export interface StreamSocket {
   /** For Unix sockets, the address is the path and the port is 0. */
   readonly local: Endpoint;
   readonly remote: Endpoint;
-  /** For traces: is called during each write of the other end, with the number of bytes that it has written before. */
-  onPeerWrite: ((offset: number) => void) | undefined;
+  /** On whose behalf this end writes, and (below) the other end, once they are connected. */
+  readonly notes: SocketNotes;
+  readonly peerNotes: SocketNotes;
+  /** Control over what this end writes from a position in its stream on; by default, over what it writes next. */
+  resultAt(offset?: number): PendingResult;
   /** Whether `write` would throw. */
   readonly isBroken: boolean;
   /** How many bytes fit into the send buffer. */

@@ -2,6 +2,7 @@
  * A TCP connection that carries bytes. It keeps no boundaries between writes: those of one turn may share a segment, long ones are cut
  * at multiples of the segment size, and the program reads all that has arrived at once.
  */
+import type { PendingResult, SocketNotes } from '../accesses.ts';
 import type { Packet, SocketFacts } from '../packet.ts';
 import {
   type Endpoint,
@@ -48,7 +49,7 @@ export interface SocketPlan {
 
 export class TcpSocket extends Tcp implements StreamSocket {
   handler = noHandler;
-  onPeerWrite: StreamSocket['onPeerWrite'] = undefined;
+  readonly notes: SocketNotes = { writes: [] };
   readonly local: Endpoint;
   readonly remote: Endpoint;
   readonly #plan: SocketPlan;
@@ -56,6 +57,8 @@ export class TcpSocket extends Tcp implements StreamSocket {
   readonly #unread = new ByteQueue();
   #sentBytes = 0;
   #readBytes = 0;
+  /** The positions in the stream of the other end from which the program must not read yet. */
+  #holds: readonly { readonly offset: number }[] = [];
   /** The event of the last write. */
   #written = -1;
   /** The state of this end's FIN, and (below) of the other end's. */
@@ -101,13 +104,40 @@ export class TcpSocket extends Tcp implements StreamSocket {
     return Math.max(0, this.#sendBufferBytes - this.#unsent.length - this.unacknowledged.bytes);
   }
 
+  get peerNotes(): SocketNotes {
+    return this.peer!.notes;
+  }
+
+  resultAt(offset = this.#sentBytes + this.#unsent.length): PendingResult {
+    return {
+      hold: () => this.peer!.#holdFrom(offset),
+      disconnect: () => {
+        if (!this.isGone) this.sever();
+      },
+    };
+  }
+
+  #holdFrom(offset: number): () => void {
+    const hold = { offset };
+    this.#holds = [...this.#holds, hold];
+    return () => {
+      this.#holds = this.#holds.filter((other) => other !== hold);
+      this.#wakeIfReady();
+    };
+  }
+
+  get #readableBytes(): number {
+    let count = this.#unread.length;
+    for (const { offset } of this.#holds) count = Math.min(count, offset - this.#readBytes);
+    return count;
+  }
+
   write(bytes: Uint8Array, afterMs = 0): boolean {
     const { context } = this.path;
     if (!this.#plan.owner.effect(this.path.kinds.data)) return false;
     if (this.isBroken) throw new SocketError(this.#error ?? 'EPIPE');
     if (bytes.length > 0) {
       context.fingerprint.add(hashOf(bytes));
-      this.peer?.onPeerWrite?.(this.#sentBytes + this.#unsent.length);
       this.#unsent.add(new Uint8Array(bytes));
       if (afterMs > 0) this.earliestUs = context.nowUs + Math.round(afterMs * 1000);
       else if (this.#written === context.event) this.#fillLastSegment();
@@ -268,7 +298,7 @@ export class TcpSocket extends Tcp implements StreamSocket {
     if (this.#awaitsConnection && this.peer !== undefined) return 'connected';
     const hasFailed = this.#error !== undefined;
     if (this.#awaitsRoom && !hasFailed && 3 * this.roomBytes >= this.#sendBufferBytes) return 'drained';
-    if (!this.#isPaused && this.#unread.length > 0) return 'received';
+    if (!this.#isPaused && this.#unread.length > 0) return this.#readableBytes > 0 ? 'received' : undefined;
     if (!this.#isPaused && this.#peerEnd === 'arrived') return 'ended';
     const notices = !this.#isPaused || this.#awaitsRoom || this.#awaitsConnection;
     return hasFailed && notices ? 'failed' : undefined;
@@ -310,7 +340,7 @@ export class TcpSocket extends Tcp implements StreamSocket {
   }
 
   #read(): Uint8Array {
-    const chunks = this.#unread.take(Math.min(this.#unread.length, readBytesMax));
+    const chunks = this.#unread.take(Math.min(this.#readableBytes, readBytesMax));
     const [first] = chunks;
     const isWhole = chunks.length === 1 && first!.length === first!.buffer.byteLength;
     const bytes = isWhole ? first! : joined(chunks);

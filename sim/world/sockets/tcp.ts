@@ -241,8 +241,7 @@ export abstract class Tcp implements SegmentSender, Waiter {
   protected send(packet: Packet, bytes: number, cause: number): void {
     if (this.path.resets(packet)) {
       this.path.wire.sever(packet);
-      this.peer!.#resetByPeer();
-      this.#fail('reset');
+      this.sever();
       return;
     }
     const segment = new Segment(this, packet, this.#sent, bytes, cause);
@@ -371,6 +370,12 @@ export abstract class Tcp implements SegmentSender, Waiter {
     if (!peer.isGone) return peer.acknowledge();
     this.#resetByPeer();
     return false;
+  }
+
+  /** Resets both ends, as a router between them can. */
+  protected sever(): void {
+    this.peer!.#resetByPeer();
+    this.#fail('reset');
   }
 
   giveUp(): void {

@@ -1,0 +1,57 @@
+/**
+ * Knows which lines of a program have led to the code that is running. Query builders and ORMs send a statement many promises after the
+ * program has asked for it, when its line is no longer on the stack. That takes a stack trace for each promise, so only recorded runs do it.
+ */
+import { createHook, executionAsyncResource } from 'node:async_hooks';
+import { unguarded } from '../../guards/guards.ts';
+import { framesOf, whereIn } from '../../guards/nondeterminism.ts';
+
+/** Where a promise, a tick or another resource was created. Stacks are only formatted when somebody asks. */
+interface Cause {
+  readonly trace: Error;
+  readonly before: Cause | string[] | undefined;
+  /** The length of the chain of causes before this one. */
+  readonly depth: number;
+}
+
+/** The types of resources that may outlast the request which has created them: timers, and handles such as `TCPWRAP`. */
+const lasting = /^(Timeout|(?!PROMISE)[A-Z\d_]+)$/;
+/** A longer chain of causes is replaced by the lines that it leads to, so that a loop does not keep its whole past in memory. */
+const depthMax = 100;
+/** How many stack frames are kept. The first few belong to skerry and to Node. */
+const framesMax = { resource: 16, access: 50 };
+
+const causes = new WeakMap<object, Cause>();
+
+/** While it is enabled, it slows down all promises of the real thread. */
+export const causesHook = createHook({
+  init(_id, type, _trigger, resource) {
+    if (!lasting.test(type)) causes.set(resource, causeHere(framesMax.resource));
+  },
+});
+
+/** Returns a function that gives the lines of the user's own code, innermost first: those on the stack now, or else the last that have led here. */
+export function callersHere(): () => string[] {
+  const cause = causeHere(framesMax.access);
+  return () => unguarded(() => linesOf(cause));
+}
+
+function causeHere(frames: number): Cause {
+  const limit = Error.stackTraceLimit;
+  Error.stackTraceLimit = frames;
+  const trace = new Error('here');
+  Error.stackTraceLimit = limit;
+  const before = causes.get(executionAsyncResource());
+  const depth = (before?.depth ?? 0) + 1;
+  return depth < depthMax
+    ? { trace, before, depth }
+    : { trace, before: unguarded(() => linesOf(before)), depth: 0 };
+}
+
+function linesOf(cause: Cause['before'] = []): string[] {
+  if (Array.isArray(cause)) return cause;
+  const lines = framesOf(cause.trace.stack ?? '')
+    .filter((frame) => !frame.includes('node_modules/'))
+    .flatMap((frame) => whereIn([frame])?.replace(/:\d+$/, '') ?? []);
+  return lines.length > 0 ? [...new Set(lines)] : linesOf(cause.before);
+}

@@ -1,0 +1,146 @@
+/**
+ * Database drivers queue statements, and send them later from the callback of another request. Like a tracing agent, this wraps the few
+ * methods at which the async context gets lost. ORMs need nothing, because they wait for these drivers with promises. With any other
+ * driver, a statement belongs to the task that writes it to the socket.
+ */
+import type { Claim, Origin } from '../../world/accesses.ts';
+import type { Untyped } from '../node-library.ts';
+import type { Tasks } from './tasks.ts';
+
+type Method = (...args: Untyped[]) => unknown;
+
+/** Replaces a method, if this version of the package has it. */
+function wrap(
+  owner: Untyped,
+  name: string,
+  around: (method: Method, self: Untyped, args: Untyped[]) => unknown,
+) {
+  const method = owner?.[name];
+  if (typeof method !== 'function') return;
+  function wrapper(this: unknown, ...args: unknown[]): unknown {
+    return around(method, this, args);
+  }
+  Object.defineProperties(wrapper, { name: { value: method.name }, length: { value: method.length } });
+  Reflect.set(owner, name, wrapper);
+}
+
+/** The name of a package, without the version that an alias may add, and the path of a file in it. */
+const packageFile = /.*\/node_modules\/(pg-pool|pg|postgres|ioredis|@redis\/client)(?:-[\d.]+)?(\/.*)/;
+
+export class Drivers {
+  readonly #tasks: Tasks;
+  /** By a driver's object for a statement. */
+  readonly #origins = new WeakMap<object, Origin>();
+  /** By a driver's object for a connection. */
+  readonly #batches = new WeakMap<object, Claim[]>();
+
+  constructor(tasks: Tasks) {
+    this.#tasks = tasks;
+  }
+
+  /** Called when a module has run. */
+  adapt(file: string, exports: () => Untyped): void {
+    switch (packageFile.exec(file.replaceAll('\\', '/'))?.slice(1).join('')) {
+      case 'pg-pool/index.js':
+      case 'pg/lib/client.js':
+        this.#adaptPg(exports().prototype);
+        break;
+      case 'postgres/src/query.js':
+      case 'postgres/cjs/src/query.js':
+        this.#adaptPostgresQuery(exports().Query?.prototype);
+        break;
+      case 'ioredis/built/index.js':
+        this.#adaptIoredis(exports());
+        break;
+      case '@redis/client/dist/lib/client/commands-queue.js':
+        this.#adaptRedisQueue(exports().default?.prototype);
+        break;
+      case '@redis/client/dist/lib/RESP/encoder.js':
+      case '@redis/client/dist/lib/client/RESP2/encoder.js':
+        this.#adaptRedisEncoder(exports());
+    }
+  }
+
+  /** A pool calls back when a connection is free. A client submits a query when the one before has ended. */
+  #adaptPg(prototype: Untyped): void {
+    const tasks = this.#tasks;
+    const bound = (args: Untyped[]) => args.map((arg) => (typeof arg === 'function' ? tasks.bind(arg) : arg));
+    wrap(prototype, 'connect', (connect, self, args) => connect.apply(self, bound(args)));
+    wrap(prototype, 'query', (query, self, args) => {
+      const origin = tasks.here();
+      const result = tasks.bind(query, origin).apply(self, bound(args));
+      const queued = (self._queryQueue ?? self.queryQueue)?.at(-1);
+      if (queued !== undefined) queued.submit = tasks.bind(queued.submit, origin);
+      return result;
+    });
+  }
+
+  /** A query gets the `state` of its connection when it joins the queue of that connection. */
+  #adaptPostgresQuery(prototype: Untyped): void {
+    if (prototype === undefined) return;
+    const states = new WeakMap<object, object | null>();
+    const assign = (query: Untyped, state: object | null) => {
+      states.set(query, state);
+      if (state) this.#claim(query, () => query.string ?? query.built?.text, this.#batchOf(state));
+      else this.#remember(query);
+    };
+    Object.defineProperty(prototype, 'state', {
+      get() {
+        return states.get(this);
+      },
+      set(state) {
+        assign(this, state);
+      },
+    });
+  }
+
+  /** Commands wait while the client is offline, and in pipelines. */
+  #adaptIoredis({ prototype, Command }: Untyped): void {
+    const tasks = this.#tasks;
+    wrap(Command?.prototype, 'initPromise', (init, command, args) => {
+      this.#remember(command);
+      return init.apply(command, args);
+    });
+    wrap(prototype, 'sendCommand', (send, client, args) =>
+      tasks.bind(send, { task: tasks.current.task, batch: this.#batchOf(client) }).apply(client, args),
+    );
+    wrap(Command?.prototype, 'toWritable', (encode, command, args) => {
+      this.#claim(command, () => String(command.name).toLowerCase(), tasks.current.batch);
+      return encode.apply(command, args);
+    });
+  }
+
+  #adaptRedisQueue(prototype: Untyped): void {
+    wrap(prototype, 'addCommand', (add, queue, args) => {
+      if (this.#tasks.areFollowed && Array.isArray(args[0]))
+        this.#origins.set(args[0], { ...this.#tasks.here(), batch: this.#batchOf(queue) });
+      return add.apply(queue, args);
+    });
+  }
+
+  #adaptRedisEncoder(exports: Untyped): void {
+    wrap(exports, 'default', (encode, self, args) => {
+      const [words] = args;
+      this.#claim(words, () => String(words[0]).toLowerCase(), this.#origins.get(words)?.batch);
+      return encode.apply(self, args);
+    });
+  }
+
+  #remember(statement: object): void {
+    if (this.#tasks.areFollowed && !this.#origins.has(statement))
+      this.#origins.set(statement, this.#tasks.here());
+  }
+
+  /** Adds a statement to the batch of its connection. The write that the driver makes or schedules next takes the batch along. */
+  #claim(statement: object, key: Claim['key'], batch: Claim[] | undefined): void {
+    const origin = this.#origins.get(statement);
+    if (origin === undefined || batch === undefined) return;
+    batch.push({ key, origin });
+    this.#tasks.enter({ task: origin.task, batch });
+  }
+
+  #batchOf(connection: object): Claim[] {
+    if (!this.#batches.has(connection)) this.#batches.set(connection, []);
+    return this.#batches.get(connection)!;
+  }
+}

@@ -1,0 +1,75 @@
+/**
+ * Knows on whose behalf the code of a thread runs. The task travels with Node's async context. Programs can see their stack, so it has the
+ * same frames whether or not tasks are followed.
+ */
+import { AsyncLocalStorage } from 'node:async_hooks';
+import { afterSlice } from '../../guards/running.ts';
+import type { Origin } from '../../world/accesses.ts';
+import type { SharedRunState } from '../../world/process-host.ts';
+import { callersHere, causesHook } from './causes.ts';
+
+const storage = new AsyncLocalStorage<Origin | undefined>();
+
+export class Tasks {
+  readonly #run: SharedRunState;
+  readonly #background: Origin;
+  /** Before Node 24, the async context slows down every promise. So it is kept only once it is needed, and only during slices. */
+  #state: 'unused' | 'active' | 'suspended' = 'unused';
+
+  constructor(run: SharedRunState) {
+    this.#run = run;
+    this.#background = { task: run.accesses.background };
+  }
+
+  get areFollowed(): boolean {
+    return this.#run.accesses.isFollowing || this.#run.isTraced;
+  }
+
+  get current(): Origin {
+    return (this.#state === 'active' && storage.getStore()) || this.#background;
+  }
+
+  /** The current origin. In recorded runs, it has the lines that have led here, unless it has some already. */
+  here(): Origin {
+    const { current } = this;
+    return this.#run.isTraced ? { callers: callersHere(), ...current } : current;
+  }
+
+  /** Sets the origin for the rest of the current callback, and for all that this starts. */
+  enter(origin: Origin): void {
+    if (!this.areFollowed || origin === this.current) return;
+    if (this.#state !== 'active') this.#activate();
+    storage.enterWith(origin);
+  }
+
+  /** Returns a function that calls `callback` on behalf of an origin. */
+  bind<A extends unknown[], R>(callback: (...args: A) => R, origin = this.current): (...args: A) => R {
+    const tasks = this;
+    return function (this: unknown, ...args) {
+      const before = tasks.current;
+      tasks.enter(origin);
+      try {
+        return Reflect.apply(callback, this, args);
+      } finally {
+        tasks.enter(before);
+      }
+    };
+  }
+
+  /** Called before the thread runs callbacks. */
+  resume(): void {
+    if (this.#state === 'suspended') this.#activate();
+  }
+
+  #activate(): void {
+    this.#state = 'active';
+    // Using the storage enables it.
+    storage.run(this.#background, () => {});
+    if (this.#run.isTraced) causesHook.enable();
+    afterSlice(() => {
+      this.#state = 'suspended';
+      storage.disable();
+      causesHook.disable();
+    });
+  }
+}

@@ -1,0 +1,109 @@
+/** Reports the statements of one connection: as accesses, and in the trace. */
+import type { Access, Origin } from '../world/accesses.ts';
+import type { ProcessHost } from '../world/process-host.ts';
+import type { StreamSocket } from '../world/sockets/api.ts';
+import type { World } from '../world/world.ts';
+import type { Decoder, Dialect, Effect, Statement, StatementListener } from './dialect.ts';
+import { Origins } from './origin.ts';
+
+export interface ObservedServer {
+  readonly host: ProcessHost;
+  readonly world: World;
+  readonly dialect: Dialect;
+  /** When a statement last wrote or committed. Kept only in recorded runs. */
+  readonly lastChange: { atUs: number };
+}
+
+export class ConnectionObserver implements StatementListener {
+  readonly isDetailed: boolean;
+  readonly #server: ObservedServer;
+  readonly #socket: StreamSocket;
+  readonly #client: string;
+  readonly #number: number;
+  readonly #origins: Origins;
+  readonly #decoder: Decoder;
+  readonly #accesses = new WeakMap<Effect, Access>();
+  /** What is done waits here until all that the server has sent with it is decoded, because that may commit it. */
+  readonly #done: { readonly access: Access; readonly offset: number }[] = [];
+  /** When the running statement began. Undefined once it has been reported as waiting, which shows the overlap by itself. */
+  #startUs: number | undefined;
+
+  constructor(server: ObservedServer, socket: StreamSocket, client: string, number: number) {
+    this.isDetailed = server.world.isTraced;
+    this.#server = server;
+    this.#socket = socket;
+    this.#client = client;
+    this.#number = number;
+    this.#origins = new Origins(socket.peerNotes.writes, { task: server.world.accesses.background });
+    this.#decoder = server.dialect.decoder(this);
+  }
+
+  fromClient(bytes: Uint8Array): void {
+    this.#startUs = this.#server.world.nowUs;
+    for (const part of this.#origins.split(bytes)) this.#decoder.fromClient(part);
+  }
+
+  /** Must be called before the bytes are written to the socket. */
+  fromServer(bytes: Uint8Array): void {
+    this.#decoder.fromServer(bytes);
+    for (const { access, offset } of this.#done.splice(0))
+      this.#server.world.accesses.add(access, this.#socket.resultAt(offset));
+  }
+
+  settled(): void {
+    if (this.isDetailed) this.#decoder.settled();
+  }
+
+  originOf(key?: string): Origin {
+    return this.#origins.take(key);
+  }
+
+  report(statement: Statement, effect: Effect, offset?: number): void {
+    const { host, world } = this.#server;
+    const { origin, footprint, isCommit, error } = effect;
+    const named = (name: string) => `${host.id}/${name}`;
+    const access: Access = {
+      task: origin.task,
+      host: this.#client,
+      reads: footprint.reads.map(named),
+      writes: footprint.writes.map(named),
+      atUs: world.nowUs,
+      committedUs: undefined,
+      isCommit,
+      error,
+    };
+    if (this.isDetailed) this.#trace(statement, effect, access);
+    if (offset === undefined) return;
+    this.#accesses.set(effect, access);
+    this.#done.push({ access, offset });
+  }
+
+  committed(effect: Effect): void {
+    const access = this.#accesses.get(effect);
+    if (access !== undefined) access.committedUs = this.#server.world.nowUs;
+  }
+
+  #trace(
+    statement: Statement,
+    { origin, isCommit, hasChanged }: Effect,
+    { task, reads, writes }: Access,
+  ): void {
+    const { host, world, lastChange } = this.#server;
+    const startUs = this.#startUs;
+    const isDone = statement.stage === 'done';
+    const overlaps = isDone && isCommit === undefined && startUs !== undefined && lastChange.atUs > startUs;
+    const callers = origin.callers?.() ?? [];
+    world.trace('statement', world.indexOf(host.id), () => ({
+      client: this.#client,
+      connection: this.#number,
+      ...statement,
+      task,
+      reads,
+      writes,
+      ...(overlaps && { overlapsFromUs: startUs }),
+      ...(callers[0] !== undefined && { where: callers[0], callers }),
+    }));
+    if (hasChanged || isCommit) lastChange.atUs = world.nowUs;
+    this.#startUs = isDone ? world.nowUs : undefined;
+  }
+}

@@ -1,0 +1,29 @@
+/** Runs in which a test takes part in the log of accesses. */
+import { join } from 'node:path';
+import { runGuarded } from '../../sim/load/guarded.ts';
+import { loadScenario } from '../../sim/load/load.ts';
+import type { RunHooks } from '../../sim/run/options.ts';
+import type { World } from '../../sim/world/world.ts';
+import { projectOf } from './projects.ts';
+
+/** Loads a scenario, and returns a function that runs its first seed. `prepare` is called before the first event. */
+export async function followed(scenario: object, files: Record<string, string> = {}) {
+  const folder = projectOf({ 'scenario.yaml': { schema: 1, name: 'followed', ...scenario }, ...files });
+  const loading = await loadScenario(join(folder, 'scenario.yaml'));
+  if (!loading.ok) throw new Error(JSON.stringify(loading.problems));
+  const { loaded } = loading;
+  return async ({ record = false, prepare = (_: World) => {} } = {}) => {
+    const hooks: RunHooks = {
+      observer({ world }) {
+        prepare(world);
+        return () => world;
+      },
+    };
+    const outcome = await runGuarded(loaded.scenario, '1', loaded.catalogue, {
+      record: record ? 'full' : 'lean',
+      ...hooks,
+    });
+    const world = outcome.observed as World;
+    return { outcome, world, log: world.accesses.log, trace: outcome.record?.trace ?? [] };
+  };
+}
