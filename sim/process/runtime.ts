@@ -66,7 +66,7 @@ export function createRuntime(host: ProcessHost, options: ProcessOptions, contex
     .add(osPart(host, process, () => loop.clock.elapsed()))
     .add(zlibPart(loop))
     .add(performancePart(loop, host.clock.now() - host.clock.elapsed()))
-    .add(cryptoPart(loop, sourcesOf(host.random, `${host.id} ${host.boot} ${worker?.id ?? 0}`)))
+    .add(cryptoPart(loop, sourcesOf(host, `${host.id} ${host.boot} ${worker?.id ?? 0}`)))
     .add({
       modules: {
         process: () => process,

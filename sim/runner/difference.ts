@@ -7,13 +7,20 @@ import { hasLostService } from '../run/reason.ts';
 /** How many words of the first run are kept for the comparison. Differences beyond them are found, but not located. */
 const wordsMax = 5_000_000;
 
+interface TwiceOptions {
+  /** Is called between the two runs. */
+  between?(): Promise<unknown>;
+  /** May repeat the first run in a way of its own. Nothing else is run if that gives the same fingerprint. */
+  repeat?(first: Outcome): Promise<Outcome> | undefined;
+}
+
 /**
  * Runs one seed twice, and says how the runs differed.
  * @param run asks for a probe whenever it starts again
  */
 export async function runTwice(
   run: (probe: () => Probe) => Promise<Outcome>,
-  between: () => Promise<unknown> = async () => {},
+  { between, repeat }: TwiceOptions = {},
 ): Promise<{ readonly outcome: Outcome; readonly difference?: Difference }> {
   const words: number[] = [];
   const outcome = await run(() => {
@@ -24,7 +31,8 @@ export async function runTwice(
   });
   // A run that has lost a service is not repeated: that failure depends on the real machine, and may take long.
   if (hasLostService(outcome.reasons)) return { outcome };
-  await between();
+  if ((await repeat?.(outcome))?.fingerprint === outcome.fingerprint) return { outcome };
+  await between?.();
   let cause: Difference['cause'];
   const second = await run(() => {
     let next = 0;

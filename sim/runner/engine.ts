@@ -14,6 +14,7 @@ import {
 } from '../index.ts';
 import type { Loaded } from '../load/load.ts';
 import { hasLostService } from '../run/reason.ts';
+import { isComparedSerially } from '../scenario/serial.ts';
 import { Branches } from '../search/branching.ts';
 import { combinedCoverage } from '../search/coverage.ts';
 import { seedsToFailure } from '../search/seeds.ts';
@@ -83,6 +84,10 @@ function* inRounds(seeds: readonly string[]): Generator<readonly string[]> {
   }
 }
 
+/** The first seed often finds a race. With `bail`, further workers would then have spent seconds on loading the programs in vain. */
+const startsAlone = ({ scenario }: Loaded, { bail = false, seeds }: SweepOptions): boolean =>
+  bail && seeds.length > 1 && isComparedSerially(scenario.workload);
+
 const withoutObserved = ({ observed: _, ...rest }: Outcome): Outcome => rest;
 
 /** Whether `bail` stops at this outcome. */
@@ -120,18 +125,20 @@ export async function sweep(loaded: Loaded, options: SweepOptions): Promise<Swee
   let done = 0;
   let { bail } = options;
   const spillFile = new SpillFile();
+  const isLast = ({ outcome }: JobResult) => (bail && endsSweep(outcome)) || hasLostService(outcome.reasons);
   const note = (index: number, result: JobResult) => {
     const outcome = branches === undefined ? result.outcome : withoutObserved(result.outcome);
     results[index] = { ...result, outcome: spillFile.add(outcome) };
     done += 1;
     options.onOutcome?.(outcome, done, total);
-    if ((bail && endsSweep(outcome)) || hasLostService(outcome.reasons)) last = Math.min(last, index);
+    if (isLast(result)) last = Math.min(last, index);
     // Earlier seeds are still running: one of them may fail, too.
     if (last < total - 1 && results.slice(0, last + 1).every((known) => known !== undefined)) end();
   };
   function* rounds(): Generator<readonly string[]> {
     const { seeds, reserve = [] } = options;
-    yield* branches === undefined ? [seeds] : inRounds(seeds);
+    if (branches !== undefined) yield* inRounds(seeds);
+    else yield* startsAlone(loaded, options) ? [seeds.slice(0, 1), seeds.slice(1)] : [seeds];
     if (reserve.length === 0 || results.some((result) => result && endsSweep(result.outcome))) return;
     bail = true;
     total += reserve.length;
@@ -162,6 +169,8 @@ export async function sweep(loaded: Loaded, options: SweepOptions): Promise<Swee
             if (branches !== undefined) round[place] = result.outcome;
             note(first + place, { ...result, outcome: withPlaces(result.outcome, loaded) });
           },
+          isLast,
+          isFollowedUp: ({ outcome }) => outcome.verdict === 'failed',
           signal: ending.signal,
           watchdogMs: options.watchdogMs,
         });

@@ -13,6 +13,8 @@ export interface Shared {
   /** The absolute path of the user's module or folder, as in `Loaded.module`. */
   readonly module?: string;
   readonly services?: Servers | undefined;
+  /** Is equal for the variants of a scenario that run the same programs, such as the shrunk one. A worker loads those only once. */
+  readonly programs?: string;
   /**
    * If present, bugs are planted in the module. In this shared memory, runs set the element of each mutant that they
    * execute to 1.

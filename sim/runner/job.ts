@@ -18,7 +18,7 @@ holdGuards(() => {});
 const longSweepJobs = 32;
 
 let jobs = 0;
-let loaded: { readonly shared: unknown; readonly resolved: Promise<Resolved> } | undefined;
+let loaded: { readonly key: unknown; readonly resolved: Promise<Resolved> } | undefined;
 let meter: CoverageMeter | undefined;
 let firstCalls: FirstCalls | undefined;
 
@@ -37,7 +37,8 @@ export async function work(job: Job, context: JobContext): Promise<JobResult> {
   const { executed } = shared;
   // Checks and models remain in the instance that is created first, and must have no bugs.
   if (executed !== undefined) Reflect.deleteProperty(globalThis, activeMutant);
-  if (loaded?.shared !== shared) loaded = { shared, resolved: resolvedOf(shared) };
+  const key = shared.programs ?? shared;
+  if (loaded?.key !== key) loaded = { key, resolved: resolvedOf(shared) };
   const { catalogue, module, realTime } = await loaded.resolved;
   if (executed !== undefined) {
     Reflect.set(globalThis, activeMutant, (mutant: number) => {

@@ -14,10 +14,14 @@ import type { Heartbeat } from '../kernel/heartbeat.ts';
 import { runGuarded } from '../load/guarded.ts';
 import type { Loaded } from '../load/load.ts';
 import type { RealTime } from '../load/real-time.ts';
+import { runsProcesses } from '../scenario/machines/spec.ts';
+import { isComparedSerially } from '../scenario/serial.ts';
+import { collectingReplies } from '../services/replies.ts';
 import { abortedOutcome } from './aborted.ts';
 import { runTwice } from './difference.ts';
 import type { Job, JobResult } from './job-data.ts';
 import { SharedShrinkProgress } from './job-data.ts';
+import { RunMemory } from './run-memory.ts';
 import { shrinkAroundBody } from './test-body.ts';
 import type { JobRunner } from './worker-pool.ts';
 
@@ -28,66 +32,28 @@ interface Program extends Pick<Loaded, 'driver'> {
   readonly realTime?: RealTime | undefined;
 }
 
-/** The seeds of a sweep, and the attempts of shrinking, share their serial runs and their fault-free run. */
-const sharedCaches = new WeakMap<Catalogue, Caches>();
-
-type Caches = Required<Pick<RunOptions, 'serialCache' | 'timescalesCache'>>;
-
-const createCaches = (): Caches => ({ serialCache: new Map(), timescalesCache: new WeakMap() });
+const memories = new WeakMap<Catalogue, RunMemory>();
 
 export async function performJob(job: Job, program: Program, heartbeat?: Heartbeat): Promise<JobResult> {
-  const { scenario, catalogue, realTime, driver } = program;
-  if (job.recordsReplies) {
-    const { collectingReplies } = await import('../services/replies.ts');
-    // Runs without the cache of serial runs, so that the serial runs are recorded, too.
-    const run = () => runGuarded(scenario, job.seed, catalogue, createCaches(), heartbeat);
-    const [outcome, replies] = await collectingReplies(run);
-    return { outcome, replies };
-  }
+  const runs = new JobRuns(job, program, heartbeat);
+  const { scenario, realTime } = program;
   const { seed, settings, twice } = job;
-  // A mutant is another program in the same catalogue.
-  const caches = (job.mutant === undefined && sharedCaches.get(catalogue)) || createCaches();
-  if (job.mutant === undefined) sharedCaches.set(catalogue, caches);
-  const simulate = (variant: Scenario, ownSeed: string, options: () => RunOptions): Promise<Outcome> =>
-    runGuarded(
-      variant,
-      ownSeed,
-      catalogue,
-      () => Object.assign({}, caches, driver && { driver }, options()),
-      heartbeat,
-      realTime,
-    );
-
-  if (job.shrink !== undefined && realTime === undefined) {
-    const { budget, memory, abortedRuns } = job.shrink;
-    const progress = new SharedShrinkProgress(memory);
-    const outcome = await simulate(scenario, seed, () => ({ record: 'full' }));
-    const shrunk = await (driver === undefined ? shrink : shrinkAroundBody)(
-      scenario,
-      outcome,
-      (variant, ownSeed, record, replay) =>
-        simulate(variant, ownSeed, () => ({ record, ...(replay && { replay }) })),
-      {
-        catalogue,
-        budget,
-        abortedRuns,
-        nowMs: () => performance.now(),
-        onProgress: (now) => progress.write(now),
-        isStopped: () => progress.isStopped,
-      },
-    );
-    return { outcome, ...(shrunk && { shrunk }) };
+  if (job.recordsReplies) {
+    const { outcome, replies = {} } = await runs.recorded();
+    return { outcome: withoutRecord(outcome), replies };
   }
+  if (job.shrink !== undefined && realTime === undefined) return shrinkJob(job.shrink, program, runs);
 
   const run = (runSeed: string, record: 'lean' | 'full', probe?: () => Probe) =>
-    simulate(scenario, runSeed, () => Object.assign({}, settings, { record }, probe && { probe: probe() }));
+    runs.simulate(scenario, runSeed, () =>
+      Object.assign({}, settings, { record }, probe && { probe: probe() }),
+    );
   const record = settings?.record ?? 'lean';
   const asAsked = (outcome: Outcome) => (record === 'full' ? outcome : withoutRecord(outcome));
   if (twice === 'after another') {
-    const result = await runTwice(
-      (probe) => run(seed, 'full', probe),
-      () => run(`${seed}, another`, 'lean'),
-    );
+    const result = await runTwice((probe) => run(seed, 'full', probe), {
+      between: () => run(`${seed}, another`, 'lean'),
+    });
     return { ...result, outcome: asAsked(result.outcome) };
   }
   if (realTime !== undefined) {
@@ -95,9 +61,89 @@ export async function performJob(job: Job, program: Program, heartbeat?: Heartbe
     const outcome = await run(seed, 'full');
     return { outcome: outcome.verdict === 'failed' ? outcome : asAsked(outcome) };
   }
-  return twice === undefined
-    ? { outcome: await run(seed, record) }
-    : runTwice((probe) => run(seed, record, probe));
+  if (twice !== undefined) {
+    // A failure will be needed with everything recorded, so its second run serves both purposes.
+    const repeat = ({ verdict }: Outcome) =>
+      verdict === 'failed' && runs.areRemembered ? runs.recorded().then(({ outcome }) => outcome) : undefined;
+    return runTwice((probe) => run(seed, record, probe), { repeat });
+  }
+  if (record === 'full' && runs.areRemembered) return { outcome: (await runs.recorded()).outcome };
+  return { outcome: await run(seed, record) };
+}
+
+async function shrinkJob(
+  { budget, memory, abortedRuns }: NonNullable<Job['shrink']>,
+  { scenario, catalogue, driver }: Program,
+  runs: JobRuns,
+): Promise<JobResult> {
+  const progress = new SharedShrinkProgress(memory);
+  const { outcome } = await runs.recorded();
+  const shrunk = await (driver === undefined ? shrink : shrinkAroundBody)(
+    scenario,
+    outcome,
+    (variant, seed, record, replay) =>
+      runs.simulate(variant, seed, () => ({ record, ...(replay && { replay }) })),
+    {
+      catalogue,
+      budget,
+      abortedRuns,
+      nowMs: () => performance.now(),
+      onProgress: (now) => progress.write(now),
+      isStopped: () => progress.isStopped,
+    },
+  );
+  return { outcome, ...(shrunk && { shrunk }) };
+}
+
+/** Performs the runs of one job, unless this thread remembers them. */
+class JobRuns {
+  readonly #job: Job;
+  readonly #program: Program;
+  readonly #heartbeat: Heartbeat | undefined;
+  readonly #memory: RunMemory;
+
+  constructor(job: Job, program: Program, heartbeat: Heartbeat | undefined) {
+    this.#job = job;
+    this.#program = program;
+    this.#heartbeat = heartbeat;
+    // A mutant is another program in the same catalogue.
+    this.#memory = (job.mutant === undefined && memories.get(program.catalogue)) || new RunMemory();
+    if (job.mutant === undefined) memories.set(program.catalogue, this.#memory);
+  }
+
+  /** Whether the failure of this job is worth remembering, and follows from its scenario and its seed alone. */
+  get areRemembered(): boolean {
+    const { scenario, driver } = this.#program;
+    const isPlain = Object.keys(this.#job.settings ?? {}).every((key) => key === 'record');
+    return isPlain && driver === undefined && runsProcesses(scenario.machines);
+  }
+
+  simulate(scenario: Scenario, seed: string, options: () => RunOptions): Promise<Outcome> {
+    const run = () => this.#run(scenario, seed, options);
+    // Any serial run may later be needed for a failure file, so the cache must have its replies.
+    return isComparedSerially(scenario.workload)
+      ? collectingReplies(run).then(([outcome]) => outcome)
+      : run();
+  }
+
+  /** The run of the job's seed with everything recorded, including the replies of servers. */
+  recorded(): Promise<JobResult> {
+    const { scenario } = this.#program;
+    const { seed } = this.#job;
+    const record = async () => {
+      const [outcome, replies] = await collectingReplies(() =>
+        this.#run(scenario, seed, () => ({ record: 'full' })),
+      );
+      return { outcome, replies };
+    };
+    return this.areRemembered ? this.#memory.recall(scenario, seed, record) : record();
+  }
+
+  #run(scenario: Scenario, seed: string, options: () => RunOptions): Promise<Outcome> {
+    const { catalogue, driver, realTime } = this.#program;
+    const all = () => Object.assign({}, this.#memory.caches, driver && { driver }, options());
+    return runGuarded(scenario, seed, catalogue, all, this.#heartbeat, realTime);
+  }
 }
 
 /**

@@ -6,7 +6,7 @@ import { packReplies, type Transcripts } from '../services/replies.ts';
 import { type OneRunOptions, runOne } from './engine.ts';
 
 /**
- * Repeats the original and the shrunk run of a finding, and adds the replies of the servers.
+ * Adds what the servers reply in the original and the shrunk run of a finding. A worker that does not remember them repeats the runs.
  * A run that does not repeat adds none, so that only the real server can replay it.
  */
 export async function withReplies(

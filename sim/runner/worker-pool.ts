@@ -3,6 +3,7 @@
 import { availableParallelism, totalmem } from 'node:os';
 import { runsFromSource } from '../installation.ts';
 import type { Loaded } from '../load/load.ts';
+import { runsProcesses } from '../scenario/machines/spec.ts';
 import { type Batch, WorkerError, Workers } from '../threads/workers.ts';
 import { abortedOutcome } from './aborted.ts';
 import type { Job, JobResult, Shared } from './job-data.ts';
@@ -47,6 +48,9 @@ export class WorkerPool implements JobRunner {
   #module: string | undefined;
   /** The shared data of the last batch. A worker that gets the same object again need not load the protocol again. */
   #shared: Shared | undefined;
+  /** Each loading of a scenario has a catalogue of its own, and may have found other files than the one before. */
+  #catalogue: Loaded['catalogue'] | undefined;
+  #loadings = 0;
 
   async run(loaded: Loaded, batch: JobBatch): Promise<'finished' | 'aborted'> {
     const { scenario, module, services } = loaded;
@@ -58,7 +62,12 @@ export class WorkerPool implements JobRunner {
       this.#shared.module !== module ||
       this.#shared.services !== services
     ) {
-      this.#shared = { scenario, services, ...(module !== undefined && { module }) };
+      this.#shared = {
+        scenario,
+        services,
+        ...this.#programsOf(loaded),
+        ...(module !== undefined && { module }),
+      };
     }
     return this.#workers.run({
       ...batch,
@@ -68,6 +77,16 @@ export class WorkerPool implements JobRunner {
         return { outcome: abortedOutcome(batch.jobs[index]!.seed, abort, loaded) };
       },
     });
+  }
+
+  #programsOf({ scenario, catalogue, services }: Loaded): Pick<Shared, 'programs'> {
+    const { machines, invariants, workload } = scenario;
+    if (!runsProcesses(machines)) return {};
+    if (this.#catalogue !== catalogue) this.#loadings += 1;
+    this.#catalogue = catalogue;
+    return {
+      programs: JSON.stringify([this.#loadings, machines, invariants, workload.settings?.run, services]),
+    };
   }
 
   /** Terminates the workers. A further run starts new ones. */

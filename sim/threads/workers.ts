@@ -43,6 +43,10 @@ export interface Batch<Job, Result> {
   readonly watchdogMs?: number | undefined;
   /** Called as results come in, in any order. */
   onResult(index: number, result: Result): void;
+  /** Whether a result makes all later jobs needless. No more of them are started, so the caller must abort the batch. */
+  isLast?(result: Result): boolean;
+  /** Whether later batches will build on a result. They prefer the worker of the first such job, which may remember some of it. */
+  isFollowedUp?(result: Result): boolean;
   /** Returns the result of a job that ended without one. If it throws, the batch fails. */
   onAborted(index: number, abort: AbortedJob): Result;
   /** Ends the batch within a moment. Unfinished jobs are not reported. */
@@ -166,6 +170,7 @@ export class Workers {
       memoryMb: this.#memoryMb,
       start: (first) => this.#start(new URL(entry), module, first),
       terminate: (member) => this.#terminate(member),
+      prefer: (member) => this.#prefer(member),
     });
     this.#current = run as Run<unknown, unknown>;
     return run.end();
@@ -206,6 +211,12 @@ export class Workers {
     return member;
   }
 
+  /** Moves a worker to the front. */
+  #prefer(member: Member): void {
+    for (const other of [...this.#members])
+      if (other !== member && this.#members.delete(other)) this.#members.add(other);
+  }
+
   /** Removes a worker and ignores its further messages. */
   #terminate(member: Member): void {
     this.#members.delete(member);
@@ -220,6 +231,7 @@ interface Threads {
   readonly memoryMb: number | undefined;
   start(shared: unknown): Member;
   terminate(member: Member): void;
+  prefer(member: Member): void;
 }
 
 /** One batch on the workers of a pool. */
@@ -230,6 +242,9 @@ class Run<Job, Result> {
   /** Jobs that were returned because their worker was terminated. The worker may have performed some of them. */
   readonly #returned: number[] = [];
   #next = 0;
+  /** No job from this index on is started. */
+  #limit: number;
+  #firstFollowedUp = Number.POSITIVE_INFINITY;
   #unreported: number;
   /** The part of the usual time after which a job hangs. */
   #timeoutPart = 1;
@@ -243,6 +258,7 @@ class Run<Job, Result> {
     this.#members = members;
     this.#threads = threads;
     this.#unreported = batch.jobs.length;
+    this.#limit = batch.jobs.length;
   }
 
   async end(): Promise<'finished' | 'aborted'> {
@@ -287,12 +303,12 @@ class Run<Job, Result> {
     while (this.#members.size < count) this.#feed(this.#threads.start(shared));
   }
 
-  /** Sends a parcel of jobs, and a second one while there are many, so that the worker never waits. */
+  /** Sends a parcel of jobs, and a second one while there are many short ones, so that the worker never waits. */
   #feed(member: Member): void {
     const { jobs, workers } = this.#batch;
     while (!this.#hasEnded) {
-      const left = jobs.length - this.#next + this.#returned.length;
-      if (left === 0 || member.parcels >= (left > 2 * workers ? 2 : 1)) return;
+      const left = this.#limit - this.#next + this.#returned.length;
+      if (left === 0 || member.parcels >= (left > 2 * workers && this.#jobMs < parcelMs ? 2 : 1)) return;
       // Parcels get smaller towards the end, so that all workers finish together.
       const size = Math.max(
         1,
@@ -315,6 +331,8 @@ class Run<Job, Result> {
     member.jobs.splice(0, reports.length);
     member.parcels -= 1;
     this.#jobMs = tookMs / reports.length;
+    for (const report of reports)
+      if ('result' in report) this.#steer(member, report.index, report.result as Result);
     this.#feed(member);
     for (const report of reports) {
       this.#report(report.index, () =>
@@ -323,6 +341,13 @@ class Run<Job, Result> {
           : this.#batch.onAborted(report.index, describeAbort(member, 'error', report.error)),
       );
     }
+  }
+
+  #steer(member: Member, index: number, result: Result): void {
+    if (this.#batch.isLast?.(result)) this.#limit = this.#next;
+    if (index > this.#firstFollowedUp || !this.#batch.isFollowedUp?.(result)) return;
+    this.#firstFollowedUp = index;
+    this.#threads.prefer(member);
   }
 
   exited(member: Member, error: ErrorData, cause: AbortedJob['cause']): void {
@@ -391,7 +416,7 @@ class Run<Job, Result> {
     this.#threads.terminate(member);
     this.#returned.push(...member.jobs.filter((index) => index !== job));
     if (this.#hasEnded) return;
-    if (this.#returned.length > 0 || this.#next < this.#batch.jobs.length) {
+    if (this.#returned.length > 0 || this.#next < this.#limit) {
       this.#feed(this.#threads.start(this.#batch.shared));
     }
     if (member.jobs.includes(job))

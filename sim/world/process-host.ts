@@ -2,6 +2,7 @@
 import type { Host } from '../../protocols/host.ts';
 import type { Accesses } from './accesses.ts';
 import type { Disturbances } from './disturbances.ts';
+import type { SetUp } from './set-up.ts';
 import type { ShutdownPolicy } from './shutdown.ts';
 import type { Sockets } from './sockets/api.ts';
 import type { Ready } from './stall-order.ts';
@@ -10,6 +11,7 @@ import type { Ready } from './stall-order.ts';
 export interface SharedRunState {
   /** Called when the run is over, to free what the garbage collector cannot. */
   readonly cleanUps: (() => void)[];
+  readonly setUp: SetUp;
   readonly disturbances: Disturbances;
   readonly accesses: Accesses;
   /** Whether someone looks at the trace. The run must be the same either way. */

@@ -33,6 +33,7 @@ import type { Membership } from './membership.ts';
 import { Network } from './network.ts';
 import type { Packet, Waiter } from './packet.ts';
 import type { Service } from './service.ts';
+import { SetUp } from './set-up.ts';
 import type { BuggifySpec, ClockSpec, DiskSpec, NetworkSpec } from './spec.ts';
 import { TimeService } from './time-service.ts';
 import type { NetworkContext } from './wire.ts';
@@ -130,6 +131,7 @@ export class World implements WorldContext, NetworkContext, EventHandler {
   hasPrinted = false;
   /** Tasks to call when the run is over; see `SharedRunState`. */
   readonly cleanUps: (() => void)[] = [];
+  readonly setUp = new SetUp();
   readonly disturbances = new Disturbances(() => this.nowUs);
   readonly accesses = new Accesses();
   readonly freezer = new MessageFreezer();

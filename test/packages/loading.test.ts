@@ -1,6 +1,10 @@
 /** Published packages that ask much of the loader. */
 import { describe, expect, test } from 'vitest';
+import { printedLines } from '../../sim/cli/printed.ts';
 import { assertBody } from '../../sim/main.ts';
+import { runFully } from '../../sim/runner/engine.ts';
+import { callingThread } from '../../sim/runner/perform.ts';
+import { loadInput } from '../../sim/testing/input.ts';
 import { printedBy } from '../process/projects.ts';
 import { hasPackages, inPackages, withoutPackages } from './installed.ts';
 
@@ -20,5 +24,19 @@ describe.runIf(hasPackages)(`packages (${withoutPackages})`, { timeout: 300_000 
     const printed = await printedBy(program);
     expect(printed.slice(0, 3)).toEqual(['true false', 'true false', 'false']);
     expect(await printedBy(program)).toEqual(printed);
+  });
+
+  test('the salts of the set-up are the same for all seeds, unlike its tokens and later salts', async () => {
+    const signUp = 'POST http://api/';
+    const workload = { clients: 2, login: [signUp], requests: { signUp } };
+    const machines = { api: inPackages('passwords/sign-up.js') };
+    const { loaded } = await loadInput({ machines, workload, duration: '500ms', recovery: '0s' }, {});
+    const wordsOf = async (seed: string) =>
+      printedLines(await runFully(loaded, seed, { pool: callingThread }))
+        .slice(0, 3)
+        .flatMap((line) => line.split(' ').slice(-3));
+    const [first, second] = [await wordsOf('1'), await wordsOf('2')];
+    expect(new Set(first).size).toBe(9);
+    expect(first.flatMap((word, place) => (word === second[place] ? place : []))).toEqual([0, 1, 3, 4]);
   });
 });

@@ -43,6 +43,28 @@ test('the number of workers does not change the results', async () => {
   expect(await resultsOf([], 2)).toEqual([]);
 });
 
+test('the next batch goes to the worker whose result is followed up, which has started no needless job', async () => {
+  const workers = new Workers(module);
+  onTestFinished(() => workers.close());
+  const threadsOf = async (count: number, more: Partial<Batch<Job, number>> = {}) => {
+    const threads: number[] = [];
+    const jobs = Array.from({ length: count }, (): Job => ({ thread: true }));
+    const onResult = (index: number, thread: number) => {
+      threads[index] = thread;
+    };
+    await workers.run({ jobs, workers: count, onResult, onAborted: unexpected, ...more });
+    return threads;
+  };
+  const [, second] = await threadsOf(2);
+  await threadsOf(2, { isFollowedUp: (thread) => thread === second });
+  expect(await threadsOf(1)).toEqual([second]);
+
+  const ending = new AbortController();
+  const jobs: Job[] = [{ thread: true }, ...Array.from({ length: 9 }, () => ({ exit: 1 }))];
+  await threadsOf(1, { jobs, isLast: () => true, onResult: () => ending.abort(), signal: ending.signal });
+  expect(await threadsOf(1)).toEqual([second]);
+});
+
 test('workers start although the cache was deleted since the last batch', async () => {
   const home = process.cwd();
   const folder = mkdtempSync(join(tmpdir(), 'skerry-workers-'));

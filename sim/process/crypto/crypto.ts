@@ -3,6 +3,7 @@
  * OpenSSL's random numbers. Where these would matter, Node still does the operation first, so that errors are its own.
  */
 import { constants, createHash, type KeyObject } from 'node:crypto';
+import { unguarded } from '../../guards/guards.ts';
 import { unsupported } from '../../guards/unsupported.ts';
 import type { EventLoop } from '../loop/event-loop.ts';
 import { derive, type LibraryPart, nodeInternals, type Untyped } from '../node-library.ts';
@@ -15,7 +16,7 @@ import {
   viewOf,
 } from './generators.ts';
 import { clearErrors, jobClass, mapped, type Prepare, realBinding, realJob } from './jobs.ts';
-import { memoized } from './memo.ts';
+import { memoized, rememberingRejections } from './memo.ts';
 import type { RandomSources } from './randomness.ts';
 import { ciphertextFor, signatureFor } from './schemes.ts';
 
@@ -31,8 +32,23 @@ const keyArguments = (): number =>
 
 export const cryptoPart = (loop: EventLoop, sources: RandomSources): LibraryPart => ({
   copies,
-  bindings: { crypto: () => createBinding(loop, sources) },
+  modules: {
+    'internal/crypto/keys'(below) {
+      const keys = unguarded(below);
+      return derive(keys, {
+        createPublicKey: rememberingRejections(keys.createPublicKey),
+        createPrivateKey: rememberingRejections(keys.createPrivateKey),
+      });
+    },
+  },
+  bindings: {
+    crypto: () => createBinding(loop, sources),
+    // `crypto` adds a property to its constants. If they were shared, that would restart the first run of each thread.
+    constants: (below) => derive(below(), { crypto: copyOf(below().crypto) }),
+  },
 });
+
+const copyOf = (table: object): object => Object.create(null, Object.getOwnPropertyDescriptors(table));
 
 let jobNames: readonly string[] | undefined;
 
@@ -44,7 +60,10 @@ function createBinding(loop: EventLoop, sources: RandomSources): object {
   const jobs: Record<string, Prepare> = {
     ...generatingJobs(sources),
     ...Object.fromEntries(['PBKDF2Job', 'ScryptJob', 'Argon2Job'].map((name) => [name, slowJob(name)])),
-    RandomBytesJob: (args) => () => [void randomFillSync(args[0], args[1], args[2])],
+    RandomBytesJob: ([target, offset, size]) => {
+      const salt = sources.fixedSalt();
+      return () => [void viewOf(target).set((salt ?? sources.stream()).bytes(size), offset)];
+    },
     SignJob: (args) => signJob(args, sources),
     RSACipherJob: (args) => cipherJob(args, sources),
     KEMEncapsulateJob: () => unsupported('crypto.encapsulate', 'agree on a key with ECDH in the simulation'),

@@ -1,6 +1,9 @@
 /** The random numbers of a simulated thread, which follow from the seed of the run. */
 import { type Cipher, createCipheriv, createHash } from 'node:crypto';
 import type { Random } from '../../../protocols/host.ts';
+import { unguarded } from '../../guards/guards.ts';
+import { framesOf, stackHere, whereIn } from '../../guards/nondeterminism.ts';
+import type { ProcessHost } from '../../world/process-host.ts';
 import { bitLength, integerOf } from './integers.ts';
 
 const word = (random: Random): number => random.below(2 ** 32, 'process');
@@ -39,12 +42,21 @@ export class ByteStream {
 /** Where a thread gets its random bytes from. */
 export interface RandomSources {
   stream(): ByteStream;
+  /**
+   * A stream that is the same for all seeds, if the caller is salting a password during the set-up. Every run logs in again, and
+   * hashes can only be remembered if their salts repeat. Ids and tokens always follow the seed.
+   */
+  fixedSalt(): ByteStream | undefined;
   /** A text that no other call returns in the same run, and that is the same in other runs. */
   unique(): string;
 }
 
+const isHashingPassword = (): boolean => /node_modules[/\\](bcrypt|argon2)[/\\]/.test(callerHere() ?? '');
+
+const callerHere = (): string | undefined => unguarded(() => whereIn(framesOf(stackHere())));
+
 /** @param name is unique in the run, so that two threads differ even when shrinking has simplified all choices */
-export function sourcesOf(random: Random, name: string): RandomSources {
+export function sourcesOf({ random, run }: ProcessHost, name: string): RandomSources {
   let stream: ByteStream | undefined;
   let count = 0;
   return {
@@ -52,6 +64,8 @@ export function sourcesOf(random: Random, name: string): RandomSources {
       stream ??= new ByteStream([name, word(random), word(random)].join());
       return stream;
     },
+    fixedSalt: () =>
+      run.setUp.isUnderWay && isHashingPassword() ? new ByteStream(`salt ${++run.setUp.salts}`) : undefined,
     unique: () => `${name} ${++count}`,
   };
 }

@@ -36,7 +36,12 @@ const computing: Readonly<Record<string, (file: string, loop: EventLoop) => obje
     const real: Untyped = {
       gen_salt_sync: addon.gen_salt_sync,
       get_rounds: addon.get_rounds,
-      encrypt_sync: slow('encrypt_sync'),
+      encrypt_sync(password: unknown, salt: string) {
+        const hash = slow('encrypt_sync')(password, salt);
+        // A login usually follows.
+        once([file, 'compare_sync', [password, hash]], () => true);
+        return hash;
+      },
       compare_sync: slow('compare_sync'),
     };
     const later =

@@ -48,6 +48,7 @@ export class Clients {
     const { world, faults } = this.run;
     this.setUpFailure = slowSetUp;
     faults.areHeld = true;
+    world.setUp.isUnderWay = true;
     return (host: Host<never>) => {
       this.#hosts.set(host.id, host);
       if (this.setUpFailure === undefined) return rebooted(host);
@@ -56,6 +57,7 @@ export class Clients {
         this.setUpFailure = failure;
         if (failure !== undefined) return world.loop.stop();
         faults.areHeld = false;
+        world.setUp.isUnderWay = false;
         await begin([...this.#hosts.keys()]);
       });
     };

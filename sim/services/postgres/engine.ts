@@ -22,6 +22,8 @@ const initdbArgs = ['-U', 'postgres', '-A', 'trust', '-E', 'UTF8', '--wal-segsiz
 const defaults = {
   shared_buffers: '8MB',
   autovacuum: 'off',
+  // Clients cannot tell when pages are written, and waking up five times a second makes long runs slow.
+  bgwriter_delay: '10s',
   max_logical_replication_workers: '0',
   max_files_per_process: '200',
   timezone: 'UTC',

@@ -1,0 +1,29 @@
+/**
+ * What a thread remembers of the runs of one program, so that examining, shrinking and saving a failure need not repeat them.
+ * Runs are deterministic, so it never changes a result.
+ */
+import type { RunOptions, Scenario } from '../index.ts';
+import type { SerialCache } from '../run/serial-comparison.ts';
+import { ReplyCache } from '../services/replies.ts';
+import type { JobResult } from './job-data.ts';
+
+/** The original and the shrunk run of a failure, and a few that the sweep has come across meanwhile. */
+const failuresMax = 4;
+
+export class RunMemory {
+  /** The seeds of a sweep, and the attempts of shrinking, share their serial runs and their fault-free run. */
+  readonly caches = {
+    serialCache: new ReplyCache() as SerialCache,
+    timescalesCache: new WeakMap(),
+  } satisfies RunOptions;
+  readonly #failures = new Map<string, JobResult>();
+
+  /** The result of `run`, which must record everything. If the run has failed recently, it is not performed again. */
+  async recall(scenario: Scenario, seed: string, run: () => Promise<JobResult>): Promise<JobResult> {
+    const key = JSON.stringify([seed, scenario]);
+    const result = this.#failures.get(key) ?? (await run());
+    if (result.outcome.verdict === 'failed') this.#failures.set(key, result);
+    if (this.#failures.size > failuresMax) this.#failures.delete(this.#failures.keys().next().value!);
+    return result;
+  }
+}

@@ -1,0 +1,6 @@
+/** The part of a run in which clients prepare data and log in, one after the other. */
+export class SetUp {
+  isUnderWay = false;
+  /** How many passwords the programs have salted in it. */
+  salts = 0;
+}

@@ -1,0 +1,92 @@
+/** A failure costs as few runs as possible, and its file still has the replies of all that it rests on. */
+import { join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { loadCatalogue } from '../../sim/load/catalogue.ts';
+import { runGuarded } from '../../sim/load/guarded.ts';
+import type { Loaded } from '../../sim/load/load.ts';
+import type { ScenarioValue } from '../../sim/main.ts';
+import { runFully, sweep } from '../../sim/runner/engine.ts';
+import { callingThread } from '../../sim/runner/perform.ts';
+import { withReplies } from '../../sim/runner/recorded-services.ts';
+import { withWorkerPool } from '../../sim/runner/worker-pool.ts';
+import type { Instance } from '../../sim/services/engine.ts';
+import { collectingReplies, ReplyCache, recorded } from '../../sim/services/replies.ts';
+import { loadInput } from '../../sim/testing/input.ts';
+import { projectOf } from '../process/projects.ts';
+import { hasServers, withoutServers } from '../services/servers.ts';
+
+const losesUpdates = `
+  import { once } from 'node:events';
+  import { createServer } from 'node:http';
+  import { connect } from 'node:net';
+  import { setTimeout as sleep } from 'node:timers/promises';
+  async function ask(command) {
+    const socket = connect(6379, 'cache');
+    socket.write(command + '\\r\\n');
+    const [reply] = await once(socket, 'data');
+    socket.destroy();
+    return Number(String(reply).slice(1));
+  }
+  createServer(async (_, response) => {
+    const isFree = (await ask('EXISTS seat')) === 0;
+    await sleep(200);
+    await ask(isFree ? 'SET seat 1' : 'DEL seat');
+    response.end(JSON.stringify({ isFree }));
+  }).listen(80);`;
+
+async function load(program: string, others: object, workload: object): Promise<Loaded> {
+  const api = join(projectOf({ 'main.mjs': program }), 'main.mjs');
+  return (await loadInput({ machines: { api, ...others }, workload } as ScenarioValue, {})).loaded;
+}
+
+describe.skipIf(!hasServers)(`with a service (${withoutServers})`, () => {
+  test('the record and the replies of a first seed that fails take no further run', async () => {
+    const workload = { model: 'self', rounds: 2, requests: { toggle: 'POST http://api/' } };
+    const given = await load(losesUpdates, { cache: { service: 'redis' } }, workload);
+    let builds = 0;
+    const roles = new Map(given.catalogue.roles).set('cache', (spec) => {
+      builds += 1;
+      return given.catalogue.roles!.get('cache')!(spec);
+    });
+    const loaded = { ...given, catalogue: { ...given.catalogue, roles } };
+    const options = { pool: callingThread };
+    const outcome = (await sweep(loaded, { seeds: ['1'], ...options })).outcomes[0]!;
+    expect(outcome.violations[0]?.check).toBe('serial-equivalence');
+
+    builds = 0;
+    expect((await runFully(loaded, '1', options)).record).toBeDefined();
+    const services = await withReplies(loaded, { outcome }, options);
+    expect(builds).toBe(0);
+
+    const { catalogue } = await loadCatalogue(loaded.scenario, {
+      module: loaded.module,
+      recorded: { cache: { ...services!.cache!, version: 'a Redis that is not installed' } },
+    });
+    expect((await runGuarded(loaded.scenario, '1', catalogue)).violations).toEqual(outcome.violations);
+  });
+});
+
+test('a worker keeps what it remembers while it runs variants of a scenario', async () => {
+  const loaded = await load(`throw new Error('broken');`, {}, { clients: 1 });
+  await withWorkerPool(undefined, async (pool) => {
+    const { wallMs } = await runFully(loaded, '1', { pool });
+    await runFully({ ...loaded, scenario: { ...loaded.scenario, recoveryUs: 0 } }, '1', { pool });
+    expect((await runFully(loaded, '1', { pool })).wallMs).toBe(wallMs);
+  });
+});
+
+test('a cached result brings the replies of the results that it rests on, and old ones make room', async () => {
+  const cache = new ReplyCache<true>(250);
+  const ask = (key: string, inner?: string) => {
+    if (cache.get(key)) return;
+    recorded(key, { wipe() {} } as Instance).wipe();
+    if (inner !== undefined) ask(inner);
+    cache.set(key, true);
+  };
+  const servicesOf = async (task: () => void) =>
+    Object.keys((await collectingReplies(async () => task()))[1]);
+  await servicesOf(() => [ask('inner'), ask('other'), ask('outer', 'inner')]);
+  expect(await servicesOf(() => ask('outer'))).toEqual(['outer', 'inner']);
+  await servicesOf(() => ask('last'));
+  expect([...cache.keys()]).toEqual(['other', 'outer', 'last']);
+});
