@@ -118,6 +118,7 @@ export {
   isUnknown,
   type OperationTraits,
   wasCrashed,
+  withSources,
 } from './serial/calls.ts';
 export type { SerialAnswer } from './serial/comparison.ts';
 export { changedBy, hasCycle, intersect, readBy } from './serial/conflicts.ts';

@@ -1,11 +1,13 @@
 /** Writes operations as a script: those of a whole run, or one of its rounds together with what that needs. */
-import { type Call, groupsOf, type Interruption, type Operation } from '../check/index.ts';
+import { type Call, groupsOf, type Interruption, type Operation, withSources } from '../check/index.ts';
 import type { Scenario, ScriptedOperation } from '../scenario/index.ts';
 
 /** A part of a run that can be run by itself. */
 export interface CutOut {
   readonly script: readonly ScriptedOperation[];
   readonly durationUs: number;
+  /** The places in the script of the operations without which nothing would collide. */
+  readonly essential: readonly number[];
 }
 
 interface Scriptable {
@@ -58,7 +60,8 @@ export function cutOut(calls: readonly Call[], suspect: readonly Call[], all: re
     const operations = scriptOf(call === suspect[0] ? suspect : [{ operation: call.operation }], true);
     return operations.map((operation) => ({ ...operation, atUs: operation.atUs + offsetUs }));
   });
-  return { script, durationUs: nowUs + 10 * marginUs };
+  const essential = suspect.length > 2 ? [] : withSources(suspect, calls).map((call) => calls.indexOf(call));
+  return { script, durationUs: nowUs + 10 * marginUs, essential };
 }
 
 export const withCutOut = (scenario: Scenario, { script, durationUs }: CutOut): Scenario => ({

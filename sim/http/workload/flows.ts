@@ -122,16 +122,14 @@ export function listedReads(context: WorkloadContext, plan: RequestPlan): Script
     reads
       .filter((request) => index === 0 || login.length > 0 || request.variables.includes('client'))
       .flatMap((request) =>
-        variables
-          .combinations(request, client)
-          .map((value) => ({
-            client,
-            f: request.name,
-            value: {
-              ...credentialsOf(context.shared!(createMemory).identityOf(client), request.variables),
-              ...value,
-            },
-          })),
+        variables.combinations(request, client).map((value) => ({
+          client,
+          f: request.name,
+          value: {
+            ...credentialsOf(context.shared!(createMemory).identityOf(client), request.variables),
+            ...value,
+          },
+        })),
       ),
   );
 }

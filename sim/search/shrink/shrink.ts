@@ -6,7 +6,7 @@
 
 import type { Violation } from '../../check/index.ts';
 import type { ChoicesOptions, Tape } from '../../kernel/choices.ts';
-import { withCutOut } from '../../run/cut-out.ts';
+import { type CutOut, withCutOut } from '../../run/cut-out.ts';
 import { planRounds } from '../../run/drivers/rounds/plan.ts';
 import type { Outcome } from '../../run/outcome.ts';
 import type { ChosenSetting } from '../../run/settings/chosen.ts';
@@ -203,8 +203,8 @@ class Search {
   }
 
   async run(): Promise<Shrunk | undefined> {
-    // The first run does not depend on the budget: it shows whether the script is the same run.
-    const first = await this.#attempt(this.#best, this.#seed);
+    // The first run does not depend on the budget: it shows whether the script is the same run. A cut-out has shown that.
+    const first = this.#outcome.cutOut ? this.#outcome : await this.#attempt(this.#best, this.#seed);
     if (!this.#isSame(first)) return undefined;
     this.#accept(this.#best, this.#seed, first);
     // Without random faults, the strategies in the seed hardly matter any more.
@@ -214,12 +214,13 @@ class Search {
     if (this.#isLiveness || this.#needsLoad)
       this.#needsFaults = await this.#passesWithoutFaults(this.#best, this.#seed);
     // The original seed comes first, because its run is the one that was seen.
-    this.#part = 0.25;
+    const { cutOut } = this.#outcome;
+    this.#part = cutOut === undefined ? 0.25 : 1;
     await minimal(this.#settings, (settings) => this.#breaks(this.#scripted(settings)));
-    await this.#removeEntries();
+    await (cutOut === undefined ? this.#removeEntries() : this.#trim(cutOut));
     this.#part = 1;
     // A failure needs several coincidences. In a shorter run, another seed may provide them.
-    for (const otherSeeds of this.#isCostly ? [2] : [6, 12]) {
+    for (const otherSeeds of cutOut !== undefined ? [] : this.#isCostly ? [2] : [6, 12]) {
       this.#otherSeeds = otherSeeds;
       let size = -1;
       while (size !== complexityOf(this.#best) && !this.#isOver) {
@@ -234,6 +235,7 @@ class Search {
     await this.#softenReadBack();
     const necessity = await this.#necessity();
     const outcome = await this.#trial(this.#best, this.#seed, 'full');
+    if (cutOut !== undefined && !this.#isSame(outcome)) return undefined;
     const draws = isCutShort || this.#isCostly ? undefined : await this.#decisiveDraws(outcome);
     const { runs, wallMs, ranOutOfTime } = this.#spending;
     return {
@@ -250,6 +252,17 @@ class Search {
       isCutShort,
       ranOutOfTime,
     };
+  }
+
+  /** A round that fails by itself has no faults, and only the operations around it can be too many. */
+  async #trim({ script, essential }: CutOut): Promise<void> {
+    const others = script.filter((_, place) => !essential.includes(place));
+    await minimal(others, (kept) => {
+      const operations = script.filter(
+        (operation) => kept.includes(operation) || !others.includes(operation),
+      );
+      return this.#breaks({ ...this.#best, workload: { ...this.#best.workload, script: operations } });
+    });
   }
 
   /** Removes faults, which makes the run shorter, then whole clients, then single operations. */

@@ -320,7 +320,8 @@ export class Rounds implements Setting {
     const others = this.#ids.filter((id) => id !== lead.client);
     if (others.length === 0) return [];
     const { overlapsItself, hasUsers } = this.#support;
-    const client = overlapsItself && random.below(hasUsers ? 2 : 4) === 1 ? lead.client : random.pick(others);
+    const isAlone = overlapsItself && (hasUsers || !isSame) && random.below(hasUsers ? 2 : 4) === 1;
+    const client = isAlone ? lead.client : random.pick(others);
     const names = Object.keys(operation.variables);
     const needs = this.actions.find(({ name }) => name === partner.action)!.needs;
     const chosen = names.filter((name) => !needs.includes(name));
