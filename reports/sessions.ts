@@ -1,7 +1,7 @@
-/** The statements of a counterexample side by side, with a column for each connection. */
+/** The statements of a counterexample side by side, with a column for each request of a client, and for each other connection. */
 import type { CounterexampleStep, TraceEventOf } from '../sim/index.ts';
 import type { Style } from './style.ts';
-import { briefly, sessionText, statementText } from './words/statements.ts';
+import { briefly, placeText, requestText, sessionText, statementText } from './words/statements.ts';
 
 type Statement = TraceEventOf<'statement'>;
 
@@ -19,7 +19,7 @@ export interface SessionColumns {
 }
 
 /**
- * Undefined if there is only one connection, or no room for all of them.
+ * Undefined if there is only one column, or no room for all of them.
  * @param used the columns to the left of them
  */
 export function sessionColumns(
@@ -28,7 +28,8 @@ export function sessionColumns(
   style: Style,
 ): SessionColumns | undefined {
   const { palette, columns = columnsDefault, isAscii } = style;
-  const sessions = [...new Set(steps.flatMap((step) => statementOf(step) ?? []).map(sessionText))];
+  const statements = steps.flatMap((step) => statementOf(step) ?? []);
+  const sessions = [...new Set(statements.map(columnOf))];
   const width = Math.floor((columns - used + 3) / sessions.length) - 3;
   if (sessions.length < 2 || width < widthMin) return undefined;
   const rule = palette.faint(isAscii ? '|' : '│');
@@ -37,14 +38,25 @@ export function sessionColumns(
       .map((session) => cellOf(session).padEnd(width))
       .join(` ${rule} `)
       .trimEnd();
+  // The place goes into the heading if it is always the same, and fits.
+  const headingOf = (column: string) => {
+    const [first, second] = new Set(statements.filter((one) => columnOf(one) === column).map(sessionText));
+    return second === undefined && first!.length <= width ? first! : column;
+  };
   return {
-    heading: row((session) => session),
-    linesOf: (statement) =>
-      folded(statementText(withoutFolders(briefly(statement))), width).map((line) =>
-        row((session) => (session === sessionText(statement) ? line : '')),
-      ),
+    heading: row(headingOf),
+    linesOf(statement) {
+      const column = columnOf(statement);
+      const place = headingOf(column) === sessionText(statement) ? '' : `${placeText(statement)}: `;
+      return folded(place + statementText(withoutFolders(briefly(statement))), width).map((line) =>
+        row((session) => (session === column ? line : '')),
+      );
+    },
   };
 }
+
+const columnOf = (statement: Statement): string =>
+  statement.request === undefined ? sessionText(statement) : requestText(statement)!;
 
 /** A path would fill a column. */
 const withoutFolders = (statement: Statement): Statement => ({

@@ -5,7 +5,7 @@ import { grouped, moment } from './numbers.ts';
 import { withoutLineBreaks } from './printable.ts';
 import { type Style, wrapped } from './style.ts';
 import { exitText, killText } from './words/counterexample.ts';
-import { statementText } from './words/statements.ts';
+import { sessionText, statementText } from './words/statements.ts';
 
 /** Longer values are cut. */
 const valueMax = 120;
@@ -149,7 +149,7 @@ export function lifeText(event: TraceEvent): string | undefined {
     case 'log':
       return printedText(event) ?? event.name + fieldsText(event.fields);
     case 'statement':
-      return `from ${event.client} (connection ${event.connection}): ${statementText(event)}`;
+      return `${sessionText(event)}: ${statementText(event)}`;
     case 'boot':
       return `started (incarnation ${event.incarnation})`;
     case 'kill':

@@ -10,10 +10,17 @@ const cut = (text: string): string => (text.length > lengthMax ? `${text.slice(0
 export function statementText(statement: TraceEventOf<'statement'>): string {
   const { stage, text, parameters, result, overlapsFromUs, where } = statement;
   const values = parameters === undefined ? '' : ` [${cut(parameters.join(', '))}]`;
-  const isObvious = result?.toLowerCase() === text.toLowerCase().replace(/\s*;$/, '');
-  const outcome = stage === 'wait' ? ' … waits' : isObvious ? '' : ` → ${cut(result ?? '')}`;
+  const isObvious = result === undefined || result.toLowerCase() === text.toLowerCase().replace(/\s*;$/, '');
+  const outcome = stage === 'wait' ? ` … ${waitingText(statement)}` : isObvious ? '' : ` → ${cut(result)}`;
   const overlap = overlapsFromUs === undefined ? '' : `, running since ${moment(overlapsFromUs)}`;
   return `${cut(text)}${values}${outcome}${overlap}${where === undefined ? '' : `  (${where})`}`;
+}
+
+function waitingText({ unanswered, host, connection }: TraceEventOf<'statement'>): string {
+  if (unanswered === undefined) return 'waits';
+  const place = connection === undefined ? `a new connection to ${host}` : `${host}#${connection}`;
+  const cause = unanswered.isForgotten ? `, which ${host} has forgotten; set a keep-alive or a time-out` : '';
+  return `has waited since ${moment(unanswered.sinceUs)} for a reply on ${place}${cause}`;
 }
 
 /** Longer statements were probably generated. */
@@ -36,6 +43,19 @@ export function briefly(statement: TraceEventOf<'statement'>): TraceEventOf<'sta
   };
 }
 
-/** `api1 on db#3`: the client, the service, and the number of the connection. */
-export const sessionText = ({ client, host, connection }: TraceEventOf<'statement'>): string =>
-  `${client} on ${host}#${connection}`;
+/** `db#3`: the machine that has carried out a statement, and the number of the connection if there is one. */
+export const placeText = ({ host, connection }: TraceEventOf<'statement'>): string =>
+  connection === undefined ? host : `${host}#${connection}`;
+
+/** `c2's "book"`, or `POST /hooks` for a request that is no named operation. Undefined for background work. */
+export function requestText({ request, task }: TraceEventOf<'statement'>): string | undefined {
+  if (request !== undefined) return `${request.client}'s "${request.name}"`;
+  return task.name === 'background' ? undefined : task.name;
+}
+
+/** `c2's "book", api1 on db#3`: the request, the program, and the place. */
+export function sessionText(statement: TraceEventOf<'statement'>): string {
+  const { client, host } = statement;
+  const session = client === host ? client : `${client} on ${placeText(statement)}`;
+  return [requestText(statement) ?? [], session].flat().join(', ');
+}

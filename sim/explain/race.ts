@@ -1,8 +1,10 @@
 /** The steps that explain a violation of `serial-equivalence`: its operations, and what the servers did during the suspects. */
+
 import type { Operation, SerialEvidence, Violation } from '../check/index.ts';
+import { labelOf } from '../run/attribution.ts';
 import type { TraceEvent, TraceEventOf } from '../world/events.ts';
 import type { Candidate } from './candidates.ts';
-import { statementsOfRace } from './statements.ts';
+import { statementsOf, statementsOfRace } from './statements.ts';
 
 const operationsMax = 12;
 /** Statements say more than the lines that programs print. Next to them, standard output is left out: it is mostly an access log. */
@@ -31,14 +33,21 @@ export function raceSteps(
   const wrongUs = finalRead === undefined ? Math.max(...all.map(({ returnUs }) => returnUs ?? 0)) : endUs;
   const recoveryUs = trace.find(({ type }) => type === 'recovery')?.atUs ?? endUs;
   const inside = trace.filter(({ atUs }) => atUs >= fromUs && atUs <= wrongUs);
+  const sent = statementsOf(
+    new Set(suspects.map(labelOf)),
+    trace.filter((event) => event.type === 'statement').filter(({ atUs }) => atUs <= wrongUs),
+  );
   const periods = joined(
-    suspects.map(({ callUs = 0, returnUs, type }) => ({
-      fromUs: callUs,
-      toUs: type === 'info' ? recoveryUs : returnUs!,
-    })),
+    suspects.map((suspect) => {
+      const { callUs = 0, returnUs, type } = suspect;
+      // A request may go on after its response.
+      const last = sent.findLast(
+        ({ task }) => task.operation !== undefined && task.operation === labelOf(suspect),
+      );
+      return { fromUs: callUs, toUs: Math.max(type === 'info' ? recoveryUs : returnUs!, last?.atUs ?? 0) };
+    }),
   );
   const isDuring = (event: TraceEvent) => periods.some((period) => contains(period, event));
-  const sent = inside.filter((event) => event.type === 'statement');
   const statements = statementsOfRace(
     periods.map((period) => sent.filter((event) => contains(period, event))),
     finalRead === undefined,
@@ -46,6 +55,7 @@ export function raceSteps(
   const logs = inside
     .filter((event) => event.type === 'log')
     .filter(({ name }) => statements.length === 0 || name !== 'stdout')
+    .filter((log) => !repeats(log, statements))
     .filter(
       ({ fields, atUs }) => !isOperation(fields, all) && (atUs <= recoveryUs || fields.method !== 'GET'),
     );
@@ -90,6 +100,10 @@ const eventStep = (event: TraceEventOf<'log' | 'statement'>): Candidate => ({
   seq: event.seq,
   score: 0,
 });
+
+/** Whether a log is about a file operation or a call that is shown anyway. */
+const repeats = ({ event, fields }: TraceEventOf<'log'>, shown: readonly TraceEvent[]): boolean =>
+  ('path' in fields || 'url' in fields) && shown.some((statement) => statement.event === event);
 
 /** Whether a server has logged a request that is shown as an operation anyway. */
 const isOperation = (fields: Readonly<Record<string, unknown>>, operations: readonly Operation[]): boolean =>

@@ -12,7 +12,10 @@ const statementsMax = 16;
  * operations in evidence, and the faults that are shown.
  */
 export function statementsAround(chosen: readonly Candidate[], scene: Scene): Candidate[] {
-  const all = withoutRepetitions(scene.trace.filter((event) => event.type === 'statement'));
+  const sent = scene.trace.filter((event) => event.type === 'statement');
+  const telling = tellingStatements(sent, scene);
+  const ofServices = sent.filter(({ connection, unanswered }) => connection !== undefined && !unanswered);
+  const all = telling.length > 0 ? telling : withoutRepetitions(ofServices);
   /** How many statements came before a moment. */
   const rankOf = (momentUs: number) => all.findLastIndex(({ atUs }) => atUs <= momentUs) + 1;
   const ends = [scene.seenUs, ...scene.evidence.flatMap(({ returnUs }) => returnUs ?? [])].map(rankOf);
@@ -29,6 +32,21 @@ export function statementsAround(chosen: readonly Candidate[], scene: Scene): Ca
     .map(({ event }) => ({ step: { type: 'event', atUs: event.atUs, event }, seq: event.seq, score: 0 }));
 }
 
+/** The statements of the requests that a violation names, or of the first one that hangs. Empty if there are no such requests. */
+function tellingStatements(sent: Period, { names, about, options }: Scene): Period {
+  const named = sent.filter(({ task }) => names.has(task.operation));
+  const isAboutWaiting = options.isMissing === true || about.sinceUs !== undefined;
+  const [hung] = sent
+    .filter(({ unanswered }) => unanswered !== undefined)
+    .sort((left, right) => left.unanswered!.sinceUs - right.unanswered!.sinceUs);
+  if (named.length > 0 || hung === undefined || !isAboutWaiting) return named;
+  // Unless the connection is to blame, an earlier statement may hold a lock.
+  const { sinceUs, isForgotten } = hung.unanswered!;
+  return sent.filter(
+    ({ task, atUs }) => task.operation === hung.task.operation || (!isForgotten && atUs <= sinceUs),
+  );
+}
+
 /** If there are at most this many statements, all are shown, whatever they are about. */
 const fewMax = 10;
 /** In a long period, at most this many statements are shown after its conflict. */
@@ -43,7 +61,7 @@ type Period = readonly StatementEvent[];
  * @param endsWrongly whether the last period contains the wrong answer
  */
 export function statementsOfRace(periods: readonly Period[], endsWrongly: boolean): StatementEvent[] {
-  const written = tablesWrittenIn(periods.flat());
+  const written = writtenIn(periods.flat());
   const isFew = periods.flat().length <= fewMax;
   const all = periods
     .map((period) => (isFew ? period : withoutBystanders(period, written)))
@@ -72,42 +90,45 @@ function withoutPolling(period: Period): Period {
   return period.length > statementsMax && rest.length < period.length / 2 ? rest : period;
 }
 
-const writtenTable =
-  /\b(?:insert into|(?<!do |for |key )update|delete from|merge into) (?:"?\w+"?\.)?"?(\w+)/i;
+const writtenIn = (period: Period): string[] => [...new Set(period.flatMap(({ writes }) => writes))];
 
-const tableWrittenBy = ({ text }: StatementEvent): string | undefined =>
-  writtenTable.exec(text)?.[1]?.toLowerCase();
+/** `db/*` stands for anything on that machine. */
+const covers = (name: string, other: string): boolean =>
+  name === other || (name.endsWith('/*') && other.startsWith(name.slice(0, -1)));
 
-const tablesWrittenIn = (period: Period): Set<string> =>
-  new Set(period.flatMap((statement) => tableWrittenBy(statement) ?? []));
+const overlap = (names: readonly string[], others: readonly string[]): boolean =>
+  names.some((name) => others.some((other) => covers(name, other) || covers(other, name)));
 
-/** The index of the first statement that writes a table which another connection has written; -1 if there is none. */
+/** The statements of some operations, and those of no operation that conflict with them. */
+export function statementsOf(operations: ReadonlySet<string | undefined>, sent: Period): StatementEvent[] {
+  const isOwn = ({ task: { operation } }: StatementEvent) =>
+    operation !== undefined && operations.has(operation);
+  const own = sent.filter(isOwn);
+  if (own.length === 0) return sent.filter(({ task }) => task.operation === undefined);
+  const [read, written] = [own.flatMap(({ reads }) => reads), writtenIn(own)];
+  const conflicts = ({ reads, writes }: StatementEvent) =>
+    overlap(writes, read) || overlap([...reads, ...writes], written);
+  return sent.filter((event) => isOwn(event) || (event.task.operation === undefined && conflicts(event)));
+}
+
+/** The index of the first statement that writes what someone else has written; -1 if there is none. */
 function conflictIn(period: Period): number {
-  const tables = period.map(tableWrittenBy);
-  return period.findIndex(({ connection }, at) =>
-    tables
+  const ownerOf = ({ task, connection }: StatementEvent) => task.operation ?? connection;
+  return period.findIndex((event, at) =>
+    period
       .slice(0, at)
-      .some(
-        (table, before) =>
-          table !== undefined && table === tables[at] && period[before]!.connection !== connection,
-      ),
+      .some((before) => ownerOf(before) !== ownerOf(event) && overlap(before.writes, event.writes)),
   );
 }
 
-/** Leaves out the plain queries of tables that nobody writes, such as those that look up the user of a request. */
-function withoutBystanders(period: Period, writtenAtAll: ReadonlySet<string>): Period {
-  const writtenHere = tablesWrittenIn(period);
-  const written = writtenHere.size > 0 ? writtenHere : writtenAtAll;
-  const isBystander = ({ text, stage, isError }: StatementEvent) =>
-    /^select .* from /i.test(text) &&
-    !/ for (no key |key )?(update|share)\b|advisory|…$/i.test(text) &&
-    !text
-      .toLowerCase()
-      .split(/\W+/)
-      .some((word) => written.has(word)) &&
-    stage === 'done' &&
-    isError !== true;
-  return period.filter((statement) => written.size === 0 || !isBystander(statement));
+/** Leaves out the reads of what nobody writes, such as those that look up the user of a request, unless someone has waited for a lock there. */
+function withoutBystanders(period: Period, writtenAtAll: readonly string[]): Period {
+  const writtenHere = writtenIn(period);
+  const written = writtenHere.length > 0 ? writtenHere : writtenAtAll;
+  const contested = [...written, ...period.flatMap(({ stage, reads }) => (stage === 'wait' ? reads : []))];
+  const isBystander = ({ reads, writes, isError }: StatementEvent) =>
+    reads.length > 0 && writes.length === 0 && !overlap(reads, contested) && isError !== true;
+  return period.filter((statement) => written.length === 0 || !isBystander(statement));
 }
 
 const isFault = ({ step }: Candidate): boolean =>
@@ -116,9 +137,20 @@ const isFault = ({ step }: Candidate): boolean =>
 /** If a connection polls, keeps only the last time that it got the same answer. */
 function withoutRepetitions(events: readonly StatementEvent[]): StatementEvent[] {
   const following = new Map<string, string>();
-  const isRepeated = ({ host, connection, stage, text, parameters, result, isError }: StatementEvent) => {
+  const isRepeated = ({
+    host,
+    connection,
+    stage,
+    text,
+    parameters,
+    result,
+    isError,
+    writes,
+  }: StatementEvent) => {
     const [key, content] = [`${host} ${connection} ${stage}`, JSON.stringify([text, parameters, result])];
-    const isSame = following.get(key) === content && (isError === true || !writes.test(text));
+    // A repeated write may be the very bug.
+    const isWrite = writes.some((name) => !name.endsWith('/*'));
+    const isSame = following.get(key) === content && (isError === true || !isWrite);
     following.set(key, content);
     return isSame;
   };
@@ -127,6 +159,3 @@ function withoutRepetitions(events: readonly StatementEvent[]): StatementEvent[]
     .filter((event) => !isRepeated(event))
     .reverse();
 }
-
-/** Matches statements that write. They are never left out as repetitions, because a repeated write may be the very bug. */
-const writes = /^(insert|update|delete|merge|set|[lr]push|xadd|publish)\b/i;

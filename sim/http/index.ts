@@ -1,10 +1,12 @@
 /** What HTTP adds to a catalogue. Nothing that this module imports needs Node. */
+
 import { answersRequests, shutsDownGracefully } from './checks.ts';
+import { returnsConnections } from './leaks.ts';
 import { balancerKind, mockKind } from './servers/notation.ts';
 import { createHttpWorkload } from './workload/workload.ts';
 
 export { patientAnswers } from './checks.ts';
 
 export const httpWorkload = createHttpWorkload();
-export const httpChecks = [answersRequests, shutsDownGracefully];
+export const httpChecks = [returnsConnections, answersRequests, shutsDownGracefully];
 export const httpMachineKinds = [balancerKind, mockKind];

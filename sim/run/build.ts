@@ -177,6 +177,7 @@ export function finishedRun(run: Run): FinishedRun {
     history: run.recorder.history(),
     faultTimeline: { faults: [...faults, ...run.world.disturbances.periods], endUs },
     shutdowns: run.world.machines.some(({ shutdowns }) => shutdowns.length > 0) ? shutdownsOf(run) : [],
+    keptConnections: run.world.machines.flatMap(({ service }) => service?.keptConnections() ?? []),
     workload,
     model: model === undefined || model === selfModel ? undefined : entryOf('model', catalogue.models, model),
     ...(core && { healed: new Set(core.map(({ id }) => id)) }),

@@ -250,9 +250,10 @@ export class CheckRunner {
   #liveness(): LivenessCheck[] {
     return this.#scenario.checks.flatMap(({ name, options: { grace = 0 } }) => {
       const check = this.#check(name);
-      if ((check.kind !== 'eventually' && check.kind !== 'finally') || this.#isWaived(check)) return [];
+      const kind = check.kind === 'history' && Number(grace) > 0 ? 'finally' : check.kind;
+      if ((kind !== 'eventually' && kind !== 'finally') || this.#isWaived(check)) return [];
       if (check.needsQuiet) return [];
-      return [{ name, kind: check.kind, graceUs: Number(grace) * 1000 }];
+      return [{ name, kind, graceUs: Number(grace) * 1000 }];
     });
   }
 
@@ -320,7 +321,7 @@ export class CheckRunner {
 /** Whether a check asks for something to happen in time, which it need not while all servers restart. */
 function isAboutTime({ kind, options = {}, needsLoad = false }: Check): boolean {
   if (kind === 'always') return 'within' in options;
-  return kind === 'history' ? needsLoad : kind !== 'sometimes';
+  return kind === 'history' ? needsLoad || 'grace' in options : kind !== 'sometimes';
 }
 
 const readState = Symbol('read state');

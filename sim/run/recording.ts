@@ -1,10 +1,12 @@
 /** Collects `Outcome.record`: the trace, and how the exposed states and the files of machines change. */
+
 import type { HostId } from '../../protocols/host.ts';
 import type { StoredFiles } from '../world/disk.ts';
 import type { TraceEvent } from '../world/events.ts';
 import type { Faults } from '../world/faults/faults.ts';
 import type { Machine } from '../world/machine.ts';
 import type { World } from '../world/world.ts';
+import { attributed } from './attribution.ts';
 import { toJson } from './exposed.ts';
 import type { FileState, MachineState, RunRecord, StateChange } from './outcome.ts';
 import { Sketchbook } from './sketchbook.ts';
@@ -54,7 +56,7 @@ export class Recording {
     known: Pick<RunRecord, 'history' | 'readBack' | 'settings' | 'phases' | 'checks' | 'core'>,
   ): RunRecord {
     return {
-      trace: this.trace,
+      trace: attributed(this.trace, known.history),
       ...known,
       tape: world.choices.tape(),
       faults: started.map(({ line }) => line),

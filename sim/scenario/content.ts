@@ -17,6 +17,7 @@ import type {
   OperationTraits,
   Verdict,
 } from '../check/index.ts';
+import type { KeptConnection } from '../world/accesses.ts';
 import type { Shutdown } from '../world/shutdown.ts';
 import type { MachineKind } from './machines/kind.ts';
 import type { Issue, Path } from './problem.ts';
@@ -177,7 +178,7 @@ interface CheckInfo {
   readonly about: string;
   /**
    * One called `within` is a bound of time; scenarios in which it cannot pass are rejected. One called `grace` says for how long the
-   * run is extended while a check of the kind `eventually` or `finally` does not pass.
+   * run is extended while a check of the kind `eventually`, `finally` or `history` does not pass.
    */
   readonly options?: OptionTable;
   /** What options of any other name are. */
@@ -222,6 +223,8 @@ export interface FinishedRun {
   readonly faultTimeline: FaultTimeline;
   /** The orderly stops of ordinary programs. `isDisturbed`: another fault may have delayed its requests. */
   readonly shutdowns?: readonly (Shutdown & { readonly isDisturbed: boolean })[];
+  /** The connections to services that requests have kept after their response. */
+  readonly keptConnections?: readonly KeptConnection[];
   /** What the clients have done. */
   readonly workload?: Workload;
   /** The model of the workload, if it has one. */

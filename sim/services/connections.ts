@@ -9,6 +9,8 @@ import { ConnectionObserver, type ObservedServer } from './observer.ts';
 export interface Wiring extends ObservedServer {
   readonly server: Server;
   readonly spec: ServiceSpec;
+  /** Those of all connections of the run so far. */
+  readonly observers: ConnectionObserver[];
   /**
    * Runs a task that calls the server; every call must happen in one. Afterwards the server's next deadline is
    * scheduled. A `ServiceError` ends the run.
@@ -31,6 +33,7 @@ export function acceptClient(wiring: Wiring, socket: StreamSocket, number: numbe
   const client = host.sockets.nameOf(socket.remote.address) ?? socket.remote.address;
   const isObserved = world.isTraced || world.accesses.isFollowing;
   const observer = isObserved ? new ConnectionObserver(wiring, socket, client, number) : undefined;
+  if (observer !== undefined) wiring.observers.push(observer);
   const peer = peerOf(socket);
   let connection: ServerConnection | undefined;
   let isBusy = false;

@@ -109,7 +109,21 @@ export interface StatementListener {
   committed(effect: Effect): void;
 }
 
+export interface SentStatement {
+  readonly statement: Pick<Statement, 'text' | 'parameters'>;
+  readonly effect: Effect;
+}
+
+export interface SessionState {
+  readonly isInTransaction: boolean;
+  /** Whether the client has asked for notifications, for which it must keep the connection. */
+  readonly isListening: boolean;
+  /** The first statement that has no result yet. */
+  readonly running: SentStatement | undefined;
+}
+
 export interface Decoder {
+  readonly session: SessionState;
   fromClient(bytes: Uint8Array): void;
   fromServer(bytes: Uint8Array): void;
   /** Called when the server has done what it can for now, so any statement without a result is waiting. */

@@ -1,7 +1,9 @@
 /** A server as the program of a simulated machine: its clocks, sockets, disk and faults are those of the machine. */
+
 import type { Host, Timer } from '../../protocols/host.ts';
 import { refuse } from '../guards/unsupported.ts';
 import type { ServiceSpec } from '../scenario/machines/spec.ts';
+import type { KeptConnection } from '../world/accesses.ts';
 import type { SimulatedDisk } from '../world/host-disk.ts';
 import type { Machine } from '../world/machine.ts';
 import type { ProcessHost } from '../world/process-host.ts';
@@ -12,6 +14,7 @@ import type { ServiceProgram, World } from '../world/world.ts';
 import { acceptClient, dial, serviceTimeUs, type Wiring } from './connections.ts';
 import { type Dialect, QueryError } from './dialect.ts';
 import { type Instance, type Server, type ServerEnvironment, ServiceError, ServiceLimit } from './engine.ts';
+import { keptAmong, traceUnanswered } from './open-connections.ts';
 import { ServiceSession } from './session.ts';
 
 /** Everything that is the same in all runs. */
@@ -64,6 +67,7 @@ class ServiceMachine implements Service {
   /** How many calls of the server are under way. */
   #depth = 0;
   #connections = 0;
+  readonly #observers: Wiring['observers'] = [];
   /** The idle sessions that `query` can use again, and (below) the session of `queryNow`. */
   #idle: ServiceSession[] = [];
   #immediate: ServiceSession | undefined;
@@ -74,6 +78,7 @@ class ServiceMachine implements Service {
     this.#plan = plan;
     this.#machine = machine;
     this.#world = world;
+    world.cleanUps.push(() => traceUnanswered(this.#observers, machine.id, world));
   }
 
   get isAvailable(): boolean {
@@ -96,6 +101,7 @@ class ServiceMachine implements Service {
         server,
         spec,
         dialect,
+        observers: this.#observers,
         lastChange: { atUs: 0 },
         world: this.#world,
         drive: (task) => this.#drive(task),
@@ -162,6 +168,10 @@ class ServiceMachine implements Service {
   async advanceSequences(count: number): Promise<void> {
     const statement = this.#plan.dialect.advanceSequences?.(count);
     if (statement !== undefined) await this.query(statement).catch(() => {});
+  }
+
+  keptConnections(): KeptConnection[] {
+    return keptAmong(this.#observers, this.#machine.id, this.#world);
   }
 
   ended(): void {

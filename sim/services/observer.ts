@@ -1,9 +1,17 @@
 /** Reports the statements of one connection: as accesses, and in the trace. */
-import type { Access, Origin } from '../world/accesses.ts';
+import { type Access, factsOf, type Origin } from '../world/accesses.ts';
 import type { ProcessHost } from '../world/process-host.ts';
 import type { StreamSocket } from '../world/sockets/api.ts';
 import type { World } from '../world/world.ts';
-import type { Decoder, Dialect, Effect, Statement, StatementListener } from './dialect.ts';
+import type {
+  Decoder,
+  Dialect,
+  Effect,
+  SentStatement,
+  SessionState,
+  Statement,
+  StatementListener,
+} from './dialect.ts';
 import { Origins } from './origin.ts';
 
 export interface ObservedServer {
@@ -16,10 +24,12 @@ export interface ObservedServer {
 
 export class ConnectionObserver implements StatementListener {
   readonly isDetailed: boolean;
+  readonly socket: StreamSocket;
+  readonly client: string;
+  readonly number: number;
+  /** The last statement that was carried out. */
+  last: SentStatement | undefined;
   readonly #server: ObservedServer;
-  readonly #socket: StreamSocket;
-  readonly #client: string;
-  readonly #number: number;
   readonly #origins: Origins;
   readonly #decoder: Decoder;
   readonly #accesses = new WeakMap<Effect, Access>();
@@ -31,11 +41,21 @@ export class ConnectionObserver implements StatementListener {
   constructor(server: ObservedServer, socket: StreamSocket, client: string, number: number) {
     this.isDetailed = server.world.isTraced;
     this.#server = server;
-    this.#socket = socket;
-    this.#client = client;
-    this.#number = number;
+    this.socket = socket;
+    this.client = client;
+    this.number = number;
     this.#origins = new Origins(socket.peerNotes.writes, { task: server.world.accesses.background });
     this.#decoder = server.dialect.decoder(this);
+  }
+
+  get session(): SessionState {
+    return this.#decoder.session;
+  }
+
+  /** The first statement whose result the client lacks. Only for the end of a run, because it decodes what has not arrived. */
+  unanswered(): SentStatement | undefined {
+    for (const bytes of this.#origins.missing()) this.fromClient(bytes);
+    return this.session.running ?? (this.socket.isSending ? this.last : undefined);
   }
 
   fromClient(bytes: Uint8Array): void {
@@ -47,7 +67,7 @@ export class ConnectionObserver implements StatementListener {
   fromServer(bytes: Uint8Array): void {
     this.#decoder.fromServer(bytes);
     for (const { access, offset } of this.#done.splice(0))
-      this.#server.world.accesses.add(access, this.#socket.resultAt(offset));
+      this.#server.world.accesses.add(access, this.socket.resultAt(offset));
   }
 
   settled(): void {
@@ -64,7 +84,7 @@ export class ConnectionObserver implements StatementListener {
     const named = (name: string) => `${host.id}/${name}`;
     const access: Access = {
       task: origin.task,
-      host: this.#client,
+      host: this.client,
       reads: footprint.reads.map(named),
       writes: footprint.writes.map(named),
       atUs: world.nowUs,
@@ -74,6 +94,7 @@ export class ConnectionObserver implements StatementListener {
     };
     if (this.isDetailed) this.#trace(statement, effect, access);
     if (offset === undefined) return;
+    this.last = { statement, effect };
     this.#accesses.set(effect, access);
     this.#done.push({ access, offset });
   }
@@ -83,26 +104,20 @@ export class ConnectionObserver implements StatementListener {
     if (access !== undefined) access.committedUs = this.#server.world.nowUs;
   }
 
-  #trace(
-    statement: Statement,
-    { origin, isCommit, hasChanged }: Effect,
-    { task, reads, writes }: Access,
-  ): void {
+  #trace(statement: Statement, { origin, isCommit, hasChanged }: Effect, { reads, writes }: Access): void {
     const { host, world, lastChange } = this.#server;
     const startUs = this.#startUs;
     const isDone = statement.stage === 'done';
     const overlaps = isDone && isCommit === undefined && startUs !== undefined && lastChange.atUs > startUs;
-    const callers = origin.callers?.() ?? [];
-    world.trace('statement', world.indexOf(host.id), () => ({
-      client: this.#client,
-      connection: this.#number,
+    world.traceStatement(host.id, {
+      client: this.client,
+      connection: this.number,
       ...statement,
-      task,
+      ...factsOf(origin),
       reads,
       writes,
       ...(overlaps && { overlapsFromUs: startUs }),
-      ...(callers[0] !== undefined && { where: callers[0], callers }),
-    }));
+    });
     if (hasChanged || isCommit) lastChange.atUs = world.nowUs;
     this.#startUs = isDone ? world.nowUs : undefined;
   }

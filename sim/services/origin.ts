@@ -30,6 +30,11 @@ export class Origins {
     }
   }
 
+  /** In a recorded run, the writes of which nothing has arrived. Empty if one has arrived in part, because they could not be decoded. */
+  missing(): Uint8Array[] {
+    return this.#writes[0]?.offset === this.#offset ? this.#writes.flatMap(({ bytes }) => bytes ?? []) : [];
+  }
+
   /** The origin of a statement in the current piece. Claims that it has overtaken are for statements that were never sent. */
   take(key?: string): Origin {
     const at = key === undefined ? -1 : this.#claims.findIndex((claim) => claim.key() === key);

@@ -14,9 +14,14 @@ export interface Origin {
   readonly task: Task;
   /** The lines of the user's code that have led to it, innermost first: `api.ts:12`. Only in recorded runs. */
   readonly callers?: () => string[];
+  /** The statement that it is about, if that is known before it is sent. */
+  readonly sql?: string | undefined;
   /** The statements that a database driver has collected for its next write. */
   readonly batch?: Claim[] | undefined;
 }
+
+/** What the trace says about an origin. */
+export const factsOf = ({ task, callers }: Origin) => ({ task, callers: callers?.() ?? [] });
 
 /** Says whose statement a driver is about to send among those of others. */
 export interface Claim {
@@ -30,11 +35,15 @@ export interface NotedWrite {
   readonly offset: number;
   readonly origin: Origin;
   readonly claims: readonly Claim[] | undefined;
+  /** Only in recorded runs, which note every write. */
+  readonly bytes: Uint8Array | undefined;
 }
 
 /** An HTTP request, as its receiver learns of it beside the bytes. */
 export interface Call {
   readonly operation: string | undefined;
+  /** Absent unless a program has sent it. */
+  readonly sender?: { readonly host: HostId; readonly origin: Origin };
 }
 
 /** What one end of a connection tells the simulator at the other end. Programs cannot see it, and it is no part of the run. */
@@ -42,6 +51,50 @@ export interface SocketNotes {
   readonly writes: NotedWrite[];
   /** The latest request. */
   call?: Call | undefined;
+  /** Who has taken the connection from its pool, until it is returned. */
+  borrower?: Task | undefined;
+}
+
+/** A connection that is still borrowed, or in a transaction, although its request has been answered. */
+export interface KeptConnection {
+  /** The machine of the program, and (below) that of the database. */
+  readonly host: string;
+  readonly service: string;
+  /** Such as `POST /orders`, and (below) the id of its operation. */
+  readonly request: string;
+  readonly operation: string;
+  /** When the request was answered. */
+  readonly sinceUs: number;
+  readonly isInTransaction: boolean;
+  /** The last one that the request has sent on the connection. */
+  readonly statement: { readonly text: string; readonly kind: string } | undefined;
+}
+
+/** A connection that a program has opened. */
+export interface Dialled {
+  readonly host: HostId;
+  readonly socket: NotedSocket;
+  /** `isAnswered`: something has arrived since. */
+  lastWrite?: { readonly origin: Origin; readonly atUs: number; isAnswered: boolean };
+}
+
+/** What the simulator knows about one end of a connection, beyond what its program can. */
+export interface NotedSocket {
+  /** The index of the machine at the other end. */
+  readonly to: number;
+  /** On whose behalf this end writes, and (below) the other end, once they are connected. */
+  readonly notes: SocketNotes;
+  readonly peerNotes: SocketNotes;
+  /** Whether a write would fail. */
+  readonly isBroken: boolean;
+  /** Whether something that this end has written is not known to have arrived. */
+  readonly isSending: boolean;
+  /** Whether both ends are open, and have read all that the other one has written. */
+  readonly isIdle: boolean;
+  /** Whether the other machine no longer knows of the connection. */
+  readonly isForgotten: boolean;
+  /** Control over what this end writes from a position in its stream on; by default, over what it writes next. */
+  resultAt(offset?: number): PendingResult;
 }
 
 /** An SQL statement, a Redis command, a file operation or an outgoing call that has been carried out. */
@@ -49,7 +102,7 @@ export interface Access {
   readonly task: Task;
   /** The machine of the program. */
   readonly host: HostId;
-  /** The tables, keys, files or machines that it reads. Names begin with the machine that holds them: `db/account`. */
+  /** The tables, keys, files or machines that it reads. Names begin with the machine that holds them: `db/account`, or `shared/data/a` on a shared disk. `db/*` is anything there. */
   readonly reads: readonly string[];
   /** Those that it asks to change, whether or not it did. */
   readonly writes: readonly string[];
@@ -86,6 +139,8 @@ export class Accesses {
   readonly answeredUs = new Map<string, number>();
   /** The task of all that no request has caused. */
   readonly background: Task = { name: 'background' };
+  /** Only in recorded runs. */
+  readonly dialled: Dialled[] = [];
   readonly #listeners: AccessListener[] = [];
 
   subscribe(listener: AccessListener): void {

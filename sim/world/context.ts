@@ -90,6 +90,7 @@ export interface MachineContext {
   readonly id: HostId;
   readonly clock: MachineClock;
   readonly files: StoredFiles;
+  readonly sharesDisk: boolean;
   readonly output: ProgramOutput;
   readonly listened: ListeningPlace[];
   /** The disk faults in force. */

@@ -34,24 +34,12 @@ export interface PacketFacts extends Partial<SocketFacts> {
   readonly dueUs?: number;
 }
 
-/** Who has asked for an access, and what it touches. */
-export interface AccessFacts {
-  readonly task: Task;
-  /** Tables, keys, files or machines, as in `Access`. */
-  readonly reads: readonly string[];
-  readonly writes: readonly string[];
-  /** The line of the program that has asked for it, if that is known: `api.ts:12`. In a recording, it is the first that is no shared helper. */
-  readonly where?: string;
-  /** The lines of the user's code that have led to it, innermost first. */
-  readonly callers?: readonly string[];
-}
-
-/** An SQL statement or a Redis command, as the server saw it. */
-export interface StatementFacts extends AccessFacts {
+/** An SQL statement or a Redis command, as the server saw it; or a file operation or an outgoing call of a request. */
+export interface StatementFacts {
   /** The machine that has sent the statement. */
   readonly client: HostId;
-  /** Numbers the connections of the service from 1. */
-  readonly connection: number;
+  /** Numbers the connections of the service from 1. Absent for files and calls, and if the service has not accepted the connection. */
+  readonly connection?: number;
   /** `wait`: the statement has to wait, for example for a lock. It appears again when it is done. */
   readonly stage: 'wait' | 'done';
   readonly text: string;
@@ -61,6 +49,19 @@ export interface StatementFacts extends AccessFacts {
   readonly isError?: true;
   /** When the statement began, if it did not have to wait and another connection has written or committed since. */
   readonly overlapsFromUs?: number;
+  /** Set if a request still waits for the result when the run ends. `isForgotten`: the service no longer knows of the connection. */
+  readonly unanswered?: { readonly sinceUs: number; readonly isForgotten: boolean };
+  /** The tables, keys, files or machines that it reads, and (below) those that it asks to change: `db/account`. */
+  readonly reads: readonly string[];
+  readonly writes: readonly string[];
+  /** The request or the background work that has caused it. */
+  readonly task: Task;
+  /** The client behind that request, and the name that the scenario gives it. */
+  readonly request?: { readonly client: HostId; readonly name: string };
+  /** The lines of the user's code that have led to it, innermost first. */
+  readonly callers?: readonly string[];
+  /** The first of them that is not a shared helper: `api.ts:12`. */
+  readonly where?: string;
 }
 
 /** How many unsynced writes to a file a power loss has undone. */
@@ -88,7 +89,7 @@ interface HostEvents {
   readonly resume: { readonly events: number };
   /** The program called `host.log(name, fields)`. The name starts with the names of its mounts. */
   readonly log: { readonly name: string; readonly fields: Readonly<Record<string, unknown>> };
-  /** The machine is a service, and has run a statement. */
+  /** The machine has carried out a statement, a file operation or a call. */
   readonly statement: StatementFacts;
   readonly timer: object;
   readonly timeout: object;

@@ -71,6 +71,10 @@ class SimulatedHost<W extends Wire> implements Host<W>, Omit<ProcessHost, keyof 
     return this.#incarnation.ended;
   }
 
+  get diskName(): string {
+    return this.#incarnation.machine.sharesDisk ? 'shared' : this.id;
+  }
+
   get boot(): number {
     return this.#incarnation.number;
   }

@@ -75,7 +75,7 @@ export class Machine implements MachineContext {
   mayDefer = false;
 
   readonly #program: AnyProgram;
-  readonly #sharesDisk: boolean;
+  readonly sharesDisk: boolean;
   readonly #tieLabel: string;
   readonly #tieHash: number;
   /** The boot by the supervisor, while the program is halted. */
@@ -102,7 +102,7 @@ export class Machine implements MachineContext {
   ) {
     this.world = world;
     this.files = sharedFiles ?? new StoredFiles(world.diskTraits);
-    this.#sharesDisk = sharedFiles !== undefined;
+    this.sharesDisk = sharedFiles !== undefined;
     this.index = index;
     this.id = id;
     this.#program = program;
@@ -162,7 +162,7 @@ export class Machine implements MachineContext {
    * @returns how many unsynced changes the disk lost
    */
   kill(wanted: Storage): number {
-    const storage = this.#sharesDisk ? 'keep' : wanted;
+    const storage = this.sharesDisk ? 'keep' : wanted;
     if (this.incarnation === undefined && !this.isHalted) return 0;
     this.#cancelRestart();
     this.kills += 1;

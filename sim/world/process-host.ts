@@ -1,7 +1,9 @@
 /** What a simulated operating system process needs besides a `Host`: it ends by itself, and has sockets and an output. */
+
 import type { Host } from '../../protocols/host.ts';
 import type { Accesses } from './accesses.ts';
 import type { Disturbances } from './disturbances.ts';
+import type { StatementFacts } from './events.ts';
 import type { ShutdownPolicy } from './shutdown.ts';
 import type { Sockets } from './sockets/api.ts';
 import type { Ready } from './stall-order.ts';
@@ -16,11 +18,15 @@ export interface SharedRunState {
   readonly nowUs: number;
   /** Whether someone looks at the trace. The run must be the same either way. */
   readonly isTraced: boolean;
+  /** Adds what a machine has carried out to the trace. No fault can wait for it, so it changes no run. */
+  traceStatement(host: string, facts: StatementFacts): void;
 }
 
 export interface ProcessHost extends Host<never> {
   readonly run: SharedRunState;
   readonly sockets: Sockets;
+  /** What the names of its files begin with in accesses. */
+  readonly diskName: string;
   /** Resolves when the program ends, in whatever way. */
   readonly ended: Promise<void>;
   /** Counts the programs that the machine has started, from 1. */

@@ -1,4 +1,5 @@
 /** A machine whose program is a database server that lives outside the simulator. `sim/services` implements it. */
+import type { KeptConnection } from './accesses.ts';
 import type { Storage } from './spec.ts';
 
 /**
@@ -31,6 +32,8 @@ export interface Service {
   readonly hasSequences: boolean;
   /** Makes each sequence skip this many numbers. Does nothing if the server has none or refuses, as a replica does. */
   advanceSequences(count: number): Promise<void>;
+  /** Empty unless requests are followed. */
+  keptConnections(): KeptConnection[];
   /** The program of the machine has ended. */
   ended(): void;
   /** @returns how many unsynced changes were lost */

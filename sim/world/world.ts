@@ -503,6 +503,10 @@ export class World implements WorldContext, NetworkContext, EventHandler {
     this.#record(type, index, fields);
   }
 
+  traceStatement(host: HostId, facts: HostEventFields<'statement'>): void {
+    this.#record('statement', this.indexOf(host), () => facts);
+  }
+
   /** Logs each line of a text for the machine that is running; false if none is. No fault can wait for it, so it changes no run. */
   print(text: () => string): boolean {
     if (this.#current < 0) return false;

@@ -1,15 +1,30 @@
 /** Which statements explain a race, and how they are shortened. */
+
 import { expect, test } from 'vitest';
 import { briefly } from '../../reports/words/statements.ts';
-import { statementsOfRace } from '../../sim/explain/statements.ts';
+import { statementsOf, statementsOfRace } from '../../sim/explain/statements.ts';
 import type { TraceEventOf } from '../../sim/index.ts';
+import { attributed } from '../../sim/run/attribution.ts';
+import { footprintOf, loadParser } from '../../sim/services/postgres/footprint.ts';
 
-/** Each line begins with the number of its connection. */
+await loadParser();
+
+/** Each line begins with the number of its connection and its operation. 0 is background work. */
 const period = (...lines: string[]) =>
-  lines.map(
-    (line) =>
-      ({ connection: Number(line[0]), text: line.slice(2), stage: 'done' }) as TraceEventOf<'statement'>,
-  );
+  lines.map((line) => {
+    const [connection, text] = [Number(line[0]), line.slice(2)];
+    const { reads, writes } = footprintOf(text);
+    const task = { operation: connection === 0 ? undefined : line[0] };
+    return {
+      type: 'statement',
+      connection,
+      text,
+      stage: 'done',
+      reads,
+      writes,
+      task,
+    } as TraceEventOf<'statement'>;
+  });
 
 const shown = (periods: string[][], endsWrongly: boolean) =>
   statementsOfRace(
@@ -36,6 +51,24 @@ test('of a long period, what leads to the conflict is kept', () => {
 
 test('a wrong final state is explained by the period with a conflict', () => {
   expect(shown([race, ['1 insert into notes default values', '2 select * from notes']], false)).toEqual(race);
+});
+
+test('a race shows its own requests, and the background work on their data', () => {
+  const sent = period('1 select * from a', '0 delete from a', '0 delete from b', '2 delete from a');
+  expect(statementsOf(new Set(['1']), sent)).toEqual(sent.slice(0, 2));
+});
+
+test('a line is passed over if what it sends depends on its caller', () => {
+  const linesOf = (...sent: [text: string, ...callers: string[]][]) =>
+    attributed(
+      sent.map(([text, ...callers]) => ({ ...period(`1 ${text}`)[0]!, callers })),
+      [],
+    )
+      .map((event) => (event as TraceEventOf<'statement'>).where)
+      .join(' ');
+  expect(linesOf(['select 1', 'helper', 'a', 'router'], ['select 2', 'helper', 'b', 'router'])).toBe('a b');
+  expect(linesOf(['select 1', 'find', 'a'], ['select 1', 'find', 'b'])).toBe('find find');
+  expect(linesOf(['begin', 'save', 'a'], ['commit', 'save', 'a'])).toBe('save save');
 });
 
 test('generated SQL loses its quotes and its list of columns, but no text', () => {

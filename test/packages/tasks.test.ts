@@ -26,7 +26,7 @@ describe.skipIf(!hasPackages || !hasServers)(`tasks (${withoutPackages}; ${witho
         api: { run: inPackages('clients/owners.js'), args: [name] },
       },
       workload: { clients: 5, rate: 100, requests: { ask: 'POST http://api/{client} {}' } },
-      duration: '400ms',
+      duration: '150ms',
       recovery: '100ms',
     });
     const { trace, world, log, outcome } = await run({ record: true });
@@ -41,6 +41,8 @@ describe.skipIf(!hasPackages || !hasServers)(`tasks (${withoutPackages}; ${witho
       expect([own.length, ...new Set(named)]).toEqual([count, operation[1]]);
       expect(own[0]!.where).toContain('owners.js');
     }
+    // The others are built on these.
+    if (!['pg', 'postgres', 'ioredis', 'redis'].includes(name)) return;
     expect((await run()).log).toEqual(log);
     const unfollowed = await run({
       prepare: ({ accesses }) => Object.assign(accesses, { isFollowing: false }),

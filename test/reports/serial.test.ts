@@ -18,6 +18,7 @@ const booking = (client: number): Call => {
       client: `c${client}`,
       f: 'book',
       title,
+      value: { label: `c${client}.1` },
       type: 'ok',
       answer: { kind: 'success', label: '201' },
       ...times,
@@ -53,6 +54,9 @@ test('says who collided, with their statements side by side and the serial order
   const trace = statements.map(([connection, text, result, line], seq) => ({
     ...{ seq, event: seq, cause: -1, atUs: 2_000 + 1_000 * seq, type: 'statement', stage: 'done' },
     ...{ host: 'db', client: 'api', connection, text, result, where: `api.ts:${line}` },
+    ...{ reads: ['db/booking'], writes: line === 13 ? ['db/booking'] : [] },
+    task: { name: 'POST /bookings', operation: `c${connection}.1` },
+    request: { client: `c${connection}`, name: 'book' },
   }));
   const record = {
     trace,
@@ -71,7 +75,7 @@ test('says who collided, with their statements side by side and the serial order
   const lines = counterexampleLines(counterexample, violations[0], { ...plainStyle, columns: 90 });
   expect([violationText(violations[0]!), ...lines].join('\n')).toMatchInlineSnapshot(`
     "serial equivalence: c1's and c2's "book" both got 201; one at a time, the second gets 409
-              api on db#1                            │ api on db#2
+              c1's "book", api on db#1               │ c2's "book", api on db#2
       0.002s  select count(*) from booking → (count: │
                 0) (api.ts:12)                       │
       0.003s                                         │ select count(*) from booking → (count:

@@ -1,5 +1,7 @@
 /** A mock of an outside HTTP API. It records the calls that take effect, and is as unreliable as the scenario says. */
+
 import type http from 'node:http';
+import { callReporter } from '../../process/tasks/calls.ts';
 import type { RecordedCall } from '../../scenario/content.ts';
 import type { ProcessHost } from '../../world/process-host.ts';
 import { modulesOn } from '../client/on-machine.ts';
@@ -45,15 +47,16 @@ class Mock {
     serve(this.#http, (...exchange) => this.#handle(...exchange)).listen(this.#spec.port, '0.0.0.0');
   }
 
-  #handle(
-    { method = '', url = '', headers }: http.IncomingMessage,
-    bytes: Buffer,
-    response: http.ServerResponse,
-  ) {
+  #handle(request: http.IncomingMessage, bytes: Buffer, response: http.ServerResponse) {
     const host = this.#host;
+    const { method = '', url = '', headers } = request;
     const { disturbances } = host.run;
+    const { effects, responses } = this.#records;
+    const effectsBefore = effects.length;
+    const report = (status?: number) => callReporter(host, request)(status, effects.length > effectsBefore);
     const respond = (status: number, json: unknown) => {
       host.log('http/request', { method, url, status });
+      report(status);
       answer(response, status, json);
     };
     const found = findRoute(this.#spec.routes, method, url.split('?')[0]!);
@@ -62,7 +65,6 @@ class Mock {
       disturbances.begin(0);
       return respond(503, { error: 'try again later' });
     }
-    const { responses } = this.#records;
     const key = headers['idempotency-key'] && `${method} ${url} ${headers['idempotency-key']}`;
     const call = { method, path: url, body: parseBody(bytes.toString(), headers['content-type']) };
     const json =
@@ -70,6 +72,7 @@ class Mock {
     if (key) responses.set(key, json);
     if (!this.#strikes('timeout')) return respond(found.route.status, json);
     host.log(`performs ${method} ${url}, but does not respond`);
+    report();
     host.clock.after(disturbances.begin(timeoutMs), () =>
       answer(response, 504, { error: 'gateway timeout' }),
     );

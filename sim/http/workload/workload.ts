@@ -35,7 +35,7 @@ const unconfigured: Workload<ProgramClient> = {
     // Less than the check `progress` allows by default.
     timeout: duration(2000, 'How long a client waits for a response.'),
   },
-  checks: ['requests-answered', 'progress', 'graceful-shutdown'],
+  checks: ['connections-returned', 'requests-answered', 'progress', 'graceful-shutdown'],
   // Long enough for the usual circuit breakers and reconnection delays, which last up to half a minute.
   checkOptions: { ...patientAnswers, progress: { grace: 60_000 } },
   program: () => () => {},
@@ -62,7 +62,7 @@ function configure(
   const serial: SerialSupport<ProgramClient> = {
     consistency: 'relaxed',
     unrecorded: ['headers'],
-    checks: ['requests-answered', 'graceful-shutdown'],
+    checks: ['connections-returned', 'requests-answered', 'graceful-shutdown'],
     program: (context, nextRound) => (host: Host<never>) => {
       const [user, functions] = [userOn(context, host), functionsOf(context)];
       const wait = () => nextRound(host);

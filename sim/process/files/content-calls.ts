@@ -20,7 +20,7 @@ const { COPYFILE_EXCL, COPYFILE_FICLONE_FORCE, O_CREAT, O_EXCL, O_RDONLY, O_TRUN
 export function contentCalls(tree: FileTree, descriptors: Descriptors) {
   function on<T>(fd: number, operation: DiskOperation, syscall: string, run: () => T): Steps<T> {
     checkDescriptor(fd);
-    return step(operation, { syscall }, run);
+    return step(operation, { syscall, openPath: () => descriptors.pathOf(fd) }, run);
   }
 
   function open(path: PathArgument, flags: number, permissions: number): Steps<number> {

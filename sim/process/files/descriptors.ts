@@ -86,6 +86,11 @@ export class Descriptors {
     return open;
   }
 
+  /** Where an open file was last seen. */
+  pathOf(fd: number): string | undefined {
+    return this.#open.get(fd)?.path;
+  }
+
   stat(fd: number): number[] {
     const open = this.entry(fd);
     if (open.path !== '') return this.#tree.stat(open);

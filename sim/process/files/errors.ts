@@ -25,6 +25,8 @@ export interface SystemCall {
   readonly syscall: string;
   readonly path?: string | undefined;
   readonly dest?: string | undefined;
+  /** For a call that reads or changes an open file: its path. Errors do not show it. */
+  readonly openPath?: () => string | undefined;
 }
 
 /** An error like Node's: `ENOENT: no such file or directory, open '/x'`. */

@@ -1,10 +1,12 @@
 /** The modules `fs` and `fs/promises` of a simulated process: Node's own, on bindings for the simulated disk. */
+
 import { constants } from 'node:fs';
 import type { SimulatedDisk } from '../../world/host-disk.ts';
 import type { ProcessHost } from '../../world/process-host.ts';
 import { bindClass, derive, nodeInternals } from '../node-library.ts';
 import type { Project } from '../project.ts';
 import type { Runtime } from '../runtime.ts';
+import { FileAccesses } from './accesses.ts';
 import { decodePath, encoded, type PathArgument } from './arguments.ts';
 import { attributeCalls } from './attribute-calls.ts';
 import { contentCalls } from './content-calls.ts';
@@ -54,7 +56,7 @@ function createBindings(user: FileUser, host: ProcessHost, project: Pick<Project
   const descriptors = new Descriptors(tree, disk.immediate, devicesOf(host, user), caller);
   const awaitDisk: AwaitDisk = (operation, then) =>
     void disk.delay(operation).then(loop.delayed('FSReqCallback', then));
-  const requests = new Requests(disk.immediate, awaitDisk);
+  const requests = new Requests(disk.immediate, awaitDisk, new FileAccesses(host, loop, caller.cwd));
   const content = contentCalls(tree, descriptors);
   const { readWhole, writeWhole, ...contentFunctions } = content;
   const tools: WatchTools = { loop, awaitDisk, ended: host.ended };

@@ -2,6 +2,7 @@
  * Each function of the bindings is written once, as a sequence of steps. A synchronous call takes all steps at once. Any other waits
  * for the disk before each of them, so that other programs can come in between, and a crash, too.
  */
+import type { PendingResult } from '../../world/accesses.ts';
 import type { DiskOperation } from '../../world/disk-faults.ts';
 import type { ImmediateDisk } from '../../world/immediate-disk.ts';
 import { errorFor, type SystemCall } from './errors.ts';
@@ -33,11 +34,20 @@ export class FSReqCallback {
 /** Calls `then` as an event of the process when the disk has had the time for an operation. Until then, the process keeps running. */
 export type AwaitDisk = (operation: DiskOperation, then: () => void) => void;
 
+export interface StepObserver {
+  /** @param failure the error of the step, if it has failed */
+  taken(step: DiskStep, failure: unknown, result: PendingResult): void;
+  /** Returns a function that has a task run as an event of the process. Until then, the process keeps running. */
+  later(task: () => void): () => void;
+}
+
 export class Requests {
+  readonly #observer: StepObserver;
   readonly #disk: ImmediateDisk;
   readonly #awaitDisk: AwaitDisk;
 
-  constructor(disk: ImmediateDisk, awaitDisk: AwaitDisk) {
+  constructor(disk: ImmediateDisk, awaitDisk: AwaitDisk, observer: StepObserver) {
+    this.#observer = observer;
     this.#disk = disk;
     this.#awaitDisk = awaitDisk;
   }
@@ -104,18 +114,30 @@ export class Requests {
       return;
     }
     this.#awaitDisk(next.value.operation, () => {
-      let after: IteratorResult<DiskStep, T>;
+      let holds = 0;
+      let resume = () => {};
+      const hold = () => {
+        let isHeld = true;
+        holds += 1;
+        return () => {
+          if (isHeld && --holds === 0) resume();
+          isHeld = false;
+        };
+      };
+      let goOn: () => void;
       try {
-        after = withoutStacks(() => this.#take(steps, next.value));
+        const after = withoutStacks(() => this.#take(steps, next.value, { hold }));
+        goOn = () => this.#inTime(steps, after, succeed, fail);
       } catch (error) {
-        fail(error);
-        return;
+        goOn = () => fail(error);
       }
-      this.#inTime(steps, after, succeed, fail);
+      if (holds === 0) goOn();
+      else resume = this.#observer.later(goOn);
     });
   }
 
-  #take<T>(steps: Steps<T>, { operation, call, run }: DiskStep): IteratorResult<DiskStep, T> {
+  #take<T>(steps: Steps<T>, taken: DiskStep, pending: PendingResult = {}): IteratorResult<DiskStep, T> {
+    const { operation, call, run } = taken;
     let result: unknown;
     try {
       this.#disk.attempt(operation, call.syscall, call.path ?? '');
@@ -124,8 +146,10 @@ export class Requests {
       const seen = errorFor(error, call);
       // A stack trace has room for few frames, and they should be the program's rather than ours.
       if (seen !== error) Error.captureStackTrace(seen as Error, this.atOnce);
+      this.#observer.taken(taken, seen, pending);
       return steps.throw(seen);
     }
+    this.#observer.taken(taken, undefined, pending);
     return steps.next(result);
   }
 }

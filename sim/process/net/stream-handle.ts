@@ -1,5 +1,5 @@
 /** What the handles of TCP and Unix sockets have in common: a stream of libuv on a socket of the world. */
-import type { Origin } from '../../world/accesses.ts';
+import type { Dialled, Origin } from '../../world/accesses.ts';
 import type { ListeningSocket, SocketErrorCode, StreamSocket } from '../../world/sockets/api.ts';
 import { nodeInternals } from '../node-library.ts';
 import { attempt, LoopHandle, statusOf, UvRequest, type UvStatus } from './system.ts';
@@ -50,6 +50,7 @@ export abstract class StreamHandle extends LoopHandle {
   #shutDown: ((status: UvStatus) => void) | undefined;
   /** Who has last written to a connection that this end has opened. What arrives is taken to be the answer. */
   #asker: Origin | undefined;
+  #dialled: Dialled | undefined;
 
   /** A handle for a connection that this one has accepted. */
   protected abstract newHandle(): StreamHandle;
@@ -96,7 +97,7 @@ export abstract class StreamHandle extends LoopHandle {
     }
     const { streamBaseState, kBytesWritten, kLastWriteWasAsync, kLastWriteErr } = streamBinding();
     let rest = bytes;
-    if (this.#asker !== undefined) this.#noteWrite();
+    if (this.#asker !== undefined) this.#noteWrite(bytes);
     const status =
       this.socket === undefined || this.isClosed
         ? statusOf('EBADF')
@@ -205,13 +206,27 @@ export abstract class StreamHandle extends LoopHandle {
     this.#endWrites(statusOf('ECANCELED'));
   }
 
-  #noteWrite(): void {
-    const origin = this.system.loop.tasks.here();
-    const { task, batch, callers } = origin;
-    const { writes } = this.socket!.notes;
-    if (writes.at(-1)?.origin !== origin || batch !== undefined)
-      writes.push({ offset: this.bytesWritten, origin, claims: batch?.splice(0) });
-    this.#asker = callers === undefined ? origin : { task, batch };
+  #noteWrite(written: Uint8Array): void {
+    const { host, loop } = this.system;
+    const { run } = host;
+    const origin = loop.tasks.here();
+    const { task, batch } = origin;
+    const socket = this.socket!;
+    // The receiver of an HTTP request needs no more than its call.
+    const isNeeded = socket.notes.call === undefined;
+    const { writes } = socket.notes;
+    if (isNeeded && (writes.at(-1)?.origin !== origin || batch !== undefined)) {
+      const bytes = run.isTraced ? new Uint8Array(written) : undefined;
+      writes.push({ offset: this.bytesWritten, origin, claims: batch?.splice(0), bytes });
+    }
+    this.#asker =
+      task === run.accesses.background && batch === undefined ? loop.tasks.background : { task, batch };
+    if (!isNeeded || !run.isTraced) return;
+    if (this.#dialled === undefined) {
+      this.#dialled = { host: host.id, socket };
+      run.accesses.dialled.push(this.#dialled);
+    }
+    this.#dialled.lastWrite = { origin, atUs: run.nowUs, isAnswered: false };
   }
 
   #endConnecting(status: UvStatus): void {
@@ -243,6 +258,7 @@ export abstract class StreamHandle extends LoopHandle {
   }
 
   #receive(item: Uint8Array | UvStatus): void {
+    if (this.#dialled?.lastWrite !== undefined) this.#dialled.lastWrite.isAnswered = true;
     this.#inbox.push(item);
     this.poll(() => this.#passOn());
   }

@@ -126,7 +126,8 @@ export class Realm {
   #environment(): ModuleEnvironment {
     const project = this.#project;
     const addons = new Addons(project, this.#simulated.runtime.loop);
-    const drivers = new Drivers(this.#simulated.runtime.loop.tasks);
+    const { tasks } = this.#simulated.runtime.loop;
+    const drivers = new Drivers(tasks);
     return {
       sources: project.sources,
       graph: project.graph,
@@ -143,9 +144,14 @@ export class Realm {
       nodePath: () => this.#simulated.runtime.process.env.NODE_PATH,
       read: (path) => {
         const fs: Untyped = this.builtin('fs');
-        return fs.statSync(path, { throwIfNoEntry: false })?.isFile()
-          ? fs.readFileSync(path, 'utf8')
-          : undefined;
+        tasks.isLoadingModule = true;
+        try {
+          return fs.statSync(path, { throwIfNoEntry: false })?.isFile()
+            ? fs.readFileSync(path, 'utf8')
+            : undefined;
+        } finally {
+          tasks.isLoadingModule = false;
+        }
       },
     };
   }

@@ -1,13 +1,16 @@
 /** Passes the task of an HTTP request from its sender to its receiver, beside the bytes. */
+
 import type http from 'node:http';
 import type { Socket } from 'node:net';
 import type { Call } from '../../world/accesses.ts';
+import type { ProcessHost } from '../../world/process-host.ts';
 import type { StreamSocket } from '../../world/sockets/api.ts';
 import type { SocketProcess } from '../net/system.ts';
 import type { Untyped } from '../node-library.ts';
+import { reportAccess } from './report.ts';
 
 /** The socket of the world below a socket of `net` or `tls`. */
-function socketBelow({ _handle: handle }: Untyped): StreamSocket | undefined {
+export function socketBelow({ _handle: handle }: Untyped): StreamSocket | undefined {
   return (handle?._parent ?? handle)?.socket;
 }
 
@@ -32,7 +35,7 @@ export function followRequest(
   request: http.IncomingMessage,
   response: http.ServerResponse,
 ): void {
-  const operation = callOn(request.socket)?.operation;
+  const { operation, sender } = callOn(request.socket) ?? {};
   const { accesses } = host.run;
   tasks.enter({ task: { name: `${request.method} ${request.url}`, operation } });
   // The body arrives in the async context of the connection, and body parsers go on from there.
@@ -40,4 +43,40 @@ export function followRequest(
   response.once('prefinish', () => {
     if (operation !== undefined && accesses.isFollowing) accesses.answeredUs.set(operation, host.run.nowUs);
   });
+  if (sender === undefined) return;
+  // The call of another program counts as carried out when its response begins.
+  const report = callReporter(host, request);
+  function storeHeader(this: Untyped, ...args: unknown[]): unknown {
+    report(this.statusCode, this.statusCode < 400);
+    return Reflect.apply(Object.getPrototypeOf(this)._storeHeader, this, args);
+  }
+  Object.defineProperty(response, '_storeHeader', hidden(storeHeader));
+}
+
+/** A call that the running code of a program makes. */
+export function callFrom({ host, loop }: SocketProcess): Call {
+  const origin = loop.tasks.here();
+  return { operation: origin.task.operation, sender: { host: host.id, origin } };
+}
+
+/** Returns a function that reports a request as an access of its sender. It must be called before the response is written. */
+export function callReporter(host: ProcessHost, { socket, method, url }: http.IncomingMessage) {
+  const below = socketBelow(socket);
+  const sender = callOn(socket)?.sender;
+  const isWrite = method !== 'GET' && method !== 'HEAD';
+  return (status: number | undefined, tookEffect: boolean): void => {
+    if (below === undefined || sender === undefined) return;
+    const [text, result] = [`${method} ${url}`, String(status ?? 'no response')];
+    const access = {
+      text,
+      result,
+      reads: [host.id],
+      writes: isWrite ? [host.id] : [],
+      hasChanged: isWrite && tookEffect,
+      error:
+        status !== undefined && status >= 500 ? { code: result, message: `${text} has failed` } : undefined,
+      ...sender,
+    };
+    reportAccess(host, access, below.resultAt());
+  };
 }

@@ -3,8 +3,10 @@
  * methods at which the async context gets lost. ORMs need nothing, because they wait for these drivers with promises. With any other
  * driver, a statement belongs to the task that writes it to the socket.
  */
-import type { Claim, Origin } from '../../world/accesses.ts';
+
+import type { Claim, Origin, Task } from '../../world/accesses.ts';
 import type { Untyped } from '../node-library.ts';
+import { socketBelow } from './calls.ts';
 import type { Tasks } from './tasks.ts';
 
 type Method = (...args: Untyped[]) => unknown;
@@ -42,6 +44,9 @@ export class Drivers {
   adapt(file: string, exports: () => Untyped): void {
     switch (packageFile.exec(file.replaceAll('\\', '/'))?.slice(1).join('')) {
       case 'pg-pool/index.js':
+        this.#adaptPg(exports().prototype);
+        this.#noteLoans(exports().prototype);
+        break;
       case 'pg/lib/client.js':
         this.#adaptPg(exports().prototype);
         break;
@@ -67,11 +72,38 @@ export class Drivers {
     const bound = (args: Untyped[]) => args.map((arg) => (typeof arg === 'function' ? tasks.bind(arg) : arg));
     wrap(prototype, 'connect', (connect, self, args) => connect.apply(self, bound(args)));
     wrap(prototype, 'query', (query, self, args) => {
-      const origin = tasks.here();
+      const origin = { ...tasks.here(), sql: typeof args[0] === 'string' ? args[0] : args[0]?.text };
       const result = tasks.bind(query, origin).apply(self, bound(args));
       const queued = (self._queryQueue ?? self.queryQueue)?.at(-1);
       if (queued !== undefined) queued.submit = tasks.bind(queued.submit, origin);
       return result;
+    });
+  }
+
+  /** Notes who has borrowed each connection. The wire does not show that. */
+  #noteLoans(prototype: Untyped): void {
+    const note = (client: Untyped, borrower?: Task) => {
+      const socket = socketBelow(client?.connection?.stream ?? {});
+      if (socket !== undefined) socket.notes.borrower = borrower;
+    };
+    // An entry of the queue is made during `connect`, and either waits or gets a new connection at once.
+    wrap(prototype, 'connect', (connect, pool, args) => {
+      const result = connect.apply(pool, args);
+      const waiting = pool._pendingQueue?.at(-1);
+      if (waiting !== undefined) this.#remember(waiting);
+      return result;
+    });
+    wrap(prototype, 'newClient', (open, pool, args) => {
+      this.#remember(args[0]);
+      return this.#tasks.bind(open, this.#origins.get(args[0])).apply(pool, args);
+    });
+    wrap(prototype, '_acquireClient', (acquire, pool, args) => {
+      note(args[0], pool._release && this.#origins.get(args[1])?.task);
+      return acquire.apply(pool, args);
+    });
+    wrap(prototype, '_release', (release, pool, args) => {
+      note(args[0]);
+      return release.apply(pool, args);
     });
   }
 
@@ -111,9 +143,16 @@ export class Drivers {
   }
 
   #adaptRedisQueue(prototype: Untyped): void {
+    const remember = (queue: object, words: unknown) => {
+      if (this.#tasks.areFollowed && Array.isArray(words))
+        this.#origins.set(words, { ...this.#tasks.here(), batch: this.#batchOf(queue) });
+    };
     wrap(prototype, 'addCommand', (add, queue, args) => {
-      if (this.#tasks.areFollowed && Array.isArray(args[0]))
-        this.#origins.set(args[0], { ...this.#tasks.here(), batch: this.#batchOf(queue) });
+      remember(queue, args[0]);
+      return add.apply(queue, args);
+    });
+    wrap(prototype, 'addBatch', (add, queue, args) => {
+      for (const command of args[0]) remember(queue, command.args);
       return add.apply(queue, args);
     });
   }

@@ -11,14 +11,16 @@ import { callersHere, causesHook } from './causes.ts';
 const storage = new AsyncLocalStorage<Origin | undefined>();
 
 export class Tasks {
+  readonly background: Origin;
+  /** What the loader reads from the disk is no access of a task. */
+  isLoadingModule = false;
   readonly #run: SharedRunState;
-  readonly #background: Origin;
   /** Before Node 24, the async context slows down every promise. So it is kept only once it is needed, and only during slices. */
   #state: 'unused' | 'active' | 'suspended' = 'unused';
 
   constructor(run: SharedRunState) {
     this.#run = run;
-    this.#background = { task: run.accesses.background };
+    this.background = { task: run.accesses.background };
   }
 
   get areFollowed(): boolean {
@@ -26,7 +28,7 @@ export class Tasks {
   }
 
   get current(): Origin {
-    return (this.#state === 'active' && storage.getStore()) || this.#background;
+    return (this.#state === 'active' && storage.getStore()) || this.background;
   }
 
   /** The current origin. In recorded runs, it has the lines that have led here, unless it has some already. */
@@ -64,7 +66,7 @@ export class Tasks {
   #activate(): void {
     this.#state = 'active';
     // Using the storage enables it.
-    storage.run(this.#background, () => {});
+    storage.run(this.background, () => {});
     if (this.#run.isTraced) causesHook.enable();
     afterSlice(() => {
       this.#state = 'suspended';

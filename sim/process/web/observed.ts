@@ -2,10 +2,11 @@
 
 import { EventEmitter } from 'node:events';
 import type http from 'node:http';
+import type { Call } from '../../world/accesses.ts';
 import type { SocketProcess } from '../net/system.ts';
 import { Unanswered } from '../net/unanswered.ts';
 import { nodeInternals, type Untyped } from '../node-library.ts';
-import { announceCall, followRequest } from '../tasks/calls.ts';
+import { announceCall, callFrom, followRequest } from '../tasks/calls.ts';
 
 interface Served {
   readonly request: http.IncomingMessage;
@@ -60,7 +61,7 @@ const idOf = (part: string): string =>
 
 /** Returns a function that logs a request which Node does not publish. */
 export function observeRequests(system: SocketProcess): (request: Answered) => void {
-  const { host, library, loop } = system;
+  const { host, library } = system;
   const observer = () => observerOf(host);
   const subscribe = (name: string, listener: (message: Untyped) => void) =>
     library.require('diagnostics_channel').subscribe(name, listener);
@@ -84,16 +85,21 @@ export function observeRequests(system: SocketProcess): (request: Answered) => v
       if (!(this.writableEnded || this.destroyed || this.res)) unanswered.send(this);
       return Reflect.apply(inherited.end, this, args);
     }
-    subscribe('http.client.request.start', ({ request }) =>
-      announceCall(request.socket, { operation: loop.tasks.current.task.operation }),
-    );
+    // An agent restores the async context of a request that has waited for a socket.
+    const { onSocket } = prototype;
+    prototype.onSocket = function (this: Untyped, ...args) {
+      if (args[0]) announceCall(args[0], callFrom(system));
+      return Reflect.apply(onSocket, this, args);
+    };
     Object.defineProperty(prototype, 'end', { value: end, writable: true, configurable: true });
   }
 
   function observeUndici(): void {
     const { unanswered } = observer();
     const waiting = new WeakMap<object, EventEmitter>();
+    const calls = new WeakMap<object, Call>();
     subscribe('undici:request:create', ({ request }) => {
+      calls.set(request, callFrom(system));
       const { method, origin, path, upgrade } = request;
       if (upgrade || method === 'CONNECT' || !URL.canParse(origin)) return;
       const { protocol, hostname } = new URL(origin);
@@ -104,9 +110,7 @@ export function observeRequests(system: SocketProcess): (request: Answered) => v
       );
       unanswered.send(sent as unknown as http.ClientRequest);
     });
-    subscribe('undici:client:sendHeaders', ({ socket }) =>
-      announceCall(socket, { operation: loop.tasks.current.task.operation }),
-    );
+    subscribe('undici:client:sendHeaders', ({ request, socket }) => announceCall(socket, calls.get(request)));
     for (const event of ['headers', 'error']) {
       subscribe(`undici:request:${event}`, ({ request }) => waiting.get(request)?.emit('close'));
     }

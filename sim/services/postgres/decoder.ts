@@ -3,6 +3,7 @@
 import {
   type Decoder,
   type Effect,
+  type SessionState,
   type Statement,
   type StatementListener,
   shownText,
@@ -36,6 +37,8 @@ export class PostgresDecoder implements Decoder {
   readonly #replies = new Framer();
   #hasStarted = false;
   #isLoggedIn = false;
+  #isInTransaction = false;
+  #isListening = false;
   /** Requests for encryption that have not been refused yet. */
   #refusalsOwed = 0;
   readonly #prepared = new Map<string, Sent>();
@@ -55,6 +58,12 @@ export class PostgresDecoder implements Decoder {
 
   constructor(listener: StatementListener) {
     this.#listener = listener;
+  }
+
+  get session(): SessionState {
+    const first = this.#running();
+    const running = first && { statement: first.sent.shown, effect: first.effect };
+    return { isInTransaction: this.#isInTransaction, isListening: this.#isListening, running };
   }
 
   fromClient(bytes: Uint8Array): void {
@@ -130,6 +139,7 @@ export class PostgresDecoder implements Decoder {
     else if (type === 'Z') this.#ready(fields.rest().toString() !== 'I');
     else if (first !== undefined && 'CsI'.includes(type)) {
       const tag = type === 'C' ? fields.text() : '';
+      this.#isListening ||= tag === 'LISTEN';
       const step = footprintOf(first.sent.sql).steps[this.#results.length];
       if (type !== 'I') this.#transaction.completed(first.effect, tag, step);
       this.#results.push(resultOf(tag, this.#rows.splice(0)));
@@ -140,6 +150,7 @@ export class PostgresDecoder implements Decoder {
   #ready(isInTransaction: boolean): void {
     const first = this.#isLoggedIn ? this.#pending.shift() : undefined;
     this.#isLoggedIn = true;
+    this.#isInTransaction = isInTransaction;
     if (first?.type === 'query' || first?.isWaiting === true) this.#finish(first);
     for (const effect of this.#transaction.ready(isInTransaction)) this.#listener.committed(effect);
     this.#replyOffset = this.#replies.offset;

@@ -4,6 +4,7 @@ import {
   type Decoder,
   type Effect,
   QueryError,
+  type SessionState,
   type StatementListener,
   shownText,
   shownValue,
@@ -41,6 +42,13 @@ export class RedisDecoder implements Decoder {
 
   constructor(listener: StatementListener) {
     this.#listener = listener;
+  }
+
+  get session(): SessionState {
+    const [first] = this.#pending;
+    const running = first && { statement: { text: first.text }, effect: first.effect };
+    // MULTI locks nothing.
+    return { isInTransaction: false, isListening: this.#hasSubscribed, running };
   }
 
   fromClient(bytes: Uint8Array): void {

@@ -2,7 +2,7 @@
  * The sockets of a machine, as its program uses them. They behave like those of Linux: `tcp.ts` describes what happens to a
  * connection under faults.
  */
-import type { PendingResult, SocketNotes } from '../accesses.ts';
+import type { NotedSocket } from '../accesses.ts';
 
 /** A numeric IPv4 or IPv6 address, and a port. */
 export interface Endpoint {
@@ -103,19 +103,12 @@ export interface ListeningSocket {
 }
 
 /** One end of a connection. What it receives is a prefix of what the other end has written, in pieces that the seed chooses. */
-export interface StreamSocket {
+export interface StreamSocket extends NotedSocket {
   /** To be set in the turn that connects or accepts the socket. */
   handler: StreamHandler;
   /** For Unix sockets, the address is the path and the port is 0. */
   readonly local: Endpoint;
   readonly remote: Endpoint;
-  /** On whose behalf this end writes, and (below) the other end, once they are connected. */
-  readonly notes: SocketNotes;
-  readonly peerNotes: SocketNotes;
-  /** Control over what this end writes from a position in its stream on; by default, over what it writes next. */
-  resultAt(offset?: number): PendingResult;
-  /** Whether `write` would throw. */
-  readonly isBroken: boolean;
   /** How many bytes fit into the send buffer. */
   readonly roomBytes: number;
   /**

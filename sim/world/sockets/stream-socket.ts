@@ -108,6 +108,16 @@ export class TcpSocket extends Tcp implements StreamSocket {
     return this.peer!.notes;
   }
 
+  get isIdle(): boolean {
+    return [this, this.peer!].every(
+      (end) => end.#isHeld && !end.isGone && !end.isSending && end.#unread.length === 0,
+    );
+  }
+
+  get isForgotten(): boolean {
+    return this.peer?.isGone === true;
+  }
+
   resultAt(offset = this.#sentBytes + this.#unsent.length): PendingResult {
     return {
       hold: () => this.peer!.#holdFrom(offset),

@@ -1,0 +1,47 @@
+/** Notices connections that requests keep, long before the pool is empty. */
+import { duration } from '../../protocols/options.ts';
+import { addTo } from '../check/collections.ts';
+import { failed, passed, type Violation } from '../check/index.ts';
+import type { Check, FinishedRun } from '../scenario/content.ts';
+
+type KeptConnection = NonNullable<FinishedRun['keptConnections']>[number];
+
+const check = 'connections-returned';
+/** A program may keep one or two on purpose, such as the holder of a lock that the first request takes. */
+const pileMin = 3;
+
+export const returnsConnections: Check = {
+  name: check,
+  about: 'Borrowed connections and open transactions do not pile up as a request is repeated.',
+  kind: 'history',
+  options: { grace: duration(60_000, 'How long the run waits for work that goes on after its response.') },
+  judge({ keptConnections = [], healed, plannedEndUs = Number.POSITIVE_INFINITY }) {
+    const piles = new Map<string, KeptConnection[]>();
+    for (const kept of keptConnections) {
+      const { host, service, statement, isInTransaction, sinceUs } = kept;
+      // What was answered later has not had the whole grace period.
+      if (sinceUs <= plannedEndUs && healed?.has(host) !== false)
+        addTo(piles, JSON.stringify([host, service, statement?.kind, isInTransaction]), kept);
+    }
+    const pile = [...piles.values()].find(({ length }) => length >= pileMin);
+    return pile === undefined ? passed : failed(violationOf(pile));
+  },
+};
+
+function violationOf(pile: readonly KeptConnection[]): Violation {
+  const { host, service, request, statement, isInTransaction } = pile[0]!;
+  const what = isInTransaction
+    ? `has left ${pile.length} transactions open on ${service}`
+    : `has not returned ${pile.length} connections to ${service} to their pool`;
+  const last = statement === undefined ? 'sent no statement' : `last sent: ${statement.text}`;
+  const first = pile.slice(0, pileMin);
+  return {
+    check,
+    message: `${host} ${what} after answering requests such as ${request}, which ${last}`,
+    about: {
+      hosts: [host],
+      ids: first.map(({ operation }) => operation),
+      sinceUs: first.map(({ sinceUs }) => sinceUs),
+    },
+  };
+}

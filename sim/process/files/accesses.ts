@@ -1,0 +1,48 @@
+/** Reports what a program does with files. */
+import { posix } from 'node:path';
+import type { PendingResult } from '../../world/accesses.ts';
+import type { ProcessHost } from '../../world/process-host.ts';
+import type { EventLoop } from '../loop/event-loop.ts';
+import { reportAccess } from '../tasks/report.ts';
+import type { DiskStep, StepObserver } from './requests.ts';
+
+/** These change what a folder lists, if they write. */
+const naming = new Set('open copyfile rename link symlink unlink rm rmdir mkdir mkdtemp mkstemp'.split(' '));
+
+export class FileAccesses implements StepObserver {
+  readonly #host: ProcessHost;
+  readonly #loop: EventLoop;
+  readonly #cwd: () => string;
+
+  constructor(host: ProcessHost, loop: EventLoop, cwd: () => string) {
+    this.#host = host;
+    this.#loop = loop;
+    this.#cwd = cwd;
+  }
+
+  taken({ operation, call }: DiskStep, failure: unknown, result: PendingResult): void {
+    const { tasks } = this.#loop;
+    if (!tasks.areFollowed || tasks.isLoadingModule || operation === 'sync' || !this.#host.isRunning) return;
+    const { syscall, path = call.openPath?.(), dest } = call;
+    if (!path || path.startsWith('/dev/')) return;
+    const paths = [path, dest ?? []].flat().map((given) => posix.resolve(this.#cwd(), given));
+    const changed = operation === 'read' ? [] : syscall === 'rename' ? paths : paths.slice(-1);
+    const folders = naming.has(syscall) ? new Set(changed.map(posix.dirname)) : [];
+    const named = (file: string) => this.#host.diskName + file;
+    const { code = '', message = '' } = (failure ?? {}) as NodeJS.ErrnoException;
+    const access = {
+      origin: tasks.here(),
+      host: this.#host.id,
+      text: [syscall, ...paths].join(' '),
+      reads: syscall === 'write' ? [] : paths.map(named),
+      writes: [...changed, ...folders].map(named),
+      hasChanged: changed.length > 0 && failure === undefined,
+      ...(failure !== undefined && { result: code, error: { code, message } }),
+    };
+    reportAccess(this.#host, access, result);
+  }
+
+  later(task: () => void): () => void {
+    return this.#loop.request('FSReqCallback', task);
+  }
+}

@@ -1,0 +1,32 @@
+/** Reports file operations and outgoing calls, as services report their statements. */
+import { type Access, factsOf, type Origin, type PendingResult } from '../../world/accesses.ts';
+import type { ProcessHost } from '../../world/process-host.ts';
+
+interface CarriedOut extends Pick<Access, 'host' | 'reads' | 'writes' | 'error'> {
+  readonly origin: Origin;
+  readonly hasChanged: boolean;
+  /** For the trace: `POST /charges`, and (below) `201`. */
+  readonly text: string;
+  readonly result?: string;
+}
+
+/** The first parameter is the machine that has carried it out. */
+export function reportAccess({ id, run }: ProcessHost, done: CarriedOut, pending: PendingResult): void {
+  const { origin, host, reads, writes, error, text, result } = done;
+  const { task } = origin;
+  const { accesses, nowUs } = run;
+  if (run.isTraced && task !== accesses.background) {
+    const outcome = { ...(result !== undefined && { result }), ...(error && { isError: true as const }) };
+    run.traceStatement(id, {
+      client: host,
+      stage: 'done',
+      text,
+      reads,
+      writes,
+      ...outcome,
+      ...factsOf(origin),
+    });
+  }
+  const committedUs = done.hasChanged ? nowUs : undefined;
+  accesses.add({ task, host, reads, writes, atUs: nowUs, committedUs, error }, pending);
+}

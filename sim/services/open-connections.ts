@@ -1,0 +1,58 @@
+/** What the connections to a service show at the end of a run: which ones requests have kept, and on which they still wait. */
+import { factsOf, type KeptConnection } from '../world/accesses.ts';
+import type { World } from '../world/world.ts';
+import { shownText } from './dialect.ts';
+import type { ConnectionObserver } from './observer.ts';
+
+/** A statement that was sent less long ago is merely under way. */
+const overdueUs = 1_000_000;
+
+export function keptAmong(observers: readonly ConnectionObserver[], service: string, world: World) {
+  return observers.flatMap(({ socket, client, last, session }): KeptConnection[] => {
+    const { isInTransaction, isListening, running } = session;
+    if (!socket.isIdle || isListening || running !== undefined || world.machine(client).paused) return [];
+    const task = socket.peerNotes.borrower ?? (isInTransaction ? last?.effect.origin.task : undefined);
+    const { name: request = '', operation = '' } = task ?? {};
+    const sinceUs = world.accesses.answeredUs.get(operation);
+    if (sinceUs === undefined) return [];
+    const own = last?.effect.origin.task === task ? last : undefined;
+    // Statements that differ only in their values are of one kind.
+    const statement = own && {
+      text: shownText(own.statement.text),
+      kind: JSON.stringify(own.effect.footprint),
+    };
+    return [{ host: client, service, request, operation, sinceUs, isInTransaction, statement }];
+  });
+}
+
+/** Traces the statements for whose results requests still wait. The server may never have seen them, or their connection. */
+export function traceUnanswered(
+  observers: readonly ConnectionObserver[],
+  service: string,
+  world: World,
+): void {
+  const { dialled, answeredUs } = world.accesses;
+  const byNotes = new Map(observers.map((observer) => [observer.socket.peerNotes, observer]));
+  for (const { host, socket, lastWrite } of dialled) {
+    if (socket.isBroken || world.names[socket.to] !== service || lastWrite === undefined) continue;
+    const observer = byNotes.get(socket.notes);
+    const sent = observer?.unanswered();
+    if (sent === undefined && lastWrite.isAnswered) continue;
+    const origin = sent?.effect.origin ?? lastWrite.origin;
+    const { operation } = origin.task;
+    if (operation === undefined || answeredUs.has(operation) || world.nowUs - lastWrite.atUs < overdueUs)
+      continue;
+    const { text = shownText(origin.sql ?? '(connection)'), parameters } = sent?.statement ?? {};
+    world.traceStatement(service, {
+      client: host,
+      ...(observer && { connection: observer.number }),
+      stage: 'wait',
+      text,
+      ...(parameters && { parameters }),
+      reads: [],
+      writes: [],
+      ...factsOf(origin),
+      unanswered: { sinceUs: lastWrite.atUs, isForgotten: socket.isForgotten },
+    });
+  }
+}
