@@ -165,7 +165,16 @@ const layers: readonly Layer[] = [
   {
     name: 'sim/services',
     at: ['sim/services/'],
-    mayImport: ['sim/guards', 'sim/loader', 'sim/threads', 'sim/installation', 'sim/world', 'node:'],
+    mayImport: [
+      'libpg-query',
+      '@ioredis/commands',
+      'sim/guards',
+      'sim/loader',
+      'sim/threads',
+      'sim/installation',
+      'sim/world',
+      'node:',
+    ],
     mayImportTypes: ['sim/scenario', 'protocols/host.ts'],
     isPortable: false,
   },

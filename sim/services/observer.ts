@@ -1,5 +1,5 @@
 /** Reports the statements of one connection: as accesses, and in the trace. */
-import { type Access, factsOf, type Origin } from '../world/accesses.ts';
+import type { Access, Origin } from '../world/accesses.ts';
 import type { ProcessHost } from '../world/process-host.ts';
 import type { StreamSocket } from '../world/sockets/api.ts';
 import type { World } from '../world/world.ts';
@@ -113,7 +113,8 @@ export class ConnectionObserver implements StatementListener {
       client: this.client,
       connection: this.number,
       ...statement,
-      ...factsOf(origin),
+      task: origin.task,
+      callers: origin.callers?.(),
       reads,
       writes,
       ...(overlaps && { overlapsFromUs: startUs }),

@@ -1,5 +1,5 @@
 /** What the connections to a service show at the end of a run: which ones requests have kept, and on which they still wait. */
-import { factsOf, type KeptConnection } from '../world/accesses.ts';
+import type { KeptConnection } from '../world/accesses.ts';
 import type { World } from '../world/world.ts';
 import { shownText } from './dialect.ts';
 import type { ConnectionObserver } from './observer.ts';
@@ -51,7 +51,8 @@ export function traceUnanswered(
       ...(parameters && { parameters }),
       reads: [],
       writes: [],
-      ...factsOf(origin),
+      task: origin.task,
+      callers: origin.callers?.(),
       unanswered: { sinceUs: lastWrite.atUs, isForgotten: socket.isForgotten },
     });
   }

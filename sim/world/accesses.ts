@@ -20,9 +20,6 @@ export interface Origin {
   readonly batch?: Claim[] | undefined;
 }
 
-/** What the trace says about an origin. */
-export const factsOf = ({ task, callers }: Origin) => ({ task, callers: callers?.() ?? [] });
-
 /** Says whose statement a driver is about to send among those of others. */
 export interface Claim {
   /** The text of the SQL, or the name of the Redis command in lower case. */

@@ -1,5 +1,5 @@
 /** Reports file operations and outgoing calls, as services report their statements. */
-import { type Access, factsOf, type Origin, type PendingResult } from '../../world/accesses.ts';
+import type { Access, Origin, PendingResult } from '../../world/accesses.ts';
 import type { ProcessHost } from '../../world/process-host.ts';
 
 interface CarriedOut extends Pick<Access, 'host' | 'reads' | 'writes' | 'error'> {
@@ -24,7 +24,8 @@ export function reportAccess({ id, run }: ProcessHost, done: CarriedOut, pending
       reads,
       writes,
       ...outcome,
-      ...factsOf(origin),
+      task,
+      callers: origin.callers?.(),
     });
   }
   const committedUs = done.hasChanged ? nowUs : undefined;
