@@ -26,6 +26,7 @@ export type LongRunVerdict = SerialVerdict & { readonly race?: string };
 
 /** How often the proposal is repaired, how many groups are suspected of one wrong answer, and how many orders each of them gets. */
 const [repairsMax, suspectsMax, groupOrdersMax] = [40, 8, 6];
+const latestWrites = 2;
 
 const isDisturbed = (call: Call): boolean => isUnknown(call) || call.wasRepeated === true || wasCrashed(call);
 
@@ -215,7 +216,7 @@ export class LongRun {
     return others.toSpliced(at, 0, ...places.map((place) => members[place]!));
   }
 
-  /** Cuts a group out: with only what it refers to, then with the earlier writes to the same things, and then with all earlier writes. */
+  /** Cuts a group out: with only what it refers to, then with the latest writes and those to the same things, and then with all earlier writes. */
   async #confirm(attempt: Attempt, suspect: Group): Promise<LongRunVerdict | undefined> {
     const { run, obligations } = this.#experiments;
     const { call: wrong, mismatches } = attempt.fit.wrong!;
@@ -231,7 +232,7 @@ export class LongRun {
       .filter((call) => changedBy(call.footprint).length > 0 || !(call.isRead || isRefusal(call.operation)));
     const related = writes.filter((call) => suspect.some((other) => areRelated(call, other)));
     let length = 0;
-    for (const past of [[], related, writes]) {
+    for (const past of [[], [...related, ...writes.slice(-latestWrites)], writes]) {
       const calls = withSources([...past, ...suspect, wrong], all);
       if (calls.length === length) continue;
       length = calls.length;
