@@ -65,6 +65,8 @@ export function notShrunkLines(reason: NotShrunkReason, scenario: string, seed: 
         `seed ${seed} could not be shrunk: the smallest run was different when it was repeated`,
         `  To find the cause: skerry run ${words} --check-determinism`,
       ];
+    case 'no-time':
+      return [`seed ${seed} was not shrunk: the budget is spent`, `  To shrink it: skerry replay ${words}`];
     case 'lost':
       return [
         `seed ${seed} could not be shrunk: it hangs or runs out of memory, so its faults and operations are not known`,

@@ -100,6 +100,9 @@ function buildPlan(given: ParsedArgs): CommandPlan {
   const shard = parseShard(given.text('shard'));
   const seeds = seedChoice(checkSeed(given.text('seed')), given.text('seeds'));
   const regressions = new Regressions();
+  const budgetMs = milliseconds('budget', given.text('budget'));
+  // A budget that is given for shrinking comes on top.
+  const isTotal = budgetMs !== undefined && given.text('budget shrink') === undefined;
   return {
     shrink: parseShrinking(given),
     asked: { seeds, ...(shard && { shard }) },
@@ -108,7 +111,8 @@ function buildPlan(given: ParsedArgs): CommandPlan {
     changesMax: changesMax(given),
     jobs: jobCount(given.text('jobs')),
     bail: given.flag('bail'),
-    budgetMs: milliseconds('budget', given.text('budget')),
+    budgetMs,
+    ...(isTotal && { totalMs: budgetMs }),
     watchdogMs: milliseconds('budget event', given.text('budget event')),
     checkDeterminism: given.flag('check-determinism'),
     coverage: given.flag('coverage') || given.list('reporter').some((name) => /^lcov(:|$)/.test(name)),

@@ -1,8 +1,10 @@
 /** Chooses the seeds of `skerry run`, and shows how its sweeps are going. */
+
 import { dirname, resolve } from 'node:path';
 import { notShrunkLines, printable, type Result, violationText } from '../../reports/index.ts';
 import type { SeedRequest } from '../index.ts';
 import type { Loaded } from '../load/load.ts';
+import { Deadline } from '../runner/deadline.ts';
 import { seedCommand } from '../runner/findings.ts';
 import {
   type Plan as RunnerPlan,
@@ -22,6 +24,8 @@ import { fileTrouble } from './usage-error.ts';
 export interface CommandPlan extends Omit<RunnerPlan, keyof SweepResources> {
   readonly asked: SeedRequest;
   readonly hasSeeds: boolean;
+  /** The real time for sweeping and shrinking together. */
+  readonly totalMs?: number;
   /** The files and folders that the command names. */
   readonly named: readonly string[];
   readonly set: readonly string[];
@@ -67,8 +71,10 @@ export async function* sweeps(
   };
   const targets = scenarios.map((loaded) => createTarget(loaded, plan));
   const listener = { ...createListener(terminal), failed };
+  const deadline = plan.totalMs === undefined ? undefined : new Deadline(plan.totalMs);
+  const whole = { ...plan, ...context, signal, listener, deadline };
   try {
-    for await (const { loaded, result } of runScenarios(targets, { ...plan, ...context, signal, listener })) {
+    for await (const { loaded, result } of runScenarios(targets, whole)) {
       clearTimeout(announcements.get(loaded));
       yield { loaded, result };
     }

@@ -79,9 +79,15 @@ export function withoutRecord({ record: _, ...outcome }: Outcome): Outcome {
 
 /**
  * Why a failure was not shrunk: the seed violates nothing, its script behaves differently, the small run varies, runs hang or
- * run out of memory, or the program is a child process.
+ * run out of memory, the program is a child process, or the budget of the command is spent.
  */
-export type NotShrunkReason = 'passes' | 'script-differs' | 'not-deterministic' | 'lost' | 'real-time';
+export type NotShrunkReason =
+  | 'passes'
+  | 'script-differs'
+  | 'not-deterministic'
+  | 'lost'
+  | 'real-time'
+  | 'no-time';
 
 /** How two runs of one seed differed. */
 export interface Difference {

@@ -21,8 +21,27 @@ interface Exposed {
 
 const httpUser = exposing<Exposed>('http');
 
-/** What a machine has not done yet, with the time at which each was first seen. */
-type Waiting = ReadonlyMap<string, number>;
+/** An open request of a machine. */
+interface Open {
+  /** What the machine has not done yet. It changes whenever the response makes progress. */
+  readonly what: string;
+  /** When the request was first seen, and (below) when it last made progress. */
+  readonly beganUs: number;
+  readonly sinceUs: number;
+}
+
+/** The open requests of a machine, each with what it has not done yet. */
+function openIn(state: unknown): (readonly [request: string, what: string])[] {
+  const { waiting = [], unanswered = [], unfinished = [] } = httpUser(state)?.http ?? {};
+  return [
+    ...unanswered.map((request) => [request, `has not answered a request: ${request}`] as const),
+    ...unfinished.map(
+      ({ request, bytes }) =>
+        [request, `has not finished a response: ${request}, after ${bytes} bytes on its connection`] as const,
+    ),
+    ...waiting.map((request) => [request, `still waits for a response: ${request}`] as const),
+  ];
+}
 
 /** The clients of a workload or test. No machine of a scenario can have such a name. */
 const isClient = (host: string): boolean => /^(c\d+|test)$/.test(host);
@@ -40,29 +59,29 @@ export const answersRequests = withOptions(
       'requests-answered',
       'Once faults are over, every HTTP request gets a whole response, unless its caller leaves.',
       () => {
-        const hosts = new Map<string, Waiting>();
+        const hosts = new Map<string, ReadonlyMap<string, Open>>();
 
         return {
           observe({ host, atUs, state }) {
             if (isClient(host)) return;
-            const { waiting: sent = [], unanswered = [], unfinished = [] } = httpUser(state)?.http ?? {};
-            const waiting = [
-              ...unanswered.map((request) => `has not answered a request: ${request}`),
-              ...unfinished.map(
-                ({ request, bytes }) =>
-                  `has not finished a response: ${request}, after ${bytes} bytes on its connection`,
-              ),
-              ...sent.map((request) => `still waits for a response: ${request}`),
-            ];
             const before = hosts.get(host);
-            if (waiting.length === 0 && before === undefined) return;
-            hosts.set(host, new Map(waiting.map((request) => [request, before?.get(request) ?? atUs])));
+            const open = openIn(state).map(([request, what]): [string, Open] => {
+              const known = before?.get(request);
+              return [
+                request,
+                known?.what === what ? known : { what, beganUs: known?.beganUs ?? atUs, sinceUs: atUs },
+              ];
+            });
+            if (open.length > 0 || before !== undefined) hosts.set(host, new Map(open));
           },
-          judge(_, healed, { nowUs, plannedEndUs }) {
+          judge(_, healed, { nowUs, plannedEndUs, faultsEndUs = 0 }) {
             // What began later is not waited for, or a service with long requests would never be done.
             const dueUs = (graceMs > 0 ? plannedEndUs : nowUs) - within * 1000;
-            const violations = [...hosts].flatMap(([host, waiting]): Violation[] => {
-              const [what, sinceUs] = [...waiting].find(([, sinceUs]) => sinceUs < dueUs) ?? [];
+            // However short the recovery phase is, a request from the time of the faults must end, or go on flowing after it.
+            const isDue = ({ beganUs, sinceUs }: Open) =>
+              sinceUs < dueUs || (graceMs > 0 && beganUs <= faultsEndUs && sinceUs <= plannedEndUs);
+            const violations = [...hosts].flatMap(([host, open]): Violation[] => {
+              const { what, sinceUs } = [...open.values()].find(isDue) ?? {};
               if (sinceUs === undefined || healed?.has(host) === false) return [];
               const message = `after ${((nowUs - sinceUs) / 1_000_000).toFixed(1)} s, ${host} ${what}`;
               return [{ check: 'requests-answered', message, about: { hosts: [host], sinceUs: [sinceUs] } }];

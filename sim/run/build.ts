@@ -183,6 +183,7 @@ export function finishedRun(run: Run): FinishedRun {
     recoveryUs: phaseUs,
     hasRecovered: run.recovery.hasEndedEarly,
     restartUs,
+    faultsEndUs: Math.max(durationUs, run.recovery.settledUs),
     plannedEndUs: Math.max((phaseUs?.from ?? 0) + recoveryUs, durationUs + recoveryUs),
   };
 }

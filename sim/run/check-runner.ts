@@ -171,10 +171,12 @@ export class CheckRunner {
   /**
    * Judges the checks that are about time or load, so that nothing that follows the recovery phase counts for them.
    * Those that need quiet are left to `settle`.
+   * @param kind judges only the checks of this kind
    */
-  conclude(run: FinishedRun): void {
+  conclude(run: FinishedRun, kind?: Check['kind']): void {
     for (const { name, options } of this.#scenario.checks) {
       const check = this.#check(name);
+      if (this.#concluded.has(name) || (kind !== undefined && check.kind !== kind)) continue;
       if (isAboutTime(check) && !check.needsQuiet && !this.#isWaived(check))
         this.#concluded.set(name, this.#verdict(name, run, options));
     }
@@ -243,7 +245,8 @@ export class CheckRunner {
   /** The checks of the recovery phase that do not pass now, and for which the run may be extended. */
   waiting(run: FinishedRun): LivenessCheck[] {
     return this.#liveness().filter(
-      ({ name, graceUs }) => graceUs > 0 && this.verdictOf(name, run)?.verdict !== 'passed',
+      ({ name, graceUs }) =>
+        graceUs > 0 && !this.#concluded.has(name) && this.verdictOf(name, run)?.verdict !== 'passed',
     );
   }
 
@@ -306,10 +309,15 @@ export class CheckRunner {
     return hasSeenNothing ? inconclusive('no machine exposed anything that it judges') : passed;
   }
 
-  #final(name: string, { recoveryUs, healed, faultTimeline, plannedEndUs }: FinishedRun): Verdict {
+  #final(
+    name: string,
+    { recoveryUs, healed, faultTimeline, plannedEndUs, faultsEndUs }: FinishedRun,
+  ): Verdict {
     if (recoveryUs === undefined) return inconclusive('the run ended before its recovery phase');
     const nowUs = faultTimeline.endUs ?? recoveryUs.to;
-    return this.#finally.get(name)!.judge(healed, { nowUs, plannedEndUs: plannedEndUs ?? nowUs });
+    return this.#finally
+      .get(name)!
+      .judge(healed, { nowUs, plannedEndUs: plannedEndUs ?? nowUs, faultsEndUs });
   }
 
   #check(name: string): Check {

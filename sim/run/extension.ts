@@ -7,8 +7,6 @@ import { finishedRun, type Run } from './build.ts';
 /** Each extension is twice as long as the one before, up to a limit. */
 const firstStepUs = 10_000_000;
 const stepUsMax = 40_000_000;
-/** After this much additional time, clients go on only if their operations are what is waited for. */
-const clientsUsMax = 60_000_000;
 
 export class Extension {
   readonly #run: Run;
@@ -39,9 +37,12 @@ export class Extension {
       ...waiting.map(({ graceUs }) => graceFromUs + graceUs),
     );
     this.#stepUs = Math.min(2 * this.#stepUs, stepUsMax);
-    const needsClients = waiting.some(({ kind }) => kind === 'eventually');
-    if (!needsClients && world.nowUs >= graceFromUs + clientsUsMax) recorder.close();
-    if (!recorder.isClosed) recovery.phaseUs = { ...phaseUs, to: untilUs };
+    if (waiting.some(({ kind }) => kind === 'eventually')) recovery.phaseUs = { ...phaseUs, to: untilUs };
+    else {
+      // The run only waits for what has begun already, such as a request that may hang.
+      checks.conclude(finishedRun(this.#run), 'eventually');
+      recorder.close();
+    }
     return untilUs;
   }
 }

@@ -8,6 +8,7 @@ import { buildFinding, withoutRecord } from '../index.ts';
 import { type Failure, ownFailurePath, saveFailure } from '../load/failure-file.ts';
 import type { Loaded } from '../load/load.ts';
 import { writeWhole } from '../loader/whole-file.ts';
+import type { Deadline } from './deadline.ts';
 import { runFully, shrinkFailure } from './engine.ts';
 import { withReplies } from './recorded-services.ts';
 import { shellWord } from './shell.ts';
@@ -19,6 +20,8 @@ export interface ExamineOptions {
   readonly watchdogMs?: number | undefined;
   readonly signal?: AbortSignal;
   readonly shrink: Shrinking;
+  /** Ends shrinking. After it, failures are only recorded and saved. */
+  readonly deadline?: Deadline | undefined;
   /** Leaves out the failures that the scenario expects. */
   readonly skipsExpected?: boolean;
   /** For a scenario that only its test can run: how to repeat the failure in `file`, and what the test reports. */
@@ -107,13 +110,17 @@ async function findHiddenFailure(
   );
   const suspects = [...others.filter(lacksFault), ...others.filter((outcome) => !lacksFault(outcome))];
   for (const outcome of suspects.slice(0, suspectsMax)) {
+    if (options.deadline?.leftMs === 0) break;
     const finding = await examine(loaded, outcome, true, options);
     // Shrinking that was interrupted leaves faults that the failure does not need.
-    if (options.signal?.aborted) break;
+    if (options.signal?.aborted || isCutOff(finding, options)) break;
     if (finding.known === undefined) return finding;
   }
   return undefined;
 }
+
+const isCutOff = ({ shrunk }: Finding, { deadline }: ExamineOptions): boolean =>
+  deadline !== undefined && (deadline.leftMs === 0 || shrunk?.ranOutOfTime === true);
 
 /** Repeats a failed run with everything recorded, unless it is recorded already. */
 async function repeat(
@@ -147,24 +154,37 @@ function worthExamining(outcomes: readonly Outcome[]): Outcome[] {
   return [...[...first.values()].slice(0, findingsMax), ...(aborted === undefined ? [] : [aborted])];
 }
 
-function isWorthShrinking(loaded: Loaded, outcome: Outcome, { what }: Shrinking): boolean {
+export function isWorthShrinking(loaded: Loaded, outcome: Outcome, { what }: Shrinking): boolean {
   if (loaded.isRealTime) return false;
   if (what !== 'unexpected') return what === 'all';
   // A regression was shrunk when it was found.
   return loaded.scenario.regression === undefined && isUnexpected(loaded.scenario, outcome);
 }
 
+/** The search gets this part of the time before a deadline. The rest is for the runs that confirm its result. */
+const searchPart = 0.7;
+
 async function shrunkFailure(
   loaded: Loaded,
   { seed }: Outcome,
-  { pool, signal, shrink, listener }: ExamineOptions,
+  { pool, signal, shrink: { budget }, listener, deadline }: ExamineOptions,
 ) {
+  const leftMs = deadline?.leftMs;
+  if (leftMs === 0) {
+    listener?.notShrunk?.(loaded, seed, 'no-time');
+    return undefined;
+  }
+  const inTime = leftMs !== undefined && {
+    budget: { ...budget, wallMs: Math.min(budget.wallMs ?? leftMs, leftMs * searchPart) },
+    signal: AbortSignal.any([AbortSignal.timeout(leftMs), signal ?? []].flat()),
+  };
   const line = listener?.shrinking?.(loaded, seed);
   const result = await shrinkFailure(loaded, seed, {
-    budget: shrink.budget,
+    budget,
     onProgress: (progress) => line?.show(progress),
     signal,
     pool,
+    ...inTime,
   }).finally(() => line?.stop());
   if (result.shrunk === undefined && !signal?.aborted) listener?.notShrunk?.(loaded, seed, result.reason);
   return result.shrunk;

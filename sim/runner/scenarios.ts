@@ -10,7 +10,13 @@ import { abortedOutcome } from './aborted.ts';
 import { Allocation } from './allocation.ts';
 import { endsSweep, runFully, type SweepOptions, type SweepResult, sweep } from './engine.ts';
 import { explore } from './explore.ts';
-import { type ExamineListener, type ExamineOptions, examineFailures, isUnexpected } from './findings.ts';
+import {
+  type ExamineListener,
+  type ExamineOptions,
+  examineFailures,
+  isUnexpected,
+  isWorthShrinking,
+} from './findings.ts';
 import { callingThread } from './perform.ts';
 import { tryWorkload } from './trial.ts';
 
@@ -70,10 +76,12 @@ export async function* runScenarios(
   targets: readonly Target[],
   plan: Plan,
 ): AsyncGenerator<{ readonly loaded: Loaded; readonly result: Result }> {
-  const { budgetMs, coverage, changesMax } = plan;
+  const { coverage, changesMax, deadline } = plan;
   for (const { loaded } of targets) if (!plan.signal?.aborted) await tryWorkload(loaded, plan);
+  const budgetMs = deadline === undefined ? plan.budgetMs : Math.max(1, deadline.leftMs);
+  const timed = { ...plan, budgetMs };
   const takesTurns = budgetMs !== undefined && targets.length > 1 && !coverage && changesMax === undefined;
-  for await (const swept of takesTurns ? await inTurns(targets, plan, budgetMs) : inOrder(targets, plan)) {
+  for await (const swept of takesTurns ? await inTurns(targets, timed, budgetMs) : inOrder(targets, timed)) {
     yield { loaded: swept.loaded, result: await examined(swept, plan) };
   }
 }
@@ -144,14 +152,17 @@ async function sweepScenario(
   progress: SweepListener | undefined,
 ): Promise<Swept> {
   const { name, file, scenario, hash, programHash, modules } = loaded;
-  const { bail, budgetMs, changesMax, signal, listener } = plan;
+  const { bail, budgetMs, changesMax, signal, listener, deadline } = plan;
   const startMs = performance.now();
   const options = {
     ...plan,
+    ...(deadline && { signal: AbortSignal.any([deadline.endOfSweeps, signal ?? deadline.endOfSweeps]) }),
     isPart: asked?.shard !== undefined,
     onOutcome(outcome: Outcome) {
       progress?.note(outcome);
       if (isUnexpected(scenario, outcome)) listener?.failed?.(loaded, outcome);
+      if (outcome.verdict === 'failed' && isWorthShrinking(loaded, outcome, plan.shrink))
+        deadline?.reserveFor(loaded);
     },
   };
   // Without a budget, a sweep must make the same runs however it is divided between machines.

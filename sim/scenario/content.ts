@@ -234,6 +234,8 @@ export interface FinishedRun {
   readonly restartUs?: number;
   /** When the recovery phase ends unless a check with `grace` extends it. */
   readonly plannedEndUs?: number;
+  /** When the faults were over, including the retransmissions that they caused. */
+  readonly faultsEndUs?: number;
   /** The operations come from a script or the body of a test, which may be too short to show anything. */
   readonly isScripted?: boolean;
   /** The recovery phase was cut short, because each client and each kind of operation had succeeded again. */

@@ -1,12 +1,14 @@
 /** Which failures of a sweep are examined. */
-import { beforeAll, describe, expect, test } from 'vitest';
+import { beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import type { ReportedFinding } from '../../reports/index.ts';
 import { overviewLines } from '../../reports/overview.ts';
 import { plainStyle } from '../../reports/style.ts';
 import { judgeSweep, type Outcome } from '../../sim/index.ts';
+import { Deadline } from '../../sim/runner/deadline.ts';
 import { sweep } from '../../sim/runner/engine.ts';
 import { examineFailures } from '../../sim/runner/findings.ts';
 import { callingThread } from '../../sim/runner/perform.ts';
+import { runScenarios } from '../../sim/runner/scenarios.ts';
 import { loadInput } from '../../sim/testing/input.ts';
 
 /** Every seed loses the write. */
@@ -54,6 +56,30 @@ async function examine(isKnown: (seed: string) => boolean, failures = outcomes) 
 
 test('a new failure stands for all others of its check', async () => {
   expect(await examine(() => false)).toMatchObject({ shrunk: ['1'], reported: ['1'] });
+});
+
+describe('with a deadline', () => {
+  /** Each seed takes a second. */
+  async function resultWithin(budgetMs: number) {
+    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] });
+    onTestFinished(() => void vi.useRealTimers());
+    const results = runScenarios([{ loaded, seeds: outcomes.map(({ seed }) => seed) }], {
+      pool: callingThread,
+      shrink: { what: 'unexpected', budget: { runs: 20 } },
+      deadline: new Deadline(budgetMs),
+      listener: { failed: () => void vi.advanceTimersByTime(1000) },
+    });
+    const { sweep, findings, stopped } = (await results.next()).value.result;
+    return { seeds: sweep.outcomes.length, stopped, isShrunk: findings[0].shrunk !== undefined };
+  }
+
+  test('a sweep that has failed leaves time for shrinking', async () => {
+    expect(await resultWithin(8000)).toEqual({ seeds: 6, stopped: 'budget', isShrunk: true });
+  });
+
+  test('a failure that comes too late is reported as it was found', async () => {
+    expect(await resultWithin(1000)).toEqual({ seeds: 1, stopped: 'budget', isShrunk: false });
+  });
 });
 
 describe('after a known failure', () => {

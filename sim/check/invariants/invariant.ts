@@ -87,6 +87,8 @@ export interface RecoveryUs {
 interface Ending {
   readonly nowUs: number;
   readonly plannedEndUs: number;
+  /** When the faults were over, including the retransmissions that they caused. */
+  readonly faultsEndUs?: number | undefined;
 }
 
 /** Holds at the end of the recovery phase, when the system is quiet. */

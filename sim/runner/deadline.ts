@@ -1,0 +1,35 @@
+/** A limit of real time for a whole command: its sweeps, and the shrinking of their failures. */
+
+/** Sweeps leave at most this part of the time for their failures. */
+const reservedPartMax = 0.25;
+/** What is left for each scenario that fails. Shrinking never takes longer by default. */
+const reservedMsEach = 120_000;
+
+export class Deadline {
+  readonly #budgetMs: number;
+  readonly #endMs: number;
+  readonly #failed = new Set<unknown>();
+  readonly #sweeps = new AbortController();
+
+  constructor(budgetMs: number) {
+    this.#budgetMs = budgetMs;
+    this.#endMs = performance.now() + budgetMs;
+  }
+
+  get leftMs(): number {
+    return Math.max(0, Math.floor(this.#endMs - performance.now()));
+  }
+
+  /** Is aborted when the rest of the time is needed for failures. */
+  get endOfSweeps(): AbortSignal {
+    return this.#sweeps.signal;
+  }
+
+  /** Sets time aside to shrink the failure of a scenario. */
+  reserveFor(scenario: unknown): void {
+    if (this.#failed.has(scenario)) return;
+    this.#failed.add(scenario);
+    const reservedMs = Math.min(this.#failed.size * reservedMsEach, this.#budgetMs * reservedPartMax);
+    setTimeout(() => this.#sweeps.abort(), Math.max(0, this.leftMs - reservedMs)).unref();
+  }
+}
