@@ -32,6 +32,7 @@ import { Recording } from './recording.ts';
 import { Recovery } from './recovery.ts';
 import { type ChosenSetting, withSettings } from './settings/chosen.ts';
 import { drawSettings } from './settings/draw.ts';
+import { drawIncident } from './settings/incidents.ts';
 import { type Timescales, withTimeToRecover } from './settings/timescales.ts';
 import type { Seed } from './strategy.ts';
 
@@ -150,9 +151,12 @@ export function settingsOf(
   options: BuildOptions,
   choices = createChoices(seed),
 ): ChosenSetting[] {
-  const { contention = [1, 3] } = seed.strategy;
+  const { contention = [1, 3], allowsIncidents } = seed.strategy;
   const varying = drawsSettings(seed, options) ? scenario : withoutOpenSettings(scenario);
-  return drawSettings(varying, choices, { catalogue, timescales: options.timescales, contention });
+  const settings = drawSettings(varying, choices, { catalogue, timescales: options.timescales, contention });
+  if (scenario.nemesis?.incidents === undefined || !allowsIncidents || !drawsSettings(seed, options))
+    return settings;
+  return [...settings, ...drawIncident(withSettings(scenario, settings), seed.base, choices, catalogue)];
 }
 
 /** Whether open settings are drawn. The body of a test counts on the machines and the timing that it has asked for. */

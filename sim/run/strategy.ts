@@ -17,6 +17,8 @@ export interface Strategy {
   appliesTo(subject: SearchSubject): boolean;
   /** Whether the settings that a scenario leaves open keep their defaults. Default: the seed draws them. */
   readonly keepsDefaults?: boolean;
+  /** Whether it leaves faults to chance, so that its seeds may have an incident instead; see `settings/incidents.ts`. */
+  readonly allowsIncidents?: boolean;
   /** The odds that its seeds draw a contended run: a few clients that keep using one key. Default: one in three. */
   readonly contention?: Odds;
   /** Whether it gets two turns for each one of the others, if the scenario leaves the length of runs open. It finds most in short ones. */

@@ -8,6 +8,7 @@ import { buildFinding, withoutRecord } from '../index.ts';
 import { type Failure, ownFailurePath, saveFailure } from '../load/failure-file.ts';
 import type { Loaded } from '../load/load.ts';
 import { writeWhole } from '../loader/whole-file.ts';
+import { incidentPath } from '../run/settings/incidents.ts';
 import type { Deadline } from './deadline.ts';
 import { runFully, shrinkFailure } from './engine.ts';
 import { withReplies } from './recorded-services.ts';
@@ -151,7 +152,30 @@ function worthExamining(outcomes: readonly Outcome[]): Outcome[] {
     if (check !== undefined && !first.has(check)) first.set(check, outcome);
   }
   const aborted = outcomes.find(({ isAborted, verdict }) => isAborted && verdict === 'inconclusive');
-  return [...[...first.values()].slice(0, findingsMax), ...(aborted === undefined ? [] : [aborted])];
+  const chosen = [...first.values()].slice(0, findingsMax);
+  return [...chosen, ...ofOtherIncidents(chosen, outcomes), ...(aborted === undefined ? [] : [aborted])];
+}
+
+const otherIncidentsMax = 2;
+
+/**
+ * The first failure of each incident that is not among the chosen ones. A long outage and a power failure may break the same
+ * invariant for different reasons. A check that fails in most seeds needs no incident.
+ */
+function ofOtherIncidents(chosen: readonly Outcome[], outcomes: readonly Outcome[]): Outcome[] {
+  const checkOf = ({ violations }: Outcome) => violations[0]?.check;
+  const incidentOf = ({ drawn }: Outcome) => drawn?.[incidentPath];
+  const shown = new Set([undefined, ...chosen.map(incidentOf)]);
+  const failed = outcomes.filter(({ verdict }) => verdict === 'failed');
+  const counts = new Map<unknown, number>();
+  for (const check of failed.map(checkOf)) counts.set(check, (counts.get(check) ?? 0) + 1);
+  const others: Outcome[] = [];
+  for (const outcome of failed) {
+    if (shown.has(incidentOf(outcome)) || 2 * counts.get(checkOf(outcome))! > outcomes.length) continue;
+    shown.add(incidentOf(outcome));
+    others.push(outcome);
+  }
+  return others.slice(0, otherIncidentsMax);
 }
 
 export function isWorthShrinking(loaded: Loaded, outcome: Outcome, { what }: Shrinking): boolean {

@@ -3,7 +3,7 @@ import type { OptionTable } from '../../protocols/options.ts';
 import { allowsFault } from '../world/faults/permissions.ts';
 import { alternativesOf, countsOf } from './alternatives.ts';
 import type { Catalogue } from './catalogue.ts';
-import { hasQuorum, runsProcesses, soleProtocol } from './machines/spec.ts';
+import { hasQuorum, protocolsOf, runsProcesses, soleProtocol } from './machines/spec.ts';
 import { systemOf } from './machines/system.ts';
 import type { Scenario, VariedSetting } from './scenario.ts';
 import { isComparedSerially } from './serial.ts';
@@ -52,6 +52,23 @@ export function variedSettings(
   return [...drawn.map((path) => (open.includes(path) ? { path } : { path, isRequested: true })), ...listed];
 }
 
+/** Lets the seeds of a scenario of programs draw incidents, unless the file says which faults occur, or when. */
+export function withIncidents(scenario: Scenario, written: DataMap, catalogue: Catalogue): Scenario {
+  const { nemesis, machines, faults, varied = [] } = scenario;
+  const isDescribed =
+    [...swarmPaths, 'nemesis.swarm'].some((path) => isWritten(written, path.split('.'))) ||
+    varied.some(({ path }) => path.startsWith('nemesis'));
+  if (
+    nemesis === undefined ||
+    isDescribed ||
+    protocolsOf(machines).length > 0 ||
+    !isRandom(scenario, catalogue)
+  )
+    return scenario;
+  const incidents = 'duration' in written || faults.length > 0 ? 'within the duration' : 'any length';
+  return { ...scenario, nemesis: { ...nemesis, incidents } };
+}
+
 /** A value that is not a map gives everything below it: `nodes: 3`. */
 function isWritten(data: unknown, [key, ...rest]: readonly string[]): boolean {
   if (key === undefined || !isMap(data)) return data !== undefined;
@@ -98,12 +115,16 @@ export function drawableSettings(scenario: Scenario, catalogue: Catalogue): stri
  * Whether a scenario is a random search for failures of a protocol. Others describe one system, one course of events or one
  * measurement, and the settings that they leave out have their defaults.
  */
-function isSearch(scenario: Scenario, { checks }: Catalogue): boolean {
-  const { nemesis, machines, workload } = scenario;
-  const measuresTime = scenario.checks.some(({ name }) => checks.get(name)!.needsLoad);
-  const isScripted = workload.script !== undefined;
+function isSearch(scenario: Scenario, catalogue: Catalogue): boolean {
+  const { machines, workload } = scenario;
   const isProtocol = hasQuorum(machines) && !runsProcesses(machines);
-  return nemesis !== undefined && !measuresTime && !isScripted && isProtocol && !isComparedSerially(workload);
+  return isRandom(scenario, catalogue) && isProtocol && !isComparedSerially(workload);
+}
+
+/** Whether faults and operations are random, and no check measures time. */
+function isRandom({ nemesis, workload, checks }: Scenario, catalogue: Catalogue): boolean {
+  const measuresTime = checks.some(({ name }) => catalogue.checks.get(name)!.needsLoad);
+  return nemesis !== undefined && !measuresTime && workload.script === undefined;
 }
 
 /** Timed faults count as naming them: they are written for a cluster of one size. */

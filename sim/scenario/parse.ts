@@ -2,7 +2,7 @@
 import type { Catalogue } from './catalogue.ts';
 import { check, unknownKey } from './issues.ts';
 import { shortForm } from './machines/spec.ts';
-import { variedSettings } from './open.ts';
+import { variedSettings, withIncidents } from './open.ts';
 import { type Issue, type Problem, type ProblemDetails, parsePath } from './problem.ts';
 import { resolve } from './resolve.ts';
 import type { Scenario } from './scenario.ts';
@@ -114,7 +114,8 @@ function checkAll(
   });
   if (variations.issues.length > 0) return { scenario: undefined, issues: variations.issues };
   const varied = variedSettings(resolved.scenario, root, catalogue, variations.vary);
-  return { scenario: { ...resolved.scenario, ...(varied.length > 0 && { varied }) }, issues };
+  const scenario = { ...resolved.scenario, ...(varied.length > 0 && { varied }) };
+  return { scenario: withIncidents(scenario, root, catalogue), issues };
 }
 
 /** Applies a `path=value` and returns its problems. */

@@ -45,6 +45,9 @@ export function writeScenario(scenario: Scenario, catalogue: Catalogue): Written
   // Together with `every`, a list of kinds would describe each run. So the original had none, and these are the default ones.
   if (isOpen(scenario, 'nemesis.faults') && !isOpen(scenario, 'nemesis.every')) delete nemesis.faults;
   if (varied.some(({ isRequested, alternatives }) => isRequested && !alternatives)) nemesis.swarm = true;
+  const { incidents } = scenario.nemesis ?? {};
+  if (incidents !== undefined) for (const key of ['faults', 'every', 'lasts']) delete nemesis[key];
+  if (incidents === 'any length') delete file.duration;
   return file as WrittenScenario;
 }
 

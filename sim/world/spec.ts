@@ -389,6 +389,19 @@ export interface NemesisSpec {
    * three times.
    */
   readonly storage?: readonly Storage[];
+  /** Whether seeds may draw an incident, and whether it may make the safety phase longer. */
+  readonly incidents?: 'any length' | 'within the duration';
+  /** The incident that the seed has drawn. */
+  readonly incident?: Incident;
+}
+
+/** Lasting trouble for one machine. */
+export interface Incident {
+  readonly atUs: number;
+  /** Their times count from `atUs`. */
+  readonly faults: readonly { readonly afterUs: number; readonly forUs: number; readonly fault: Fault }[];
+  /** Whether the nemesis starts its random faults, too. Default: no. */
+  readonly hasRandomFaults?: boolean;
 }
 
 /**

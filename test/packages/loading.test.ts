@@ -1,6 +1,5 @@
 /** Published packages that ask much of the loader. */
 import { describe, expect, test } from 'vitest';
-import { printedLines } from '../../sim/cli/printed.ts';
 import { assertBody } from '../../sim/main.ts';
 import { runFully } from '../../sim/runner/engine.ts';
 import { callingThread } from '../../sim/runner/perform.ts';
@@ -32,9 +31,11 @@ describe.runIf(hasPackages)(`packages (${withoutPackages})`, { timeout: 300_000 
     const machines = { api: inPackages('passwords/sign-up.js') };
     const { loaded } = await loadInput({ machines, workload, duration: '500ms', recovery: '0s' }, {});
     const wordsOf = async (seed: string) =>
-      printedLines(await runFully(loaded, seed, { pool: callingThread }))
-        .slice(0, 3)
-        .flatMap((line) => line.split(' ').slice(-3));
+      (await runFully(loaded, seed, { pool: callingThread }))
+        .record!.trace.flatMap((event) =>
+          event.type === 'log' && event.name === 'stdout' ? String(event.fields?.line).split(' ') : [],
+        )
+        .slice(0, 9);
     const [first, second] = [await wordsOf('1'), await wordsOf('2')];
     expect(new Set(first).size).toBe(9);
     expect(first.flatMap((word, place) => (word === second[place] ? place : []))).toEqual([0, 1, 3, 4]);

@@ -4,6 +4,7 @@ import type { ReportedFinding } from '../../reports/index.ts';
 import { overviewLines } from '../../reports/overview.ts';
 import { plainStyle } from '../../reports/style.ts';
 import { judgeSweep, type Outcome } from '../../sim/index.ts';
+import { incidentPath } from '../../sim/run/settings/incidents.ts';
 import { Deadline } from '../../sim/runner/deadline.ts';
 import { sweep } from '../../sim/runner/engine.ts';
 import { examineFailures } from '../../sim/runner/findings.ts';
@@ -56,6 +57,18 @@ async function examine(isKnown: (seed: string) => boolean, failures = outcomes) 
 
 test('a new failure stands for all others of its check', async () => {
   expect(await examine(() => false)).toMatchObject({ shrunk: ['1'], reported: ['1'] });
+});
+
+test('each incident has a failure of its own, unless most seeds fail', async () => {
+  const failures = ['an outage', 'an outage', 'a crash loop'].map((incident, index) => ({
+    ...outcomes[index]!,
+    drawn: { [incidentPath]: incident },
+  }));
+  const passes = outcomes
+    .slice(3)
+    .map((outcome): Outcome => ({ ...outcome, verdict: 'passed', violations: [] }));
+  expect((await examine(() => false, [...failures, ...passes])).reported).toEqual(['1', '3']);
+  expect((await examine(() => false, failures)).reported).toEqual(['1']);
 });
 
 describe('with a deadline', () => {

@@ -19,6 +19,7 @@ export const priorities: Strategy = {
   about: 'A few activities fall far behind the others.',
   // A scenario without random faults shows one course of events and may rely on its timing.
   appliesTo: ({ nemesis, wantsPriorities = false }) => nemesis !== undefined || wantsPriorities,
+  allowsIncidents: true,
   install(stage) {
     const { world, nemesis } = stage;
     world.order = new Priorities(world, stage.phases);

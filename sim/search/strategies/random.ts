@@ -5,5 +5,6 @@ export const random: Strategy = {
   name: 'random',
   about: 'Faults start at random times.',
   appliesTo: () => true,
+  allowsIncidents: true,
   install: ({ nemesis }) => nemesis?.start(),
 };

@@ -6,7 +6,7 @@ import { type FaultInjector, onEach } from './injector.ts';
 /** The most effects that a machine has between the start of the fault and its death. */
 const effectsMax = 24;
 /** A machine that is to die after some effects, but has too few of them, is killed after this time. */
-const killUsMax = 100_000;
+export const killUsMax = 100_000;
 /** A crash of the process alone is milder than a power loss, and reveals other bugs. */
 export const storageChoices: readonly Storage[] = ['keep', 'lose-unsynced', 'lose-unsynced', 'torn'];
 

@@ -1,6 +1,6 @@
 /** Starts random faults at random times until the safety phase ends. A search strategy can decide when each one begins. */
 import { createSampler, type Sampler } from '../distribution.ts';
-import type { Fault, NemesisKind, NemesisSpec } from '../spec.ts';
+import type { Fault, Incident, NemesisKind, NemesisSpec } from '../spec.ts';
 import type { World } from '../world.ts';
 import type { TurnPoint } from './context.ts';
 import { isLatent } from './disk.ts';
@@ -43,15 +43,35 @@ export class Nemesis {
     this.permissions = new Permissions(spec, world);
   }
 
-  /** Calls `strike` at random times. By default, each fault begins at once. */
+  /** Calls `strike` at random times. By default, each fault begins at once. An incident may take their place. */
   start(strike = (draft: FaultDraft): void => this.begin(this.plan(draft))): void {
     this.isStarted = true;
+    const { incident } = this.spec;
+    if (incident !== undefined) this.#startIncident(incident, incident.atUs);
+    if (incident === undefined || incident.hasRandomFaults) this.#strikeLater(strike);
+  }
+
+  #strikeLater(strike: (draft: FaultDraft) => void): void {
     const atUs = this.#world.nowUs + this.drawGapUs('nemesis every');
     if (atUs >= this.untilUs) return;
     this.#world.at(atUs, () => {
       if (atUs >= this.untilUs) return;
       strike(this.draft());
-      this.start(strike);
+      this.#strikeLater(strike);
+    });
+  }
+
+  /** Waits for the end of the set-up, if necessary. */
+  #startIncident(incident: Incident, atUs: number): void {
+    if (atUs >= this.untilUs) return;
+    this.#world.at(atUs, () => {
+      if (this.#faults.areHeld) return this.#startIncident(incident, atUs + this.typicalGapUs);
+      const { downMax } = this.permissions;
+      for (const [index, { afterUs, forUs: wantedUs, fault }] of incident.faults.entries()) {
+        const forUs = Math.min(wantedUs, this.untilUs - atUs - afterUs);
+        const options = { label: `incident ${index + 1}`, forUs, ...(downMax !== undefined && { downMax }) };
+        if (forUs > 0) this.#world.at(atUs + afterUs, () => this.#faults.start(fault, options));
+      }
     });
   }
 

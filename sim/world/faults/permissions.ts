@@ -9,7 +9,7 @@ import { storageChoices } from './kill.ts';
 
 /** Targets that are several servers, whichever they are. */
 const groups: readonly Targets[] = ['minority', 'majority', 'all'];
-const anyServer: readonly Targets[] = ['one', 'ring', ...groups];
+export const anyServer: readonly Targets[] = ['one', 'ring', ...groups];
 
 /** Whether a nemesis has faults of this kind, and does not restrict them to other variants. */
 export function allowsFault({ faults }: NemesisSpec, kind: FaultKind, variant?: string): boolean {

@@ -1,0 +1,133 @@
+/**
+ * Draws the *incident* of a seed: lasting trouble for one machine, instead of short faults here and there. Programs survive a few seconds of most things, because
+ * their libraries retry. They break when those give up, or when trouble comes back while they are still recovering.
+ */
+import type { Choices, RandomStream } from '../../kernel/choices.ts';
+import type { Catalogue } from '../../scenario/catalogue.ts';
+import { hostsOf } from '../../scenario/hosts.ts';
+import { systemOf } from '../../scenario/machines/system.ts';
+import type { Scenario } from '../../scenario/scenario.ts';
+import { killUsMax } from '../../world/faults/kill.ts';
+import { anyServer } from '../../world/faults/permissions.ts';
+import type { Distribution, Incident, Storage } from '../../world/spec.ts';
+import { type ChosenSetting, createSetting } from './chosen.ts';
+
+/** The key of a seed's incident in `Outcome.drawn`. */
+export const incidentPath = 'nemesis.incident';
+
+interface Occasion {
+  readonly random: RandomStream;
+  readonly targets: readonly string[];
+  /** The mildest thing that kills may do. After a power failure, clients would wait on dead connections, and notice nothing else. */
+  readonly storage: Storage;
+  /** The time until the safety phase would end. */
+  readonly leftUs: number;
+}
+
+interface IncidentKind {
+  readonly name: string;
+  draw(occasion: Occasion): Omit<Incident, 'atUs'>;
+}
+
+const about = (meanUs: number): Distribution => ({ dist: 'exponential', meanUs });
+
+const outage: IncidentKind = {
+  name: 'a long outage',
+  draw: ({ random, targets, storage }) => ({
+    faults: [
+      {
+        afterUs: 0,
+        // Longer than common clients retry. One that doubles its pauses for ever still returns within the grace of `progress`.
+        forUs: random.pick([30_000_000, 45_000_000]),
+        fault: random.chance([1, 4])
+          ? { kind: 'partition', shape: 'isolate', targets }
+          : { kind: 'kill', targets, storage },
+      },
+    ],
+  }),
+};
+
+const crashes = 16;
+
+/** Most crashes come with one of the first things that the machine does: while it starts, or while clients connect again. */
+const crashLoop: IncidentKind = {
+  name: 'a crash loop',
+  draw({ random, targets, storage }) {
+    let nextUs = 0;
+    const faults = Array.from({ length: crashes }, () => {
+      const [afterUs, forUs] = [nextUs, killUsMax + 1 + random.below(50_000)];
+      nextUs += forUs + 1 + random.below(random.pick([1_000, 1_000, 1_000, 1_000_000]));
+      return {
+        afterUs,
+        forUs,
+        fault: { kind: 'kill', targets, storage, afterEffects: [1 + random.below(6)] } as const,
+      };
+    });
+    return { faults };
+  },
+};
+
+const badLink: IncidentKind = {
+  name: 'a bad link',
+  draw({ random, targets, leftUs }) {
+    const fault = {
+      kind: 'packet',
+      targets,
+      loss: [random.pick([0, 1, 2]), 10],
+      duplicate: [0, 1],
+      delay: about(random.pick([5_000, 100_000])),
+      reset: [1, random.pick([50, 10])],
+    } as const;
+    return { faults: [{ afterUs: 0, forUs: leftUs, fault }] };
+  },
+};
+
+/** The usual faults go on: a slow disk makes them likelier to interrupt a write. */
+const slowDisk: IncidentKind = {
+  name: 'a slow disk',
+  draw({ random, targets, leftUs }) {
+    const delay = about(random.pick([100_000, 1_000_000]));
+    const fault = { kind: 'disk', shape: 'slow', targets, delay, factor: 1 } as const;
+    return { faults: [{ afterUs: 0, forUs: leftUs, fault }], hasRandomFaults: true };
+  },
+};
+
+/** Numbered seeds take turns, so that a short sweep has every kind. */
+const kinds = [crashLoop, outage, slowDisk, badLink, badLink, outage];
+
+/** No settings if the nemesis may strike no server in particular. */
+export function drawIncident(
+  scenario: Scenario,
+  seed: string,
+  choices: Choices,
+  catalogue: Catalogue,
+): ChosenSetting[] {
+  const { durationUs } = scenario;
+  const { incidents, storage: allowed = ['keep'] } = scenario.nemesis!;
+  const { all, services } = targetsOf(scenario, catalogue);
+  if (all.length === 0) return [];
+  const random = choices.stream('draw incident');
+  const kind = kinds[Number(seed) % kinds.length] ?? random.pick(kinds);
+  // What matters most is how programs cope with the trouble of their databases.
+  const target = random.pick(services.length > 0 && random.chance([3, 4]) ? services : all);
+  // The system has begun to work by then, and most of the phase is left.
+  const atUs = Math.round((durationUs * (100 + random.below(300))) / 1000);
+  const storage = allowed.includes('keep') ? 'keep' : allowed[0]!;
+  const incident = { atUs, ...kind.draw({ random, targets: [target], storage, leftUs: durationUs - atUs }) };
+  const endUs = Math.max(durationUs, ...incident.faults.map(({ afterUs, forUs }) => atUs + afterUs + forUs));
+  const changes = { nemesis: { incident }, ...(incidents === 'any length' && { durationUs: endUs }) };
+  return [createSetting(incidentPath, `${kind.name} of ${target}`, changes)];
+}
+
+/** The servers that the nemesis may strike, and the databases among them. */
+function targetsOf(scenario: Scenario, catalogue: Catalogue) {
+  const { nemesis, machines } = scenario;
+  const mayStrike = (id: string) =>
+    nemesis!.targets.some((targets) =>
+      typeof targets === 'string' ? anyServer.includes(targets) : targets.includes(id),
+    );
+  const all = hostsOf(systemOf(scenario, catalogue), scenario)
+    .servers.filter(({ id, role }) => role.isExemptFromFaults !== true && mayStrike(id))
+    .map(({ id }) => id);
+  return { all, services: all.filter((id) => machines[id]?.kind === 'service') };
+}

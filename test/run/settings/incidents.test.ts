@@ -1,0 +1,84 @@
+/** The long faults that seeds of programs draw. */
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { runGuarded } from '../../../sim/load/guarded.ts';
+import type { ScenarioValue } from '../../../sim/main.ts';
+import { settingsOf } from '../../../sim/run/build.ts';
+import { withSettings } from '../../../sim/run/settings/chosen.ts';
+import { writeScenario } from '../../../sim/scenario/write.ts';
+import { parseSeed } from '../../../sim/search/seed.ts';
+import { seedsBetween } from '../../../sim/search/seeds.ts';
+import { toScript } from '../../../sim/search/shrink/script.ts';
+import { loadInput } from '../../../sim/testing/input.ts';
+import { projectOf } from '../../process/projects.ts';
+
+const store = `require('node:http').createServer((_, response) => response.end()).listen(80);`;
+const givesUp = `
+  let failures = 0;
+  setInterval(async () => {
+    failures = await fetch('http://store/', { signal: AbortSignal.timeout(500) }).then(() => 0, () => failures + 1);
+    if (failures === 20) throw new Error('giving up');
+  }, 1000);`;
+
+async function load(more: object) {
+  const folder = projectOf({ 'store.cjs': store, 'worker.cjs': givesUp });
+  const machines = { store: join(folder, 'store.cjs'), worker: join(folder, 'worker.cjs') };
+  return (await loadInput({ machines, nemesis: {}, ...more } as ScenarioValue, {})).loaded;
+}
+
+/** The incidents of a default sweep. */
+async function incidentsOf(more: object) {
+  const { scenario, catalogue } = await load(more);
+  return seedsBetween(1, 20, scenario).flatMap((seed) => {
+    const settings = settingsOf(scenario, parseSeed(seed), catalogue, {});
+    const { nemesis, durationUs } = withSettings(scenario, settings);
+    return nemesis?.incident === undefined
+      ? []
+      : { name: settings[0]!.value, durationUs, ...nemesis.incident };
+  });
+}
+
+const onStore = { nemesis: { targets: [['store']] } };
+
+test('a default sweep has every kind, but most of its seeds have none', async () => {
+  const incidents = await incidentsOf(onStore);
+  expect(new Set(incidents.map(({ name }) => name)).size).toBe(4);
+  expect(incidents.length).toBeLessThan(10);
+});
+
+test.each([{ faults: ['kill'] }, { every: '1s' }, { lasts: '1s' }, { swarm: false }])(
+  'there are none with %j',
+  async (nemesis) => {
+    expect(await incidentsOf({ nemesis })).toEqual([]);
+  },
+);
+
+test('there are none for protocols', async () => {
+  expect(await incidentsOf({ machines: { store: { protocol: 'raft' } } })).toEqual([]);
+});
+
+test('they keep to the duration, the targets and the storage of the file', async () => {
+  const incidents = await incidentsOf({
+    duration: '4s',
+    nemesis: { targets: [['worker']], storage: ['torn'] },
+  });
+  expect(new Set(incidents.map(({ durationUs }) => durationUs))).toEqual(new Set([4_000_000]));
+  for (const { fault } of incidents.flatMap(({ faults }) => faults))
+    expect(fault).toMatchObject({ targets: ['worker'], ...(fault.kind === 'kill' && { storage: 'torn' }) });
+});
+
+test.each([{}, { duration: '4s' }])(
+  'a scenario with %j still has them when it is written out',
+  async (more) => {
+    const { scenario, catalogue } = await load(more);
+    expect((await load(writeScenario(scenario, catalogue))).scenario.nemesis).toEqual(scenario.nemesis);
+  },
+);
+
+test('a long outage finds a program that gives up, and so does its script', async () => {
+  const { scenario, catalogue } = await load(onStore);
+  const outcome = await runGuarded(scenario, '1', catalogue, { record: 'full' });
+  expect(outcome.violations[0]?.message).toContain('giving up');
+  const scripted = await runGuarded(toScript(scenario, outcome, false), '1', catalogue);
+  expect(scripted.violations).toEqual(outcome.violations);
+});
