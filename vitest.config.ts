@@ -30,6 +30,7 @@ const programs = [
   'test/services/real-machine.test.ts',
   'test/services/volatile-functions.test.ts',
   'test/http/serial-equivalence.test.ts',
+  'test/http/races.test.ts',
   'test/http/verdicts/',
   'test/http/models.test.ts',
   'test/http/servers/mock.test.ts',

@@ -84,9 +84,15 @@ function* inRounds(seeds: readonly string[]): Generator<readonly string[]> {
   }
 }
 
-/** The first seed often finds a race. With `bail`, further workers would then have spent seconds on loading the programs in vain. */
-const startsAlone = ({ scenario }: Loaded, { bail = false, seeds }: SweepOptions): boolean =>
-  bail && seeds.length > 1 && isComparedSerially(scenario.workload);
+/**
+ * With `model: self`, the first seeds prove most races, and the others need not do that again. With `bail`, the very first goes ahead
+ * alone: if it fails, further workers would have spent seconds on loading the programs in vain.
+ */
+function* afterFirstSeeds({ seeds, bail }: SweepOptions): Generator<readonly string[]> {
+  const count = bail ? 1 : 4;
+  yield seeds.slice(0, count);
+  yield* inRounds(seeds.slice(count));
+}
 
 const withoutObserved = ({ observed: _, ...rest }: Outcome): Outcome => rest;
 
@@ -124,12 +130,14 @@ export async function sweep(loaded: Loaded, options: SweepOptions): Promise<Swee
   let total = options.seeds.length;
   let done = 0;
   let { bail } = options;
+  const races = new Set<string>();
   const spillFile = new SpillFile();
   const isLast = ({ outcome }: JobResult) => (bail && endsSweep(outcome)) || hasLostService(outcome.reasons);
   const note = (index: number, result: JobResult) => {
     const outcome = branches === undefined ? result.outcome : withoutObserved(result.outcome);
     results[index] = { ...result, outcome: spillFile.add(outcome) };
     done += 1;
+    if (outcome.race !== undefined) races.add(outcome.race);
     options.onOutcome?.(outcome, done, total);
     if (isLast(result)) last = Math.min(last, index);
     // Earlier seeds are still running: one of them may fail, too.
@@ -138,7 +146,7 @@ export async function sweep(loaded: Loaded, options: SweepOptions): Promise<Swee
   function* rounds(): Generator<readonly string[]> {
     const { seeds, reserve = [] } = options;
     if (branches !== undefined) yield* inRounds(seeds);
-    else yield* startsAlone(loaded, options) ? [seeds.slice(0, 1), seeds.slice(1)] : [seeds];
+    else yield* isComparedSerially(loaded.scenario.workload) ? afterFirstSeeds(options) : [seeds];
     if (reserve.length === 0 || results.some((result) => result && endsSweep(result.outcome))) return;
     bail = true;
     total += reserve.length;
@@ -148,6 +156,8 @@ export async function sweep(loaded: Loaded, options: SweepOptions): Promise<Swee
     const job = (seed: string, index: number): Job => ({
       seed,
       ...(settings && { settings }),
+      // All jobs of a round are made before the first of them runs, so this does not depend on the workers.
+      ...(races.size > 0 && { settings: { ...settings, provenRaces: [...races].sort() } }),
       ...(options.checkDeterminism
         ? { twice: 'after another' }
         : index === 0 && !options.runsOnce && { twice: 'at once' }),

@@ -7,6 +7,7 @@
  * `npm run bench -- processors` runs sweeps of short, dense runs and of `SEEDS` long ones in 1, 2, 4 … workers.
  * `npm run bench -- processes` measures ordinary Node programs on simulated machines.
  * `npm run bench -- services` measures what a fresh Postgres or Redis costs a seed.
+ * `npm run bench -- races` measures `model: self` on two services, side by side with the build in the checkout `OTHER`, if given.
  * `npm run bench -- start` measures only how long the program takes to start.
  * `npm run bench -- gossip` counts rounds and messages instead of time.
  */
@@ -21,6 +22,7 @@ import { peers } from './peers.ts';
 import { placement } from './placement.ts';
 import { processes } from './processes.ts';
 import { processors } from './processors.ts';
+import { races } from './races.ts';
 import { scenarios } from './scenarios.ts';
 import { services } from './services.ts';
 import { startLines } from './start.ts';
@@ -41,6 +43,8 @@ if (words.includes('check')) {
   await processes(Number(process.env.RUNS ?? 400));
 } else if (words.includes('services')) {
   await services(Number(process.env.RUNS ?? 30));
+} else if (words.includes('races')) {
+  await races(process.env.OTHER, Number(process.env.ROUNDS ?? 3));
 } else if (words.includes('gossip')) await spreading(Number(process.env.SEEDS ?? 9));
 else if (words.includes('start')) console.log(startLines(9).join('\n'));
 else await others();

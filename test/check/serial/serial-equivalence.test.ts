@@ -9,7 +9,7 @@ import {
   serialEquivalence,
 } from '../../../sim/check/index.ts';
 
-const kinds = { 400: 'rejected', 409: 'conflict', 429: 'busy', 500: 'error' } as const;
+const kinds = { 400: 'rejected', 409: 'conflict', 429: 'busy', 500: 'error', 503: 'unavailable' } as const;
 const answerFor = (status: number): Answer => ({
   kind: kinds[status as 400] ?? 'success',
   label: String(status),
@@ -69,7 +69,14 @@ test.each<Case>([
   ['the refused request returned first', 'book 1-2 201, book 3-5 409, book 3-6 201', 2],
   ['a time-out that took effect', 'book 1-2 ?', 1],
   ['a time-out that took none', 'book 1-2 ?', 0],
-  ['a server error that took effect much later', 'book 1-2 500, book 3-4 201, book 5-6 201', 2],
+  ['a server error that took effect much later', 'book 1-2 500, book 3-4 201, book 5-6 201', 2, fault],
+  [
+    'a server error on a network that loses packets',
+    'book 1-4 201, book 2-3 500',
+    1,
+    { hasHarshConditions: true },
+  ],
+  ['503 under contention', 'book 1-4 201, book 2-3 503', 1],
   ['a clean refusal under contention', 'book 1-4 201, book 2-3 409', 1],
   ['a rate limit', 'book 1-2 429', 0],
   ['a refusal during a fault', 'book 1-2 400', 0, fault],
@@ -88,6 +95,20 @@ test.each<Case>([
 
 test.each<Case>([
   ['the last seat sold twice', 'book 1-2 201, book 3-5 201, book 3-6 201', 2],
+  ['a server error that no fault explains', 'book 1-4 201, book 2-3 500', 1],
+  [
+    'a server error before the first fault',
+    'book 1-4 201, book 2-3 500',
+    1,
+    { faults: [{ fromUs: 8, toUs: 9 }] },
+  ],
+  ['a server error of a read during a write', 'book 1-4 201, count 2-3 500', 1],
+  [
+    'a wrong answer to a write of an eventually consistent system',
+    'book 1-2 201, book 3-5 201, book 3-6 201',
+    2,
+    { consistency: 'eventual' },
+  ],
   ['a lost update', 'book 1-4 201, book 2-3 201', 1],
   ['an acknowledged write that a crash has lost', 'book 1-2 201', 0, fault],
   ['a time-out that took effect in part', 'book 1-2 ?', 0.5],
@@ -164,5 +185,78 @@ describe('a time outside of the run', () => {
 
   test('must have the right date even then', async () => {
     expect(await verdictFor([60.5, 60.5 + 30 * 24 * 60], expiries)).toBe('failed');
+  });
+});
+
+test('a number that a client has read during a write, and has sent on, must be the same in the serial run', async () => {
+  const copyOf = (value: unknown) => [{ from: 'read', path: ['count'], value }];
+  /** A booking only succeeds if it names the present count, which is 0 unless it was read. */
+  const conditional: RunSerially = async (calls) => {
+    let [sold, read] = [0, 0];
+    return calls.map(({ isRead, copies }): SerialAnswer => {
+      if (isRead) read = sold;
+      const isTaken = !isRead && sold === (copies ? read : 0);
+      if (isTaken) sold += 1;
+      return { type: 'ok', answer: answerFor(isRead ? 200 : isTaken ? 201 : 409), copies: copyOf(read) };
+    });
+  };
+  const verdictFor = (count: number) => {
+    const [first, read, second] = ['book 1-6 201', `count 2-3 200 ${count}`, 'book 4-7 201'].map(callOf);
+    const calls = [first!, { ...read!, id: 'read', isUsed: true }, { ...second!, copies: copyOf(count) }];
+    return verdictOf('', 0, { calls, finalReads: [] }, conditional);
+  };
+  expect([await verdictFor(1), await verdictFor(0)]).toEqual(['passed', 'failed']);
+});
+
+describe('a long run', () => {
+  /** Ten pairs of requests for one seat each. `statusesOf` says what the first and the second to return have got. */
+  async function judged(statusesOf: (pair: number) => string, failsAlone: boolean, proven: string[] = []) {
+    const calls = Array.from({ length: 10 }, (_, pair) =>
+      statusesOf(pair)
+        .split(' ')
+        .map((status, at) => callOf(`book ${4 * pair + at}-${4 * pair + at + 2} ${status}`, at)),
+    ).flat();
+    const seatOf = (call: Call) => calls.indexOf(call) >> 1;
+    const [cutOuts, counts] = [[] as number[][], { serialRuns: 0 }];
+    const system: RunSerially = async (order) => {
+      counts.serialRuns += 1;
+      return order.map((call, at) => ({
+        type: 'ok',
+        answer: answerFor(order.findIndex((other) => seatOf(other) === seatOf(call)) === at ? 201 : 409),
+      }));
+    };
+    const run = {
+      calls,
+      finalReads: [],
+      faults: [],
+      consistency: 'relaxed',
+      hasHarshConditions: false,
+      endUs: 99,
+    } as const;
+    const fails = async (part: readonly Call[]) => cutOuts.push(part.map(seatOf)) > 0 && failsAlone;
+    return { ...(await serialEquivalence(run, system, 50, { proven, fails })), ...counts, cutOuts };
+  }
+  const racy = (pair: number) => (pair === 7 ? '201 201' : '201 409');
+
+  test('takes one serial run if the likeliest order is right', async () => {
+    expect(await judged(() => '201 409', true)).toMatchObject({ verdict: 'passed', serialRuns: 1 });
+  });
+
+  test('repairs a wrong order once for all rounds of its kind', async () => {
+    expect(await judged(() => '409 201', true)).toMatchObject({
+      verdict: 'passed',
+      serialRuns: 3,
+      cutOuts: [],
+    });
+  });
+
+  test('fails if the guilty round fails by itself, or has done so in another run', async () => {
+    const first = await judged(racy, true);
+    expect(first).toMatchObject({ verdict: 'failed', cutOuts: [[7, 7]] });
+    expect(await judged(racy, true, [first.race!])).toMatchObject({ verdict: 'failed', cutOuts: [] });
+  });
+
+  test('neither passes nor fails if no round does', async () => {
+    expect((await judged(racy, false)).verdict).toBe('inconclusive');
   });
 });

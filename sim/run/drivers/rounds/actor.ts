@@ -1,6 +1,6 @@
 /** A client's turn, seen from the round that directs it: each operation waits until the round lets it go. */
 import type { HostId } from '../../../../protocols/host.ts';
-import { type Interruption, isRefusal } from '../../../check/index.ts';
+import { type Interruption, isRefusal, isThrottled } from '../../../check/index.ts';
 import type { Cue, NextOperation, Turn, Variables } from '../../../scenario/rounds.ts';
 import type { Reply } from '../../../scenario/session.ts';
 import { alarm } from '../../../world/host.ts';
@@ -11,12 +11,17 @@ export interface Played extends NextOperation {
   readonly client: HostId;
   readonly action: string;
   /** `unknown` also until it has ended. */
-  result: 'success' | 'refusal' | 'unknown';
+  result: 'success' | 'refusal' | 'throttled' | 'unknown';
 }
 
 interface Waiting {
   readonly operation: NextOperation;
   perform(interruption: Interruption | undefined): Promise<Reply | undefined>;
+}
+
+function resultOf({ ok, answer }: Reply): Played['result'] {
+  if (isThrottled({ type: 'ok', answer })) return 'throttled';
+  return isRefusal({ output: ok, answer }) ? 'refusal' : 'success';
 }
 
 export class Actor implements Turn {
@@ -85,8 +90,7 @@ export class Actor implements Turn {
         };
         this.#played.push(played);
         const reply = await perform(index === 0 ? interruption : undefined);
-        if (reply !== undefined)
-          played.result = isRefusal({ output: reply.ok, ...reply }) ? 'refusal' : 'success';
+        if (reply !== undefined) played.result = resultOf(reply);
       }),
     );
   }

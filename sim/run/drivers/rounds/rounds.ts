@@ -21,8 +21,8 @@ import { type Part, Round, type Setting } from './round.ts';
 const withFaults = { collisionsMax: 2, unknownWritesMax: 2 };
 /** A cluster needs some time to start. */
 const firstRoundUsMax = 1_000_000;
-/** The least time between two rounds: usually, for work in the background, and for a program to be back after a crash. */
-const gapsUs = { usual: 100_000, background: 1_000_000, crash: 3_000_000 };
+/** The least time between two rounds: usually, for work in the background, after a rate limit, and for a program to be back after a crash. */
+const gapsUs = { usual: 100_000, background: 1_000_000, throttled: 2_500_000, crash: 3_000_000 };
 /** A round that must wait for work in the background costs about as much as so many others. */
 const backgroundCost = 6;
 /** A round that takes longer has lost a client. */
@@ -47,6 +47,8 @@ export class Rounds implements Setting {
   #roundsLeft: number;
   /** When the present round is given up. */
   #deadlineUs = 0;
+  /** How much longer the run may wait for stale data to expire. */
+  #spareUs = 300_000_000;
 
   constructor(clients: Clients, plan: RoundsPlan) {
     const { workload, world } = clients.run;
@@ -275,7 +277,8 @@ export class Rounds implements Setting {
     const logged = world.accesses.log.length;
     this.#deadlineUs = world.nowUs + roundUsMax;
     await play(round);
-    if (round.isSuspicious) await round.readBack();
+    if (round.isSuspicious) await this.#readBack(round);
+    if (round.played.some(({ result }) => result === 'throttled')) await this.clients.sleep(gapsUs.throttled);
     this.#learnFrom(round);
     await this.clients.sleep(gapsUs.usual + this.random.below(gapsUs.usual));
     const background = world.accesses.log.slice(logged).filter(({ task }) => task.operation === undefined);
@@ -299,6 +302,17 @@ export class Rounds implements Setting {
     )
       this.#roundsLeft = 0;
     return round;
+  }
+
+  /** A read that may be stale only counts when that time is over. A run waits for it as often as it can afford. */
+  async #readBack(round: Round): Promise<void> {
+    const { staleUs = 0 } = this.#support;
+    if (staleUs <= this.#spareUs && round.collided.some(({ isRead }) => isRead)) {
+      this.#spareUs -= staleUs;
+      this.#deadlineUs += staleUs;
+      await this.clients.sleep(staleUs);
+    }
+    await round.readBack();
   }
 
   #learnFrom({ played }: Round): void {

@@ -1,0 +1,70 @@
+/** `npm run bench -- races`: how many collisions `model: self` checks per second, and how long a race takes from the command to its report. */
+import { execFileSync, spawnSync } from 'node:child_process';
+import { cpSync, existsSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { groupsOf, type Operation } from '../../sim/check/index.ts';
+
+type Skerry = typeof import('../../sim/main.ts');
+
+/** The subjects have packages of their own, which are installed in this copy of them. */
+const folder = resolve('.skerry/speed');
+const seeds = 20;
+
+/** @param other a checkout with another build, which is measured side by side with this one */
+export async function races(other: string | undefined, rounds: number): Promise<void> {
+  const builds = ['.', ...(other === undefined ? [] : [other])].map((checkout) => resolve(checkout, 'dist'));
+  cpSync('scenarios/packages/speed', folder, { recursive: true });
+  const show = (title: string, [own = 0, others]: readonly number[]) => {
+    const compared =
+      others === undefined ? '' : `, against ${others.toFixed(1)}: ${(own / others).toFixed(2)}×`;
+    console.log(`${title}: ${own.toFixed(1)}${compared}`);
+  };
+  const medianSeconds = (words: readonly string[], status: number) => {
+    const all = Array.from({ length: rounds }, () =>
+      builds.map((build) => processorSeconds(build, words, status)),
+    );
+    return builds.map((_, at) => all.map((round) => round[at]!).sort((a, b) => a - b)[rounds >> 1]!);
+  };
+
+  for (const name of ['booking', 'shop']) {
+    if (!existsSync(join(folder, name, 'node_modules')))
+      execFileSync('npm', ['install', '--ignore-scripts'], { cwd: join(folder, name) });
+    // Fills the caches of compiled code and of the database.
+    for (const build of builds) processorSeconds(build, [`${name}/race.yaml`, '--seeds', '1', '--no-shrink']);
+    show(`${name}, seconds to the minimal report`, medianSeconds([`${name}/race.yaml`, '--bail'], 1));
+  }
+  const seconds = medianSeconds(['shop/ok.yaml', '--seeds', String(seeds)], 0);
+  const rates: number[] = [];
+  for (const [at, build] of builds.entries()) rates.push((await countCollisions(build)) / seconds[at]!);
+  show(`shop, seconds for ${seeds} seeds`, seconds);
+  show('shop, checked collisions with a successful write per second', rates);
+}
+
+/** The processor time of `skerry run` and of all its child processes, the database among them. */
+function processorSeconds(build: string, words: readonly string[], expectedStatus?: number): number {
+  const command = [process.execPath, join(build, 'skerry.js'), 'run', '--jobs', '1', ...words];
+  const script = 'LC_ALL=C; TIMEFORMAT="%U %S"; time "$@" 2>&1';
+  const { status, stdout, stderr } = spawnSync('bash', ['-c', script, 'bash', ...command], {
+    cwd: folder,
+    encoding: 'utf8',
+  });
+  if (status !== (expectedStatus ?? status))
+    throw new Error(`${command.join(' ')} exited with ${status}:\n${stdout}`);
+  return stderr.split(' ').reduce((sum, seconds) => sum + Number(seconds), 0);
+}
+
+/** Counts in the histories of the same seeds, so that the figure means the same for every build. */
+async function countCollisions(build: string): Promise<number> {
+  const { loadScenario, sweep }: Skerry = await import(join(build, 'main.js'));
+  const loading = await loadScenario(join(folder, 'shop/ok.yaml'));
+  if (!loading.ok) throw new Error('the shop cannot be loaded');
+  const { outcomes } = await sweep(loading.loaded, {
+    seeds: Array.from({ length: seeds }, (_, index) => String(index + 1)),
+    settings: { record: 'full', isAlone: true },
+  });
+  const hasWritten = ({ request, answer }: Operation) =>
+    request?.method !== 'GET' && answer?.kind === 'success';
+  return outcomes
+    .flatMap(({ record }) => groupsOf(record!.history.map((operation) => ({ operation, isRead: false }))))
+    .filter((group) => group.length > 1 && group.some(({ operation }) => hasWritten(operation))).length;
+}

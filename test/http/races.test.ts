@@ -1,0 +1,144 @@
+/** How `model: self` aims at races and crashes, and which designs it accepts. Each handler is tried with and without its defect. */
+import { fileURLToPath } from 'node:url';
+import { describe, expect, test } from 'vitest';
+import { check, type ScenarioValue } from '../../sim/main.ts';
+
+const run = fileURLToPath(new URL('fixtures/designs.js', import.meta.url));
+
+const scenarioOf = (workload: object, hasBug = false, more: object = {}) =>
+  ({
+    name: 'designs',
+    machines: { api: { run, env: hasBug ? { BUG: '1' } : {} } },
+    workload: { model: 'self', target: 'http://api', ...workload },
+    ...more,
+  }) as ScenarioValue;
+
+const sweepOf = (scenario: ScenarioValue, seeds: number | string, shrink = false) =>
+  check(scenario, { seeds, shrink, bail: true, jobs: 0 });
+
+const login = ['POST /login/{client}'];
+const orders = {
+  create: { request: 'POST /orders', capture: { order: '$.id' } },
+  pay: 'POST /pay/{order}',
+  ship: 'POST /ship/{order}',
+  refund: 'POST /refund/{order}',
+};
+const later = { add: { request: 'POST /later', background: true }, count: 'GET /state/count' };
+const edit = [
+  { request: 'GET /doc', capture: { etag: 'header ETag' } },
+  { request: 'PUT /doc', headers: { 'if-match': '{etag}' } },
+];
+
+describe.each<[title: string, workload: object, seeds: number, shrunk: RegExp]>([
+  ['a link that a GET uses up', { requests: { open: 'GET /confirm' } }, 1, /^open open$/],
+  [
+    'a request that needs two others before it',
+    { requests: orders },
+    4,
+    /^create pay (ship refund|refund \w+)$/,
+  ],
+  ['a bonus that each user gets once', { login, requests: { bonus: 'POST /bonus' } }, 4, /^bonus bonus$/],
+  ['a cookie that works once', { login, requests: { rotate: 'POST /rotate' } }, 2, /rotate rotate$/],
+  ['500 instead of 503 under contention', { requests: { work: 'POST /exclusive' } }, 1, /^work work$/],
+  ['a random version that is read and sent back', { requests: { edit } }, 1, /edit\/2 edit\/2$/],
+  ['a rate limiter', { requests: { send: 'POST /limited' } }, 2, /^send send$/],
+  ['a write that is finished in the background', { requests: later }, 1, /^add add$/],
+  [
+    'another response of an eventually consistent service',
+    { consistency: 'eventual', requests: { pay: 'POST /bonus', count: 'GET /state/count' } },
+    1,
+    /^pay pay$/,
+  ],
+])('%s', (_, workload, seeds, shrunk) => {
+  test('fails with its defect, and shrinks to the requests that matter', async () => {
+    const { failure } = await sweepOf(scenarioOf(workload, true), seeds, true);
+    expect(failure!.shrunk!.check).toBe('serial-equivalence');
+    expect(failure!.shrunk!.scenario.workload.script!.map(({ f }) => f).join(' ')).toMatch(shrunk);
+  });
+
+  test('passes without it', async () => {
+    const { outcomes } = await sweepOf(scenarioOf(workload), 2);
+    expect(outcomes.map(({ verdict }) => verdict)).toEqual(['passed', 'passed']);
+  });
+});
+
+test('a read during a write does not let a serial run send a newer version than its client did', async () => {
+  const etagOf = (from: string) => ({ from, at: 'header ETag' });
+  const workload = { clients: 2, requests: { edit }, rounds: 30 };
+  const script = [
+    { client: 'c1', at: '1s', f: 'edit/1' },
+    { client: 'c1', at: '1010ms', f: 'edit/2', value: { etag: etagOf('c1.1') } },
+    { client: 'c2', at: '1020ms', f: 'edit/1' },
+    { client: 'c2', at: '1030ms', f: 'edit/2' },
+  ];
+  expect((await sweepOf(scenarioOf({ ...workload, script }, true), 1)).verdict).toBe('failed');
+});
+
+test('one start of a service carries many collisions, and takes longer than its duration for them', async () => {
+  const [outcome] = (await sweepOf(scenarioOf({ requests: orders, rounds: 80 }), 1)).outcomes;
+  expect(outcome).toMatchObject({ verdict: 'passed', processes: 1 });
+  expect(outcome!.collisions).toBeGreaterThan(40);
+  expect(outcome!.serialRuns).toBeLessThan(4);
+  expect(outcome!.virtualUs).toBeGreaterThan(15_000_000);
+});
+
+test('later seeds count a proven race without proving it again, with any number of workers', async () => {
+  const scenario = scenarioOf({ requests: { open: 'GET /confirm' } }, true);
+  const proofsWith = async (jobs: number) =>
+    (await check(scenario, { seeds: 6, shrink: false, bail: false, jobs })).outcomes.map(
+      ({ verdict, cutOut }) => `${verdict} ${cutOut !== undefined}`,
+    );
+  const expected = [...Array(4).fill('failed true'), 'failed false', 'failed false'];
+  expect([await proofsWith(0), await proofsWith(2)]).toEqual([expected, expected]);
+});
+
+describe('a cache that a slow read fills with an old value', () => {
+  const cache = (declared: object) => ({
+    requests: { change: 'PUT /price/{value}', show: { request: 'GET /price', ...declared } },
+  });
+
+  test('fails unless the read is declared stale, which the report then says', async () => {
+    expect((await sweepOf(scenarioOf(cache({})), 4)).verdict).toBe('failed');
+    const { verdict, outcomes } = await sweepOf(scenarioOf(cache({ stale: '30s' })), 3);
+    expect(verdict).toBe('passed');
+    expect(outcomes[0]!.notCompared).toContainEqual({ reason: 'stale', path: ['show'] });
+  });
+
+  test('still fails if the value stays for longer than declared', async () => {
+    expect((await sweepOf(scenarioOf(cache({ stale: '30s' }), true), 6)).verdict).toBe('failed');
+  });
+});
+
+describe('a request with two writes', () => {
+  const crashing = (declared: object, faults = ['kill']) => {
+    const requests = { both: { request: 'POST /both/{value}', ...declared } };
+    const nemesis = { faults, storage: ['keep'] };
+    return scenarioOf({ requests, observe: ['GET /state/left', 'GET /state/right'] }, false, { nemesis });
+  };
+
+  test('is torn in the first seed that aims at crashes', async () => {
+    const { failure } = await sweepOf(crashing({}), '2..2', true);
+    expect(failure!.shrunk!.scenario.workload.script).toMatchObject([
+      { f: 'both', interrupt: { by: 'kill' } },
+    ]);
+  });
+
+  test('may be torn if it is declared partial', async () => {
+    const [outcome] = (await sweepOf(crashing({ partial: true }), '2..2')).outcomes;
+    expect(outcome!.verdict).toBe('passed');
+    expect(outcome!.notCompared).toContainEqual({ reason: 'partial', path: ['observe/1'] });
+  });
+
+  test('is not killed by a nemesis that may only pause', async () => {
+    expect((await sweepOf(crashing({}, ['pause']), '2..2')).outcomes[0]!.faults.kill).toBeUndefined();
+  });
+});
+
+test.each([
+  [{ request: 'POST /later', stale: '1s' }, 'stale'],
+  [{ request: 'GET /price', partial: true }, 'partial'],
+])('%j is rejected, because it would have no effect', async (request, key) => {
+  await expect(sweepOf(scenarioOf({ requests: { request } }), 1)).rejects.toMatchObject({
+    problems: [{ code: 'no-effect', message: expect.stringContaining(key) }],
+  });
+});
