@@ -1,4 +1,5 @@
 /** File operations and outgoing calls belong to their requests, also on other machines. */
+import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import type { World } from '../../sim/world/world.ts';
 import { followed } from './followed.ts';
@@ -83,4 +84,23 @@ test.each([
 ])('a call that meets the %s of a mock is committed only if it took effect', async (fault, committedUs) => {
   const { log } = await (await system({ faults: { [fault]: '100%' } }))();
   expect(log.find(({ writes }) => writes.includes('pay'))).toMatchObject({ committedUs });
+});
+
+test('an operation is followed through TLS, and loading a module is no access', async () => {
+  const pem = (name: string) =>
+    readFileSync(new URL(`fixtures/machines/tls/${name}.pem`, import.meta.url), 'utf8');
+  const main = `require('https').createServer(require('./tls.json'), (_, response) => {
+    require('fs').statSync('/');
+    response.end(require('./late.json'));
+  }).listen(443);`;
+  const workload = { clients: 1, rate: 20, requests: { ask: 'GET https://api/' } };
+  const run = await followed(
+    { machines: { api: './main.cjs' }, workload, checks: [], duration: '200ms', recovery: '200ms' },
+    {
+      'main.cjs': main,
+      'late.json': '""',
+      'tls.json': JSON.stringify({ key: pem('key'), cert: pem('api') }),
+    },
+  );
+  expect((await run()).log.slice(0, 2).map(({ task }) => task.operation)).toEqual(['c1.1', 'c1.2']);
 });
