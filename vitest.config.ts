@@ -87,7 +87,7 @@ export default defineConfig({
       ...patternsOf(programs.filter((path) => !onlyPrograms && !isNamed(path))),
       ...(isLong || named.some((word) => word.startsWith('test/zoo')) ? [] : sweeps),
     ],
-    setupFiles: 'test/fixed-seed.ts',
+    setupFiles: ['test/fixed-seed.ts', ...(isLong ? [] : ['test/one-processor.cjs'])],
     // Not threads: a simulation drains the microtask queue of a main thread, and replaces globals while it does.
     pool: 'forks',
     // Files share the modules of a process: no module keeps state, and loading them again takes a third of the time.

@@ -13,6 +13,9 @@ import { openTerminal } from '../../sim/cli/terminal.ts';
 /** The built program. */
 export const main = fileURLToPath(new URL('../../dist/skerry.js', import.meta.url));
 
+/** To be preloaded into programs that sweep. */
+export const oneProcessor = fileURLToPath(new URL('../one-processor.cjs', import.meta.url));
+
 export interface Ended {
   readonly code: number | null;
   readonly out: string;
@@ -52,7 +55,7 @@ export function workplace(): Workplace {
   afterAll(() => rmSync(folder, { recursive: true, force: true }));
   const start: Workplace['start'] = (words, environment = {}, within = '.') => {
     const { NO_COLOR: _, FORCE_COLOR: __, ...inherited } = process.env;
-    const child = spawn(process.execPath, [main, ...words], {
+    const child = spawn(process.execPath, ['--require', oneProcessor, main, ...words], {
       cwd: join(folder, within),
       env: { ...inherited, ...environment },
     });

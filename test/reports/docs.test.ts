@@ -15,6 +15,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
+import { oneProcessor } from '../cli/skerry.ts';
 import { freePorts } from '../contract/node.ts';
 import { docstringExamples } from '../docstrings.ts';
 import { hasPackages, inPackages } from '../packages/installed.ts';
@@ -59,7 +60,15 @@ function workshop(): string {
 }
 
 function run(command: string, folder: string) {
-  const env = { ...process.env, NO_COLOR: '1', FORCE_COLOR: undefined, VITEST: undefined, CI: 'true' };
+  const NODE_OPTIONS = `--require ${JSON.stringify(oneProcessor)}`;
+  const env = {
+    ...process.env,
+    NODE_OPTIONS,
+    NO_COLOR: '1',
+    FORCE_COLOR: undefined,
+    VITEST: undefined,
+    CI: 'true',
+  };
   // npx would take longer to find a program than most of them take to run.
   const direct = command.replace(/^npx /, 'node_modules/.bin/');
   return spawnSync('bash', ['-c', direct], { cwd: folder, encoding: 'utf8', env });
