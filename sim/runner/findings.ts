@@ -8,7 +8,7 @@ import { buildFinding, withoutRecord } from '../index.ts';
 import { type Failure, ownFailurePath, saveFailure } from '../load/failure-file.ts';
 import type { Loaded } from '../load/load.ts';
 import { writeWhole } from '../loader/whole-file.ts';
-import { incidentPath } from '../run/settings/incidents.ts';
+import { incidentOf } from '../run/settings/incidents.ts';
 import type { Deadline } from './deadline.ts';
 import { runFully, shrinkFailure } from './engine.ts';
 import { withReplies } from './recorded-services.ts';
@@ -164,7 +164,6 @@ const otherIncidentsMax = 2;
  */
 function ofOtherIncidents(chosen: readonly Outcome[], outcomes: readonly Outcome[]): Outcome[] {
   const checkOf = ({ violations }: Outcome) => violations[0]?.check;
-  const incidentOf = ({ drawn }: Outcome) => drawn?.[incidentPath];
   const shown = new Set([undefined, ...chosen.map(incidentOf)]);
   const failed = outcomes.filter(({ verdict }) => verdict === 'failed');
   const counts = new Map<unknown, number>();

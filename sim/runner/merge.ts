@@ -1,4 +1,5 @@
 /** Combines the results of several sweeps of the same scenarios into one. */
+
 import {
   bySize,
   formatTitle,
@@ -11,6 +12,7 @@ import {
   storedSweeps,
 } from '../../reports/index.ts';
 import { judgeSweep, type Nondeterminism, type Outcome, type Sweep, type SweepReason } from '../index.ts';
+import { incidentOf } from '../run/settings/incidents.ts';
 import { combinedCoverage } from '../search/coverage.ts';
 import { seedsOf } from '../search/seeds.ts';
 import { SpillFile } from './spill-file.ts';
@@ -64,7 +66,7 @@ class MergedSweep {
   readonly #from: string;
   readonly #first: StoredSweep['sweep'];
   readonly #outcomes = new Map<string, Outcome>();
-  /** The smallest failure of each kind, by title. */
+  /** The smallest failure of each kind, by title and incident. */
   readonly #findings = new Map<string, ReportedFinding>();
   readonly #nondeterministic = new Map<string, Nondeterminism>();
   /** The partial sweeps, keyed by the seeds that were asked for, so that a report that is added twice counts once. */
@@ -87,8 +89,9 @@ class MergedSweep {
     for (const finding of findings) {
       const kind = kindOf(origin.value, finding);
       const title = kind === undefined ? 'no violation' : formatTitle(kind);
-      const other = this.#findings.get(title);
-      if (other === undefined || bySize(finding, other) < 0) this.#findings.set(title, finding);
+      const key = `${title} ${finding.shrunk === undefined ? incidentOf(finding.outcome) : ''}`;
+      const other = this.#findings.get(key);
+      if (other === undefined || bySize(finding, other) < 0) this.#findings.set(key, finding);
     }
   }
 
@@ -135,13 +138,14 @@ class MergedSweep {
     };
   }
 
-  /** The findings to report. A failure that was not shrunk adds nothing if another failure of the same check was. */
+  /** The findings to report. A failure that was not shrunk adds nothing if another failure of the same check and incident was. */
   #shownFindings(): ReportedFinding[] {
-    const checkOf = ({ outcome }: ReportedFinding) => outcome.violations[0]?.check;
+    const causeOf = ({ outcome }: ReportedFinding) =>
+      `${outcome.violations[0]?.check} ${incidentOf(outcome)}`;
     const all = [...this.#findings.values()];
-    const shrunk = new Set(all.filter((finding) => finding.shrunk !== undefined).map(checkOf));
+    const shrunk = new Set(all.filter((finding) => finding.shrunk !== undefined).map(causeOf));
     return all
-      .filter((finding) => finding.shrunk !== undefined || !shrunk.has(checkOf(finding)))
+      .filter((finding) => finding.shrunk !== undefined || !shrunk.has(causeOf(finding)))
       .sort(bySize);
   }
 }

@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { JsonReport, Result } from '../../reports/index.ts';
 import { buildFinding, judgeSweep, type Outcome, type SeedRequest } from '../../sim/index.ts';
+import { incidentPath } from '../../sim/run/settings/incidents.ts';
 import { MergeConflict, Merger } from '../../sim/runner/merge.ts';
 import { seedsOf } from '../../sim/search/seeds.ts';
 import { essence, loadedNamed, outcomeOf } from '../determinism/runs.ts';
@@ -98,6 +99,17 @@ describe('merging', async () => {
       type: 'violation',
       violation: outcome.violations[0],
     });
+  });
+
+  test('the failures of different incidents are all reported', () => {
+    const reports = shards.map((report, index) => ({
+      ...report,
+      results: report.results.map((result) => ({
+        ...result,
+        drawn: { [incidentPath]: `incident ${index}` },
+      })),
+    }));
+    expect(merged(...reports).findings.length).toBeGreaterThan(1);
   });
 
   test('a missing shard is a reason, and nothing has held without it', () => {

@@ -10,10 +10,14 @@ import type { Scenario } from '../../scenario/scenario.ts';
 import { killUsMax } from '../../world/faults/kill.ts';
 import { anyServer } from '../../world/faults/permissions.ts';
 import type { Distribution, Incident, Storage } from '../../world/spec.ts';
+import type { Outcome } from '../outcome.ts';
 import { type ChosenSetting, createSetting } from './chosen.ts';
 
 /** The key of a seed's incident in `Outcome.drawn`. */
 export const incidentPath = 'nemesis.incident';
+
+/** Is equal for runs with the same kind of incident on the same machine; undefined for those without one. */
+export const incidentOf = ({ drawn }: Pick<Outcome, 'drawn'>): string | undefined => drawn?.[incidentPath];
 
 interface Occasion {
   readonly random: RandomStream;
