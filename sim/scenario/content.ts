@@ -17,9 +17,11 @@ import type {
   OperationTraits,
   Verdict,
 } from '../check/index.ts';
+import type { KeptConnection } from '../world/accesses.ts';
 import type { Shutdown } from '../world/shutdown.ts';
 import type { MachineKind } from './machines/kind.ts';
 import type { Issue, Path } from './problem.ts';
+import type { Action, Gate, Turn } from './rounds.ts';
 import type { WorkloadSpec } from './scenario.ts';
 import type { Invocation, Reply, Session } from './session.ts';
 
@@ -60,12 +62,12 @@ export interface Workload<Client = unknown> {
   program(context: WorkloadContext<Client>): AnyProgram;
   /**
    * Performs given operations in one session of a client, as its program would. Each promise resolves when the operation
-   * has ended, whatever its result. Scripts and shrinking need it.
+   * has ended, whatever its result. Scripts and shrinking need it. Only operations that go through the `gate` can be interrupted.
    */
   performer?(
     context: WorkloadContext<Client>,
     host: Host<never>,
-  ): (invocation: Invocation) => Promise<unknown>;
+  ): (invocation: Invocation, gate?: Gate) => Promise<unknown>;
 }
 
 /** The keys that a workload adds to the section `workload`, besides its options. Their values are `WorkloadSpec.settings`. */
@@ -102,8 +104,14 @@ export interface SerialSupport<Client = unknown> {
   readonly checks: readonly string[];
   /** The parts of answers that operations do not contain, and that are therefore never compared. */
   readonly unrecorded?: readonly string[];
-  /** The program of each client. It must wait for its next round each time before it acts. */
-  program(context: WorkloadContext<Client>, nextRound: (host: Host<never>) => Promise<Round>): AnyProgram;
+  readonly actions: readonly Action[];
+  /** Whether a client can take a second turn during the first, and (below) whether the system knows clients as different users. */
+  readonly overlapsItself?: boolean;
+  readonly hasUsers?: boolean;
+  /** The program of each client. It must wait for its next turn each time before it acts. */
+  program(context: WorkloadContext<Client>, nextTurn: (host: Host<never>) => Promise<Turn>): AnyProgram;
+  /** The longest time for which some read may be stale, in microseconds. */
+  readonly staleUs?: number;
   traitsOf(context: WorkloadContext<Client>, operation: Operation): OperationTraits;
   /** The operations that show the final state. */
   finalReads(context: WorkloadContext<Client>, history: History): readonly ScriptedInvocation[];
@@ -139,14 +147,6 @@ export interface SetUpFailure {
   readonly hint?: string;
 }
 
-/** A moment at which clients act, with `model: self`. */
-export interface Round {
-  /** From 0. */
-  readonly round: number;
-  /** Whether several clients act in it. */
-  readonly isShared: boolean;
-}
-
 /** What the clients of a workload work with. */
 export interface WorkloadContext<Client = unknown> {
   readonly servers: readonly HostId[];
@@ -177,7 +177,7 @@ interface CheckInfo {
   readonly about: string;
   /**
    * One called `within` is a bound of time; scenarios in which it cannot pass are rejected. One called `grace` says for how long the
-   * run is extended while a check of the kind `eventually` or `finally` does not pass.
+   * run is extended while a check of the kind `eventually`, `finally` or `history` does not pass.
    */
   readonly options?: OptionTable;
   /** What options of any other name are. */
@@ -222,6 +222,8 @@ export interface FinishedRun {
   readonly faultTimeline: FaultTimeline;
   /** The orderly stops of ordinary programs. `isDisturbed`: another fault may have delayed its requests. */
   readonly shutdowns?: readonly (Shutdown & { readonly isDisturbed: boolean })[];
+  /** The connections to services that requests have kept after their response. */
+  readonly keptConnections?: readonly KeptConnection[];
   /** What the clients have done. */
   readonly workload?: Workload;
   /** The model of the workload, if it has one. */

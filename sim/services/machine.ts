@@ -1,7 +1,9 @@
 /** A server as the program of a simulated machine: its clocks, sockets, disk and faults are those of the machine. */
+
 import type { Host, Timer } from '../../protocols/host.ts';
 import { refuse } from '../guards/unsupported.ts';
 import type { ServiceSpec } from '../scenario/machines/spec.ts';
+import type { KeptConnection } from '../world/accesses.ts';
 import type { SimulatedDisk } from '../world/host-disk.ts';
 import type { Machine } from '../world/machine.ts';
 import type { ProcessHost } from '../world/process-host.ts';
@@ -9,11 +11,10 @@ import type { Service } from '../world/service.ts';
 import { addressOf } from '../world/sockets/addresses.ts';
 import type { Storage } from '../world/spec.ts';
 import type { ServiceProgram, World } from '../world/world.ts';
-import { Causes } from './causes.ts';
 import { acceptClient, dial, serviceTimeUs, type Wiring } from './connections.ts';
 import { type Dialect, QueryError } from './dialect.ts';
 import { type Instance, type Server, type ServerEnvironment, ServiceError, ServiceLimit } from './engine.ts';
-import type { FindLine } from './origin.ts';
+import { keptAmong, traceUnanswered } from './open-connections.ts';
 import { ServiceSession } from './session.ts';
 
 /** Everything that is the same in all runs. */
@@ -22,7 +23,6 @@ export interface ServicePlan {
   readonly spec: ServiceSpec;
   readonly dialect: Dialect;
   instantiate(): Instance;
-  readonly findLine?: FindLine;
   /** Called after each boot, when the server has started. */
   readonly supervise?: (runningServer: RunningServer) => void;
 }
@@ -62,13 +62,12 @@ class ServiceMachine implements Service {
   readonly #machine: Machine;
   readonly #world: World;
   #instance: Instance | undefined;
-  /** Follows the causes of statements. Present only in recorded runs. */
-  #causes: Causes | undefined;
   #running: { readonly host: ProcessHost; readonly server: Server } | undefined;
   #alarm: { readonly timer: Timer; readonly atUs: number } | undefined;
   /** How many calls of the server are under way. */
   #depth = 0;
   #connections = 0;
+  readonly #observers: Wiring['observers'] = [];
   /** The idle sessions that `query` can use again, and (below) the session of `queryNow`. */
   #idle: ServiceSession[] = [];
   #immediate: ServiceSession | undefined;
@@ -79,6 +78,7 @@ class ServiceMachine implements Service {
     this.#plan = plan;
     this.#machine = machine;
     this.#world = world;
+    world.cleanUps.push(() => traceUnanswered(this.#observers, machine.id, world));
   }
 
   get isAvailable(): boolean {
@@ -86,8 +86,7 @@ class ServiceMachine implements Service {
   }
 
   boot(host: ProcessHost): void {
-    const { spec, dialect, findLine, supervise } = this.#plan;
-    if (findLine !== undefined && this.#world.isTraced) this.#causes ??= new Causes();
+    const { spec, dialect, supervise } = this.#plan;
     let stopped = () => {};
     this.#drive(() => {
       this.#instance ??= this.#plan.instantiate();
@@ -102,8 +101,7 @@ class ServiceMachine implements Service {
         server,
         spec,
         dialect,
-        findLine,
-        causes: this.#causes,
+        observers: this.#observers,
         lastChange: { atUs: 0 },
         world: this.#world,
         drive: (task) => this.#drive(task),
@@ -172,6 +170,10 @@ class ServiceMachine implements Service {
     if (statement !== undefined) await this.query(statement).catch(() => {});
   }
 
+  keptConnections(): KeptConnection[] {
+    return keptAmong(this.#observers, this.#machine.id, this.#world);
+  }
+
   ended(): void {
     this.#running?.server.kill();
     this.#running = undefined;
@@ -194,7 +196,6 @@ class ServiceMachine implements Service {
   }
 
   release(): void {
-    this.#causes?.stop();
     this.#running = undefined;
     this.#instance?.release();
     this.#instance = undefined;

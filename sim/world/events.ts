@@ -1,6 +1,7 @@
 /** The trace of a run: a plain object for everything that happens in a world. Only reports turn it into words. */
 
 import type { DiskErrorCode, HostId } from '../../protocols/host.ts';
+import type { Task } from './accesses.ts';
 import type { LostName } from './directory.ts';
 import type { LossReason, PacketRole, SocketFacts } from './packet.ts';
 import type { Fault, Storage, TimedFault } from './spec.ts';
@@ -33,12 +34,12 @@ export interface PacketFacts extends Partial<SocketFacts> {
   readonly dueUs?: number;
 }
 
-/** An SQL statement or a Redis command, as the server saw it. */
+/** An SQL statement or a Redis command, as the server saw it; or a file operation or an outgoing call of a request. */
 export interface StatementFacts {
   /** The machine that has sent the statement. */
   readonly client: HostId;
-  /** Numbers the connections of the service from 1. */
-  readonly connection: number;
+  /** Numbers the connections of the service from 1. Absent for files and calls, and if the service has not accepted the connection. */
+  readonly connection?: number;
   /** `wait`: the statement has to wait, for example for a lock. It appears again when it is done. */
   readonly stage: 'wait' | 'done';
   readonly text: string;
@@ -48,7 +49,18 @@ export interface StatementFacts {
   readonly isError?: true;
   /** When the statement began, if it did not have to wait and another connection has written or committed since. */
   readonly overlapsFromUs?: number;
-  /** The line of the program that has sent the statement, if it is known: `api.ts:12`. */
+  /** Set if a request still waits for the result when the run ends. `isForgotten`: the service no longer knows of the connection. */
+  readonly unanswered?: { readonly sinceUs: number; readonly isForgotten: boolean };
+  /** The tables, keys, files or machines that it reads, and (below) those that it asks to change: `db/account`. */
+  readonly reads: readonly string[];
+  readonly writes: readonly string[];
+  /** The request or the background work that has caused it. */
+  readonly task: Task;
+  /** The client behind that request, and the name that the scenario gives it. */
+  readonly request?: { readonly client: HostId; readonly name: string };
+  /** The lines of the user's code that have led to it, innermost first. */
+  readonly callers?: readonly string[];
+  /** The first of them that is not a shared helper: `api.ts:12`. */
   readonly where?: string;
 }
 
@@ -77,7 +89,7 @@ interface HostEvents {
   readonly resume: { readonly events: number };
   /** The program called `host.log(name, fields)`. The name starts with the names of its mounts. */
   readonly log: { readonly name: string; readonly fields: Readonly<Record<string, unknown>> };
-  /** The machine is a service, and has run a statement. */
+  /** The machine has carried out a statement, a file operation or a call. */
   readonly statement: StatementFacts;
   readonly timer: object;
   readonly timeout: object;

@@ -1,4 +1,5 @@
 /** What the handles of TCP and Unix sockets have in common: a stream of libuv on a socket of the world. */
+import type { Dialled, Origin } from '../../world/accesses.ts';
 import type { ListeningSocket, SocketErrorCode, StreamSocket } from '../../world/sockets/api.ts';
 import { nodeInternals } from '../node-library.ts';
 import { attempt, LoopHandle, statusOf, UvRequest, type UvStatus } from './system.ts';
@@ -47,6 +48,9 @@ export abstract class StreamHandle extends LoopHandle {
   #connected: ((status: UvStatus) => void) | undefined;
   /** Set from `shutdown` until FIN is sent. */
   #shutDown: ((status: UvStatus) => void) | undefined;
+  /** Who has last written to a connection that this end has opened. What arrives is taken to be the answer. */
+  #asker: Origin | undefined;
+  #dialled: Dialled | undefined;
 
   /** A handle for a connection that this one has accepted. */
   protected abstract newHandle(): StreamHandle;
@@ -93,6 +97,7 @@ export abstract class StreamHandle extends LoopHandle {
     }
     const { streamBaseState, kBytesWritten, kLastWriteWasAsync, kLastWriteErr } = streamBinding();
     let rest = bytes;
+    if (this.#asker !== undefined) this.#noteWrite(bytes);
     const status =
       this.socket === undefined || this.isClosed
         ? statusOf('EBADF')
@@ -168,6 +173,8 @@ export abstract class StreamHandle extends LoopHandle {
     if (this.socket !== undefined) return statusOf(this.#connected === undefined ? 'EISCONN' : 'EALREADY');
     const status = attempt(() => this.attach(connect()));
     if (status === 0) this.#connected = this.whenConnected(type, request);
+    const { tasks } = this.system.loop;
+    if (status === 0 && tasks.areFollowed) this.#asker = tasks.current;
     return status;
   }
 
@@ -199,6 +206,29 @@ export abstract class StreamHandle extends LoopHandle {
     this.#endWrites(statusOf('ECANCELED'));
   }
 
+  #noteWrite(written: Uint8Array): void {
+    const { host, loop } = this.system;
+    const { run } = host;
+    const origin = loop.tasks.here();
+    const { task, batch } = origin;
+    const socket = this.socket!;
+    // The receiver of an HTTP request needs no more than its call.
+    const isNeeded = socket.notes.call === undefined;
+    const { writes } = socket.notes;
+    if (isNeeded && (writes.at(-1)?.origin !== origin || batch !== undefined)) {
+      const bytes = run.isTraced ? new Uint8Array(written) : undefined;
+      writes.push({ offset: this.bytesWritten, origin, claims: batch?.splice(0), bytes });
+    }
+    this.#asker =
+      task === run.accesses.background && batch === undefined ? loop.tasks.background : { task, batch };
+    if (!isNeeded || !run.isTraced) return;
+    if (this.#dialled === undefined) {
+      this.#dialled = { host: host.id, socket };
+      run.accesses.dialled.push(this.#dialled);
+    }
+    this.#dialled.lastWrite = { origin, atUs: run.nowUs, isAnswered: false };
+  }
+
   #endConnecting(status: UvStatus): void {
     this.#connected?.(status);
     this.#connected = undefined;
@@ -228,11 +258,13 @@ export abstract class StreamHandle extends LoopHandle {
   }
 
   #receive(item: Uint8Array | UvStatus): void {
+    if (this.#dialled?.lastWrite !== undefined) this.#dialled.lastWrite.isAnswered = true;
     this.#inbox.push(item);
     this.poll(() => this.#passOn());
   }
 
   #passOn(): void {
+    if (this.#asker !== undefined) this.system.loop.tasks.enter(this.#asker);
     while (this.#isReading && !this.isClosed && this.#inbox.length > 0) {
       const item = this.#inbox.shift()!;
       if (typeof item === 'number') {

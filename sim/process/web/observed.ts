@@ -1,9 +1,12 @@
 /** Follows the HTTP requests of a program: for its log, and for the check `requests-answered`. */
+
 import { EventEmitter } from 'node:events';
 import type http from 'node:http';
+import type { Call } from '../../world/accesses.ts';
 import type { SocketProcess } from '../net/system.ts';
 import { Unanswered } from '../net/unanswered.ts';
 import { nodeInternals, type Untyped } from '../node-library.ts';
+import { announceCall, callFrom, followRequest } from '../tasks/calls.ts';
 
 interface Served {
   readonly request: http.IncomingMessage;
@@ -57,7 +60,8 @@ const idOf = (part: string): string =>
     : `_http_${part}`;
 
 /** Returns a function that logs a request which Node does not publish. */
-export function observeRequests({ host, library }: SocketProcess): (request: Answered) => void {
+export function observeRequests(system: SocketProcess): (request: Answered) => void {
+  const { host, library } = system;
   const observer = () => observerOf(host);
   const subscribe = (name: string, listener: (message: Untyped) => void) =>
     library.require('diagnostics_channel').subscribe(name, listener);
@@ -67,6 +71,7 @@ export function observeRequests({ host, library }: SocketProcess): (request: Ans
     subscribe('http.server.request.start', ({ request, response }: Served) => {
       const { method, url } = request;
       unanswered.receive(request, response);
+      followRequest(system, request, response);
       const seen = host.run.isTraced ? watchBody(request) : {};
       response.once('finish', () => log('request', { method, url, ...seen, status: response.statusCode }));
     });
@@ -80,13 +85,21 @@ export function observeRequests({ host, library }: SocketProcess): (request: Ans
       if (!(this.writableEnded || this.destroyed || this.res)) unanswered.send(this);
       return Reflect.apply(inherited.end, this, args);
     }
+    // An agent restores the async context of a request that has waited for a socket.
+    const { onSocket } = prototype;
+    prototype.onSocket = function (this: Untyped, ...args) {
+      if (args[0]) announceCall(args[0], callFrom(system));
+      return Reflect.apply(onSocket, this, args);
+    };
     Object.defineProperty(prototype, 'end', { value: end, writable: true, configurable: true });
   }
 
   function observeUndici(): void {
     const { unanswered } = observer();
     const waiting = new WeakMap<object, EventEmitter>();
+    const calls = new WeakMap<object, Call>();
     subscribe('undici:request:create', ({ request }) => {
+      calls.set(request, callFrom(system));
       const { method, origin, path, upgrade } = request;
       if (upgrade || method === 'CONNECT' || !URL.canParse(origin)) return;
       const { protocol, hostname } = new URL(origin);
@@ -97,6 +110,7 @@ export function observeRequests({ host, library }: SocketProcess): (request: Ans
       );
       unanswered.send(sent as unknown as http.ClientRequest);
     });
+    subscribe('undici:client:sendHeaders', ({ request, socket }) => announceCall(socket, calls.get(request)));
     for (const event of ['headers', 'error']) {
       subscribe(`undici:request:${event}`, ({ request }) => waiting.get(request)?.emit('close'));
     }

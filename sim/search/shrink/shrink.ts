@@ -6,6 +6,8 @@
 
 import type { Violation } from '../../check/index.ts';
 import type { ChoicesOptions, Tape } from '../../kernel/choices.ts';
+import { type CutOut, withCutOut } from '../../run/cut-out.ts';
+import { planRounds } from '../../run/drivers/rounds/plan.ts';
 import type { Outcome } from '../../run/outcome.ts';
 import type { ChosenSetting } from '../../run/settings/chosen.ts';
 import type { Catalogue } from '../../scenario/catalogue.ts';
@@ -135,6 +137,7 @@ const otherSeedsPart = 0.4;
 
 class Search {
   readonly #outcome: Outcome;
+  readonly #before: Size;
   readonly #check: string;
   readonly #kind: string;
   /** Whether the check judges rates, and (below) whether it belongs to the recovery phase. */
@@ -182,18 +185,26 @@ class Search {
       options.isStopped,
     );
     this.#settings = outcome.record?.settings ?? [];
-    this.#scripted = (settings) =>
-      asRegression(toScript(scenario, outcome, scriptsOperations, settings), check, options.catalogue);
+    this.#before = sizeOf(toScript(scenario, outcome, scriptsOperations), outcome);
+    this.#scripted = (settings) => {
+      const whole = toScript(scenario, outcome, scriptsOperations, settings);
+      return asRegression(
+        outcome.cutOut ? withCutOut(whole, outcome.cutOut) : whole,
+        check,
+        options.catalogue,
+      );
+    };
     this.#best = this.#scripted(this.#settings);
     this.#quietUs = quietUsOf(this.#best);
-    this.#seed = outcome.seed;
+    const { base } = parseSeed(outcome.seed);
+    const { aim = 'faults' } = planRounds(scenario, base) ?? {};
+    this.#seed = aim === 'faults' && outcome.cutOut === undefined ? outcome.seed : base;
     this.#context = { violatedUs: 0, system: systemOf(scenario, options.catalogue) };
   }
 
   async run(): Promise<Shrunk | undefined> {
-    const before = sizeOf(this.#best, this.#outcome);
-    // The first run does not depend on the budget: it shows whether the script is the same run.
-    const first = await this.#attempt(this.#best, this.#seed);
+    // The first run does not depend on the budget: it shows whether the script is the same run. A cut-out has shown that.
+    const first = this.#outcome.cutOut ? this.#outcome : await this.#attempt(this.#best, this.#seed);
     if (!this.#isSame(first)) return undefined;
     this.#accept(this.#best, this.#seed, first);
     // Without random faults, the strategies in the seed hardly matter any more.
@@ -203,12 +214,13 @@ class Search {
     if (this.#isLiveness || this.#needsLoad)
       this.#needsFaults = await this.#passesWithoutFaults(this.#best, this.#seed);
     // The original seed comes first, because its run is the one that was seen.
-    this.#part = 0.25;
+    const { cutOut } = this.#outcome;
+    this.#part = cutOut === undefined ? 0.25 : 1;
     await minimal(this.#settings, (settings) => this.#breaks(this.#scripted(settings)));
-    await this.#removeEntries();
+    await (cutOut === undefined ? this.#removeEntries() : this.#trim(cutOut));
     this.#part = 1;
     // A failure needs several coincidences. In a shorter run, another seed may provide them.
-    for (const otherSeeds of this.#isCostly ? [2] : [6, 12]) {
+    for (const otherSeeds of cutOut !== undefined ? [] : this.#isCostly ? [2] : [6, 12]) {
       this.#otherSeeds = otherSeeds;
       let size = -1;
       while (size !== complexityOf(this.#best) && !this.#isOver) {
@@ -223,6 +235,7 @@ class Search {
     await this.#softenReadBack();
     const necessity = await this.#necessity();
     const outcome = await this.#trial(this.#best, this.#seed, 'full');
+    if (cutOut !== undefined && !this.#isSame(outcome)) return undefined;
     const draws = isCutShort || this.#isCostly ? undefined : await this.#decisiveDraws(outcome);
     const { runs, wallMs, ranOutOfTime } = this.#spending;
     return {
@@ -230,7 +243,7 @@ class Search {
       seed: this.#seed,
       outcome,
       check: this.#check,
-      before,
+      before: this.#before,
       after: sizeOf(this.#best, outcome),
       necessity,
       ...(draws !== undefined && { draws }),
@@ -239,6 +252,17 @@ class Search {
       isCutShort,
       ranOutOfTime,
     };
+  }
+
+  /** A round that fails by itself has no faults, and only the operations around it can be too many. */
+  async #trim({ script, essential }: CutOut): Promise<void> {
+    const others = script.filter((_, place) => !essential.includes(place));
+    await minimal(others, (kept) => {
+      const operations = script.filter(
+        (operation) => kept.includes(operation) || !others.includes(operation),
+      );
+      return this.#breaks({ ...this.#best, workload: { ...this.#best.workload, script: operations } });
+    });
   }
 
   /** Removes faults, which makes the run shorter, then whole clients, then single operations. */
