@@ -13,6 +13,7 @@ const titles: Readonly<Record<Omission['reason'], string>> = {
   token: 'tokens',
   unstable: 'fields that also differ between serial runs',
   order: 'the order of lists',
+  page: 'the last entry of a full page',
   overlap: 'reads during a write',
   refusal: 'refusals under contention, faults or a rate limit',
   retry: 'responses to retries',

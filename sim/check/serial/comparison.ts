@@ -55,6 +55,8 @@ export interface ComparisonRules {
   roleOf(path: FieldPath): Role | undefined;
   /** Whether the order of lists counts. Services sort by timestamps and ids, which are not assigned in the order of commits. */
   readonly isOrdered: boolean;
+  /** The limits of the lists that have one, by the `keyOf` their paths. */
+  readonly pageSizes?: ReadonlyMap<string, number>;
   /** Texts that clients have chosen. They are data, even if they look like ids or times. */
   readonly given: ReadonlySet<string>;
   /** Times outside of this range are data, unless their field has the role `time`. Without it, any time may come from a clock. */
@@ -196,6 +198,10 @@ export class Comparison {
       : paired(observed, serial, compare);
     // One mismatch for each element without a partner, so that a search can tell when it comes closer.
     if (!isSameLength) return Array.from({ length: Math.max(left.length, right.length) }, () => whole);
+    const isAtEnd =
+      left.length === 1 && observed.slice(-2).includes(left[0]) && serial.slice(-2).includes(right[0]);
+    if (isAtEnd && this.#rules.pageSizes?.get(keyOf(outer.path)) === observed.length)
+      return [...excused, { excuse: 'page', ...whole }];
     const free = [...right];
     const closest = left.flatMap((element) => {
       const all = free.map((other) => compare(element, other));

@@ -8,6 +8,7 @@ import { keyOf, leavesOf, scalarsIn } from './fields.ts';
 import { type Demand, type Obligation, Obligations } from './obligations.ts';
 import { distinctOmissions, type Omission } from './omissions.ts';
 import type { Order, OrderAttempt } from './orders.ts';
+import { pageSizesIn } from './pages.ts';
 import { type Performed, probingCalls, type Roles, rolesAfterShift, rolesInProbe } from './roles.ts';
 import { hasTime, lookRandom, lookVolatile, numberedOf } from './shapes.ts';
 
@@ -58,6 +59,7 @@ export class Experiments {
   lessons = 0;
   readonly #runSerially: RunSerially;
   readonly #given: ReadonlySet<string>;
+  readonly #pageSizes: ReadonlyMap<string, number>;
   readonly #all: Obligations;
   /** The reads that overlap a write, by their ids. Their answers are not compared, but what clients send on from them is. */
   readonly #contendedReads: ReadonlySet<string | undefined>;
@@ -70,6 +72,9 @@ export class Experiments {
   constructor(run: ConcurrentRun, runSerially: RunSerially) {
     this.run = run;
     this.#runSerially = runSerially;
+    // Each client may repeat a final read, which does not show that a list has stopped growing.
+    const finalReads = new Map(run.finalReads.map((call) => [call.operation.f, call])).values();
+    this.#pageSizes = pageSizesIn([...run.calls.filter(({ isRead }) => isRead), ...finalReads]);
     this.#all = new Obligations(run);
     this.obligations = this.#all.ofCalls.filter(({ isIdle }) => !isIdle);
     this.#contendedReads = new Set(
@@ -104,7 +109,7 @@ export class Experiments {
     const attempt = { order, fit: this.#fit(order, await this.#answers(order, variant, length)) };
     if (this.#isCalibrated || attempt.fit.wrong?.mismatches.some(isVolatile) !== true) return attempt;
     this.#isCalibrated = true;
-    await this.#calibrate(attempt, 'shifted');
+    await this.findRandomFields(attempt);
     return this.refit(attempt);
   }
 
@@ -163,11 +168,9 @@ export class Experiments {
 
   /** No longer compares the first wrong field. Returns false if more than a field is wrong, so that the runs have parted for good. */
   leaveOutWrongField({ fit }: Attempt): boolean {
-    const { kind, path } = fit.wrong!.mismatches[0]!;
-    if (kind !== 'value') return false;
-    this.#roles.set(keyOf(path), 'unstable');
-    this.lessons += 1;
-    return true;
+    const mismatch = fit.wrong!.mismatches[0]!;
+    if (mismatch.kind === 'value') this.#leaveOut(mismatch);
+    return mismatch.kind === 'value';
   }
 
   /** Repeats an order with other random choices and times. Returns a verdict if that leaves nothing to compare. */
@@ -180,8 +183,12 @@ export class Experiments {
   }
 
   /** Performs another variant of an order, and learns which fields are times. Returns a function that tells what else differs. */
-  async #repeat({ order, fit }: Attempt, variant: SerialVariant): Promise<() => Disagreement[]> {
-    const other = await this.#answers(order, variant, fit.wrong!.at + 1);
+  async #repeat(
+    { order, fit }: Attempt,
+    variant: SerialVariant,
+    length = fit.wrong!.at + 1,
+  ): Promise<() => Disagreement[]> {
+    const other = await this.#answers(order, variant, length);
     const differences = () => this.#differences(this.#demandsOf(order), fit.answers, other);
     const times = differences().filter(
       ({ mismatch: { kind, observed, serial } }) =>
@@ -197,24 +204,37 @@ export class Experiments {
     const fatal = differences().find(({ mismatch }) => mismatch.kind === 'outcome');
     // After a rate limit has struck, the two runs have different operations.
     if (fatal !== undefined) return isThrottled(fatal.mismatch.serial as SerialAnswer) ? undefined : fatal;
-    await this.#findRandomIds(differences());
-    // What still differs does not even correspond one to one.
-    const unstable = differences();
-    for (const disagreement of unstable) {
-      const key = keyOf(disagreement.mismatch.path);
-      if (this.#roles.get(key) === 'unstable') continue;
-      const isNoise = unstable.some(({ mismatch }) => keyOf(mismatch.path) === key && isVolatile(mismatch));
-      if (this.#disagreement === undefined && !isNoise && !(await this.#variesByItself(disagreement)))
+    await this.#findNoise(differences);
+    for (const disagreement of differences()) {
+      if (this.#roles.get(keyOf(disagreement.mismatch.path)) === 'unstable') continue;
+      if (this.#disagreement === undefined && !(await this.#variesByItself(disagreement)))
         this.#disagreement = disagreement;
-      this.#roles.set(key, 'unstable');
-      this.lessons += 1;
+      this.#leaveOut(disagreement.mismatch);
     }
     return undefined;
   }
 
   /** Learns of the ids and tokens that each run draws anew, if the wrong answer looks as if it had one. */
   async findRandomFields(attempt: Attempt): Promise<void> {
-    if (attempt.fit.wrong!.mismatches.some(isVolatile)) await this.#calibrate(attempt, 'shifted');
+    if (!attempt.fit.wrong!.mismatches.some(isVolatile)) return;
+    await this.#findNoise(await this.#repeat(attempt, 'shifted', generousLength(attempt.fit)));
+  }
+
+  async #findNoise(differences: () => Disagreement[]): Promise<void> {
+    // From an answer of another kind on, the two runs have different data.
+    const comparable = () => {
+      const all = differences();
+      const end = all.findIndex(({ mismatch }) => mismatch.kind === 'outcome');
+      return end < 0 ? all : all.slice(0, end);
+    };
+    await this.#findRandomIds(comparable());
+    // What still differs does not even correspond one to one.
+    for (const { mismatch } of comparable()) if (isVolatile(mismatch)) this.#leaveOut(mismatch);
+  }
+
+  #leaveOut({ path }: Mismatch): void {
+    this.#roles.set(keyOf(path), 'unstable');
+    this.lessons += 1;
   }
 
   /** Gives the role `random` to the fields that hold an id which each run draws anew. */
@@ -257,7 +277,7 @@ export class Experiments {
   /** The first experiment of `roles.ts`, if the wrong answer has a wrong value. */
   async renumber({ order, fit }: Attempt): Promise<void> {
     if (!this.run.hasSequences || !hasWrongValue(fit)) return;
-    const answers = await this.#answers(order, 'renumbered', fit.wrong!.at + 1);
+    const answers = await this.#answers(order, 'renumbered', generousLength(fit));
     const calls = this.#demandsOf(order)
       .slice(0, Math.min(answers.length, fit.answers.length))
       .map(({ source }) => source);
@@ -373,11 +393,17 @@ export class Experiments {
     return new Comparison({
       roleOf: (path) => (this.#roles.size === 0 ? undefined : this.#roles.get(keyOf(path))),
       isOrdered: this.run.consistency === 'strict',
+      pageSizes: this.#pageSizes,
       given: this.#given,
       clockRange: this.run.clockRange,
     });
   }
 }
+
+/** Well past the wrong answer, so that one experiment also covers the fields that would be wrong next. */
+const generousLength = ({ wrong }: SerialFit): number =>
+  [2, 6].map((factor) => factor * shortOrderMax).find((length) => length > wrong!.at) ??
+  Number.POSITIVE_INFINITY;
 
 const isVolatile = ({ kind, observed, serial }: Mismatch): boolean =>
   kind === 'value' && lookVolatile(observed, serial);

@@ -4,10 +4,11 @@
  * when it is cut out and run by itself. Only that short run, all of whose orders are tried, can make a long one fail.
  */
 import { failed, inconclusive } from '../verdict.ts';
-import { type Call, groupsOf, isRefusal, isUnknown, wasCrashed, withSources } from './calls.ts';
+import { type Call, groupsOf, isRefusal, isUnknown, overlaps, wasCrashed, withSources } from './calls.ts';
 import { changedBy, hasCycle } from './conflicts.ts';
 import type { Attempt, Experiments, SerialVerdict } from './experiments.ts';
 import { titleOf, violationOf } from './explain.ts';
+import { scalarsIn } from './fields.ts';
 import { isOpaque, mayDependOn } from './obligations.ts';
 import { findOrder, likeliestOrder, type Order } from './orders.ts';
 
@@ -50,6 +51,27 @@ const looksWrong = (group: Group): boolean =>
 const areRelated = ({ id, uses = [] }: Call, other: Call): boolean =>
   other.uses?.some((used) => used === id || uses.includes(used)) === true;
 
+/**
+ * Operations that only add things read nothing of each other, and the log does not show which has drawn its id first. Their answers
+ * mostly begin with it. Undefined for all other groups.
+ */
+function byFirstNumber(group: Group): Order | undefined {
+  const areIndependent = group.every((call) =>
+    group.every((other) => call === other || (overlaps(call, other) && !mayDependOn(call, other))),
+  );
+  const numbers = group.map(({ operation }) =>
+    Number(scalarsIn(operation.output).find((text) => /^\d+$/.test(text))),
+  );
+  if (
+    group.length < 2 ||
+    !areIndependent ||
+    numbers.some(Number.isNaN) ||
+    new Set(numbers).size < group.length
+  )
+    return undefined;
+  return [...group.keys()].sort((left, right) => numbers[left]! - numbers[right]!);
+}
+
 export class LongRun {
   readonly #experiments: Experiments;
   readonly #cutOuts: CutOuts;
@@ -85,7 +107,14 @@ export class LongRun {
   }
 
   #propose(): Promise<Attempt> {
-    return this.#experiments.attempt(likeliestOrder(this.#experiments.obligations));
+    const { obligations } = this.#experiments;
+    let order = likeliestOrder(obligations);
+    for (const group of this.#suspects) {
+      const members = this.#membersOf(group).filter((index) => order.includes(index));
+      const places = byFirstNumber(members.map((index) => obligations[index]!.source));
+      if (places !== undefined) order = this.#arranged(order, members, places);
+    }
+    return this.#experiments.attempt(order);
   }
 
   /** Finds out why an answer is wrong, the cheapest explanations first. Returns an attempt that gets further, or the verdict. */

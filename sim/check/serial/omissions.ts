@@ -8,6 +8,7 @@ export interface Omission {
    * - `time`, `token`: the values look like times, or like tokens and hashes.
    * - `unstable`: the field also differs between serial runs of the same operations.
    * - `order`: only the order of a list was different.
+   * - `page`: only one element at the end of a list that is cut off at a limit was different.
    *
    * Of whole answers:
    * - `overlap`: a read overlapped a write, and the consistency is `relaxed`.
@@ -29,6 +30,7 @@ export interface Omission {
     | 'token'
     | 'unstable'
     | 'order'
+    | 'page'
     | 'overlap'
     | 'background'
     | 'stale'

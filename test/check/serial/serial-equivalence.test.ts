@@ -260,3 +260,21 @@ describe('a long run', () => {
     expect((await judged(racy, false)).verdict).toBe('inconclusive');
   });
 });
+
+test('two things may change places at the end of a full page, but not elsewhere, nor in a list of a fixed length', async () => {
+  const verdictFor = (lists: readonly string[], serial: string) => {
+    const reads = lists.map((list, at) => {
+      const { operation, ...call } = callOf(`count ${10 + at}-${10 + at} 200`, 0);
+      return { ...call, operation: { ...operation, output: [...list] } };
+    });
+    const system: RunSerially = async (calls) =>
+      calls.map((call) =>
+        call === reads.at(-1) ? { ...call.operation, output: [...serial] } : call.operation,
+      );
+    const calls = [...['book 1-3 201', 'book 2-4 201'].map(callOf), ...reads];
+    return verdictOf('', 0, { calls, finalReads: [] }, system);
+  };
+  expect(await verdictFor(['edcba', 'gfedc'], 'gfedb')).toBe('passed');
+  expect(await verdictFor(['edcba', 'gfedc'], 'xfedc')).toBe('failed');
+  expect(await verdictFor(['abcde', 'abcdf'], 'abcdg')).toBe('failed');
+});
