@@ -3,8 +3,8 @@
 import type { Host } from '../../protocols/host.ts';
 import type { Accesses } from './accesses.ts';
 import type { Disturbances } from './disturbances.ts';
-import type { SetUp } from './set-up.ts';
 import type { StatementFacts } from './events.ts';
+import type { SetUp } from './set-up.ts';
 import type { ShutdownPolicy } from './shutdown.ts';
 import type { Sockets } from './sockets/api.ts';
 import type { Ready } from './stall-order.ts';
