@@ -16,10 +16,23 @@ export interface Action {
   /** The variables that other actions must have captured, and (below) those that it captures. */
   readonly needs: readonly string[];
   readonly gives: readonly string[];
+  /** The variables that are known to say which thing it is about. Its `needs` are among them. */
+  readonly addresses: readonly string[];
+  /** The pairs of its variables that can exchange their values, as the two accounts of a transfer can. */
+  readonly swaps: readonly (readonly [string, string])[];
 }
 
 /** The only action of a workload whose clients decide by themselves what they do. */
-export const anyAction: Action = { name: 'turn', weight: 1, isRead: false, reads: [], needs: [], gives: [] };
+export const anyAction: Action = {
+  name: 'turn',
+  weight: 1,
+  isRead: false,
+  reads: [],
+  needs: [],
+  gives: [],
+  addresses: [],
+  swaps: [],
+};
 
 /** What a client is told to do. */
 export interface Cue {

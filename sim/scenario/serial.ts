@@ -13,7 +13,7 @@ export const isComparedSerially = ({ model }: { readonly model?: string | undefi
   model === selfModel;
 
 /** The rounds of the first seed, which double from seed to seed up to the most; and those of seeds with faults, or with crashes. */
-export const roundsDefaults = { first: 10, most: 160, withFaults: 6, crashes: 30 };
+export const roundsDefaults = { first: 10, most: 160, withFaults: 8, crashes: 30 };
 
 export const serialKeys = {
   rounds: whole(1, 1000)

@@ -5,7 +5,7 @@
  */
 
 /** One access of an operation to tables, keys, files or other machines. Times are virtual microseconds. */
-export interface DataAccess {
+interface DataAccess {
   /** Names such as `db/account`. `db/*` is everything on that machine. */
   readonly reads: readonly string[];
   readonly writes: readonly string[];

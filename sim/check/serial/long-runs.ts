@@ -8,7 +8,7 @@ import { type Call, groupsOf, isRefusal, isUnknown, overlaps, wasCrashed, withSo
 import { changedBy, hasCycle } from './conflicts.ts';
 import type { Attempt, Experiments, SerialVerdict } from './experiments.ts';
 import { titleOf, violationOf } from './explain.ts';
-import { scalarsIn } from './fields.ts';
+import { keyOf, scalarsIn } from './fields.ts';
 import { isOpaque, mayDependOn } from './obligations.ts';
 import { findOrder, likeliestOrder, type Order } from './orders.ts';
 
@@ -44,6 +44,8 @@ const kindOf = (group: Group): string =>
     ]),
   );
 
+const fieldOf = ({ fit }: Attempt): string => keyOf(fit.wrong!.mismatches[0]!.path);
+
 const looksWrong = (group: Group): boolean =>
   group.some(isDisturbed) || group.every(isOpaque) || hasCycle(group.map(({ footprint = [] }) => footprint));
 
@@ -78,6 +80,8 @@ export class LongRun {
   readonly #suspects: readonly Group[];
   /** The groups that have passed by themselves. */
   readonly #cleared = new Set<Group>();
+  /** The field that was wrong before each repair. */
+  readonly #repaired: string[] = [];
   /** How many orders were tried for the present wrong answer. */
   #orders = 1;
 
@@ -123,11 +127,15 @@ export class LongRun {
     const { lessons } = experiments;
     const afterLesson = () => (experiments.lessons > lessons ? experiments.refit(attempt) : undefined);
     const suspects = this.#suspectsOf(attempt);
+    const repeats = this.#repaired.filter((field) => field === fieldOf(attempt)).length;
     this.#orders = 1;
     return (
-      (await experiments.findRandomFields(attempt).then(afterLesson)) ??
-      (await experiments.renumber(attempt).then(afterLesson)) ??
+      (repeats === 0 ? await experiments.findRandomFields(attempt).then(afterLesson) : undefined) ??
+      (repeats === 0 ? await experiments.renumber(attempt).then(afterLesson) : undefined) ??
+      // A field that needs one repair after another may be an id from some other sequence.
+      (repeats === 1 ? await experiments.probe(attempt).then(afterLesson) : undefined) ??
       (await this.#examine(attempt, suspects.slice(0, 1))) ??
+      (await experiments.renumber(attempt).then(afterLesson)) ??
       (await experiments.probe(attempt).then(afterLesson)) ??
       ((await experiments.admitsIdleReads(attempt.order)) ? await this.#propose() : undefined) ??
       ((await experiments.dependsOnTime(attempt))
@@ -208,6 +216,7 @@ export class LongRun {
       groupOrdersMax,
     );
     if (search.result !== 'found') return undefined;
+    this.#repaired.push(fieldOf({ order, fit }));
     const courseOf = (group: Group) => {
       const intervals = this.#membersOf(group).map((index) => experiments.obligations[index]!);
       const relations = intervals.map(({ end, isOptional }) => [

@@ -5,6 +5,7 @@ import type { Action, Turn } from '../../scenario/rounds.ts';
 import type { Invocation } from '../../scenario/session.ts';
 import { think } from '../../scenario/think.ts';
 import type { Flow, RequestPlan, RequestTemplate } from '../requests/plan.ts';
+import { variablesIn } from '../template.ts';
 import { type Bindings, createMemory } from './memory.ts';
 import { credentialsOf, isSuccess, type Sent, type User } from './user.ts';
 import { lasting, Variables } from './variables.ts';
@@ -19,6 +20,11 @@ export function actionsOf(plan: RequestPlan): Action[] {
   const capturesOf = (steps: Flow['steps']) => steps.flatMap(({ capture }) => Object.keys(capture));
   const own = capturesOf(plan.login);
   const captured = plan.flows.flatMap(({ steps }) => capturesOf(steps)).filter((name) => !own.includes(name));
+  /** Is equal for variables with the same pool, or with the same place in the responses of the same address. */
+  const domainOf = (name: string) => {
+    const source = plan.flows.flatMap(({ steps }) => steps).find(({ capture }) => name in capture);
+    return JSON.stringify(plan.pools[name] ?? (source ? [source.url, source.capture[name]] : name));
+  };
   return allFlows(plan).map(({ weight, steps }) => ({
     name: steps[0]!.name,
     weight,
@@ -28,6 +34,17 @@ export function actionsOf(plan: RequestPlan): Action[] {
       variables.filter((name) => captured.includes(name) && !capturesOf(steps.slice(0, at)).includes(name)),
     ),
     gives: capturesOf(steps),
+    addresses: steps.flatMap(({ url, variables }) => [
+      ...variablesIn(url),
+      ...variables.filter((name) => captured.includes(name)),
+    ]),
+    swaps: steps.flatMap(({ variables }) =>
+      variables.flatMap((name, at) =>
+        variables
+          .slice(0, at)
+          .flatMap((other) => (domainOf(other) === domainOf(name) ? [[other, name] as const] : [])),
+      ),
+    ),
   }));
 }
 

@@ -1,5 +1,5 @@
 /** Steps into operations between two of their accesses: to let other operations go ahead, or to cut them off. */
-import type { Interruption } from '../../check/index.ts';
+import { type Interruption, intersect } from '../../check/index.ts';
 import type { Access, PendingResult } from '../../world/accesses.ts';
 import type { Faults } from '../../world/faults/faults.ts';
 import type { World } from '../../world/world.ts';
@@ -32,11 +32,19 @@ export class Interruptions {
   /** The functions that let the held results go. */
   readonly #held = new Set<() => void>();
   #progressUs = 0;
+  /** What tasks in the background have read. */
+  readonly #polled = new Set<string>();
+  /** The uncommitted writes of a held operation that waits until such a task has looked for them. */
+  #unseen: readonly string[] = [];
 
   constructor(world: World, faults: Faults) {
     this.#world = world;
     this.#faults = faults;
-    world.accesses.subscribe((access, result) => this.#accessed(access, result));
+    world.accesses.subscribe((access, result) => {
+      const { operation } = access.task;
+      if (operation === undefined) this.#accessedInBackground(access, result);
+      else this.#accessed(operation, access, result);
+    });
   }
 
   /** The accesses of an operation so far. */
@@ -69,13 +77,28 @@ export class Interruptions {
     } finally {
       this.#running.delete(id);
       running.reach();
-      this.#releaseAll();
+      this.#unseen = this.#held.size > 0 ? this.#pendingForBackground() : [];
+      if (this.#unseen.length === 0) this.#releaseAll();
     }
   }
 
-  #accessed(access: Access, result: PendingResult): void {
-    const id = access.task.operation;
-    if (id === undefined) return;
+  #pendingForBackground(): string[] {
+    return [...this.#running.keys()]
+      .flatMap((id) => this.footprintOf(id))
+      .flatMap(({ writes, committedUs }) => (committedUs === undefined ? writes : []))
+      .filter((name) => this.#polled.has(name));
+  }
+
+  /** A worker is a third party to a collision: it sees the later operation without the earlier one, which then overtakes it. */
+  #accessedInBackground({ reads }: Access, result: PendingResult): void {
+    if (!this.#world.setUp.isUnderWay) for (const name of reads) this.#polled.add(name);
+    if (!intersect(reads, this.#unseen)) return;
+    this.#releaseAll();
+    this.#progressUs = this.#world.nowUs;
+    this.#hold({ interruption: undefined, heldUs: 0, reach() {} }, result);
+  }
+
+  #accessed(id: string, access: Access, result: PendingResult): void {
     const footprint = this.#footprints.get(id) ?? [];
     this.#footprints.set(id, footprint);
     footprint.push(access);
@@ -100,12 +123,14 @@ export class Interruptions {
     const fromUs = world.nowUs;
     const release = () => {
       this.#held.delete(release);
+      this.#unseen = [];
       running.heldUs += world.nowUs - fromUs;
       letGo();
     };
     const releaseWhenDue = () => {
       if (!this.#held.has(release)) return;
-      const dueUs = Math.min(this.#progressUs + quietUs, fromUs + heldUsMax - running.heldUs);
+      const lastUs = fromUs + heldUsMax - running.heldUs;
+      const dueUs = this.#unseen.length > 0 ? lastUs : Math.min(this.#progressUs + quietUs, lastUs);
       if (world.nowUs < dueUs) world.at(dueUs, releaseWhenDue);
       else release();
     };

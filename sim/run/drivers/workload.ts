@@ -6,7 +6,10 @@ import type { ActiveDriver, Driver } from '../driver.ts';
 import { Clients } from './clients.ts';
 import { hasFinalState, readFinalState } from './final-state.ts';
 import { ReadBack } from './read-back.ts';
+import { playCollisions } from './rounds/collisions.ts';
+import { playCrashes } from './rounds/crashes.ts';
 import type { RoundsPlan } from './rounds/plan.ts';
+import { playUnderFaults } from './rounds/random.ts';
 import { Rounds } from './rounds/rounds.ts';
 import { serialSupportOf } from './serial-support.ts';
 
@@ -19,6 +22,8 @@ export const workloadDriver: Driver = {
   },
 };
 
+const players = { collisions: playCollisions, crashes: playCrashes, faults: playUnderFaults };
+
 /** The same in rounds instead of at a rate, for a run that is compared with serial runs. */
 export const roundsDriver = (plan: RoundsPlan): Driver => ({
   controlsRun: false,
@@ -28,7 +33,7 @@ export const roundsDriver = (plan: RoundsPlan): Driver => ({
     const clients = new Clients(run);
     const rounds = new Rounds(clients, plan);
     const program = serialSupportOf(run.workload).program(clients.context, ({ id }) => rounds.nextTurn(id));
-    return driveClients(clients, program, () => rounds.play());
+    return driveClients(clients, program, () => rounds.start(players[plan.aim]));
   },
 });
 

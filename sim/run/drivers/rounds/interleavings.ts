@@ -22,7 +22,7 @@ interface Candidate extends Interleaving {
 }
 
 /** A run has seen enough when the most promising interleavings have had so many tries, with other clients and values. */
-const triesMax = 12;
+const triesMax = 36;
 
 export class Interleavings {
   readonly #profiles: Profiles;
@@ -40,21 +40,27 @@ export class Interleavings {
   next(): Interleaving | undefined {
     const profiles = this.#profiles;
     if (this.#version !== profiles.version) {
-      const all = profiles.all.filter(({ action }) => action.weight > 0);
+      const all = [...profiles.byName.values()].filter(({ action }) => action.weight > 0);
       this.#candidates = all.flatMap((first) => all.flatMap((second) => candidatesOf(first, second)));
       this.#version = profiles.version;
     }
     const rankOf = ({ key, rarity }: Candidate) => rarity * (1 + (this.#tries.get(key) ?? 0));
-    const open = this.#candidates.filter(
-      ({ first, second }) => !profiles.isUsedUp(first) && !profiles.isUsedUp(second),
-    );
+    const usable = new Set(profiles.usable);
+    const open = this.#candidates.filter(({ first, second }) => usable.has(first) && usable.has(second));
     const best = open.reduce((least, candidate) => Math.min(least, rankOf(candidate)), triesMax + 1);
     if (best > triesMax) return undefined;
-    const chosen = this.#random.pick(open.filter((candidate) => rankOf(candidate) === best));
-    this.#tries.set(chosen.key, 1 + (this.#tries.get(chosen.key) ?? 0));
-    return chosen;
+    return this.#random.pick(open.filter((candidate) => rankOf(candidate) === best));
+  }
+
+  /** Counts a try. One in which the operations did not get in each other's way counts three times, so that the others come first. */
+  note({ first, second, after }: Interleaving, wasSuspicious: boolean): void {
+    const key = keyOf(first, second, after);
+    this.#tries.set(key, (this.#tries.get(key) ?? 0) + (wasSuspicious ? 1 : 3));
   }
 }
+
+const keyOf = (first: Profile, second: Profile, after: number | undefined): string =>
+  JSON.stringify([first.f, second.f, after]);
 
 function candidatesOf(first: Profile, second: Profile): Candidate[] {
   if (first.isPure && second.isPure) return [];
@@ -62,12 +68,12 @@ function candidatesOf(first: Profile, second: Profile): Candidate[] {
   const conflicts = ({ reads, writes }: Access) =>
     intersect(writes, read) || intersect(writes, written) || intersect(reads, written);
   // A read that overlaps a write may see anything. It can still end in an error, or leave something stale in memory.
-  const rarity = first.isPure || second.isPure ? 4 : first.isRead ? 2 : 1;
+  const rarity = first.isPure || second.isPure ? 6 : 1;
   const candidate = (after: number | undefined, factor: number): Candidate => ({
     first,
     second,
     after,
-    key: JSON.stringify([first.f, second.f, after]),
+    key: keyOf(first, second, after),
     rarity: rarity * factor,
   });
   const { footprint } = first;
@@ -76,7 +82,7 @@ function candidatesOf(first: Profile, second: Profile): Candidate[] {
   const isOpaque = footprint.length === 0 || second.footprint.length === 0;
   if (from < 0) return first === second || isOpaque ? [candidate(undefined, first === second ? 1 : 2)] : [];
   return [
-    candidate(undefined, first === second ? 1 : 2),
+    candidate(undefined, from === to ? 3 : first === second ? 1 : 2),
     // Only a switch between two conflicts can close a cycle.
     ...footprint.flatMap((access, at) =>
       conflicts(access) || (access.isCommit && at > from)

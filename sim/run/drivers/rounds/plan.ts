@@ -16,6 +16,8 @@ export interface RoundsPlan {
   /** How many earlier seeds have the same aim. */
   readonly repetition: number;
   readonly rounds: number;
+  /** Whether the scenario asks for exactly that many. */
+  readonly isFixed: boolean;
   /** The scenario without the random faults that this seed leaves out. */
   readonly scenario: Scenario;
   /** Says which crashes are allowed. */
@@ -32,26 +34,36 @@ export function planRounds(scenario: Scenario, seed: string): RoundsPlan | undef
   const number = /^[1-9]\d{0,14}$/.test(seed) ? Number(seed) - 1 : hashText(seed) >>> 0;
   const aims = aimsOf(scenario);
   const aim = aims[number % aims.length]!;
+  const count = (some: readonly string[]) => some.filter((other) => other === aim).length;
   const { first, most, withFaults, crashes } = roundsDefaults;
   // Easy bugs come first and cheaply, and later seeds get the most out of each start of the system.
   const usual = { collisions: Math.min(most, first << Math.min(number, 8)), crashes, faults: withFaults };
   return {
     aim,
-    repetition: Math.floor(number / aims.length),
+    repetition: count(aims) * Math.floor(number / aims.length) + count(aims.slice(0, number % aims.length)),
+    isFixed: workload.rounds !== undefined,
     rounds: workload.rounds ?? usual[aim],
     scenario: aim === 'faults' || aims.length === 1 ? scenario : withoutRandomFaults(scenario),
     nemesis,
   };
 }
 
-/** With a nemesis there are five, so that each of its strategies gets seeds with faults. */
+/** With a nemesis there are seven. That is no multiple of the number of strategies, so each of those gets seeds with faults. */
 function aimsOf({ faults, nemesis, machines }: Scenario): RoundsPlan['aim'][] {
   if (faults.length > 0) return ['faults'];
   if (nemesis === undefined)
     return withoutMachineFaults(machines) === machines ? ['collisions'] : ['faults', 'collisions'];
   if (entriesOf(machines, 'program').length === 0) return ['faults'];
   const mayCrash = allowsFault(nemesis, 'kill') || allowsFault(nemesis, 'packet', 'reset');
-  return ['faults', mayCrash ? 'crashes' : 'faults', 'collisions', 'faults', 'faults'];
+  return [
+    'faults',
+    mayCrash ? 'crashes' : 'faults',
+    'collisions',
+    'faults',
+    'faults',
+    'collisions',
+    'faults',
+  ];
 }
 
 function withoutRandomFaults({ nemesis: _, varied = [], ...scenario }: Scenario): Scenario {

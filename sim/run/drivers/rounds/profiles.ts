@@ -15,6 +15,7 @@ export interface Profile {
   footprint: readonly Access[];
   /** The actions that give it fresh data, in order. */
   recipe: readonly Action[];
+  hasSucceeded: boolean;
   /** In how many rounds it has had no success since the last one, and with which variables. */
   refusals: number;
   refused: Variables[];
@@ -22,7 +23,6 @@ export interface Profile {
 
 /** An operation that has had no success in so many rounds has used up its data. */
 const refusalsMax = 6;
-const recipeLengthMax = 6;
 
 export class Profiles {
   readonly byName = new Map<string, Profile>();
@@ -36,8 +36,16 @@ export class Profiles {
     this.#random = random;
   }
 
-  get all(): Profile[] {
-    return [...this.byName.values()];
+  /** Those that rounds may choose, and that have not used up their data. */
+  get usable(): Profile[] {
+    return [...this.byName.values()].filter(
+      ({ action, refusals }) => action.weight > 0 && refusals < refusalsMax,
+    );
+  }
+
+  /** Those of the operations that an action has performed so far. */
+  of(action: Action): Profile[] {
+    return [...this.byName.values()].filter((profile) => profile.action === action);
   }
 
   /** Notes what an operation has accessed. */
@@ -52,6 +60,7 @@ export class Profiles {
       action,
       isRead,
       recipe: this.producersFor(action),
+      hasSucceeded: false,
       refusals: 0,
       refused: [],
     };
@@ -60,20 +69,24 @@ export class Profiles {
   }
 
   /** Notes how an operation has fared in a round that has begun with these actions. */
-  rate(profile: Profile, played: readonly Played[], preparation: readonly Action[]): void {
+  rate(
+    profile: Profile,
+    { played, collided }: Record<'played' | 'collided', readonly Played[]>,
+    preparation: readonly Action[],
+  ): void {
     const own = played.filter(({ f }) => f === profile.f);
-    if (own.some(({ result }) => result === 'success')) {
-      if (profile.refusals > 0 && preparation.length > 0) profile.recipe = preparation;
+    const isSuccess = ({ result }: Played) => result === 'success';
+    if (own.some(isSuccess)) {
+      if ((profile.refusals > 0 || !profile.hasSucceeded) && preparation.length > 0)
+        profile.recipe = preparation;
+      profile.hasSucceeded = true;
       profile.refusals = 0;
       profile.refused = [];
-    } else {
+    } else if (!collided.some((other) => isSuccess(other) && !other.isRead)) {
+      // To lose against another write says nothing about the data.
       profile.refusals += 1;
       profile.refused.push(...own.map(({ variables }) => variables));
     }
-  }
-
-  isUsedUp({ refusals }: Profile): boolean {
-    return refusals >= refusalsMax;
   }
 
   /** The actions that capture what an action needs, and those that they need in turn. */
@@ -92,25 +105,36 @@ export class Profiles {
     return [...new Set(producers)];
   }
 
-  /**
-   * The actions to perform before an operation. While it succeeds, it gets old data as often as fresh. When its recipe no longer helps,
-   * other writes are tried in turn: an order may have to be paid before it can be refunded.
-   */
+  /** The actions to perform before an operation: mostly its recipe, sometimes none, and others if the recipe no longer helps. */
   preparationFor(profile: Profile): readonly Action[] {
-    const { refusals, recipe, action, footprint } = profile;
-    if (refusals === 0) return this.#random.below(2) === 0 ? recipe : [];
-    const writes = this.all.filter(
-      (other) => !other.isPure && other.action !== action && other.action.weight > 0 && !this.isUsedUp(other),
-    );
+    const { refusals, recipe, hasSucceeded } = profile;
+    if (hasSucceeded && refusals === 0) return this.#random.below(recipe.length + 2) === 0 ? [] : recipe;
+    const helpers = this.helpersFor(profile);
+    const isRecipeDue = hasSucceeded && refusals % 2 === 1 && recipe.length > 0;
+    return isRecipeDue || helpers.length === 0 ? recipe : this.#random.pick(helpers);
+  }
+
+  /**
+   * The ways in which other writes may let a refused operation succeed. People list the steps of a process in their order, so the writes
+   * just before it come first.
+   */
+  helpersFor({ action, footprint }: Profile): Action[][] {
+    const actions = this.#actions;
     const producers = this.producersFor(action);
-    const related = writes.filter(
-      (other) =>
-        !producers.includes(other.action) && intersect(changedBy(other.footprint), readBy(footprint)),
-    );
-    if ((refusals === 1 && recipe.length > 0) || writes.length === 0) return recipe;
-    const candidates = related.length > 0 ? related : writes;
-    const helper = candidates[(refusals + this.version) % candidates.length]!;
-    const steps = [...producers, ...helper.recipe, helper.action].filter((step) => step !== action);
-    return [...new Set(steps)].slice(0, recipeLengthMax);
+    const read = readBy(footprint);
+    const distanceOf = (other: Profile) =>
+      (actions.indexOf(action) - actions.indexOf(other.action) + actions.length) % actions.length;
+    return this.usable
+      .filter(
+        (other) => other.hasSucceeded && !other.isPure && ![action, ...producers].includes(other.action),
+      )
+      .filter(
+        (other) =>
+          read.length === 0 || other.footprint.length === 0 || intersect(changedBy(other.footprint), read),
+      )
+      .sort((left, right) => distanceOf(left) - distanceOf(right))
+      .map((helper) =>
+        [...new Set([...producers, ...helper.recipe, helper.action])].filter((step) => step !== action),
+      );
   }
 }

@@ -2,15 +2,16 @@
 import type { HostId } from '../../../../protocols/host.ts';
 import { changedBy, hasCycle, type Interruption, intersect, readBy } from '../../../check/index.ts';
 import type { RandomStream } from '../../../kernel/choices.ts';
+import type { SerialSupport } from '../../../scenario/content.ts';
 import type { Action, Cue, NextOperation, Turn, Variables } from '../../../scenario/rounds.ts';
 import type { Clients } from '../clients.ts';
 import { Actor, type Played } from './actor.ts';
 import type { Profiles } from './profiles.ts';
 
 /** What the rounds of a run share. */
-export interface Setting {
+export interface RoundContext {
   readonly clients: Clients;
-  readonly actions: readonly Action[];
+  readonly support: Pick<SerialSupport, 'actions'>;
   readonly profiles: Profiles;
   readonly random: RandomStream;
   /** Hands a turn to a client, which ends it at once if it is down or busy. */
@@ -24,6 +25,21 @@ export interface Part extends Cue {
   readonly f?: string | undefined;
 }
 
+/** The part that others join, when its operation is about to begin. */
+export interface Lead {
+  readonly part: Part;
+  readonly operation: NextOperation;
+  /** All that its client has chosen and captured in this round. */
+  readonly variables: Variables;
+}
+
+interface CollisionOptions {
+  /** The access of the first part after which the others go ahead. Default: all take turns. */
+  readonly after?: number | undefined;
+  /** How many writes of a part may collide. Default: one. */
+  readonly stepsMax?: number;
+}
+
 /** A little more than serial runs leave between two operations, so that they can keep the times. */
 const pauseUs = 60_000;
 /** How far apart operations may begin whose accesses cannot be held. */
@@ -34,11 +50,11 @@ export class Round {
   /** All of its operations, and (below) those that have overlapped. */
   readonly played: Played[] = [];
   readonly collided: Played[] = [];
-  readonly #setting: Setting;
+  readonly #context: RoundContext;
   readonly #actors: Actor[] = [];
 
-  constructor(setting: Setting) {
-    this.#setting = setting;
+  constructor(context: RoundContext) {
+    this.#context = context;
   }
 
   /** Has one client perform actions in turn, each with the variables of those before it. Returns all of these. */
@@ -48,7 +64,7 @@ export class Round {
       const actor = await this.#begin({ client, action: name, given });
       await actor.advance();
       given = actor.variables;
-      await this.#setting.clients.sleep(pauseUs);
+      await this.#context.clients.sleep(pauseUs);
     }
     return given;
   }
@@ -59,23 +75,18 @@ export class Round {
     await actor.advance();
   }
 
-  /**
-   * @param partnersOf the other parts, once it is known with which variables the first one is about to act
-   * @param after the access of the first part after which the others go ahead. Default: all take turns
-   * @param stepsMax how many operations of a part may collide
-   */
+  /** @param partnersOf the other parts, once it is known with which variables the first one is about to act */
   async collide(
     first: Part,
-    partnersOf: (variables: Variables, operation: NextOperation) => Part[],
-    after: number | undefined,
-    stepsMax: number,
+    partnersOf: (lead: Lead) => Part[],
+    { after, stepsMax = 1 }: CollisionOptions = {},
   ): Promise<void> {
     const ready = (actor: Actor, { f }: Part) => (f === undefined ? actor.next() : actor.advance(f));
     const lead = await this.#begin(first);
     const operation = await ready(lead, first);
     if (operation === undefined) return;
     const actors = [lead];
-    for (const part of partnersOf(lead.variables, operation)) {
+    for (const part of partnersOf({ part: first, operation, variables: lead.variables })) {
       const actor = await this.#begin(part);
       if ((await ready(actor, part)) !== undefined) actors.push(actor);
     }
@@ -91,9 +102,14 @@ export class Round {
     for (const actor of actors) await actor.advance();
   }
 
+  /** Whether all operations of the collision have succeeded. */
+  get hasSucceeded(): boolean {
+    return this.collided.length > 0 && this.collided.every(({ result }) => result === 'success');
+  }
+
   /** Whether the collision may have left something wrong that no answer has shown. */
   get isSuspicious(): boolean {
-    const footprints = this.collided.map(({ id }) => this.#setting.clients.interruptions.footprintOf(id));
+    const footprints = this.collided.map(({ id }) => this.#context.clients.interruptions.footprintOf(id));
     const hasChanged = changedBy(footprints.flat()).length > 0;
     return (
       hasCycle(footprints) ||
@@ -105,30 +121,31 @@ export class Round {
     );
   }
 
-  /** Reads what the round has changed, before later writes can cover it up. */
-  async readBack(): Promise<void> {
-    const { actions, profiles, random, clients } = this.#setting;
-    const subjects = this.collided.length > 0 ? this.collided : this.played.slice(-1);
+  /** Reads what some of its operations have changed, before later writes can cover it up. */
+  async readBack(subjects: readonly Played[]): Promise<void> {
+    const { support, profiles, random, clients } = this.#context;
     const changed = changedBy(subjects.flatMap(({ id }) => clients.interruptions.footprintOf(id)));
     const mayShow = (f: string) => {
       const read = readBy(profiles.byName.get(f)?.footprint);
       return read.length === 0 || changed.length === 0 || intersect(read, changed);
     };
-    const all = actions.flatMap(({ name, reads }) => reads.filter(mayShow).map((f) => ({ action: name, f })));
+    const all = support.actions.flatMap(({ name, reads }) =>
+      reads.filter(mayShow).map((f) => ({ action: name, f })),
+    );
     const involved = all.filter(({ f }) => subjects.some((subject) => subject.f === f));
     const reads = involved.length > 0 ? involved : random.shuffled(all).slice(0, readsBackMax);
     const actors = this.#actors.filter(({ client }) => client === subjects[0]?.client);
     const given = Object.assign({}, ...actors.map(({ variables }) => variables), subjects[0]?.variables);
-    for (const { action, f } of subjects.length > 0 ? reads : []) {
+    for (const { action, f } of reads) {
       await clients.sleep(pauseUs);
       await this.playAlone({ client: subjects[0]!.client, action, only: f, given });
     }
   }
 
   async #begin({ client, f: _, ...cue }: Part): Promise<Actor> {
-    const actor = new Actor(this.#setting.clients, client, cue, this.played);
+    const actor = new Actor(this.#context.clients, client, cue, this.played);
     this.#actors.push(actor);
-    await this.#setting.give(client, actor);
+    await this.#context.give(client, actor);
     return actor;
   }
 
@@ -136,14 +153,14 @@ export class Round {
     actors: readonly Actor[],
     operations: readonly (NextOperation | undefined)[],
   ): Promise<void> {
-    const { profiles, random } = this.#setting;
+    const { profiles, random } = this.#context;
     const isOpaque = operations.some((each) => each && profiles.byName.get(each.f)?.footprint.length === 0);
     const spreadUs = isOpaque ? random.pick(spreadsUs) : 0;
     await Promise.all(actors.map((actor) => actor.step({ by: 'others' }, random.below(spreadUs + 1))));
   }
 
   async #overtake([lead, ...others]: readonly Actor[], after: number): Promise<void> {
-    const { clients } = this.#setting;
+    const { clients } = this.#context;
     const leading = lead!.step({ by: 'others', after });
     // By then it has begun.
     await clients.sleep(1);
