@@ -18,8 +18,8 @@ export interface Action {
   readonly gives: readonly string[];
   /** The variables that are known to say which thing it is about. Its `needs` are among them. */
   readonly addresses: readonly string[];
-  /** The pairs of its variables that can exchange their values, as the two accounts of a transfer can. */
-  readonly swaps: readonly (readonly [string, string])[];
+  /** For each of its variables, a text that is equal for those which have the same values, as the two accounts of a transfer do. */
+  readonly domains: Readonly<Record<string, string>>;
 }
 
 /** The only action of a workload whose clients decide by themselves what they do. */
@@ -31,7 +31,7 @@ export const anyAction: Action = {
   needs: [],
   gives: [],
   addresses: [],
-  swaps: [],
+  domains: {},
 };
 
 /** What a client is told to do. */

@@ -2,7 +2,7 @@
 import type { Operation } from '../history.ts';
 import type { OperationTraits } from './calls.ts';
 import { areIds, type FieldPath, type Fields, isMap, keyOf, leavesOf } from './fields.ts';
-import type { Omission } from './omissions.ts';
+import { distinctOmissions, type Omission } from './omissions.ts';
 import {
   areAdjacentDates,
   areClockReadings,
@@ -127,7 +127,9 @@ export class Comparison {
     const renamed = differences.filter(({ excuse }) => excuse === 'id');
     for (const id of renamed) this.#pairs.add(pairOf(id.observed, id.serial));
     this.omissions.push(
-      ...differences.flatMap(({ excuse: reason, path }) => (reason ? [{ reason, path }] : [])),
+      ...distinctOmissions(
+        differences.flatMap(({ excuse: reason, path }) => (reason ? [{ reason, path }] : [])),
+      ),
     );
     const mismatches = mismatchesIn(differences);
     return mismatches.length > 0 ? mismatches : this.#repeatedIds(f, observed, serial, renamed);

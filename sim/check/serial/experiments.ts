@@ -121,17 +121,19 @@ export class Experiments {
   #fit(order: Order, answers: readonly SerialAnswer[]): SerialFit {
     const comparison = this.#comparison();
     const demanded = this.#demandsOf(order).slice(0, answers.length);
+    // In a long order, what follows a wrong answer says little, and lists that differ take long to compare.
+    let hasParted = false;
     const wrongs = demanded.flatMap(({ source: call, demands }, at) => {
-      if (demands === 'nothing') return [];
+      if (demands === 'nothing' || hasParted) return [];
       const [answer, { operation }] = [answers[at]!, call];
       const isMet = demands === 'success' && answer.type === 'ok' && !isRefusal(answer);
       const mismatches = isMet ? [] : this.#compare(comparison, call, operation, answer);
       const copied = (call.copies ?? []).flatMap(({ from, path, value }, index) =>
         this.#contendedReads.has(from) ? comparison.copies(path, value, answer.copies?.[index]?.value) : [],
       );
-      return mismatches.length + copied.length === 0
-        ? []
-        : [{ at, call, answer, mismatches: [...mismatches, ...copied] }];
+      if (mismatches.length + copied.length === 0) return [];
+      hasParted = order.length > shortOrderMax && at < order.length;
+      return [{ at, call, answer, mismatches: [...mismatches, ...copied] }];
     });
     const [wrong] = wrongs;
     return {

@@ -2,7 +2,9 @@
 
 const uuid = '[\\da-f]{8}(?:-[\\da-f]{4}){3}-[\\da-f]{12}';
 
-const isUuid = (text: string): boolean => new RegExp(`^${uuid}$`, 'i').test(text);
+const [onlyUuid, anyUuid] = [new RegExp(`^${uuid}$`, 'i'), new RegExp(uuid, 'gi')];
+
+const isUuid = (text: string): boolean => onlyUuid.test(text);
 
 /** Whether it is a time of the next years since 1970, in seconds, milliseconds or microseconds. */
 export const isEpochTime = (value: number): boolean =>
@@ -15,7 +17,7 @@ const hasRandomPart = (word: string): boolean =>
 /** The text with `*` in place of UUIDs, times of day, tokens and hashes. */
 export const withoutVolatileParts = (text: string): string =>
   text
-    .replace(new RegExp(uuid, 'gi'), '*')
+    .replace(anyUuid, '*')
     .replace(/\d\d?:\d\d:\d\d(\.\d+)?/g, '*')
     .replace(/[\w+=.$-]{12,}/g, (word) => (hasRandomPart(word) ? '*' : word))
     .replace(/\d{10,16}/g, (digits) => (isEpochTime(Number(digits)) ? '*' : digits));

@@ -38,12 +38,8 @@ export function actionsOf(plan: RequestPlan): Action[] {
       ...variablesIn(url),
       ...variables.filter((name) => captured.includes(name)),
     ]),
-    swaps: steps.flatMap(({ variables }) =>
-      variables.flatMap((name, at) =>
-        variables
-          .slice(0, at)
-          .flatMap((other) => (domainOf(other) === domainOf(name) ? [[other, name] as const] : [])),
-      ),
+    domains: Object.fromEntries(
+      steps.flatMap(({ variables }) => variables.map((name) => [name, domainOf(name)])),
     ),
   }));
 }

@@ -34,10 +34,16 @@ export function partnerOf(rounds: Rounds, lead: Lead, action: Action, f?: string
   const partner = { client: isSameClient ? part.client : random.pick(others), action: action.name, f };
 
   const names = Object.keys(operation.variables);
-  const swaps = action.swaps.filter((pair) => pair.every((name) => names.includes(name)));
+  const { domains } = support.actions.find(({ name }) => name === part.action)!;
+  const swaps = Object.entries(action.domains).flatMap(([own, domain]) =>
+    names.flatMap((name) => (name !== own && domains[name] === domain ? [[own, name] as const] : [])),
+  );
   if (!isPlain && swaps.length > 0 && random.below(2) === 0) {
-    const [one, other] = random.pick(swaps);
-    return [{ ...partner, given: { ...variables, [one]: variables[other], [other]: variables[one] } }];
+    const [own, name] = random.pick(swaps);
+    const back = names.includes(own) && { [name]: variables[own] };
+    return [
+      { ...partner, given: { ...differingIn(variables, [name]).given, [own]: variables[name], ...back } },
+    ];
   }
   const chosen = names.filter((name) => !action.needs.includes(name));
   const data = names.filter((name) => !action.addresses.includes(name));

@@ -11,7 +11,7 @@ export interface Profile {
   /** Whether it is meant as a read, and (below) whether it was never seen to write either. */
   readonly isRead: boolean;
   isPure: boolean;
-  /** The accesses of the execution that has done the most. */
+  /** The accesses of the execution that has done the most, with the `kindOfData` in place of each name. */
   footprint: readonly Access[];
   /** The actions that give it fresh data, in order. */
   recipe: readonly Action[];
@@ -23,6 +23,10 @@ export interface Profile {
 
 /** An operation that has had no success in so many rounds has used up its data. */
 const refusalsMax = 6;
+
+/** The same operation has other keys and files for other things. `cache/user:7` becomes `cache/user`, and a file its folder. */
+export const kindOfData = (name: string): string =>
+  name.replace(/(?<=\/.*)(:.*|\/[^/]*)$/, '').replace(/(?<=\/.*)[\da-f-]*\d[\da-f-]*/g, '#');
 
 export class Profiles {
   readonly byName = new Map<string, Profile>();
@@ -51,7 +55,8 @@ export class Profiles {
   /** Notes what an operation has accessed. */
   observe({ f, action: name, isRead }: Played, footprint: readonly Access[]): void {
     const known = this.byName.get(f);
-    const sizeOf = (accesses: readonly Access[]) => 1000 * changedBy(accesses).length + accesses.length;
+    const sizeOf = (accesses: readonly Access[]) =>
+      1000 * accesses.filter(({ committedUs }) => committedUs !== undefined).length + accesses.length;
     if (known !== undefined && sizeOf(footprint) <= sizeOf(known.footprint)) return;
     const action = this.#actions.find((other) => other.name === name)!;
     const isPure = isRead && footprint.every(({ writes }) => writes.length === 0);
@@ -64,7 +69,12 @@ export class Profiles {
       refusals: 0,
       refused: [],
     };
-    this.byName.set(f, Object.assign(profile, { isPure, footprint }));
+    const general = footprint.map((access) => ({
+      ...access,
+      reads: access.reads.map(kindOfData),
+      writes: access.writes.map(kindOfData),
+    }));
+    this.byName.set(f, Object.assign(profile, { isPure, footprint: general }));
     this.version += 1;
   }
 

@@ -6,7 +6,7 @@ import type { SerialSupport } from '../../../scenario/content.ts';
 import type { Action, Cue, NextOperation, Turn, Variables } from '../../../scenario/rounds.ts';
 import type { Clients } from '../clients.ts';
 import { Actor, type Played } from './actor.ts';
-import type { Profiles } from './profiles.ts';
+import { kindOfData, type Profiles } from './profiles.ts';
 
 /** What the rounds of a run share. */
 export interface RoundContext {
@@ -127,7 +127,7 @@ export class Round {
     const changed = changedBy(subjects.flatMap(({ id }) => clients.interruptions.footprintOf(id)));
     const mayShow = (f: string) => {
       const read = readBy(profiles.byName.get(f)?.footprint);
-      return read.length === 0 || changed.length === 0 || intersect(read, changed);
+      return read.length === 0 || changed.length === 0 || intersect(read, changed.map(kindOfData));
     };
     const all = support.actions.flatMap(({ name, reads }) =>
       reads.filter(mayShow).map((f) => ({ action: name, f })),

@@ -12,7 +12,7 @@ import { alarm } from '../../../world/host.ts';
 import type { Clients } from '../clients.ts';
 import { serialSupportOf } from '../serial-support.ts';
 import type { RoundsPlan } from './plan.ts';
-import { Profiles } from './profiles.ts';
+import { kindOfData, Profiles } from './profiles.ts';
 import { type Part, Round, type RoundContext } from './round.ts';
 
 /** A write without an answer may be anywhere in an order, and more load says nothing about a system that has stopped answering. */
@@ -172,7 +172,7 @@ export class Rounds implements RoundContext {
     );
     return (
       changed.length > 0 &&
-      this.profiles.usable.some(({ footprint }) => intersect(changed, readBy(footprint)))
+      this.profiles.usable.some(({ footprint }) => intersect(changed.map(kindOfData), readBy(footprint)))
     );
   }
 
