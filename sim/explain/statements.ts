@@ -15,7 +15,8 @@ export function statementsAround(chosen: readonly Candidate[], scene: Scene): Ca
   const sent = scene.trace.filter((event) => event.type === 'statement');
   const telling = tellingStatements(sent, scene);
   const ofServices = sent.filter(({ connection, unanswered }) => connection !== undefined && !unanswered);
-  const all = telling.length > 0 ? telling : withoutRepetitions(ofServices);
+  const others = scene.options.isMissing === true ? withoutRetries(ofServices) : ofServices;
+  const all = telling.length > 0 ? telling : withoutRepetitions(others);
   /** How many statements came before a moment. */
   const rankOf = (momentUs: number) => all.findLastIndex(({ atUs }) => atUs <= momentUs) + 1;
   const ends = [scene.seenUs, ...scene.evidence.flatMap(({ returnUs }) => returnUs ?? [])].map(rankOf);
@@ -45,6 +46,24 @@ function tellingStatements(sent: Period, { names, about, options }: Scene): Peri
   return sent.filter(
     ({ task, atUs }) => task.operation === hung.task.operation || (!isForgotten && atUs <= sinceUs),
   );
+}
+
+/**
+ * Programs that keep repeating themselves before they have served a request are stuck because of something earlier. This keeps only their
+ * first attempt, with the writes of each program. In any other run, it keeps everything.
+ */
+export function withoutRetries(sent: Period): Period {
+  if (sent.some(({ task }) => task.operation !== undefined)) return sent;
+  const first = new Map<string, StatementEvent>();
+  const last = new Map(sent.map((event) => [`${event.host} ${event.connection}`, event]));
+  for (const event of sent) {
+    const { host, client, connection, stage, text, parameters, result, writes } = event;
+    // A wait whose end is left out would look as if it had none.
+    if (stage === 'wait' && last.get(`${host} ${connection}`) !== event) continue;
+    const key = JSON.stringify([host, writes.length > 0 && client, text, parameters, result]);
+    if (!first.has(key)) first.set(key, event);
+  }
+  return first.size < sent.length / 2 ? [...first.values()] : sent;
 }
 
 /** If there are at most this many statements, all are shown, whatever they are about. */

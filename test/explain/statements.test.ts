@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest';
 import { briefly } from '../../reports/words/statements.ts';
-import { statementsOf, statementsOfRace } from '../../sim/explain/statements.ts';
+import { statementsOf, statementsOfRace, withoutRetries } from '../../sim/explain/statements.ts';
 import type { TraceEventOf } from '../../sim/index.ts';
 import { attributed } from '../../sim/run/attribution.ts';
 import { footprintOf, loadParser } from '../../sim/services/postgres/footprint.ts';
@@ -56,6 +56,15 @@ test('a wrong final state is explained by the period with a conflict', () => {
 test('a race shows its own requests, and the background work on their data', () => {
   const sent = period('1 select * from a', '0 delete from a', '0 delete from b', '2 delete from a');
   expect(statementsOf(new Set(['1']), sent)).toEqual(sent.slice(0, 2));
+});
+
+test('programs that cannot start show what came before their retries', () => {
+  const by = (client: string, ...lines: string[]) => period(...lines).map((event) => ({ ...event, client }));
+  const inserts = ['a', 'b'].flatMap((client) => by(client, '0 insert into locks default values'));
+  const retries = [...'ababab'].flatMap((client) => by(client, '0 select * from locks', '0 rollback'));
+  expect(withoutRetries([...inserts, ...retries])).toEqual([...inserts, ...retries.slice(0, 2)]);
+  const serving = [...retries, ...by('a', '1 select 1')];
+  expect(withoutRetries(serving)).toEqual(serving);
 });
 
 test('a line is passed over if what it sends depends on its caller', () => {
