@@ -6,12 +6,15 @@ const reservedPartMax = 0.25;
 const reservedMsEach = 120_000;
 
 export class Deadline {
+  /** Is aborted when the time is up. It is kept here because `AbortSignal.any` does not protect it from the garbage collector. */
+  readonly end: AbortSignal;
   readonly #budgetMs: number;
   readonly #endMs: number;
   readonly #failed = new Set<unknown>();
   readonly #sweeps = new AbortController();
 
   constructor(budgetMs: number) {
+    this.end = AbortSignal.timeout(Math.ceil(budgetMs));
     this.#budgetMs = budgetMs;
     this.#endMs = performance.now() + budgetMs;
   }

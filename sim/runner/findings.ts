@@ -192,14 +192,14 @@ async function shrunkFailure(
   { seed }: Outcome,
   { pool, signal, shrink: { budget }, listener, deadline }: ExamineOptions,
 ) {
-  const leftMs = deadline?.leftMs;
+  const leftMs = deadline?.leftMs ?? Number.POSITIVE_INFINITY;
   if (leftMs === 0) {
     listener?.notShrunk?.(loaded, seed, 'no-time');
     return undefined;
   }
-  const inTime = leftMs !== undefined && {
+  const inTime = deadline && {
     budget: { ...budget, wallMs: Math.min(budget.wallMs ?? leftMs, leftMs * searchPart) },
-    signal: AbortSignal.any([AbortSignal.timeout(leftMs), signal ?? []].flat()),
+    signal: AbortSignal.any([deadline.end, signal ?? []].flat()),
   };
   const line = listener?.shrinking?.(loaded, seed);
   const result = await shrinkFailure(loaded, seed, {
