@@ -1,13 +1,13 @@
 /** Notices connections that requests keep, long before the pool is empty. */
 import { duration } from '../../protocols/options.ts';
 import { addTo } from '../check/collections.ts';
-import { failed, passed, type Violation } from '../check/index.ts';
+import { failed, inconclusive, passed, type Violation } from '../check/index.ts';
 import type { Check, FinishedRun } from '../scenario/content.ts';
 
 type KeptConnection = NonNullable<FinishedRun['keptConnections']>[number];
 
 const check = 'connections-returned';
-/** A program may keep one or two on purpose, such as the holder of a lock that the first request takes. */
+/** One or two requests may keep connections on purpose, such as the first, which takes a lock or starts workers. */
 const pileMin = 3;
 
 export const returnsConnections: Check = {
@@ -15,7 +15,7 @@ export const returnsConnections: Check = {
   about: 'Borrowed connections and open transactions do not pile up as a request is repeated.',
   kind: 'history',
   options: { grace: duration(60_000, 'How long the run waits for work that goes on after its response.') },
-  judge({ keptConnections = [], healed, plannedEndUs = Number.POSITIVE_INFINITY }) {
+  judge({ keptConnections = [], healed, faultTimeline, plannedEndUs = Number.POSITIVE_INFINITY }, { grace }) {
     const piles = new Map<string, KeptConnection[]>();
     for (const kept of keptConnections) {
       const { host, service, statement, isInTransaction, sinceUs } = kept;
@@ -23,10 +23,18 @@ export const returnsConnections: Check = {
       if (sinceUs <= plannedEndUs && healed?.has(host) !== false)
         addTo(piles, JSON.stringify([host, service, statement?.kind, isInTransaction]), kept);
     }
-    const pile = [...piles.values()].find(({ length }) => length >= pileMin);
-    return pile === undefined ? passed : failed(violationOf(pile));
+    const high = [...piles.values()].filter(isHigh);
+    if (high.length === 0) return passed;
+    const dueUs = (faultTimeline.endUs ?? Number.POSITIVE_INFINITY) - Number(grace) * 1000;
+    const leaked = high.find((pile) => isHigh(pile.filter(({ sinceUs }) => sinceUs <= dueUs)));
+    return leaked === undefined
+      ? inconclusive('the run ended before requests had had the time to return their connections')
+      : failed(violationOf(leaked));
   },
 };
+
+const isHigh = (pile: readonly KeptConnection[]): boolean =>
+  new Set(pile.map(({ operation }) => operation)).size >= pileMin;
 
 function violationOf(pile: readonly KeptConnection[]): Violation {
   const { host, service, request, statement, isInTransaction } = pile[0]!;

@@ -4,17 +4,17 @@ import type { World } from '../world/world.ts';
 import { shownText } from './dialect.ts';
 import type { ConnectionObserver } from './observer.ts';
 
-/** A statement that was sent less long ago is merely under way. */
+/** A statement that was sent more recently is merely under way. */
 const overdueUs = 1_000_000;
 
 export function keptAmong(observers: readonly ConnectionObserver[], service: string, world: World) {
   return observers.flatMap(({ socket, client, last, session }): KeptConnection[] => {
     const { isInTransaction, isListening, running } = session;
-    if (!socket.isIdle || isListening || running !== undefined || world.machine(client).paused) return [];
+    if (!socket.isIdle || isListening || running !== undefined) return [];
     const task = socket.peerNotes.borrower ?? (isInTransaction ? last?.effect.origin.task : undefined);
     const { name: request = '', operation = '' } = task ?? {};
-    const sinceUs = world.accesses.answeredUs.get(operation);
-    if (sinceUs === undefined) return [];
+    const sinceUs = task && world.accesses.taskAnsweredUs.get(task);
+    if (sinceUs === undefined || world.machine(client).paused) return [];
     const own = last?.effect.origin.task === task ? last : undefined;
     // Statements that differ only in their values are of one kind.
     const statement = own && {
@@ -31,7 +31,7 @@ export function traceUnanswered(
   service: string,
   world: World,
 ): void {
-  const { dialled, answeredUs } = world.accesses;
+  const { dialled, taskAnsweredUs } = world.accesses;
   const byNotes = new Map(observers.map((observer) => [observer.socket.peerNotes, observer]));
   for (const { host, socket, lastWrite } of dialled) {
     if (socket.isBroken || world.names[socket.to] !== service || lastWrite === undefined) continue;
@@ -39,9 +39,8 @@ export function traceUnanswered(
     const sent = observer?.unanswered();
     if (sent === undefined && lastWrite.isAnswered) continue;
     const origin = sent?.effect.origin ?? lastWrite.origin;
-    const { operation } = origin.task;
-    if (operation === undefined || answeredUs.has(operation) || world.nowUs - lastWrite.atUs < overdueUs)
-      continue;
+    const isOpen = origin.task.operation !== undefined && !taskAnsweredUs.has(origin.task);
+    if (!isOpen || world.nowUs - lastWrite.atUs < overdueUs) continue;
     const { text = shownText(origin.sql ?? '(connection)'), parameters } = sent?.statement ?? {};
     world.traceStatement(service, {
       client: host,

@@ -134,6 +134,8 @@ export class Accesses {
   readonly log: Access[] = [];
   /** When a program last ended its response to each operation, in virtual microseconds. */
   readonly answeredUs = new Map<string, number>();
+  /** The same for each task. An operation has several if it is retried, or if one program calls another. */
+  readonly taskAnsweredUs = new WeakMap<Task, number>();
   /** The task of all that no request has caused. */
   readonly background: Task = { name: 'background' };
   /** Only in recorded runs. */

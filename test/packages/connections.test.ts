@@ -28,10 +28,34 @@ describe.skipIf(!hasPackages || !hasServers)(`a request (${withoutPackages}; ${w
     expect(outcome.violations).toMatchObject([{ check: 'connections-returned', message }]);
   });
 
-  test.each(['grows', 'listens', 'finishes-later', 'streams'])('that %s does not', async (path) => {
-    const { outcome, log } = await (await asking(path))();
-    expect(log.length).toBeGreaterThan(2);
-    expect(outcome.verdict).toBe('passed');
+  test.each(['grows', 'listens', 'finishes-later', 'streams', 'calls-and-streams', 'starts-workers'])(
+    'that %s does not',
+    async (path) => {
+      const { outcome, log } = await (await asking(path))();
+      expect(log.length).toBeGreaterThan(2);
+      expect(outcome.verdict).toBe('passed');
+    },
+  );
+
+  test('that finishes later is not blamed if the run does not wait for it', async () => {
+    const { outcome } = await (await asking('finishes-later', { recovery: '0s', duration: '1s' }))();
+    expect(outcome.violations).toEqual([]);
+  });
+
+  const db = { targets: ['db'] };
+  const slow = { for: '2s', packet: { ...db, delay: '150ms' } };
+
+  test.each([
+    ['gives-up', slow, ['connections-returned']],
+    ['cleans-up', slow, []],
+    ['cleans-up', { for: '2s', partition: { isolate: ['db'] } }, []],
+    ['cleans-up', { kill: db, restartAfter: '200ms' }, []],
+    ['finishes-later', { kill: { targets: ['api'], storage: 'lose-unsynced' }, restartAfter: '200ms' }, []],
+  ])('that %s during %j violates %j', async (path, fault, checks) => {
+    const run = await asking(path, { faults: [{ at: '800ms', ...fault }], duration: '3s' });
+    const { violations, verdict } = (await run()).outcome;
+    expect(violations.map(({ check }) => check)).toEqual(checks);
+    expect(verdict).not.toBe('inconclusive');
   });
 
   test.each([

@@ -37,11 +37,14 @@ export function followRequest(
 ): void {
   const { operation, sender } = callOn(request.socket) ?? {};
   const { accesses } = host.run;
-  tasks.enter({ task: { name: `${request.method} ${request.url}`, operation } });
+  const task = { name: `${request.method} ${request.url}`, operation };
+  tasks.enter({ task });
   // The body arrives in the async context of the connection, and body parsers go on from there.
   Object.defineProperty(request, 'emit', hidden(tasks.bind(request.emit)));
   response.once('prefinish', () => {
-    if (operation !== undefined && accesses.isFollowing) accesses.answeredUs.set(operation, host.run.nowUs);
+    if (operation === undefined || !accesses.isFollowing) return;
+    accesses.answeredUs.set(operation, host.run.nowUs);
+    accesses.taskAnsweredUs.set(task, host.run.nowUs);
   });
   if (sender === undefined) return;
   // The call of another program counts as carried out when its response begins.
