@@ -29,6 +29,14 @@ export function sessionColumns(
 ): SessionColumns | undefined {
   const { palette, columns = columnsDefault, isAscii } = style;
   const statements = steps.flatMap((step) => statementOf(step) ?? []);
+  // One client may send the same request twice at once.
+  const columnOf = (statement: Statement): string => {
+    const namesakes = statements.filter(
+      (other) => other.request !== undefined && titleOf(other) === titleOf(statement),
+    );
+    const place = [...new Set(namesakes.map(({ task }) => task.operation))].indexOf(statement.task.operation);
+    return place > 0 ? `${titleOf(statement)} (${place + 1})` : titleOf(statement);
+  };
   const sessions = [...new Set(statements.map(columnOf))];
   const width = Math.floor((columns - used + 3) / sessions.length) - 3;
   if (sessions.length < 2 || width < widthMin) return undefined;
@@ -55,7 +63,7 @@ export function sessionColumns(
   };
 }
 
-const columnOf = (statement: Statement): string =>
+const titleOf = (statement: Statement): string =>
   statement.request === undefined ? sessionText(statement) : requestText(statement)!;
 
 /** A path would fill a column. */

@@ -16,6 +16,8 @@ const titles: Readonly<Record<Omission['reason'], string>> = {
   page: 'the last entry of a full page',
   overlap: 'reads during a write',
   refusal: 'refusals under contention, faults or a rate limit',
+  error: 'server errors after faults',
+  rejected: 'the final state, where its reads were rejected (has the login expired?)',
   retry: 'responses to retries',
   unread: 'some reads of the final state, which has too many',
   unrecorded: 'never recorded',

@@ -124,7 +124,7 @@ export type { SerialAnswer } from './serial/comparison.ts';
 export { changedBy, hasCycle, intersect, readBy } from './serial/conflicts.ts';
 export type { RunSerially, SerialVariant } from './serial/experiments.ts';
 export { serialEquivalenceCheck } from './serial/explain.ts';
-export type { CutOuts } from './serial/long-runs.ts';
+export type { CutOuts, Excerpt } from './serial/long-runs.ts';
 export type { Omission } from './serial/omissions.ts';
 export { sequenceShift } from './serial/roles.ts';
 export { serialEquivalence } from './serial/serial-equivalence.ts';

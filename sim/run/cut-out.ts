@@ -1,11 +1,21 @@
 /** Writes operations as a script: those of a whole run, or one of its rounds together with what that needs. */
-import { type Call, groupsOf, type Interruption, type Operation, withSources } from '../check/index.ts';
+import {
+  type Call,
+  type Excerpt,
+  groupsOf,
+  type Interruption,
+  type Operation,
+  withSources,
+} from '../check/index.ts';
 import type { Scenario, ScriptedOperation } from '../scenario/index.ts';
 
 /** A part of a run that can be run by itself. */
 export interface CutOut {
   readonly script: readonly ScriptedOperation[];
   readonly durationUs: number;
+  readonly seed: string;
+  /** Is equal for parts that would prove the same. */
+  readonly signature: string;
   /** The places in the script of the operations without which nothing would collide. */
   readonly essential: readonly number[];
 }
@@ -43,7 +53,7 @@ const marginUs = 100_000;
  * The calls one at a time, except for those of the suspect. Each is followed by at least the time that its round had in the whole run.
  * @param all the calls of the whole run
  */
-export function cutOut(calls: readonly Call[], suspect: readonly Call[], all: readonly Call[]): CutOut {
+export function cutOut({ calls, suspect, signature, seed }: Excerpt, all: readonly Call[]): CutOut {
   const groups = groupsOf(all);
   const startOf = ([first]: readonly Call[]) => first!.operation.callUs!;
   const rounded = (us: number) => Math.ceil(us / marginUs) * marginUs;
@@ -61,7 +71,7 @@ export function cutOut(calls: readonly Call[], suspect: readonly Call[], all: re
     return operations.map((operation) => ({ ...operation, atUs: operation.atUs + offsetUs }));
   });
   const essential = suspect.length > 2 ? [] : withSources(suspect, calls).map((call) => calls.indexOf(call));
-  return { script, durationUs: nowUs + 10 * marginUs, essential };
+  return { script, durationUs: nowUs + 10 * marginUs, seed: String(seed), signature, essential };
 }
 
 export const withCutOut = (scenario: Scenario, { script, durationUs }: CutOut): Scenario => ({

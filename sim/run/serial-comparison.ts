@@ -62,8 +62,9 @@ export async function comparedSerially(
   const faultFree = faultFreeScenario(scenario);
   const asked = new Set<string>();
   const serialRunsOf =
-    (concurrent: ConcurrentRun): RunSerially =>
+    ({ seed, driving }: Run): RunSerially =>
     async (calls, variant, skipsFinalReads) => {
+      const concurrent = driving.report().concurrentRun!;
       const compared = skipsFinalReads ? { ...concurrent, finalReads: [] } : concurrent;
       const plan = planSerially(calls, compared, variant, spareWorkersIn(run, concurrent));
       const serialSeed =
@@ -87,20 +88,21 @@ export async function comparedSerially(
   let failing: CutOut | undefined;
   const cutOuts: CutOuts = {
     proven,
-    async fails(calls, suspect) {
-      const part = cutOut(calls, suspect, whole.calls);
+    async violationOf(excerpt) {
+      const part = cutOut(excerpt, whole.calls);
       const checks = scenario.checks.filter(({ name }) => name === serialEquivalenceCheck);
       const { run: other } = await runWith(
         withCutOut({ ...scenario, checks }, part),
-        seed.base,
+        part.seed,
         scriptDriver(part.script),
       );
       const concurrent = other.driving.report().concurrentRun;
-      const judged = concurrent && (await serialEquivalence(concurrent, serialRunsOf(concurrent), ordersMax));
+      const judged = concurrent && (await serialEquivalence(concurrent, serialRunsOf(other), ordersMax));
       // biome-ignore format: DBG
-      if (process.env.DBG) (process as any)._rawDebug(`  [${seed.text}] cut-out ${calls.length} ${suspect.map((c) => c.operation.title + JSON.stringify(c.interruption) + c.operation.answer?.label)} ${judged?.verdict}`); // DBG
-      if (judged?.verdict === 'failed') failing = part;
-      return judged?.verdict === 'failed';
+      if (process.env.DBG) (process as any)._rawDebug(`  [${seed.text}] cut-out ${excerpt.calls.length} ${excerpt.suspect.map((c) => c.operation.title + JSON.stringify(c.interruption) + c.operation.answer?.label)} ${judged?.verdict}`); // DBG
+      if (judged?.verdict !== 'failed') return undefined;
+      failing = part;
+      return judged.violations[0];
     },
   };
   // biome-ignore format: DBG
@@ -111,7 +113,7 @@ export async function comparedSerially(
   try {
     const { omissions, ...verdict } = await serialEquivalence(
       whole,
-      serialRunsOf(whole),
+      serialRunsOf(run),
       ordersMax,
       isDivisible ? cutOuts : undefined,
     );

@@ -137,7 +137,7 @@ export async function sweep(loaded: Loaded, options: SweepOptions): Promise<Swee
     const outcome = branches === undefined ? result.outcome : withoutObserved(result.outcome);
     results[index] = { ...result, outcome: spillFile.add(outcome) };
     done += 1;
-    if (outcome.race !== undefined) races.add(outcome.race);
+    if (outcome.cutOut !== undefined) races.add(outcome.cutOut.signature);
     options.onOutcome?.(outcome, done, total);
     if (isLast(result)) last = Math.min(last, index);
     // Earlier seeds are still running: one of them may fail, too.

@@ -67,7 +67,9 @@ export async function examineFailures(
   const toShrink = chosen.find((outcome) => isWorthShrinking(loaded, outcome, options.shrink));
   const findings: ReportedFinding[] = [];
   for (const outcome of chosen) {
-    const finding = await examine(loaded, outcome, outcome === toShrink, options);
+    // A round that was cut out is nearly minimal already.
+    const shrinks = outcome === toShrink || (toShrink !== undefined && outcome.cutOut !== undefined);
+    const finding = await examine(loaded, outcome, shrinks, options);
     const hidden = await findHiddenFailure(loaded, finding, outcomes, options);
     for (const reported of hidden === undefined ? [finding] : [finding, hidden])
       findings.push({ ...reported, ...(await save(loaded, reported, options)) });
@@ -153,7 +155,20 @@ function worthExamining(outcomes: readonly Outcome[]): Outcome[] {
   }
   const aborted = outcomes.find(({ isAborted, verdict }) => isAborted && verdict === 'inconclusive');
   const chosen = [...first.values()].slice(0, findingsMax);
-  return [...chosen, ...ofOtherIncidents(chosen, outcomes), ...(aborted === undefined ? [] : [aborted])];
+  return [
+    ...chosen,
+    ...ofOtherRaces(chosen, outcomes),
+    ...ofOtherIncidents(chosen, outcomes),
+    ...(aborted === undefined ? [] : [aborted]),
+  ];
+}
+
+const otherRacesMax = 3;
+
+/** The first seed that has proven each race which is not among the chosen ones. */
+function ofOtherRaces(chosen: readonly Outcome[], outcomes: readonly Outcome[]): Outcome[] {
+  const shown = new Set([undefined, ...chosen.map(({ race }) => race)]);
+  return outcomes.filter(({ race }) => !shown.has(race) && shown.add(race)).slice(0, otherRacesMax);
 }
 
 const otherIncidentsMax = 2;

@@ -66,7 +66,7 @@ class MergedSweep {
   readonly #from: string;
   readonly #first: StoredSweep['sweep'];
   readonly #outcomes = new Map<string, Outcome>();
-  /** The smallest failure of each kind, by title and incident. */
+  /** The smallest failure of each kind, by title, race and incident. */
   readonly #findings = new Map<string, ReportedFinding>();
   readonly #nondeterministic = new Map<string, Nondeterminism>();
   /** The partial sweeps, keyed by the seeds that were asked for, so that a report that is added twice counts once. */
@@ -89,7 +89,7 @@ class MergedSweep {
     for (const finding of findings) {
       const kind = kindOf(origin.value, finding);
       const title = kind === undefined ? 'no violation' : formatTitle(kind);
-      const key = `${title} ${finding.shrunk === undefined ? incidentOf(finding.outcome) : ''}`;
+      const key = `${title} ${finding.outcome.race} ${finding.shrunk === undefined ? incidentOf(finding.outcome) : ''}`;
       const other = this.#findings.get(key);
       if (other === undefined || bySize(finding, other) < 0) this.#findings.set(key, finding);
     }
@@ -138,10 +138,10 @@ class MergedSweep {
     };
   }
 
-  /** The findings to report. A failure that was not shrunk adds nothing if another failure of the same check and incident was. */
+  /** The findings to report. A failure that was not shrunk adds nothing if another failure of the same check, race and incident was. */
   #shownFindings(): ReportedFinding[] {
     const causeOf = ({ outcome }: ReportedFinding) =>
-      `${outcome.violations[0]?.check} ${incidentOf(outcome)}`;
+      `${outcome.violations[0]?.check} ${outcome.race} ${incidentOf(outcome)}`;
     const all = [...this.#findings.values()];
     const shrunk = new Set(all.filter((finding) => finding.shrunk !== undefined).map(causeOf));
     return all

@@ -110,8 +110,8 @@ export interface SerialSupport<Client = unknown> {
   readonly hasUsers?: boolean;
   /** The program of each client. It must wait for its next turn each time before it acts. */
   program(context: WorkloadContext<Client>, nextTurn: (host: Host<never>) => Promise<Turn>): AnyProgram;
-  /** The longest time for which some read may be stale, in microseconds. */
-  readonly staleUs?: number;
+  /** For how many microseconds reads may be stale, by their names. */
+  readonly staleUs?: ReadonlyMap<string, number>;
   traitsOf(context: WorkloadContext<Client>, operation: Operation): OperationTraits;
   /** The operations that show the final state. */
   finalReads(context: WorkloadContext<Client>, history: History): readonly ScriptedInvocation[];

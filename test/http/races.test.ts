@@ -2,6 +2,7 @@
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import { check, type ScenarioValue } from '../../sim/main.ts';
+import { projectOf } from '../process/projects.ts';
 
 const run = fileURLToPath(new URL('fixtures/designs.js', import.meta.url));
 
@@ -41,6 +42,12 @@ describe.each<[title: string, workload: object, seeds: number, shrunk: RegExp]>(
   ['a cookie that works once', { login, requests: { rotate: 'POST /rotate' } }, 2, /rotate rotate$/],
   ['500 instead of 503 under contention', { requests: { work: 'POST /exclusive' } }, 1, /^work work$/],
   ['a random version that is read and sent back', { requests: { edit } }, 1, /edit\/2 edit\/2$/],
+  [
+    'a partial write whose client hangs up without any fault',
+    { requests: { add: { request: 'POST /bonus', partial: true, retries: 1 } } },
+    2,
+    /^add add$/,
+  ],
   ['a rate limiter', { requests: { send: 'POST /limited' } }, 2, /^send send$/],
   ['a write that is finished in the background', { requests: later }, 1, /^add add$/],
   [
@@ -90,6 +97,18 @@ test('later seeds count a proven race without proving it again, with any number 
     );
   const expected = [...Array(4).fill('failed true'), 'failed false', 'failed false'];
   expect([await proofsWith(0), await proofsWith(2)]).toEqual([expected, expected]);
+});
+
+test('a function may send a request while it waits for another', async () => {
+  const folder = projectOf({
+    'client.mjs': `export default async ({ fetch, sleep }) => {
+      const first = fetch('/exclusive', { method: 'POST' });
+      await sleep(10);
+      await Promise.all([first, fetch('/state/count')]);
+    }`,
+  });
+  const { outcomes } = await sweepOf(scenarioOf({ run: `${folder}/client.mjs`, clients: 1, rounds: 1 }), 1);
+  expect(outcomes[0]!.operations).toMatchObject({ ok: 2, overlapping: 2 });
 });
 
 describe('a cache that a slow read fills with an old value', () => {

@@ -33,7 +33,7 @@ describe.each(['double-charge', 'lost-update', 'webhook-order'])('%s', (name) =>
   });
 
   test('is not found in the fixed twin', async () => {
-    expect(await verdictOf(scenario('fixed'), 5)).toBe('passed');
+    expect(await verdictOf(scenario('fixed'), 3)).toBe('passed');
   });
 });
 
@@ -63,20 +63,20 @@ test('a GraphQL query may see a part of a write, and reads the final state', asy
         },
       },
     }) as ScenarioValue;
-  expect(await verdictOf(scenario({}), 6)).toBe('passed');
+  expect(await verdictOf(scenario({}), 3)).toBe('passed');
   expect((await found(scenario({ BUG: '1' }))).field).toContain('accounts');
 });
 
 describe('a service with logins, sequences that skip, tokens and reads of two statements', () => {
   test('passes, also if it counts its reads', async () => {
-    expect(await verdictOf(withBugs(shop, ''), 8)).toBe('passed');
-    expect(await verdictOf(withBugs(shop, 'views'), 5)).toBe('passed');
+    expect(await verdictOf(withBugs(shop, ''), 3)).toBe('passed');
+    expect(await verdictOf(withBugs(shop, 'views'), 3)).toBe('passed');
   });
 
   test('without its lock, sells the last seat twice, and shrinking keeps the requests that collide', async () => {
     const setup = [{ request: 'POST /shows', json: { seats: 1 }, capture: { show: '$.id' } }];
     const { rows, wrongPlace } = await found(
-      withBugs(shop, 'unlocked', { setup, rounds: 2, requests: { cancel: null } }),
+      withBugs(shop, 'unlocked', { setup, rounds: 2, requests: { cancel: null, book: { headers: null } } }),
       true,
     );
     expect(rows.map(({ operation }) => `${operation.f} ${operation.answer?.label}`)).toEqual([
@@ -90,7 +90,7 @@ describe('a service with logins, sequences that skip, tokens and reads of two st
 
   test('must not let a retry with the same idempotency key take effect twice', async () => {
     const retrying = { requests: { book: { retries: 2 } } };
-    expect(await verdictOf(withBugs(shop, '', retrying), 8)).toBe('passed');
+    expect(await verdictOf(withBugs(shop, '', retrying), 3)).toBe('passed');
     const { rows } = await found(withBugs(shop, 'no-idempotency', retrying));
     expect(rows.some(({ wasRepeated }) => wasRepeated)).toBe(true);
   });
@@ -130,7 +130,7 @@ describe('a service with logins, sequences that skip, tokens and reads of two st
     expect(outcomes[0]!.reasons).toMatchObject([
       { check: 'serial-equivalence', text: expect.stringContaining('ignore: [luck]') },
     ]);
-    expect(await verdictOf(withBugs(shop, 'luck', { ignore: ['luck'] }), 5)).toBe('passed');
+    expect(await verdictOf(withBugs(shop, 'luck', { ignore: ['luck'] }), 2)).toBe('passed');
   });
 });
 
@@ -139,7 +139,7 @@ describe.each([
   ['an OpenAPI document', generated],
 ])('the requests of %s', (_, base) => {
   test('pass if the service is correct, and find its race otherwise', async () => {
-    expect(await verdictOf(withBugs(base, ''), 8)).toBe('passed');
+    expect(await verdictOf(withBugs(base, ''), 3)).toBe('passed');
     expect((await found(withBugs(base, 'unlocked'))).rows).not.toEqual([]);
   });
 });

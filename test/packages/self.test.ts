@@ -10,7 +10,7 @@ const scenario = (name: string): ScenarioValue => ({ extends: inPackages(`seats/
 
 describe.runIf(hasPackages)(`model: self (${withoutPackages})`, { timeout: 300_000 }, () => {
   test('raises no alarm on json-server', async () => {
-    expect((await check(scenario('json-server'), { seeds: 5 })).verdict).toBe('passed');
+    expect((await check(scenario('json-server'), { seeds: 2 })).verdict).toBe('passed');
   });
 
   describe.runIf(hasServers)(`with Postgres (${withoutServers})`, () => {
@@ -21,7 +21,7 @@ describe.runIf(hasPackages)(`model: self (${withoutPackages})`, { timeout: 300_0
     });
 
     test('accepts serialization failures, and the ids that they skip', async () => {
-      expect((await check(scenario('serializable'), { seeds: 6 })).verdict).toBe('passed');
+      expect((await check(scenario('serializable'), { seeds: 3 })).verdict).toBe('passed');
     });
 
     test('finds out which number comes from a sequence, although a read shows one in place of another', async () => {

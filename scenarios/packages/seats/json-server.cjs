@@ -1,4 +1,4 @@
-// json-server handles each request in one step, so it has no race.
+// json-server changes its data in one step, so no write is lost.
 const { create, bodyParser, router } = require('json-server');
 
 create()

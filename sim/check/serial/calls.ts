@@ -77,6 +77,8 @@ export interface ConcurrentRun {
   readonly faults: readonly FaultPeriod[];
   /** Whether anything but the `faults` made the run harder, such as a network that duplicates messages. */
   readonly hasHarshConditions: boolean;
+  /** Whether such conditions can explain a server error, as lost packets can. */
+  readonly isUnreliable?: boolean;
   /** The changes that belong to no operation, such as those of a queue's worker. */
   readonly background?: Footprint;
   /** How long work in the background may take. Default: any time. */

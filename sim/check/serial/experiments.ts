@@ -61,8 +61,8 @@ export class Experiments {
   readonly #given: ReadonlySet<string>;
   readonly #pageSizes: ReadonlyMap<string, number>;
   readonly #all: Obligations;
-  /** The reads that overlap a write, by their ids. Their answers are not compared, but what clients send on from them is. */
-  readonly #contendedReads: ReadonlySet<string | undefined>;
+  /** Why the answers of some reads are not compared, by their ids. What clients send on from them is compared all the same. */
+  readonly #waivedReads: ReadonlyMap<string | undefined, Demand['waiver']>;
   /** What serial runs have shown about fields. Any role can become `unstable` later. */
   readonly #roles: Roles = new Map();
   /** The first unstable field that may hold data. Such a field cannot be compared, and must not be left out either. */
@@ -72,13 +72,13 @@ export class Experiments {
   constructor(run: ConcurrentRun, runSerially: RunSerially) {
     this.run = run;
     this.#runSerially = runSerially;
-    // Each client may repeat a final read, which does not show that a list has stopped growing.
-    const finalReads = new Map(run.finalReads.map((call) => [call.operation.f, call])).values();
-    this.#pageSizes = pageSizesIn([...run.calls.filter(({ isRead }) => isRead), ...finalReads]);
+    this.#pageSizes = pageSizesIn([...run.calls.filter(({ isRead }) => isRead), ...run.finalReads]);
     this.#all = new Obligations(run);
     this.obligations = this.#all.ofCalls.filter(({ isIdle }) => !isIdle);
-    this.#contendedReads = new Set(
-      this.obligations.filter(({ waiver }) => waiver === 'overlap').map(({ source }) => source.id),
+    this.#waivedReads = new Map(
+      this.obligations
+        .filter(({ source, demands }) => source.isRead && demands !== 'answer')
+        .map(({ source, waiver }) => [source.id, waiver]),
     );
     this.#given = new Set(
       run.calls.flatMap(({ operation: { client, key, value } }) => scalarsIn([client, key, value], 'string')),
@@ -95,8 +95,13 @@ export class Experiments {
       [...this.#all.ofCalls, ...this.#all.ofFinalReads].map(({ source, waiver }) => [source, waiver]),
     );
     const waived = [...this.run.calls, ...this.run.finalReads]
-      .filter((call) => call.operation.type === 'ok' && !compared.has(call))
-      .map((call): Omission => ({ reason: waivers.get(call) ?? 'refusal', path: [call.operation.f] }));
+      .filter((call) => (call.operation.type === 'ok' || isError(call)) && !compared.has(call))
+      .map(
+        (call): Omission => ({
+          reason: isError(call) ? 'error' : (waivers.get(call) ?? 'refusal'),
+          path: [call.operation.f],
+        }),
+      );
     if (fit.wrong !== undefined) waived.push({ reason: 'timing', path: [fit.wrong.call.operation.f] });
     return {
       ...passed,
@@ -129,7 +134,7 @@ export class Experiments {
       const isMet = demands === 'success' && answer.type === 'ok' && !isRefusal(answer);
       const mismatches = isMet ? [] : this.#compare(comparison, call, operation, answer);
       const copied = (call.copies ?? []).flatMap(({ from, path, value }, index) =>
-        this.#contendedReads.has(from) ? comparison.copies(path, value, answer.copies?.[index]?.value) : [],
+        this.#waivedReads.has(from) ? comparison.copies(path, value, answer.copies?.[index]?.value) : [],
       );
       if (mismatches.length + copied.length === 0) return [];
       hasParted = order.length > shortOrderMax && at < order.length;
@@ -144,6 +149,15 @@ export class Experiments {
       omissions: comparison.omissions,
       lessons: this.lessons,
     };
+  }
+
+  /** Whether the runs have parted because a client has sent on what it was allowed to read late. No serial run would send that. */
+  hasSentOutdated({ fit }: Attempt): boolean {
+    const { call, mismatches } = fit.wrong!;
+    const sent = mismatches.filter(({ kind }) => kind === 'sent').map(({ path }) => keyOf(path));
+    return (call.copies ?? []).some(
+      ({ from, path }) => sent.includes(keyOf(path)) && this.#waivedReads.get(from) !== 'overlap',
+    );
   }
 
   /** Whether the wrong answer is of a kind that depends on how much time passes between operations, as that of a rate limiter does. */
@@ -299,8 +313,10 @@ export class Experiments {
       .sort((left, right) => isWrong(right) - isWrong(left))
       .slice(0, probingReadsMax);
     const ordered = this.callsOf(order);
-    const writes = ordered.slice(0, fit.wrong!.at + 1).filter(({ isRead }) => !isRead);
-    const sample = [...writes.slice(0, shortOrderMax / 2), ...writes.slice(-shortOrderMax / 2), ...reads];
+    const writesIn = (some: readonly Call[]) =>
+      some.filter(({ isRead, operation }) => !isRead && !isRefusal(operation));
+    const latest = writesIn(ordered.slice(0, fit.wrong!.at + 1)).slice(-shortOrderMax / 2);
+    const sample = [...writesIn(ordered).slice(0, shortOrderMax / 2), ...latest, ...reads];
     const probing = probingCalls(
       order.length > shortOrderMax ? withSources(sample, ordered) : ordered,
       reads,
@@ -406,6 +422,8 @@ export class Experiments {
 const generousLength = ({ wrong }: SerialFit): number =>
   [2, 6].map((factor) => factor * shortOrderMax).find((length) => length > wrong!.at) ??
   Number.POSITIVE_INFINITY;
+
+const isError = ({ operation }: Call): boolean => operation.answer?.kind === 'error';
 
 const isVolatile = ({ kind, observed, serial }: Mismatch): boolean =>
   kind === 'value' && lookVolatile(observed, serial);

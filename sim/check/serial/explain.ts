@@ -127,9 +127,10 @@ function writeText({ call, mismatches }: Wrong, writes: readonly Call[], all: re
     const both = [twin, call].sort((left, right) => left.operation.call - right.operation.call);
     return `${namesOf(both)} both got ${got}; one at a time, the second gets ${gets}`;
   }
+  const isOwnTwin = others.length === 1 && nameOf(others[0]!) === nameOf(call);
   const when =
     others.length > 0
-      ? `during ${namesOf(others)}, `
+      ? `during ${isOwnTwin ? `another "${call.operation.f}" of the same client` : namesOf(others)}, `
       : causeText(
           writes.filter((write) => write !== call),
           all,

@@ -4,7 +4,7 @@ import { withoutVolatileParts } from './shapes.ts';
 /** The name of an operation, followed by the fields that lead to a part of its output. `*` is any element of a list. */
 export type FieldPath = readonly string[];
 
-export const keyOf = (path: FieldPath): string => JSON.stringify(path);
+export const keyOf = (path: FieldPath): string => path.join('\0');
 
 export type Fields = Readonly<Record<string, unknown>>;
 

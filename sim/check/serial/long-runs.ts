@@ -3,7 +3,8 @@
  * answer is wrong, either the proposal is, and another order of one group repairs it; or there is a race, and that group fails again
  * when it is cut out and run by itself. Only that short run, all of whose orders are tried, can make a long one fail.
  */
-import { failed, inconclusive } from '../verdict.ts';
+import type { SerialEvidence } from '../evidence.ts';
+import { failed, inconclusive, type Violation } from '../verdict.ts';
 import { type Call, groupsOf, isRefusal, isUnknown, overlaps, wasCrashed, withSources } from './calls.ts';
 import { changedBy, hasCycle } from './conflicts.ts';
 import type { Attempt, Experiments, SerialVerdict } from './experiments.ts';
@@ -15,19 +16,31 @@ import { findOrder, likeliestOrder, type Order } from './orders.ts';
 /** Operations that overlap, or a single one. */
 type Group = readonly Call[];
 
+/** A part of a run, to be run by itself. */
+export interface Excerpt {
+  /** They come one at a time, except that those of the suspect overlap as they did. */
+  readonly calls: readonly Call[];
+  readonly suspect: Group;
+  /** Is equal for suspects with the same operations and answers, after which the same field is wrong in the same way. */
+  readonly signature: string;
+  /** Decides the latencies, from 1. */
+  readonly seed: number;
+}
+
 export interface CutOuts {
-  /** Whether a new run fails in which these calls come one at a time, except that those of the suspect overlap as they did. */
-  fails(calls: readonly Call[], suspect: Group): Promise<boolean>;
-  /** The races that other runs have proven, which need no further cut-outs. */
+  /** Runs an excerpt, and tries all of its orders. Undefined unless it fails. */
+  violationOf(excerpt: Excerpt): Promise<Violation | undefined>;
+  /** The signatures of the excerpts that have failed in other runs, and need not be run again. */
   readonly proven: readonly string[];
 }
 
-/** `race` names the operations that have collided in a failure, and the field that was wrong. */
+/** `race` names the operations that have collided in a failure. */
 export type LongRunVerdict = SerialVerdict & { readonly race?: string };
 
 /** How often the proposal is repaired, how many groups are suspected of one wrong answer, and how many orders each of them gets. */
 const [repairsMax, suspectsMax, groupOrdersMax] = [40, 8, 6];
-const latestWrites = 2;
+/** How many of the latest writes a cut-out gets at its second try, and how many seeds the likeliest suspect gets. */
+const [latestWrites, seedsMax] = [2, 8];
 
 const isDisturbed = (call: Call): boolean => isUnknown(call) || call.wasRepeated === true || wasCrashed(call);
 
@@ -125,26 +138,30 @@ export class LongRun {
   async #explain(attempt: Attempt): Promise<Attempt | LongRunVerdict | undefined> {
     const experiments = this.#experiments;
     const { lessons } = experiments;
-    const afterLesson = () => (experiments.lessons > lessons ? experiments.refit(attempt) : undefined);
     const suspects = this.#suspectsOf(attempt);
     const repeats = this.#repaired.filter((field) => field === fieldOf(attempt)).length;
-    this.#orders = 1;
-    return (
-      (repeats === 0 ? await experiments.findRandomFields(attempt).then(afterLesson) : undefined) ??
-      (repeats === 0 ? await experiments.renumber(attempt).then(afterLesson) : undefined) ??
+    const steps = [
+      () => repeats === 0 && experiments.findRandomFields(attempt),
+      () => repeats === 0 && experiments.renumber(attempt),
       // A field that needs one repair after another may be an id from some other sequence.
-      (repeats === 1 ? await experiments.probe(attempt).then(afterLesson) : undefined) ??
-      (await this.#examine(attempt, suspects.slice(0, 1))) ??
-      (await experiments.renumber(attempt).then(afterLesson)) ??
-      (await experiments.probe(attempt).then(afterLesson)) ??
-      ((await experiments.admitsIdleReads(attempt.order)) ? await this.#propose() : undefined) ??
-      ((await experiments.dependsOnTime(attempt))
-        ? await this.#allowForTiming(attempt, suspects)
-        : afterLesson()) ??
-      (await experiments.calibrate(attempt)) ??
-      afterLesson() ??
-      (await this.#examine(attempt, suspects.slice(1)))
-    );
+      () => repeats === 1 && experiments.probe(attempt),
+      () => experiments.hasSentOutdated(attempt) && experiments.accept(attempt),
+      () => this.#examine(attempt, suspects.slice(0, 1)),
+      () => experiments.renumber(attempt),
+      () => experiments.probe(attempt),
+      async () => (await experiments.admitsIdleReads(attempt.order)) && this.#propose(),
+      async () => (await experiments.dependsOnTime(attempt)) && this.#allowForTiming(attempt, suspects),
+      () => experiments.calibrate(attempt),
+      () => this.#confirmByChance(attempt, suspects[0]),
+      () => this.#examine(attempt, suspects.slice(1)),
+    ];
+    this.#orders = 1;
+    for (const step of steps) {
+      const result = await step();
+      if (result) return result;
+      if (experiments.lessons > lessons) return experiments.refit(attempt);
+    }
+    return undefined;
   }
 
   /** The groups that may have caused the wrong answer, the likeliest first, and at most two of each kind. */
@@ -188,6 +205,9 @@ export class LongRun {
       const failure = await this.#confirm(attempt, suspect);
       if (failure !== undefined) return failure;
     }
+    // Waiting for work in the background makes a serial run longer, so that something may expire in it alone.
+    const punctual = await experiments.attempt(attempt.order, 'late');
+    if (punctual.fit.wrong === undefined) return punctual;
     return experiments.leaveOutWrongField(attempt) ? experiments.refit(attempt) : experiments.accept(attempt);
   }
 
@@ -254,12 +274,55 @@ export class LongRun {
     return others.toSpliced(at, 0, ...places.map((place) => members[place]!));
   }
 
-  /** Cuts a group out: with only what it refers to, then with the latest writes and those to the same things, and then with all earlier writes. */
   async #confirm(attempt: Attempt, suspect: Group): Promise<LongRunVerdict | undefined> {
+    for (const calls of this.#cleared.has(suspect) ? [] : this.#excerptsOf(attempt, suspect)) {
+      const failure = await this.#cutOut(attempt, { calls, suspect, seed: 1 });
+      if (failure !== undefined) return failure;
+    }
+    this.#cleared.add(suspect);
+    return undefined;
+  }
+
+  /** Latencies may decide whether a race shows, above all one in memory, so the same operations get further tries. */
+  async #confirmByChance(attempt: Attempt, suspect: Group | undefined): Promise<LongRunVerdict | undefined> {
+    if (suspect === undefined || !looksWrong(suspect)) return undefined;
+    const excerpts = this.#excerptsOf(attempt, suspect);
+    for (let seed = 2; seed <= seedsMax; seed += 1) {
+      const failure = await this.#cutOut(attempt, { calls: excerpts[1] ?? excerpts[0]!, suspect, seed });
+      if (failure !== undefined) return failure;
+    }
+    return undefined;
+  }
+
+  /** The failure of the whole run, if an excerpt fails. */
+  async #cutOut(attempt: Attempt, excerpt: Omit<Excerpt, 'signature'>): Promise<LongRunVerdict | undefined> {
     const { run, obligations } = this.#experiments;
-    const { call: wrong, mismatches } = attempt.fit.wrong!;
-    if (this.#cleared.has(suspect)) return undefined;
-    const race = JSON.stringify([suspect.map(({ operation }) => operation.f).sort(), mismatches[0]!.path]);
+    const { call: wrong, answer } = attempt.fit.wrong!;
+    const operations = excerpt.suspect.map(({ operation }) => operation);
+    const answers = operations.map(({ f, answer }) => `${f} ${answer?.label}`).sort();
+    const signature = JSON.stringify([
+      answers,
+      looksWrong(excerpt.suspect),
+      fieldOf(attempt),
+      answer.answer?.label,
+    ]);
+    const isProven = this.#cutOuts.proven.includes(signature);
+    const proof = isProven ? undefined : await this.#cutOuts.violationOf({ signature, ...excerpt });
+    if (proof === undefined && !isProven) return undefined;
+    const calls = withSources([...excerpt.suspect, wrong], run.calls);
+    const violation = violationOf({ ...run, calls }, obligations, attempt, this.#orders);
+    // The wrong answer may have had another cause, such as timing. Then only the excerpt says what the race is.
+    const { message } = proof === undefined || symptomOf(proof) === symptomOf(violation) ? violation : proof;
+    return {
+      ...failed({ ...violation, message }),
+      race: JSON.stringify([...new Set(operations.map(({ f }) => f))].sort()),
+    };
+  }
+
+  /** A group with only what it refers to, then with the latest writes and those to the same things, and then with all earlier writes. */
+  #excerptsOf(attempt: Attempt, suspect: Group): Call[][] {
+    const { run } = this.#experiments;
+    const { call: wrong } = attempt.fit.wrong!;
     const ordered = this.#experiments.callsOf(attempt.order).filter((call) => !suspect.includes(call));
     const isEarlier = ({ operation }: Call) => operation.call < suspect[0]!.operation.call;
     const all = [...ordered.filter(isEarlier), ...suspect, ...ordered.filter((call) => !isEarlier(call))];
@@ -269,16 +332,17 @@ export class LongRun {
       .filter(isBeforeWrong)
       .filter((call) => changedBy(call.footprint).length > 0 || !(call.isRead || isRefusal(call.operation)));
     const related = writes.filter((call) => suspect.some((other) => areRelated(call, other)));
-    let length = 0;
-    for (const past of [[], [...related, ...writes.slice(-latestWrites)], writes]) {
-      const calls = withSources([...past, ...suspect, wrong], all);
-      if (calls.length === length) continue;
-      length = calls.length;
-      if (!this.#cutOuts.proven.includes(race) && !(await this.#cutOuts.fails(calls, suspect))) continue;
-      const shown = withSources([...suspect, wrong], run.calls);
-      return { ...failed(violationOf({ ...run, calls: shown }, obligations, attempt, this.#orders)), race };
-    }
-    this.#cleared.add(suspect);
-    return undefined;
+    return [[], [...related, ...writes.slice(-latestWrites)], writes]
+      .map((past) => withSources([...past, ...suspect, wrong], all))
+      .filter((calls, at, excerpts) => calls.length !== excerpts[at - 1]?.length);
   }
+}
+
+/** The wrong field of a violation, and the kind of answer that the serial run has given. */
+function symptomOf({ evidence }: Violation): string {
+  const { rows, finalRead, wrongPlace, field } = evidence as SerialEvidence;
+  return JSON.stringify([
+    field,
+    (finalRead ?? rows.find(({ place }) => place === wrongPlace))?.serial?.answer,
+  ]);
 }

@@ -47,8 +47,10 @@ export class Obligations {
   readonly #run: ConcurrentRun;
   readonly #calls: readonly Call[];
   readonly #writes: readonly Call[];
-  /** The writes that may have been done in part, which no serial run can repeat. */
-  readonly #partial: readonly Call[];
+  /** The writes that may have been done in part, or that build on such a write. No serial run can repeat them. */
+  readonly #partial: Call[] = [];
+  /** The names of the operations that were seen to write, or that may do so in memory because they make hardly any queries. */
+  readonly #writing: ReadonlySet<string>;
   /** What writes have changed before their answers, and (below) what anything else has changed. */
   readonly #changedAtOnce: readonly string[];
   readonly #changedLater: readonly string[];
@@ -57,11 +59,19 @@ export class Obligations {
     this.#run = run;
     this.#calls = run.calls.filter(({ operation }) => operation.type !== 'fail' && !isThrottled(operation));
     this.#writes = this.#calls.filter(({ isRead }) => !isRead);
-    this.#partial = this.#writes.filter(
-      (call) =>
-        call.mayBePartial &&
-        (call.wasRepeated || (isUnknown(call) && !this.#isUnprovokedError(call))) &&
-        (hasChanged(call) || (isOpaque(call) && this.#writes.every(isOpaque))),
+    const areOpaque = this.#writes.every(isOpaque);
+    for (const write of this.#writes) {
+      const mayBeTorn =
+        write.mayBePartial && (write.wasRepeated || isUnknown(write)) && this.#isProvoked(write);
+      if ((mayBeTorn || this.#seesPartialWrite(write)) && (areOpaque || hasChanged(write)))
+        this.#partial.push(write);
+    }
+    this.#writing = new Set(
+      this.#writes
+        .filter(
+          ({ footprint = [] }) => footprint.length < 2 || footprint.some(({ writes }) => writes.length > 0),
+        )
+        .map(({ operation }) => operation.f),
     );
     const late = this.#calls.flatMap(
       ({ footprint = [], operation, answeredUs = operation.returnUs, isRead }) =>
@@ -82,11 +92,13 @@ export class Obligations {
     const { callUs = operation.call } = operation;
     const returnUs = operation.returnUs ?? operation.return ?? callUs;
     const others = this.#calls.filter((other) => overlaps(source, other));
-    const terms: Terms = this.#isUnprovokedError(source)
-      ? { demands: 'answer', end: operation.return! }
-      : source.isRead
-        ? this.#ofRead(source, others)
-        : this.#ofWrite(source, others);
+    // If the system breaks down although nothing is wrong around it, serial runs must do the same.
+    const terms: Terms =
+      operation.answer?.kind === 'error' && !this.#isProvoked(source)
+        ? { demands: 'answer', end: operation.return! }
+        : source.isRead
+          ? this.#ofRead(source, others)
+          : this.#ofWrite(source, others);
     const end = terms.end ?? endOf(source);
     const likelyUs =
       momentUsOf(
@@ -129,6 +141,14 @@ export class Obligations {
     const isRefused = isRefusal(operation);
     if (this.#seesPartialWrite(write))
       return { demands: 'nothing', waiver: 'partial', isOptional: isRefused, isUnlikely: isRefused };
+    // Whatever it is called, an operation that only ever makes several queries may see a part of a write, as any such read does.
+    if (
+      !isRefused &&
+      !this.#writing.has(operation.f) &&
+      this.#run.consistency !== 'strict' &&
+      others.some(hasChanged)
+    )
+      return { demands: 'success', waiver: 'overlap' };
     if (!isRefused) return { demands: wasRepeated ? 'success' : 'answer', waiver: 'retry' };
     const { callUs = 0, returnUs } = operation;
     const isDisturbed = faults.some(({ fromUs, toUs }) => fromUs <= returnUs! && callUs <= toUs);
@@ -143,10 +163,9 @@ export class Obligations {
     };
   }
 
-  /** Whether the system broke down over an operation although nothing was wrong around it. Serial runs must then do the same. */
-  #isUnprovokedError({ operation }: Call): boolean {
-    const { faults, hasHarshConditions } = this.#run;
-    return operation.answer?.kind === 'error' && !hasHarshConditions && !followsFault(operation, faults);
+  /** Whether something outside the system may have made an operation fail. */
+  #isProvoked({ operation }: Call): boolean {
+    return this.#run.isUnreliable === true || followsFault(operation, this.#run.faults);
   }
 
   /** Why a read may differ from what the writes before it have left; undefined if it may not. */
@@ -159,7 +178,7 @@ export class Obligations {
       this.#writes.filter(
         (write) =>
           write.operation.call <= endOf(read) &&
-          (isUnknown(write) || write.operation.returnUs! + us >= callUs),
+          (endOf(write) >= operation.call || write.operation.returnUs! + us >= callUs),
       );
     if (staleUs !== undefined && writesWithin(staleUs).length > 0) return 'stale';
     const names = readBy(footprint);

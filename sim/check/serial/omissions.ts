@@ -17,6 +17,8 @@ export interface Omission {
    * - `partial`: an operation may have seen a write that was done in part, as the scenario allows.
    * - `timing`: an answer depends on the exact time, and from there on the serial run took another course.
    * - `refusal`: an operation was turned down under contention, after a fault, or by a rate limit.
+   * - `error`: the system broke down over an operation after a fault, or on a network that loses packets.
+   * - `rejected`: a read that has worked before is always rejected in the end, as it is when a login has expired.
    * - `retry`: a repeated operation only had to succeed.
    * - `unread`: the final state has more reads than are performed.
    *
@@ -37,6 +39,8 @@ export interface Omission {
     | 'partial'
     | 'timing'
     | 'refusal'
+    | 'error'
+    | 'rejected'
     | 'retry'
     | 'unread'
     | 'ignored'

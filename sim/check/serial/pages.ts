@@ -6,7 +6,7 @@ import { groupBy } from '../collections.ts';
 import type { Call } from './calls.ts';
 import { type FieldPath, isMap, keyOf } from './fields.ts';
 
-/** A shorter list that stops growing is more likely to be complete. */
+/** In a shorter list, the last elements are too much of the whole. */
 const pageSizeMin = 5;
 
 function listsIn(
@@ -17,7 +17,7 @@ function listsIn(
   return isMap(value) ? Object.entries(value).flatMap(([name, part]) => listsIn(part, [...path, name])) : [];
 }
 
-/** The limit of each list that has grown to it and no further, or whose elements have moved down, by the `keyOf` its path. */
+/** The limit of each list in which new elements have pushed old ones off the end, by the `keyOf` its path. */
 export function pageSizesIn(reads: readonly Call[]): Map<string, number> {
   const all = reads.flatMap(({ operation: { f, output } }) => listsIn(output, [f]));
   const sizes = new Map<string, number>();
@@ -26,9 +26,15 @@ export function pageSizesIn(reads: readonly Call[]): Map<string, number> {
     const full = found.flatMap(({ list }) =>
       list.length === size ? [list.map((element) => JSON.stringify(element))] : [],
     );
-    const hasMoved = full.some((list, at) => at > 0 && list.indexOf(full[at - 1]![0]!) > 0);
-    if (size >= pageSizeMin && full.length > 1 && (hasMoved || full.length < found.length))
-      sizes.set(key, size);
+    const hasSlid = full.slice(1).some((list, at) => {
+      const added = list.indexOf(full[at]![0]!);
+      return (
+        added > 0 &&
+        list.slice(added).every((element, place) => element === full[at]![place]) &&
+        !full[at]!.includes(list[0]!)
+      );
+    });
+    if (size >= pageSizeMin && hasSlid) sizes.set(key, size);
   }
   return sizes;
 }

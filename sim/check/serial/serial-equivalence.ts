@@ -66,6 +66,8 @@ async function tryAllOrders(experiments: Experiments, ordersMax: number): Promis
   if (fatal !== undefined) return fatal;
   await findSequences(experiments, all.attempts);
   if (experiments.lessons > lessons || (await experiments.admitsIdleReads(closest.order))) return undefined;
+  const parted = all.attempts.find((attempt) => experiments.hasSentOutdated(attempt));
+  if (parted !== undefined) return experiments.accept(parted);
   for (const variant of dependsOnTime ? (['hurried', 'late'] as const) : []) {
     const retimed = await search(experiments, quickOrders, variant);
     if (retimed.result === 'found') return experiments.accept(retimed);

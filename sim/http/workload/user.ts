@@ -77,7 +77,7 @@ export function credentialsOf(
   variables: readonly string[],
 ): Described {
   const tokens = Object.entries(renewed).filter(([name]) => variables.includes(name));
-  return { ...(sources.length > 0 && { cookiesFrom: sources }), ...Object.fromEntries(tokens) };
+  return { cookiesFrom: sources, ...Object.fromEntries(tokens) };
 }
 
 export class User {
@@ -153,8 +153,9 @@ export class User {
     const written: Described = isDescribed(invocation.value) ? invocation.value : {};
     identity.firstJar ??= identity.jar.copy();
     identity.operations += 1;
-    // An operation with a label is being repeated, and sends what it has sent before. A new one sends what its client has now.
-    const described = written.label === undefined ? { ...this.#describeNew(request), ...written } : written;
+    // An operation that names its cookies is being repeated, and sends what it has sent before. A new one sends what its client has now.
+    const described =
+      written.cookiesFrom === undefined ? { ...this.#describeNew(request), ...written } : written;
     const { label = '', cookiesFrom = [] } = described;
     const renewed = request.variables.filter((name) => name in identity.values && name in described);
     const bindings = { ...chosen, ...Object.fromEntries(renewed.map((name) => [name, described[name]])) };

@@ -68,7 +68,7 @@ function configure(
     // A function may count on being the only one that acts for its user.
     overlapsItself: settings.run === undefined,
     hasUsers: plan.login.length > 0 || steps.some(({ variables }) => variables.includes('client')),
-    staleUs: Math.max(0, ...[...steps, ...plan.observe].map(({ accepted }) => accepted?.staleUs ?? 0)),
+    staleUs: new Map([...steps, ...plan.observe].map(({ name, accepted }) => [name, accepted?.staleUs ?? 0])),
     program: (context, nextTurn) => (host: Host<never>) => {
       const [user, functions] = [userOn(context, host), functionsOf(context)];
       const wait = () => nextTurn(host);

@@ -1,9 +1,9 @@
 /** What can be seen of a system after everything has settled: the answers to reads, and the calls that machines have recorded. */
 import {
+  answerOf,
   type Call,
   type ConcurrentRun,
   followsFault,
-  isRefusal,
   isThrottled,
   isUnknown,
   type Omission,
@@ -12,6 +12,7 @@ import {
   wasCrashed,
 } from '../../check/index.ts';
 import { conditions } from '../../scenario/conditions.ts';
+import type { Scenario } from '../../scenario/index.ts';
 import { withoutSelected } from '../../scenario/json-path.ts';
 import { withoutMachineFaults } from '../../scenario/machines/spec.ts';
 import { epochUs } from '../../world/clock.ts';
@@ -44,10 +45,11 @@ export async function readFinalState(clients: Clients): Promise<ConcurrentRun> {
     ...world.disturbances.periods,
   ];
   // What the network still retransmits has the same time to take effect as everything else.
-  const atUs = Math.max(world.nowUs, recovery.settledUs + scenario.recoveryUs) + (support.staleUs ?? 0);
+  const atUs = Math.max(world.nowUs, recovery.settledUs + scenario.recoveryUs);
+  const dueUsOf = ({ f }: Pick<Operation, 'f'>) => atUs + (support.staleUs?.get(f) ?? 0);
   const isTransient = (attempt: Operation) =>
     (isThrottled(attempt) || attempt.type === 'fail' || (attempt.type === 'info' && faults.length > 0)) &&
-    world.nowUs < atUs + patienceUs;
+    world.nowUs < dueUsOf(attempt) + patienceUs;
 
   const { consistency = support.consistency, ignore = [] } = scenario.workload;
   const reads = support.finalReads(clients.context, recorder.history());
@@ -59,11 +61,21 @@ export async function readFinalState(clients: Clients): Promise<ConcurrentRun> {
   const inTurn = new InTurn(clients);
   const finalReads: Call[] = [];
   await clients.on('c1', () => {}, atUs);
-  for (const invocation of reads.slice(0, readsMax)) {
-    const operation = await inTurn.perform(invocation, atUs, isTransient);
+  for (const invocation of reads.slice(0, readsMax).sort((left, right) => dueUsOf(left) - dueUsOf(right))) {
+    const operation = await inTurn.perform(invocation, dueUsOf(invocation), isTransient);
     if (operation === undefined) continue;
     if (isThrottled(operation)) omissions.push({ reason: 'refusal', path: [operation.f] });
     else finalReads.push(callOf(clients, operation));
+  }
+  for (const f of new Set(finalReads.map(({ operation }) => operation.f))) {
+    const isRejected = finalReads.every(
+      ({ operation }) => operation.f !== f || answerOf(operation) === 'rejected',
+    );
+    if (
+      isRejected &&
+      recorder.history().some((operation) => operation.f === f && answerOf(operation) === 'success')
+    )
+      omissions.push({ reason: 'rejected', path: [f] });
   }
   const effects = world.machines.flatMap(({ id }) => effectsOf(world, id) ?? []);
   const hasWrongClocks =
@@ -97,18 +109,24 @@ export async function readFinalState(clients: Clients): Promise<ConcurrentRun> {
         ({ remove }) =>
           remove({ ...scenario, machines: withoutMachineFaults(scenario.machines) }) !== undefined,
       ),
+    isUnreliable: world.order !== undefined || isUnreliable(scenario),
     endUs: world.nowUs,
     ...(!hasWrongClocks && { clockRange }),
   };
 }
 
-function callOf({ run: { workload, world }, context, interruptions }: Clients, operation: Operation): Call {
+/** Whether requests can fail without any fault. Links with settings of their own are taken to be bad ones. */
+const isUnreliable = ({ network: { loss, corrupt, reset, links }, buggify }: Scenario): boolean =>
+  buggify !== undefined ||
+  links.length > 0 ||
+  [loss, corrupt, reset].some((odds) => odds !== undefined && odds[0] > 0);
+
+function callOf({ run: { workload }, context, interruptions }: Clients, operation: Operation): Call {
   const traits = serialSupportOf(workload).traitsOf(context, operation);
   const { id = '' } = traits;
   return {
     operation,
     footprint: interruptions.footprintOf(id),
-    answeredUs: world.accesses.answeredUs.get(id),
     interruption: interruptions.byOperation.get(id),
     ...traits,
   };
@@ -116,25 +134,25 @@ function callOf({ run: { workload, world }, context, interruptions }: Clients, o
 
 /** The history, with what the log of accesses adds to it. */
 function callsOf(clients: Clients, faults: ConcurrentRun['faults']): Call[] {
-  const calls = clients.run.recorder.history().map((operation) => callOf(clients, operation));
-  const namesOf = (some: readonly Call[]) => new Set(some.map(({ operation }) => operation.f));
-  const succeeding = namesOf(
-    calls.filter(({ operation }) => operation.type === 'ok' && !isRefusal(operation)),
-  );
-  const writing = namesOf(
-    calls.filter(
-      ({ footprint = [] }) => footprint.length < 2 || footprint.some(({ writes }) => writes.length > 0),
-    ),
-  );
+  const { recorder, world } = clients.run;
+  // Programs take no time, so they often answer several operations at one instant. A fraction of a microsecond keeps the order.
+  const answers = [...world.accesses.answeredUs];
+  const answersUs = new Map(answers.map(([id, atUs], place) => [id, atUs + place / answers.length]));
+  const calls = recorder
+    .history()
+    .map((operation) => callOf(clients, operation))
+    .map((call): Call => ({ ...call, answeredUs: answersUs.get(call.id!) }));
   return calls.map((call) => {
     const { operation, footprint = [], answeredUs } = call;
-    // Whatever it is called, an operation that only ever makes several queries may see a part of a write, as any such read does.
-    const isRead = call.isRead || (succeeding.has(operation.f) && !writing.has(operation.f));
-    const isOver = wasCrashed(call) || (answeredUs !== undefined && !followsFault(operation, faults));
-    if (!isUnknown(call) || !isOver || operation.return === null) return { ...call, isRead };
+    // If the client has timed out after some program answered, that was an inner call or an earlier attempt.
+    const isAnswered =
+      answeredUs !== undefined &&
+      (operation.answer?.label !== undefined || answeredUs >= operation.returnUs!);
+    const isOver = wasCrashed(call) || (isAnswered && !followsFault(operation, faults));
+    if (!isUnknown(call) || !isOver || operation.return === null) return call;
     const lastUs = Math.max(answeredUs ?? 0, footprint.at(-1)?.atUs ?? 0);
     const last = calls.findLast((other) => other.operation.callUs! <= lastUs);
-    return { ...call, isRead, end: Math.max(operation.return, last?.operation.call ?? 0) };
+    return { ...call, end: Math.max(operation.return, last?.operation.call ?? 0) };
   });
 }
 

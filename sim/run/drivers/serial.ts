@@ -80,7 +80,9 @@ export function planSerially(
       insists: isProbing,
     };
   });
-  const finalUs = Math.floor((run.finalReads[0]?.operation.callUs ?? 0) / roundedUs) * roundedUs;
+  const [first] = run.finalReads;
+  const finalUs =
+    Math.floor(((first?.operation.callUs ?? 0) - (first?.staleUs ?? 0)) / roundedUs) * roundedUs;
   const finalReads = (isProbing ? [] : run.finalReads).map((call) => ({
     invocation: invocationOf(call),
     atUs: offsetUsOf(calls.length) + finalUs,
@@ -112,7 +114,7 @@ export const serialDriver = (plan: SerialPlan, answers: SerialAnswer[]): Driver 
   driverWith(async (clients) => {
     const { world, faults, workload } = clients.run;
     const { steps, finalReads, settleUs, spareWorkers: targets } = plan;
-    const { traitsOf, staleUs = 0 } = serialSupportOf(workload);
+    const { traitsOf, staleUs } = serialSupportOf(workload);
     const inTurn = new InTurn(clients);
     let freeUs = 0;
     const perform = async ({ invocation, atUs, pauseUs, insists }: SerialStep) => {
@@ -151,8 +153,12 @@ export const serialDriver = (plan: SerialPlan, answers: SerialAnswer[]): Driver 
       await clients.sleep(settleUs);
       faults.end(outage);
     }
-    freeUs = world.nowUs + settleUs + staleUs;
-    for (const step of finalReads) await perform(step);
+    const settledUs = world.nowUs + settleUs;
+    for (const step of finalReads)
+      await perform({
+        ...step,
+        atUs: Math.max(settledUs, step.atUs) + (staleUs?.get(step.invocation.f) ?? 0),
+      });
   });
 
 /** Lets the workload look for mistakes in a scenario. They become the run's `setUpFailure`. */

@@ -198,7 +198,7 @@ class Search {
     this.#quietUs = quietUsOf(this.#best);
     const { base } = parseSeed(outcome.seed);
     const { aim = 'faults' } = planRounds(scenario, base) ?? {};
-    this.#seed = aim === 'faults' && outcome.cutOut === undefined ? outcome.seed : base;
+    this.#seed = outcome.cutOut?.seed ?? (aim === 'faults' ? outcome.seed : base);
     this.#context = { violatedUs: 0, system: systemOf(scenario, options.catalogue) };
   }
 

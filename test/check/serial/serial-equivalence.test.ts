@@ -4,6 +4,7 @@ import {
   type Answer,
   type Call,
   type ConcurrentRun,
+  type Excerpt,
   type RunSerially,
   type SerialAnswer,
   serialEquivalence,
@@ -70,12 +71,7 @@ test.each<Case>([
   ['a time-out that took effect', 'book 1-2 ?', 1],
   ['a time-out that took none', 'book 1-2 ?', 0],
   ['a server error that took effect much later', 'book 1-2 500, book 3-4 201, book 5-6 201', 2, fault],
-  [
-    'a server error on a network that loses packets',
-    'book 1-4 201, book 2-3 500',
-    1,
-    { hasHarshConditions: true },
-  ],
+  ['a server error on a network that loses packets', 'book 1-4 201, book 2-3 500', 1, { isUnreliable: true }],
   ['503 under contention', 'book 1-4 201, book 2-3 503', 1],
   ['a clean refusal under contention', 'book 1-4 201, book 2-3 409', 1],
   ['a rate limit', 'book 1-2 429', 0],
@@ -108,6 +104,12 @@ test.each<Case>([
     'book 1-2 201, book 3-5 201, book 3-6 201',
     2,
     { consistency: 'eventual' },
+  ],
+  [
+    'a server error under conditions that break no request',
+    'book 1-4 201, book 2-3 500',
+    1,
+    { hasHarshConditions: true },
   ],
   ['a lost update', 'book 1-4 201, book 2-3 201', 1],
   ['an acknowledged write that a crash has lost', 'book 1-2 201', 0, fault],
@@ -233,8 +235,19 @@ describe('a long run', () => {
       hasHarshConditions: false,
       endUs: 99,
     } as const;
-    const fails = async (part: readonly Call[]) => cutOuts.push(part.map(seatOf)) > 0 && failsAlone;
-    return { ...(await serialEquivalence(run, system, 50, { proven, fails })), ...counts, cutOuts };
+    const signatures: string[] = [];
+    const violationOf = async ({ calls: part, signature }: Excerpt) => {
+      cutOuts.push(part.map(seatOf));
+      signatures.push(signature);
+      const alone = await serialEquivalence({ ...run, calls: part }, system, 50);
+      return failsAlone && alone.verdict === 'failed' ? alone.violations[0] : undefined;
+    };
+    return {
+      ...(await serialEquivalence(run, system, 50, { proven, violationOf })),
+      ...counts,
+      cutOuts,
+      signatures,
+    };
   }
   const racy = (pair: number) => (pair === 7 ? '201 201' : '201 409');
 
@@ -253,7 +266,7 @@ describe('a long run', () => {
   test('fails if the guilty round fails by itself, or has done so in another run', async () => {
     const first = await judged(racy, true);
     expect(first).toMatchObject({ verdict: 'failed', cutOuts: [[7, 7]] });
-    expect(await judged(racy, true, [first.race!])).toMatchObject({ verdict: 'failed', cutOuts: [] });
+    expect(await judged(racy, true, first.signatures)).toMatchObject({ verdict: 'failed', cutOuts: [] });
   });
 
   test('neither passes nor fails if no round does', async () => {
@@ -261,7 +274,7 @@ describe('a long run', () => {
   });
 });
 
-test('two things may change places at the end of a full page, but not elsewhere, nor in a list of a fixed length', async () => {
+test('two things may change places at the end of a full page, but not elsewhere, nor in a list that is complete', async () => {
   const verdictFor = (lists: readonly string[], serial: string) => {
     const reads = lists.map((list, at) => {
       const { operation, ...call } = callOf(`count ${10 + at}-${10 + at} 200`, 0);
@@ -276,5 +289,5 @@ test('two things may change places at the end of a full page, but not elsewhere,
   };
   expect(await verdictFor(['edcba', 'gfedc'], 'gfedb')).toBe('passed');
   expect(await verdictFor(['edcba', 'gfedc'], 'xfedc')).toBe('failed');
-  expect(await verdictFor(['abcde', 'abcdf'], 'abcdg')).toBe('failed');
+  expect(await verdictFor(['abc', 'abcde', 'abcdf'], 'abcdg')).toBe('failed');
 });

@@ -32,6 +32,7 @@ export class Actor implements Turn {
   readonly #clients: Clients;
   readonly #played: Played[];
   readonly #waiting: Waiting[] = [];
+  #underWay = 0;
   #isOver = false;
   #wake = () => {};
 
@@ -45,13 +46,19 @@ export class Actor implements Turn {
   }
 
   readonly gate: Turn['gate'] = (operation, perform) => {
-    if (this.#isOver) return perform();
+    // An operation that is under way may be waiting for this one, as a long poll does.
+    if (this.#isOver || this.#underWay > 0) return perform();
     this.variables = { ...this.variables, ...operation.variables };
     return new Promise((resolve, reject) => {
       this.#waiting.push({
         operation,
         perform: (interruption) => {
-          const reply = this.#clients.interruptions.during(operation.id, interruption, perform);
+          this.#underWay += 1;
+          const reply = this.#clients.interruptions
+            .during(operation.id, interruption, perform)
+            .finally(() => {
+              this.#underWay -= 1;
+            });
           reply.then(resolve, reject);
           return reply;
         },

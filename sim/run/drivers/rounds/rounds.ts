@@ -178,8 +178,8 @@ export class Rounds implements RoundContext {
 
   /** A read that may be stale only counts when that time is over. A run waits for it as often as it can afford. */
   async #readBack(round: Round): Promise<void> {
-    const { staleUs = 0 } = this.support;
-    if (this.#expiryUs + staleUs <= expiryUsMax && round.collided.some(({ isRead }) => isRead)) {
+    const staleUs = Math.max(0, ...round.collided.map(({ f }) => this.support.staleUs?.get(f) ?? 0));
+    if (staleUs > 0 && this.#expiryUs + staleUs <= expiryUsMax) {
       this.#expiryUs += staleUs;
       this.#deadlineUs += staleUs;
       await this.clients.sleep(staleUs);
