@@ -135,6 +135,11 @@ export class Comparison {
     return mismatches.length > 0 ? mismatches : this.#repeatedIds(f, observed, serial, renamed);
   }
 
+  /** Notes that two requests have named the same thing by these ids, which their answers may repeat. */
+  pair(observed: unknown, serial: unknown): void {
+    this.#pairs.add(pairOf(observed, serial));
+  }
+
   /** Compares what two requests have taken from earlier answers. Ids and tokens may differ, but data such as a balance may not. */
   copies(path: FieldPath, observed: unknown, serial: unknown): Mismatch[] {
     if (lookVolatile(observed, serial) && typeof observed === 'string' && observed.length >= opaqueMin)
@@ -228,7 +233,8 @@ export class Comparison {
     if (!isScalar || typeof observed !== typeof serial) return exactly;
     const [left, right] = [String(observed), String(serial)];
     const { given, clockRange } = this.#rules;
-    const isNumber = typeof observed === 'number' || (/^\d+$/.test(left) && /^\d+$/.test(right));
+    const isNumber =
+      typeof observed === 'number' || [left, right].every((text) => /^-?\d+(\.\d+)?$/.test(text));
     if (!isNumber && (given.has(left) || given.has(right))) return exactly;
     if (role === 'random' || (isRandomWord(left) && isRandomWord(right)))
       return this.#renames('random', left, right, place) ? 'id' : undefined;

@@ -131,6 +131,9 @@ export class Experiments {
     const wrongs = demanded.flatMap(({ source: call, demands }, at) => {
       if (demands === 'nothing' || hasParted) return [];
       const [answer, { operation }] = [answers[at]!, call];
+      // The answer from which an id comes may not have been compared, as that to a retry is not.
+      for (const [index, { from, value }] of (call.copies ?? []).entries())
+        if (!this.#waivedReads.has(from)) comparison.pair(value, answer.copies?.[index]?.value);
       const isMet = demands === 'success' && answer.type === 'ok' && !isRefusal(answer);
       const mismatches = isMet ? [] : this.#compare(comparison, call, operation, answer);
       const copied = (call.copies ?? []).flatMap(({ from, path, value }, index) =>

@@ -291,3 +291,19 @@ test('two things may change places at the end of a full page, but not elsewhere,
   expect(await verdictFor(['edcba', 'gfedc'], 'xfedc')).toBe('failed');
   expect(await verdictFor(['abc', 'abcde', 'abcdf'], 'abcdg')).toBe('failed');
 });
+
+test('an answer may repeat the id that its request has taken from the answer to a retry', async () => {
+  const answerWith = (sent: number, named: number) => ({
+    copies: [{ from: 'retried', path: ['book', 'id'], value: sent }],
+    output: `booking ${named} is confirmed`,
+  });
+  const system: RunSerially = async (calls) =>
+    calls.map(({ operation }) => ({ ...operation, ...answerWith(2, 2) }));
+  const verdictFor = (named: number) => {
+    const [retried, next] = ['book 1-2 200 again', 'confirm 3-4 200'].map(callOf);
+    const { copies, output } = answerWith(4, named);
+    const calls = [retried!, { ...next!, copies, operation: { ...next!.operation, output } }];
+    return verdictOf('', 0, { calls, finalReads: [] }, system);
+  };
+  expect([await verdictFor(4), await verdictFor(5)]).toEqual(['passed', 'failed']);
+});
