@@ -8,6 +8,7 @@ const titles: Readonly<Record<Omission['reason'], string>> = {
   partial: 'what may show the partial state after an error',
   background: 'reads during work in the background',
   timing: 'the rest of a run after an answer that depends on the exact time',
+  unexplained: 'the rest of a run after a wrong answer that could not be reproduced',
   id: 'ids, except that they must correspond one to one',
   time: 'times',
   token: 'tokens',

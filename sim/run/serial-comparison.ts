@@ -124,7 +124,12 @@ export async function comparedSerially(
       return { ...measured, ...verdict, reasons: [], ...(failing && { cutOut: failing }) };
     const { reason: text, budget } = verdict;
     const reason = { type: 'check', check: serialEquivalenceCheck, text, ...(budget && { budget }) } as const;
-    return { ...measured, verdict: 'inconclusive', reasons: [reason, ...outcome.reasons] };
+    return {
+      ...measured,
+      verdict: 'inconclusive',
+      reasons: [reason, ...outcome.reasons],
+      ...(omissions && { notCompared: omissions }),
+    };
   } catch (error) {
     if (!(error instanceof Unusable)) throw error;
     const { reasons, unsupported, nondeterminismSource } = error.outcome;

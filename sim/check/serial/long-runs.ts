@@ -111,11 +111,13 @@ export class LongRun {
       if (process.env.DBG) (process as any)._rawDebug(`  wrong at ${attempt.fit.wrong.at}/${attempt.order.length} ${titleOf(attempt.fit.wrong.call)} ${JSON.stringify(attempt.fit.wrong.mismatches[0], (_, v) => v?.type ? v.answer?.label ?? v.type : v).slice(0, 200)}`); // DBG
       const next = repairs < repairsMax ? await this.#explain(attempt) : undefined;
       if (next === undefined) {
-        const what = `the answer to ${titleOf(attempt.fit.wrong.call)}`;
-        return inconclusive(
-          `no order that was tried explains ${what}, but no round fails by itself: use fewer rounds`,
-          'steps',
-        );
+        const { call } = attempt.fit.wrong;
+        const text = `no order that was tried explains the answer to ${titleOf(call)}, but no round fails by itself: use fewer rounds`;
+        // A sweep may pass despite a few such runs, and must then say so.
+        return {
+          ...inconclusive(text, 'steps'),
+          omissions: [{ reason: 'unexplained', path: [call.operation.f] }],
+        };
       }
       if ('verdict' in next) return next;
       attempt = next;
@@ -171,6 +173,7 @@ export class LongRun {
       16 * Number(group.includes(wrong)) +
       8 * Number(group.some((call) => mayDependOn(wrong, call))) +
       4 * Number(looksWrong(group)) +
+      Number(group.some(isUnknown)) +
       2 * Number(group.some((call) => areRelated(call, wrong)));
     const earlier = this.#suspects.filter(
       ([first]) => at >= order.length || first!.operation.call <= wrong.operation.call,
@@ -285,7 +288,7 @@ export class LongRun {
 
   /** Latencies may decide whether a race shows, above all one in memory, so the same operations get further tries. */
   async #confirmByChance(attempt: Attempt, suspect: Group | undefined): Promise<LongRunVerdict | undefined> {
-    if (suspect === undefined || !looksWrong(suspect)) return undefined;
+    if (suspect === undefined || !looksWrong(suspect) || suspect.some(wasCrashed)) return undefined;
     const excerpts = this.#excerptsOf(attempt, suspect);
     for (let seed = 2; seed <= seedsMax; seed += 1) {
       const failure = await this.#cutOut(attempt, { calls: excerpts[1] ?? excerpts[0]!, suspect, seed });

@@ -131,9 +131,10 @@ export class Obligations {
     const { faults } = this.#run;
     const hasDoneNothing = !isOpaque(write) && !hasChanged(write) && !write.isUsed;
     if (isUnknown(write)) {
-      const isUnfinished =
-        write.mayBePartial &&
-        footprint.findLast(({ writes }) => writes.length > 0)?.committedUs === undefined;
+      const hasDoneMore = (other: Call) =>
+        other.operation.f === operation.f && changedBy(other.footprint).length > changedBy(footprint).length;
+      const hasFailedLast = footprint.findLast(({ writes }) => writes.length > 0)?.committedUs === undefined;
+      const isUnfinished = write.mayBePartial && (hasFailedLast || this.#writes.some(hasDoneMore));
       const hasNotArrived = isOpaque(write) && !this.#writes.every(isOpaque);
       const isUnlikely = hasDoneNothing || hasNotArrived || isUnfinished;
       return { demands: 'nothing', waiver: 'retry', isOptional: true, isUnlikely };

@@ -19,6 +19,7 @@ export interface Omission {
    * - `refusal`: an operation was turned down under contention, after a fault, or by a rate limit.
    * - `error`: the system broke down over an operation after a fault, or on a network that loses packets.
    * - `rejected`: a read that has worked before is always rejected in the end, as it is when a login has expired.
+   * - `unexplained`: an answer was wrong, but no part of the run has failed by itself. The run is inconclusive.
    * - `retry`: a repeated operation only had to succeed.
    * - `unread`: the final state has more reads than are performed.
    *
@@ -41,6 +42,7 @@ export interface Omission {
     | 'refusal'
     | 'error'
     | 'rejected'
+    | 'unexplained'
     | 'retry'
     | 'unread'
     | 'ignored'

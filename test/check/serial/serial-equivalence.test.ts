@@ -270,7 +270,10 @@ describe('a long run', () => {
   });
 
   test('neither passes nor fails if no round does', async () => {
-    expect((await judged(racy, false)).verdict).toBe('inconclusive');
+    expect(await judged(racy, false)).toMatchObject({
+      verdict: 'inconclusive',
+      omissions: [{ reason: 'unexplained' }],
+    });
   });
 });
 
