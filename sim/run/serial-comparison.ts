@@ -57,7 +57,7 @@ export async function comparedSerially(
   }: { readonly serialCache?: SerialCache; readonly provenRaces?: readonly string[] },
 ): Promise<Outcome> {
   if (outcome.verdict === 'failed') return outcome;
-  const { scenario, seed } = run;
+  const { scenario } = run;
   const whole = run.driving.report().concurrentRun!;
   const faultFree = faultFreeScenario(scenario);
   const asked = new Set<string>();
@@ -75,8 +75,6 @@ export async function comparedSerially(
       if (known !== undefined) return known;
       const answers: SerialAnswer[] = [];
       const { outcome: serial } = await runWith(faultFree, serialSeed, serialDriver(plan, answers));
-      // biome-ignore format: DBG
-      if (process.env.DBG) (process as any)._rawDebug(`  [${seed.text}] serial ${variant} ${calls.length}/${concurrent.calls.length} ${Math.round(serial.wallMs)}ms`); // DBG
       if (serial.reasons.length > 0) throw new Unusable(serial);
       const all = [...plan.steps, ...plan.finalReads].map(
         (_, index): SerialAnswer => answers[index] ?? { type: 'info' },
@@ -98,15 +96,11 @@ export async function comparedSerially(
       );
       const concurrent = other.driving.report().concurrentRun;
       const judged = concurrent && (await serialEquivalence(concurrent, serialRunsOf(other), ordersMax));
-      // biome-ignore format: DBG
-      if (process.env.DBG) (process as any)._rawDebug(`  [${seed.text}] cut-out ${excerpt.calls.length} ${excerpt.suspect.map((c) => c.operation.title + JSON.stringify(c.interruption) + c.operation.answer?.label)} ${judged?.verdict}`); // DBG
       if (judged?.verdict !== 'failed') return undefined;
       failing = part;
       return judged.violations[0];
     },
   };
-  // biome-ignore format: DBG
-  if (process.env.DBG) (process as any)._rawDebug(`  [${seed.text}] concurrent ${whole.calls.length} ${Math.round(outcome.wallMs)}ms`); // DBG
   // A cut-out repeats the crashes of its operations, but no other faults.
   const isDivisible =
     scenario.faults.length === 0 && whole.faults.length <= whole.calls.filter(wasCrashed).length;

@@ -107,8 +107,6 @@ export class LongRun {
   async verdict(): Promise<LongRunVerdict> {
     let attempt = await this.#propose();
     for (let repairs = 0; attempt.fit.wrong !== undefined; repairs += 1) {
-      // biome-ignore format: DBG
-      if (process.env.DBG) (process as any)._rawDebug(`  wrong at ${attempt.fit.wrong.at}/${attempt.order.length} ${titleOf(attempt.fit.wrong.call)} ${JSON.stringify(attempt.fit.wrong.mismatches[0], (_, v) => v?.type ? v.answer?.label ?? v.type : v).slice(0, 200)}`); // DBG
       const next = repairs < repairsMax ? await this.#explain(attempt) : undefined;
       if (next === undefined) {
         const { call } = attempt.fit.wrong;
