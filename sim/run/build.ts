@@ -10,7 +10,7 @@ import type { Scenario } from '../scenario/index.ts';
 import type { Machines } from '../scenario/machines/spec.ts';
 import { type System, systemOf } from '../scenario/machines/system.ts';
 import { withoutOpenSettings } from '../scenario/open.ts';
-import { selfModel } from '../scenario/serial.ts';
+import { isComparedSerially, selfModel } from '../scenario/serial.ts';
 import { workloadOf } from '../scenario/workload-model.ts';
 import type { TraceEvent } from '../world/events.ts';
 import { Faults } from '../world/faults/faults.ts';
@@ -104,6 +104,7 @@ export function buildRun(written: Scenario, seed: Seed, catalogue: Catalogue, op
     driving!.boot(host),
   );
   const world: World = World.build(worldSpec(scenario), machines, choices, observer, membership);
+  world.accesses.isFollowing = world.isTraced || needsAccesses(scenario);
   checks.watchMessages(world);
   const faults = new Faults(world, new Set(scenario.without));
   // V8 creates a function in the old generation if it is assigned to a property right away, and there it would keep the whole run alive.
@@ -141,6 +142,12 @@ export function buildRun(written: Scenario, seed: Seed, catalogue: Catalogue, op
   };
   return run;
 }
+
+/** Whether the log of accesses has a reader: the rounds, the interruptions of a script, or the check for leaked connections. */
+const needsAccesses = ({ workload, machines }: Scenario): boolean =>
+  isComparedSerially(workload) ||
+  workload.script?.some(({ interrupt }) => interrupt !== undefined) === true ||
+  Object.values(machines).some(({ kind }) => kind === 'service');
 
 const driverOf = ({ workload: { script } }: Scenario): Driver =>
   script === undefined ? workloadDriver : scriptDriver(script);

@@ -15,6 +15,7 @@ export async function followed(scenario: object, files: Record<string, string> =
   return async ({ record = false, prepare = (_: World) => {} } = {}) => {
     const hooks: RunHooks = {
       observer({ world }) {
+        world.accesses.isFollowing = true;
         prepare(world);
         return () => world;
       },
