@@ -47,13 +47,18 @@ export function kindOf(
 export function kindOfSmallest(
   protocol: string,
   [violation]: readonly Violation[],
-  shrunk?: Pick<Scenario, 'faults' | 'readBack'>,
+  shrunk?: Pick<Scenario, 'faults' | 'readBack'> & Partial<Pick<Scenario, 'workload'>>,
 ): FailureKind | undefined {
   if (violation === undefined) return undefined;
   const { check, evidence } = violation;
   const last =
     shrunk?.readBack === 'restart' || shrunk?.readBack === 'power-failure' ? ['final restart'] : [];
-  const faults = shrunk && [...new Set(shrunk.faults.map(({ fault }) => faultName(fault))), ...last].sort();
+  const crashes = (shrunk?.workload?.script ?? [])
+    .flatMap(({ interrupt }) => interrupt?.by ?? [])
+    .filter((by) => by !== 'others');
+  const faults =
+    shrunk &&
+    [...new Set([...shrunk.faults.map(({ fault }) => faultName(fault)), ...crashes]), ...last].sort();
   const where = evidence?.type === 'error' ? evidence.where : undefined;
   // Scenarios in different folders name the same module with different numbers of `../`.
   return {

@@ -146,11 +146,15 @@ const scriptedOperation = map({
     by: nameOf('interruption', ['others', 'kill', 'disconnect']).describe(
       '`others`: the result is held back while other requests go ahead. `kill`: the program is killed, and starts again. `disconnect`: the connection is reset.',
     ),
-    after: whole(1, 100_000).optional().describe('After which of them, from 1. Default: after each.'),
+    after: whole(1, 100_000)
+      .optional()
+      .describe(
+        'After which of them, from 1; for `kill` and `disconnect`, only writes and commits count. Default: after each.',
+      ),
   })
     .optional()
     .describe(
-      'For HTTP requests: what happens after one of its statements, commands, file operations or calls, before the program learns the result.',
+      'For HTTP requests: what happens after one of its statements, commands, file operations or calls, before the program learns the result. With `model: self`, if a script has no `interrupt` and no faults, all of its requests have `by: others`.',
     ),
 }).transform(whenValid(({ at, ...value }): ScriptedOperation => ({ ...value, atUs: at })));
 

@@ -71,7 +71,7 @@ describe.each<[title: string, workload: object, seeds: number, shrunk: RegExp]>(
 
 test('a read during a write does not let a serial run send a newer version than its client did', async () => {
   const etagOf = (from: string) => ({ from, at: 'header ETag' });
-  const workload = { clients: 2, requests: { edit }, rounds: 30 };
+  const workload = { clients: 2, requests: { edit } };
   const script = [
     { client: 'c1', at: '1s', f: 'edit/1' },
     { client: 'c1', at: '1010ms', f: 'edit/2', value: { etag: etagOf('c1.1') } },
@@ -79,6 +79,13 @@ test('a read during a write does not let a serial run send a newer version than 
     { client: 'c2', at: '1030ms', f: 'edit/2' },
   ];
   expect((await sweepOf(scenarioOf({ ...workload, script }, true), 1)).verdict).toBe('failed');
+});
+
+test('the overlapping requests of a script take turns, even if it only gives their times', async () => {
+  const script = ['c1', 'c2'].map((client) => ({ client, at: '1s', f: 'open' }));
+  const scenario = scenarioOf({ requests: { open: 'GET /confirm' }, script }, true);
+  const { outcomes } = await check(scenario, { seeds: 8, shrink: false, bail: false, jobs: 0 });
+  expect(outcomes.map(({ verdict }) => verdict)).toEqual(Array(8).fill('failed'));
 });
 
 test('one start of a service carries many collisions, and takes longer than its duration for them', async () => {

@@ -48,7 +48,7 @@ export interface Interruption {
    * - `disconnect`: the connection on which the result would arrive is reset.
    */
   readonly by: 'others' | 'kill' | 'disconnect';
-  /** The number of the access, from 1. Default: each of them. */
+  /** The number of the access, from 1; for a crash, only writes and commits count. Default: each of them. */
   readonly after?: number | undefined;
 }
 

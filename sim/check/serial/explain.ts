@@ -162,6 +162,9 @@ function causeText(writes: readonly Call[], all: readonly Call[]): string {
   );
   const repeated = writes.filter(({ wasRepeated }) => wasRepeated);
   if (repeated.length > 0) return `after ${namesOf(repeated)} had to be sent again, `;
+  const crashed = all.findLast(wasCrashed);
+  if (crashed !== undefined)
+    return `after ${crashed.interruption!.by === 'kill' ? 'a crash' : 'a lost connection'} in the middle of ${nameOf(crashed)}, `;
   const isOneRound = together.some((hub) => together.every((call) => call === hub || overlaps(hub, call)));
   if (together.length > 1)
     return `after ${namesOf(together)}${isOneRound ? ' ran' : ', some of which ran'} at the same time, `;

@@ -316,7 +316,7 @@ export class LongRun {
     const { message } = proof === undefined || symptomOf(proof) === symptomOf(violation) ? violation : proof;
     return {
       ...failed({ ...violation, message }),
-      race: JSON.stringify([...new Set(operations.map(({ f }) => f))].sort()),
+      race: raceOf(excerpt.suspect),
     };
   }
 
@@ -337,6 +337,13 @@ export class LongRun {
       .map((past) => withSources([...past, ...suspect, wrong], all))
       .filter((calls, at, excerpts) => calls.length !== excerpts[at - 1]?.length);
   }
+}
+
+/** Next to two writes, a read is a bystander. */
+function raceOf(group: Group): string {
+  const writes = group.filter(({ isRead }) => !isRead);
+  const names = (writes.length > 1 ? writes : group).map(({ operation }) => operation.f);
+  return JSON.stringify([[...new Set(names)].sort(), group.some(wasCrashed)]);
 }
 
 /** The wrong field of a violation, and the kind of answer that the serial run has given. */

@@ -13,6 +13,9 @@ const quietUs = 30_000;
 const heldUsMax = 200_000;
 const restartUs = 20_000;
 
+/** A crash after a read leaves what one after the write before it does. */
+export const isCrashPoint = ({ writes, isCommit = false }: Access): boolean => writes.length > 0 || isCommit;
+
 interface Running {
   readonly interruption: Interruption | undefined;
   heldUs: number;
@@ -106,7 +109,8 @@ export class Interruptions {
     const running = this.#running.get(id);
     if (running?.interruption === undefined) return;
     const { by, after } = running.interruption;
-    if (after !== undefined && after !== footprint.length) return;
+    const counted = by === 'others' ? footprint : footprint.filter(isCrashPoint);
+    if (counted.at((after ?? 0) - 1) !== access) return;
     if (by !== 'others') {
       if (this.#crash(by, access, result)) this.byOperation.set(id, running.interruption);
     } else if (after !== undefined || this.#running.size > 1) {

@@ -2,6 +2,7 @@
 import type { Host } from '../../../protocols/host.ts';
 import type { ScriptedOperation } from '../../scenario/index.ts';
 import type { Gate } from '../../scenario/rounds.ts';
+import { isComparedSerially } from '../../scenario/serial.ts';
 import { alarm } from '../../world/host.ts';
 import type { Driver } from '../driver.ts';
 import { Clients } from './clients.ts';
@@ -12,18 +13,21 @@ export const scriptDriver = (script: readonly ScriptedOperation[]): Driver => ({
   controlsRun: false,
   isScripted: true,
   start(run) {
-    const { workload, world } = run;
+    const { scenario, workload, world } = run;
     if (workload.performer === undefined)
       throw new TypeError(`workload "${workload.name}" does not support scripts`);
     const clients = new Clients(run);
     const { interruptions } = clients;
+    // A script that only gives times would lose its race to any change in the program, so its overlapping operations take turns.
+    const isTimed = scenario.faults.length === 0 && script.every(({ interrupt }) => interrupt === undefined);
+    const usual = isTimed && isComparedSerially(scenario.workload) ? ({ by: 'others' } as const) : undefined;
     return driveClients(clients, async (host: Host<never>) => {
       const { incarnation, boots } = world.machine(host.id);
       // Operations that were due while the client was down are skipped. Those that were due during the set-up are only late.
       const fromUs = clients.hasSetUp && boots === 1 ? 0 : world.nowUs;
       const perform = workload.performer!(clients.context, host);
       const running: Promise<unknown>[] = [];
-      for (const { client, atUs, overlaps, interrupt, ...invocation } of script) {
+      for (const { client, atUs, overlaps, interrupt = usual, ...invocation } of script) {
         if (client !== host.id || atUs < fromUs) continue;
         for (const earlier of overlaps ? [] : running.splice(0)) await earlier;
         // An alarm goes by the time of the run, whereas the clock of the client may be wrong.

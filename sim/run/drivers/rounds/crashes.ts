@@ -1,6 +1,7 @@
 /** The rounds of a run that kills programs, or resets their connections, after each write of each operation. */
 import type { Interruption } from '../../../check/index.ts';
 import { Permissions } from '../../../world/faults/permissions.ts';
+import { isCrashPoint } from '../interruptions.ts';
 import type { Profile } from './profiles.ts';
 import type { Rounds } from './rounds.ts';
 
@@ -54,8 +55,8 @@ function crashPointsOf({ clients, plan }: Rounds, profile: Profile): CrashPoint[
   };
   const ways = (['kill', 'disconnect'] as const).filter((by) => isAllowed[by]);
   const commitsUs = profile.footprint.flatMap(({ committedUs }) => committedUs ?? []);
-  return profile.footprint.flatMap(({ writes, isCommit, host, atUs }, at) => {
-    if ((writes.length === 0 && !isCommit) || !permissions.mayStrike(world.machine(host))) return [];
+  return profile.footprint.filter(isCrashPoint).flatMap(({ host, atUs }, at) => {
+    if (!permissions.mayStrike(world.machine(host))) return [];
     const isHalfway = commitsUs.some((us) => us <= atUs) && commitsUs.some((us) => us > atUs);
     return ways.map((by) => ({
       profile,
