@@ -19,9 +19,9 @@ export async function races(other: string | undefined, rounds: number): Promise<
       others === undefined ? '' : `, against ${others.toFixed(1)}: ${(own / others).toFixed(2)}×`;
     console.log(`${title}: ${own.toFixed(1)}${compared}`);
   };
-  const medianSeconds = (words: readonly string[], status: number) => {
+  const medianSeconds = (words: readonly string[], expected: RegExp) => {
     const all = Array.from({ length: rounds }, () =>
-      builds.map((build) => processorSeconds(build, words, status)),
+      builds.map((build) => processorSeconds(build, words, expected)),
     );
     return builds.map((_, at) => all.map((round) => round[at]!).sort((a, b) => a - b)[rounds >> 1]!);
   };
@@ -31,9 +31,12 @@ export async function races(other: string | undefined, rounds: number): Promise<
       execFileSync('npm', ['install', '--ignore-scripts'], { cwd: join(folder, name) });
     // Fills the caches of compiled code and of the database.
     for (const build of builds) processorSeconds(build, [`${name}/race.yaml`, '--seeds', '1', '--no-shrink']);
-    show(`${name}, seconds to the minimal report`, medianSeconds([`${name}/race.yaml`, '--bail'], 1));
+    show(
+      `${name}, seconds to the minimal report`,
+      medianSeconds([`${name}/race.yaml`, '--bail'], /serial equivalence.*shrunk:/s),
+    );
   }
-  const seconds = medianSeconds(['shop/ok.yaml', '--seeds', String(seeds)], 0);
+  const seconds = medianSeconds(['shop/ok.yaml', '--seeds', String(seeds)], /1 as expected/);
   const rates: number[] = [];
   for (const [at, build] of builds.entries()) rates.push((await countCollisions(build)) / seconds[at]!);
   show(`shop, seconds for ${seeds} seeds`, seconds);
@@ -41,15 +44,14 @@ export async function races(other: string | undefined, rounds: number): Promise<
 }
 
 /** The processor time of `skerry run` and of all its child processes, the database among them. */
-function processorSeconds(build: string, words: readonly string[], expectedStatus?: number): number {
+function processorSeconds(build: string, words: readonly string[], expected = /^/): number {
   const command = [process.execPath, join(build, 'skerry.js'), 'run', '--jobs', '1', ...words];
   const script = 'LC_ALL=C; TIMEFORMAT="%U %S"; time "$@" 2>&1';
   const { status, stdout, stderr } = spawnSync('bash', ['-c', script, 'bash', ...command], {
     cwd: folder,
     encoding: 'utf8',
   });
-  if (status !== (expectedStatus ?? status))
-    throw new Error(`${command.join(' ')} exited with ${status}:\n${stdout}`);
+  if (!expected.test(stdout)) throw new Error(`${command.join(' ')} exited with ${status}:\n${stdout}`);
   return stderr.split(' ').reduce((sum, seconds) => sum + Number(seconds), 0);
 }
 

@@ -1,4 +1,5 @@
 // A shop. With RACE=1, a purchase reads the product without locking it, so the last item can be sold twice.
+// biome-ignore-all lint/style/useImportType: NestJS injects by the classes of parameters, which must exist at run time.
 import 'reflect-metadata';
 import {
   Body,
@@ -20,11 +21,11 @@ import {
   ValidationPipe,
 } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
-import { JwtModule, type JwtService } from '@nestjs/jwt';
+import { JwtModule, JwtService } from '@nestjs/jwt';
 import { TypeOrmModule } from '@nestjs/typeorm';
 import * as bcrypt from 'bcrypt';
 import { IsEmail, IsInt, Max, Min, MinLength } from 'class-validator';
-import type { DataSource } from 'typeorm';
+import { DataSource } from 'typeorm';
 import { Account, Product, Purchase, Review } from './entities';
 
 class Credentials {
