@@ -48,7 +48,9 @@ export function sessionColumns(
       .trimEnd();
   // The place goes into the heading if it is always the same, and fits.
   const headingOf = (column: string) => {
-    const [first, second] = new Set(statements.filter((one) => columnOf(one) === column).map(sessionText));
+    const [first, second] = new Set(
+      statements.filter((statement) => columnOf(statement) === column).map(sessionText),
+    );
     return second === undefined && first!.length <= width ? first! : column;
   };
   return {

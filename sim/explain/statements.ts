@@ -122,9 +122,9 @@ const overlap = (names: readonly string[], others: readonly string[]): boolean =
 export function statementsOf(operations: ReadonlySet<string | undefined>, sent: Period): StatementEvent[] {
   const isOwn = ({ task: { operation } }: StatementEvent) =>
     operation !== undefined && operations.has(operation);
-  const own = sent.filter(isOwn);
-  if (own.length === 0) return sent.filter(({ task }) => task.operation === undefined);
-  const [read, written] = [own.flatMap(({ reads }) => reads), writtenIn(own)];
+  const requested = sent.filter(isOwn);
+  if (requested.length === 0) return sent.filter(({ task }) => task.operation === undefined);
+  const [read, written] = [requested.flatMap(({ reads }) => reads), writtenIn(requested)];
   const conflicts = ({ reads, writes }: StatementEvent) =>
     overlap(writes, read) || overlap([...reads, ...writes], written);
   return sent.filter((event) => isOwn(event) || (event.task.operation === undefined && conflicts(event)));

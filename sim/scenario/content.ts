@@ -21,7 +21,7 @@ import type { KeptConnection } from '../world/accesses.ts';
 import type { Shutdown } from '../world/shutdown.ts';
 import type { MachineKind } from './machines/kind.ts';
 import type { Issue, Path } from './problem.ts';
-import type { Action, Gate, Turn } from './rounds.ts';
+import type { ClientAction, Gate, Turn } from './rounds.ts';
 import type { WorkloadSpec } from './scenario.ts';
 import type { Invocation, Reply, Session } from './session.ts';
 
@@ -104,7 +104,7 @@ export interface SerialSupport<Client = unknown> {
   readonly checks: readonly string[];
   /** The parts of answers that operations do not contain, and that are therefore never compared. */
   readonly unrecorded?: readonly string[];
-  readonly actions: readonly Action[];
+  readonly actions: readonly ClientAction[];
   /** Whether a client can take a second turn during the first, and (below) whether the system knows clients as different users. */
   readonly overlapsItself?: boolean;
   readonly hasUsers?: boolean;

@@ -2,10 +2,10 @@
 import type { Reply } from './session.ts';
 
 /** The values that a client has chosen or captured, by name. Only the workload looks inside them. */
-export type Variables = Readonly<Record<string, unknown>>;
+export type VariableValues = Readonly<Record<string, unknown>>;
 
 /** What a client can do in one turn: an operation, or several in a row. */
-export interface Action {
+export interface ClientAction {
   readonly name: string;
   /** How often it is chosen at random, relative to the others. With 0 it only serves to read back. */
   readonly weight: number;
@@ -23,7 +23,7 @@ export interface Action {
 }
 
 /** The only action of a workload whose clients decide by themselves what they do. */
-export const anyAction: Action = {
+export const anyAction: ClientAction = {
   name: 'turn',
   weight: 1,
   isRead: false,
@@ -35,14 +35,14 @@ export const anyAction: Action = {
 };
 
 /** What a client is told to do. */
-export interface Cue {
+export interface TurnCue {
   readonly action: string;
   /** The name of the only operation of the action to perform. */
   readonly only?: string | undefined;
   /** What it uses instead of choosing. */
-  readonly given?: Variables;
+  readonly given?: VariableValues;
   /** The combinations that it does not choose if it can help it. */
-  readonly avoided?: readonly Variables[] | undefined;
+  readonly avoided?: readonly VariableValues[] | undefined;
 }
 
 /** An operation that a client is about to perform. */
@@ -52,9 +52,9 @@ export interface NextOperation {
   readonly id?: string;
   readonly isRead: boolean;
   readonly isBackground?: boolean | undefined;
-  readonly variables: Variables;
+  readonly variables: VariableValues;
   /** Its other variables, which have a new value in each operation. */
-  readonly fresh?: Variables;
+  readonly fresh?: VariableValues;
 }
 
 /** Decides when an operation is performed, and what interrupts it. */
@@ -64,9 +64,9 @@ export type Gate = (
 ) => Promise<Reply | undefined>;
 
 export interface Turn {
-  readonly cue: Cue;
+  readonly cue: TurnCue;
   /** Each operation of the turn must go through it. */
   readonly gate: Gate;
   /** @param variables what the client has captured */
-  end(variables?: Variables): void;
+  end(variables?: VariableValues): void;
 }

@@ -1,7 +1,7 @@
 /** What differs between the kinds of service, whichever engine runs them: their wire protocols and their scripts. */
 
 import type { ServiceSpec } from '../scenario/machines/spec.ts';
-import type { Access, Origin } from '../world/accesses.ts';
+import type { Access, AccessOrigin } from '../world/accesses.ts';
 import type { StatementFacts } from '../world/events.ts';
 
 export interface Dialect {
@@ -79,15 +79,15 @@ export interface Client {
 export type Statement = Pick<StatementFacts, 'stage' | 'text' | 'parameters' | 'result' | 'isError'>;
 
 /** The tables or keys that a statement reads, and those that it asks to change. */
-export type Footprint = Pick<Access, 'reads' | 'writes'>;
+export type StatementFootprint = Pick<Access, 'reads' | 'writes'>;
 
 /** Stands for all tables or keys, where it is not known which a statement touches. */
 export const anything = '*';
 
 /** What one statement does. The decoder completes it as the replies come. */
 export interface Effect {
-  readonly origin: Origin;
-  readonly footprint: Footprint;
+  readonly origin: AccessOrigin;
+  readonly footprint: StatementFootprint;
   /** Whether it has changed rows. Only for servers whose statements overlap. */
   hasChanged?: boolean;
   /** Set if it commits a transaction: whether that has changed something. */
@@ -102,7 +102,7 @@ export interface StatementListener {
    * Who has sent the bytes that are being decoded.
    * @param key that of a `Claim`, if they make the server carry out a statement
    */
-  originOf(key?: string): Origin;
+  originOf(key?: string): AccessOrigin;
   /** @param offset where its reply begins in the stream of the server; absent if it waits, or only concerns the connection */
   report(statement: Statement, effect: Effect, offset?: number): void;
   /** Others can now see the change of a statement that has been reported. */

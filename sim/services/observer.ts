@@ -1,5 +1,5 @@
 /** Reports the statements of one connection: as accesses, and in the trace. */
-import type { Access, Origin } from '../world/accesses.ts';
+import type { Access, AccessOrigin } from '../world/accesses.ts';
 import type { ProcessHost } from '../world/process-host.ts';
 import type { StreamSocket } from '../world/sockets/api.ts';
 import type { World } from '../world/world.ts';
@@ -74,7 +74,7 @@ export class ConnectionObserver implements StatementListener {
     if (this.isDetailed) this.#decoder.settled();
   }
 
-  originOf(key?: string): Origin {
+  originOf(key?: string): AccessOrigin {
     return this.#origins.take(key);
   }
 

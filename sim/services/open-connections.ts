@@ -15,11 +15,11 @@ export function keptAmong(observers: readonly ConnectionObserver[], service: str
     const { name: request = '', operation = '' } = task ?? {};
     const sinceUs = task && world.accesses.taskAnsweredUs.get(task);
     if (sinceUs === undefined || world.machine(client).paused) return [];
-    const own = last?.effect.origin.task === task ? last : undefined;
+    const lastOfTask = last?.effect.origin.task === task ? last : undefined;
     // Statements that differ only in their values are of one kind.
-    const statement = own && {
-      text: shownText(own.statement.text),
-      kind: JSON.stringify(own.effect.footprint),
+    const statement = lastOfTask && {
+      text: shownText(lastOfTask.statement.text),
+      kind: JSON.stringify(lastOfTask.effect.footprint),
     };
     return [{ host: client, service, request, operation, sinceUs, isInTransaction, statement }];
   });

@@ -1,5 +1,5 @@
 /** Tells who has asked for each statement on a connection, from what the program has noted about its writes. */
-import type { Claim, NotedWrite, Origin } from '../world/accesses.ts';
+import type { AccessOrigin, Claim, NotedWrite } from '../world/accesses.ts';
 
 export class Origins {
   /** The writes that have not arrived yet. */
@@ -7,9 +7,9 @@ export class Origins {
   /** The statements that a driver has announced, and that have not arrived yet. */
   readonly #claims: Claim[] = [];
   #offset = 0;
-  #writer: Origin;
+  #writer: AccessOrigin;
 
-  constructor(writes: NotedWrite[], unknown: Origin) {
+  constructor(writes: NotedWrite[], unknown: AccessOrigin) {
     this.#writes = writes;
     this.#writer = unknown;
   }
@@ -36,7 +36,7 @@ export class Origins {
   }
 
   /** The origin of a statement in the current piece. Claims that it has overtaken are for statements that were never sent. */
-  take(key?: string): Origin {
+  take(key?: string): AccessOrigin {
     const at = key === undefined ? -1 : this.#claims.findIndex((claim) => claim.key() === key);
     return this.#claims.splice(0, at + 1).at(-1)?.origin ?? this.#writer;
   }

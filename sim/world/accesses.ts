@@ -10,7 +10,7 @@ export interface Task {
 }
 
 /** Who has asked for something. */
-export interface Origin {
+export interface AccessOrigin {
   readonly task: Task;
   /** The lines of the user's code that have led to it, innermost first: `api.ts:12`. Only in recorded runs. */
   readonly callers?: () => string[];
@@ -24,30 +24,30 @@ export interface Origin {
 export interface Claim {
   /** The text of the SQL, or the name of the Redis command in lower case. */
   key(): string | undefined;
-  readonly origin: Origin;
+  readonly origin: AccessOrigin;
 }
 
 /** Says who has written to a connection from this byte on. */
 export interface NotedWrite {
   readonly offset: number;
-  readonly origin: Origin;
+  readonly origin: AccessOrigin;
   readonly claims: readonly Claim[] | undefined;
   /** Only in recorded runs, which note every write. */
   readonly bytes: Uint8Array | undefined;
 }
 
 /** An HTTP request, as its receiver learns of it beside the bytes. */
-export interface Call {
+export interface OutgoingCall {
   readonly operation: string | undefined;
   /** Absent unless a program has sent it. */
-  readonly sender?: { readonly host: HostId; readonly origin: Origin };
+  readonly sender?: { readonly host: HostId; readonly origin: AccessOrigin };
 }
 
 /** What one end of a connection tells the simulator at the other end. Programs cannot see it, and it is no part of the run. */
 export interface SocketNotes {
   readonly writes: NotedWrite[];
   /** The latest request. */
-  call?: Call | undefined;
+  call?: OutgoingCall | undefined;
   /** Who has taken the connection from its pool, until it is returned. */
   borrower?: Task | undefined;
 }
@@ -72,7 +72,7 @@ export interface Dialled {
   readonly host: HostId;
   readonly socket: NotedSocket;
   /** `isAnswered`: something has arrived since. */
-  lastWrite?: { readonly origin: Origin; readonly atUs: number; isAnswered: boolean };
+  lastWrite?: { readonly origin: AccessOrigin; readonly atUs: number; isAnswered: boolean };
 }
 
 /** What the simulator knows about one end of a connection, beyond what its program can. */

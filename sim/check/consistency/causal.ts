@@ -9,8 +9,8 @@ import { buildViolation, cycleViolation, missedNewer, whyKnown } from './explain
 import { Precedence } from './order.ts';
 import { clockWords, clockWordsMax, Places, walk } from './past.ts';
 import {
-  type Access,
   buildRegisters,
+  type RegisterAccess,
   type Registers,
   type SessionOf,
   thinAirViolations,
@@ -60,12 +60,12 @@ export function causal(history: History, options: CausalOptions = {}): Verdict {
   return reason === undefined ? passed : inconclusive(reason);
 }
 
-const isWrite = (access: Access): boolean => access.isWrite;
+const isWrite = (access: RegisterAccess): boolean => access.isWrite;
 
 /** A read, and a write in its past that is newer than the one it read from. */
 interface StaleRead {
-  readonly read: Access;
-  readonly newer: Access;
+  readonly read: RegisterAccess;
+  readonly newer: RegisterAccess;
 }
 
 /** The patterns CyclicCO, WriteCOInitRead and WriteCORead. */
@@ -74,7 +74,7 @@ function causalViolations(registers: Registers): Violation[] {
   const writes = new Places(registers, isWrite);
   const stale: StaleRead[] = [];
   const memories = sessions.map(() => ({
-    lastWriter: new Map<number, Access | undefined>(),
+    lastWriter: new Map<number, RegisterAccess | undefined>(),
     seen: new LastReads(),
   }));
   const complete = walk(registers, (read, { clock, grewAt }, clocks) => {
@@ -84,7 +84,7 @@ function causalViolations(registers: Registers): Violation[] {
     const since = seen.replace(read);
     const isRepeated = lastWriter.has(key) && lastWriter.get(key) === writer;
     lastWriter.set(key, writer);
-    const look = (write: Access): void => {
+    const look = (write: RegisterAccess): void => {
       if (write === writer || stale.length >= violationsMax) return;
       const isNewer = writer === undefined || clocks[write.at]![writer.session]! >= writer.place;
       if (isNewer) stale.push({ read, newer: write });
@@ -105,7 +105,7 @@ function cyclicPast(registers: Registers): Violation {
 function causalOrder({ accesses, sessions, keys }: Registers): Precedence {
   const order = new Precedence(accesses.length + keys.length);
   for (const session of sessions) {
-    let last: Access | undefined;
+    let last: RegisterAccess | undefined;
     for (const access of session) {
       if (last !== undefined) order.add(last.at, access.at, 'session');
       last = access;
@@ -132,7 +132,7 @@ function conflicts(registers: Registers): Violation[] {
   const order = causalOrder(registers);
   const writes = new Places(registers, isWrite);
   const memories = registers.sessions.map(() => ({
-    lastWriter: new Map<number, Access>(),
+    lastWriter: new Map<number, RegisterAccess>(),
     seen: new LastReads(),
   }));
   walk(registers, (read, { clock, grewAt }) => {
@@ -147,7 +147,8 @@ function conflicts(registers: Registers): Violation[] {
       return;
     }
     lastWriter.set(key, writer);
-    const put = (write: Access): void => order.add(write.at, nodeOf(registers, read), 'overwritten', read.at);
+    const put = (write: RegisterAccess): void =>
+      order.add(write.at, nodeOf(registers, read), 'overwritten', read.at);
     if (last !== undefined) put(last);
     writes.eachLast(key, clock, put, (other) => grewAt[other]! > since);
   });
@@ -158,9 +159,9 @@ function conflicts(registers: Registers): Violation[] {
 
 /** A write that must come before another one, because of a read. */
 interface Forced {
-  readonly from: Access;
-  readonly to: Access;
-  readonly via: Access;
+  readonly from: RegisterAccess;
+  readonly to: RegisterAccess;
+  readonly via: RegisterAccess;
 }
 
 /** The patterns WriteHBInitRead and CyclicHB, session by session. Inconclusive if the steps run out. */
@@ -170,7 +171,7 @@ function memoryViolation(registers: Registers, stepsMax: number): Violation | In
   let steps = 0;
   for (const [at, session] of sessions.entries()) {
     if (session.every(isWrite)) continue;
-    const before = new Map<number, Set<Access>>();
+    const before = new Map<number, Set<RegisterAccess>>();
     const forced: Forced[] = [];
     for (let isGrowing = true; isGrowing; ) {
       isGrowing = false;
@@ -182,13 +183,13 @@ function memoryViolation(registers: Registers, stepsMax: number): Violation | In
         return inconclusive(reason, 'steps');
       }
       let initialRead: StaleRead | undefined;
-      const known: { write: Access; read: Access; writer: Access }[] = [];
+      const known: { write: RegisterAccess; read: RegisterAccess; writer: RegisterAccess }[] = [];
       const clocks = walk(
         registers,
         (read, { clock }) => {
           if (read.isWrite || read.session !== at) return;
           const { writer } = read;
-          const look = (write: Access): void => {
+          const look = (write: RegisterAccess): void => {
             if (write === writer) return;
             if (writer === undefined) initialRead ??= { read, newer: write };
             else known.push({ write, read, writer });

@@ -5,42 +5,45 @@ import { shownByOperations, type Violation } from '../verdict.ts';
 import { calledAt, named, namedWithKey, returnedAt } from '../wording.ts';
 import type { Edge } from './order.ts';
 import { type CausalStep, pathTo } from './past.ts';
-import type { Access, Registers } from './registers.ts';
+import type { RegisterAccess, Registers } from './registers.ts';
 
 /** How to call an access: without its key if that is the same for all. */
-type NameOf = (access: Access) => string;
+type NameOf = (access: RegisterAccess) => string;
 
 /** A statement about some accesses. */
 export interface AccessStatement {
-  readonly about: readonly Access[];
+  readonly about: readonly RegisterAccess[];
   words(nameOf: NameOf): string;
 }
 
 const statement = (
-  about: readonly (Access | undefined)[],
+  about: readonly (RegisterAccess | undefined)[],
   words: AccessStatement['words'],
 ): AccessStatement => ({
   about: about.filter((access) => access !== undefined),
   words,
 });
 
-const withTime = (nameOf: NameOf, access: Access): string =>
+const withTime = (nameOf: NameOf, access: RegisterAccess): string =>
   `${nameOf(access)} (called at ${calledAt(access.operation)})`;
 
 /** The value that a read returned, by the write that it came from. */
-const sourceOf = (nameOf: NameOf, { writer }: Access): string =>
+const sourceOf = (nameOf: NameOf, { writer }: RegisterAccess): string =>
   writer === undefined ? 'the initial value' : `the value of ${nameOf(writer)}`;
 
 /** A read returned a value although its session knew a newer one. */
-export const missedNewer = (read: Access, newer: Access): AccessStatement =>
+export const missedNewer = (read: RegisterAccess, newer: RegisterAccess): AccessStatement =>
   statement([read, read.writer, newer], (nameOf) => `${missed(nameOf, read, newer)}, which is newer`);
 
-const missed = (nameOf: NameOf, read: Access, known: Access): string =>
+const missed = (nameOf: NameOf, read: RegisterAccess, known: RegisterAccess): string =>
   `${withTime(nameOf, read)} returned ${sourceOf(nameOf, read)}, although its session knew ${nameOf(known)}`;
 
 /** Why a write is in the causal past of a read, or of another write. */
-export const whyKnown = (registers: Registers, write: Access, later: Access): AccessStatement[] =>
-  (pathTo(registers, write, later) ?? []).map(stepOf);
+export const whyKnown = (
+  registers: Registers,
+  write: RegisterAccess,
+  later: RegisterAccess,
+): AccessStatement[] => (pathTo(registers, write, later) ?? []).map(stepOf);
 
 const stepOf = ({ kind, from, to }: CausalStep): AccessStatement =>
   statement([from, to], (nameOf) =>
@@ -50,7 +53,12 @@ const stepOf = ({ kind, from, to }: CausalStep): AccessStatement =>
   );
 
 /** Like `whyKnown`, but follows the kind of path that a session guarantee is about. */
-function whyKnownBy(check: string, registers: Registers, write: Access, read: Access): AccessStatement[] {
+function whyKnownBy(
+  check: string,
+  registers: Registers,
+  write: RegisterAccess,
+  read: RegisterAccess,
+): AccessStatement[] {
   if (check === 'monotonic-writes') return (pathTo(registers, write, read, 1) ?? []).map(stepOf);
   if (check !== 'writes-follow-reads') return whyKnown(registers, write, read);
   let best: CausalStep[] = [];
@@ -92,7 +100,7 @@ function whyBefore({ accesses, sessions }: Registers, edge: Edge): AccessStateme
 
 /** A read that shows an order of two writes, and why. */
 interface Shown {
-  readonly read: Access;
+  readonly read: RegisterAccess;
   /** If this is the only such read, it is stale. */
   readonly isStale: AccessStatement;
   /** If there are other such reads, this one implies an order. */

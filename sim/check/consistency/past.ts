@@ -1,17 +1,17 @@
 /** Causal pasts of reads and writes: vector clocks over sessions, and paths that explain them. */
 import { countWhile } from '../collections.ts';
-import type { Access, Registers } from './registers.ts';
+import type { RegisterAccess, Registers } from './registers.ts';
 
 interface PlacesInSession {
   readonly session: number;
-  readonly accesses: Access[];
+  readonly accesses: RegisterAccess[];
 }
 
 /** For every key, some of its accesses in each session. */
 export class Places {
   readonly #ofKey: readonly PlacesInSession[][];
 
-  constructor({ keys, sessions }: Registers, belongs: (access: Access) => boolean) {
+  constructor({ keys, sessions }: Registers, belongs: (access: RegisterAccess) => boolean) {
     this.#ofKey = keys.map(() => []);
     for (const [session, accesses] of sessions.entries()) {
       for (const access of accesses) {
@@ -28,7 +28,7 @@ export class Places {
   eachLast(
     key: number,
     clock: Int32Array,
-    visit: (access: Access) => void,
+    visit: (access: RegisterAccess) => void,
     isNeeded: (session: number) => boolean,
   ): void {
     for (const { session, accesses } of this.#ofKey[key]!) {
@@ -85,8 +85,8 @@ export type Clocks = readonly (Int32Array | undefined)[];
  */
 export function walk(
   { accesses, sessions }: Registers,
-  visit: (access: Access, knowledge: Knowledge, clocks: Clocks) => void,
-  before: ReadonlyMap<number, ReadonlySet<Access>> = new Map(),
+  visit: (access: RegisterAccess, knowledge: Knowledge, clocks: Clocks) => void,
+  before: ReadonlyMap<number, ReadonlySet<RegisterAccess>> = new Map(),
 ): Clocks | undefined {
   const clocks = new Array<Int32Array | undefined>(accesses.length).fill(undefined);
   const runs = sessions.map((session) => ({ session, next: 0, knowledge: new Knowledge(sessions.length) }));
@@ -97,7 +97,7 @@ export function walk(
   let visited = 0;
 
   /** Visits an access, or returns a write that has to be visited first. */
-  function advance(access: Access, { knowledge }: Run): Access | undefined {
+  function advance(access: RegisterAccess, { knowledge }: Run): RegisterAccess | undefined {
     const sources = [
       ...(access.writer === undefined ? [] : [access.writer]),
       ...(before.get(access.at) ?? []),
@@ -129,8 +129,8 @@ export function walk(
 /** A step of a causal path: to a later access of the same session, or from a write to a read of it. */
 export interface CausalStep {
   readonly kind: 'session' | 'reads from';
-  readonly from: Access;
-  readonly to: Access;
+  readonly from: RegisterAccess;
+  readonly to: RegisterAccess;
 }
 
 /**
@@ -139,17 +139,17 @@ export interface CausalStep {
  */
 export function pathTo(
   { sessions }: Registers,
-  from: Access,
-  to: Access,
+  from: RegisterAccess,
+  to: RegisterAccess,
   readsMin: 0 | 1 = 0,
 ): CausalStep[] | undefined {
   // Backwards from the end. By session: the latest place reached so far; everything before it is reached as well.
   const reached = new Map<number, number>();
   /** The next access on the way to the end: of a write its read, of a read the place from which it was reached. */
-  const next = new Map<Access, Access>();
+  const next = new Map<RegisterAccess, RegisterAccess>();
   let frontier = [to];
   for (let reads = 0; frontier.length > 0; reads++) {
-    const found: Access[] = [];
+    const found: RegisterAccess[] = [];
     for (const end of frontier) {
       const { session, place } = end;
       if (session === from.session && place >= from.place && reads >= readsMin) {
@@ -171,7 +171,12 @@ export function pathTo(
   return undefined;
 }
 
-function stepsOf(from: Access, end: Access, to: Access, next: ReadonlyMap<Access, Access>): CausalStep[] {
+function stepsOf(
+  from: RegisterAccess,
+  end: RegisterAccess,
+  to: RegisterAccess,
+  next: ReadonlyMap<RegisterAccess, RegisterAccess>,
+): CausalStep[] {
   const steps: CausalStep[] = from === end ? [] : [{ kind: 'session', from, to: end }];
   let at = end;
   while (at !== to) {

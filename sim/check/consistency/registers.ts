@@ -19,7 +19,7 @@ import { formatAction, formatCaller, named, namedWithKey } from '../wording.ts';
 export type SessionOf = 'session' | 'process' | 'client';
 
 /** One read or write of a session. */
-export interface Access {
+export interface RegisterAccess {
   /** The index of the access in `Registers.accesses`. */
   readonly at: number;
   readonly operation: Operation;
@@ -29,13 +29,13 @@ export interface Access {
   /** The index of the access in its session. */
   readonly place: number;
   /** For a read: the write that it read from; undefined if it returned the initial value. */
-  readonly writer: Access | undefined;
+  readonly writer: RegisterAccess | undefined;
 }
 
 export interface Registers {
   /** Session by session, each in its order. */
-  readonly accesses: readonly Access[];
-  readonly sessions: readonly (readonly Access[])[];
+  readonly accesses: readonly RegisterAccess[];
+  readonly sessions: readonly (readonly RegisterAccess[])[];
   readonly keys: readonly (string | undefined)[];
   /** Reads that returned a value that was never written. */
   readonly thinAir: readonly { readonly read: Operation; readonly why: string }[];
@@ -45,7 +45,7 @@ export interface Registers {
   readonly initial: unknown;
 }
 
-type Draft = { -readonly [Field in keyof Access]: Access[Field] };
+type Draft = { -readonly [Field in keyof RegisterAccess]: RegisterAccess[Field] };
 
 /**
  * Knows `read` and `get`, `write` and `put`, `delete` (which writes null) and `cas`.

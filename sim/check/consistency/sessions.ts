@@ -18,8 +18,8 @@ import { cycleViolation } from './explain.ts';
 import { Precedence } from './order.ts';
 import { clockWords, clockWordsMax, Knowledge, Places, walk } from './past.ts';
 import {
-  type Access,
   buildRegisters,
+  type RegisterAccess,
   type Registers,
   type SessionOf,
   thinAirViolations,
@@ -76,7 +76,7 @@ export function monotonicWrites(history: History, options: Omit<SessionOptions, 
       if (read.isWrite) continue;
       if (read.writer !== undefined) knowledge.learn(read.writer.session, read.writer.place, read.place);
       const since = seen.replace(read);
-      const put = (write: Access): void =>
+      const put = (write: RegisterAccess): void =>
         order.add(write.at, nodeOf(registers, read), 'overwritten', read.at);
       writes.eachLast(read.key, knowledge.clock, put, (other) => knowledge.grewAt[other]! > since);
     }
@@ -103,7 +103,7 @@ export function writesFollowReads(
   walk(registers, (read, { clock, grewAt }) => {
     if (read.isWrite) return;
     const since = seen[read.session]!.replace(read);
-    const put = (earlier: Access): void =>
+    const put = (earlier: RegisterAccess): void =>
       order.add(nodeOf(registers, earlier), nodeOf(registers, read), 'overwritten', read.at);
     const isNeeded = (other: number): boolean => other !== read.session && grewAt[other]! > since;
     reads.eachLast(read.key, clock, put, isNeeded);
@@ -127,7 +127,7 @@ export class LastReads {
   readonly #places = new Map<number, number>();
 
   /** Remembers a read, and returns the place of the one before it of the same key, or -1. */
-  replace({ key, place }: Access): number {
+  replace({ key, place }: RegisterAccess): number {
     const last = this.#places.get(key) ?? -1;
     this.#places.set(key, place);
     return last;
@@ -135,7 +135,7 @@ export class LastReads {
 }
 
 /** The node of the value that a read returned: a write, or the initial value of its key. */
-export const nodeOf = ({ accesses }: Registers, { writer, key }: Access): number =>
+export const nodeOf = ({ accesses }: Registers, { writer, key }: RegisterAccess): number =>
   writer?.at ?? accesses.length + key;
 
 /** The assumed order of the writes. */
@@ -161,7 +161,7 @@ function orderOf(registers: Registers, writeOrder: SessionOptions['writeOrder'])
 
 /** Puts every write to a key before those that were called after it returned. */
 function addRealTime({ accesses, keys }: Registers, order: Precedence): void {
-  const writesOf = keys.map((): Access[] => []);
+  const writesOf = keys.map((): RegisterAccess[] => []);
   for (const access of accesses) if (access.isWrite) writesOf[access.key]!.push(access);
   for (const writes of writesOf) {
     const byCall = writes.toSorted((left, right) => left.operation.call - right.operation.call);
@@ -185,11 +185,11 @@ function addRealTime({ accesses, keys }: Registers, order: Precedence): void {
 }
 
 /** A write that was over when its session continued. */
-const isDone = ({ isWrite, operation }: Access): boolean => isWrite && operation.type === 'ok';
+const isDone = ({ isWrite, operation }: RegisterAccess): boolean => isWrite && operation.type === 'ok';
 
 /** Puts every write of a session before its next one. */
-function writesInTurn(session: readonly Access[], order: Precedence): void {
-  let last: Access | undefined;
+function writesInTurn(session: readonly RegisterAccess[], order: Precedence): void {
+  let last: RegisterAccess | undefined;
   for (const access of session) {
     if (!access.isWrite) continue;
     if (last !== undefined) order.add(last.at, access.at, 'session');
@@ -209,7 +209,7 @@ interface OwnWrites {
 }
 
 /** Orders a session's earlier writes to a key before the write that it reads from that key. */
-function ownWritesFirst(session: readonly Access[], registers: Registers, order: Precedence): void {
+function ownWritesFirst(session: readonly RegisterAccess[], registers: Registers, order: Precedence): void {
   const ofKey = new Map<number, OwnWrites>();
   for (const access of session) {
     let accesses = ofKey.get(access.key);
@@ -256,7 +256,7 @@ function readsNeverGoBack(registers: Registers, order: Precedence): void {
 }
 
 /** Orders what a session reads before everything that it writes later. */
-function readsBeforeWrites(session: readonly Access[], order: Precedence): void {
+function readsBeforeWrites(session: readonly RegisterAccess[], order: Precedence): void {
   let gathered = -1;
   let read = -1;
   for (const access of session) {

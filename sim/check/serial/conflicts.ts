@@ -45,8 +45,8 @@ const precedes = (earlier: Footprint, later: Footprint): boolean =>
 
 /** Whether each of two operations precedes the other, so that no order of them has their conflicts. */
 export const hasCycle = (footprints: readonly Footprint[]): boolean =>
-  footprints.some((one, at) =>
-    footprints.slice(0, at).some((other) => precedes(one, other) && precedes(other, one)),
+  footprints.some((footprint, at) =>
+    footprints.slice(0, at).some((other) => precedes(footprint, other) && precedes(other, footprint)),
   );
 
 /**
@@ -54,14 +54,14 @@ export const hasCycle = (footprints: readonly Footprint[]): boolean =>
  * they have changed. Undefined if it has no conflict with them.
  * @param others the accesses of the operations that it overlaps
  */
-export function momentUsOf(own: Footprint, others: Footprint): number | undefined {
+export function momentUsOf(footprint: Footprint, others: Footprint): number | undefined {
   const [read, changed] = [readBy(others), changedBy(others)];
-  const commitsUs = own.flatMap(({ writes, committedUs = [] }) =>
+  const commitsUs = footprint.flatMap(({ writes, committedUs = [] }) =>
     intersect(writes, read) ? committedUs : [],
   );
   if (commitsUs.length > 0) return Math.max(...commitsUs);
   const last =
-    own.findLast(({ reads }) => intersect(reads, changed)) ??
-    own.findLast(({ writes }) => intersect(writes, changed));
+    footprint.findLast(({ reads }) => intersect(reads, changed)) ??
+    footprint.findLast(({ writes }) => intersect(writes, changed));
   return last?.atUs;
 }

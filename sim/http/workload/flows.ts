@@ -1,7 +1,7 @@
 /** What clients do with the requests that a scenario lists. */
 
 import type { ScriptedInvocation, WorkloadContext } from '../../scenario/content.ts';
-import type { Action, Turn } from '../../scenario/rounds.ts';
+import type { ClientAction, Turn } from '../../scenario/rounds.ts';
 import type { Invocation } from '../../scenario/session.ts';
 import { think } from '../../scenario/think.ts';
 import type { Flow, RequestPlan, RequestTemplate } from '../requests/plan.ts';
@@ -16,10 +16,12 @@ const allFlows = ({ flows, observe }: RequestPlan): Flow[] => [
   ...observe.map((request) => ({ weight: 0, steps: [request] })),
 ];
 
-export function actionsOf(plan: RequestPlan): Action[] {
+export function actionsOf(plan: RequestPlan): ClientAction[] {
   const capturesOf = (steps: Flow['steps']) => steps.flatMap(({ capture }) => Object.keys(capture));
-  const own = capturesOf(plan.login);
-  const captured = plan.flows.flatMap(({ steps }) => capturesOf(steps)).filter((name) => !own.includes(name));
+  const ofLogin = capturesOf(plan.login);
+  const captured = plan.flows
+    .flatMap(({ steps }) => capturesOf(steps))
+    .filter((name) => !ofLogin.includes(name));
   /** Is equal for variables with the same pool, or with the same place in the responses of the same address. */
   const domainOf = (name: string) => {
     const source = plan.flows.flatMap(({ steps }) => steps).find(({ capture }) => name in capture);

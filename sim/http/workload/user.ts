@@ -4,7 +4,7 @@ import type { ProgramClient } from '../../../protocols/clients.ts';
 import { hashText } from '../../../protocols/hash.ts';
 import type { Host } from '../../../protocols/host.ts';
 import type { WorkloadContext } from '../../scenario/content.ts';
-import type { Cue, Gate } from '../../scenario/rounds.ts';
+import type { Gate, TurnCue } from '../../scenario/rounds.ts';
 import type { Invocation, Reply, Session } from '../../scenario/session.ts';
 import { drawHangUpMs, type Sender, sendWithRetries } from '../client/exchange.ts';
 import { bodyText, type Outgoing, type Received } from '../messages.ts';
@@ -67,7 +67,7 @@ interface UserOptions {
 interface SendOptions {
   /** What a function has given to `fetch`. It is sent as it is, and the template only serves to repeat it. */
   readonly original?: Outgoing;
-  readonly avoided?: Cue['avoided'];
+  readonly avoided?: TurnCue['avoided'];
   readonly gate?: Gate | undefined;
 }
 

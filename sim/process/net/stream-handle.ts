@@ -1,5 +1,5 @@
 /** What the handles of TCP and Unix sockets have in common: a stream of libuv on a socket of the world. */
-import type { Dialled, Origin } from '../../world/accesses.ts';
+import type { AccessOrigin, Dialled } from '../../world/accesses.ts';
 import type { ListeningSocket, SocketErrorCode, StreamSocket } from '../../world/sockets/api.ts';
 import { nodeInternals } from '../node-library.ts';
 import { attempt, LoopHandle, statusOf, UvRequest, type UvStatus } from './system.ts';
@@ -49,7 +49,7 @@ export abstract class StreamHandle extends LoopHandle {
   /** Set from `shutdown` until FIN is sent. */
   #shutDown: ((status: UvStatus) => void) | undefined;
   /** Who has last written to a connection that this end has opened. What arrives is taken to be the answer. */
-  #asker: Origin | undefined;
+  #asker: AccessOrigin | undefined;
   #dialled: Dialled | undefined;
 
   /** A handle for a connection that this one has accepted. */

@@ -2,7 +2,7 @@
 
 import type http from 'node:http';
 import type { Socket } from 'node:net';
-import type { Call } from '../../world/accesses.ts';
+import type { OutgoingCall } from '../../world/accesses.ts';
 import type { ProcessHost } from '../../world/process-host.ts';
 import type { StreamSocket } from '../../world/sockets/api.ts';
 import type { SocketProcess } from '../net/system.ts';
@@ -15,7 +15,7 @@ export function socketBelow({ _handle: handle }: Untyped): StreamSocket | undefi
 }
 
 /** Says whose request a socket carries from now on. */
-export function announceCall(socket: Socket, call: Call | undefined): void {
+export function announceCall(socket: Socket, call: OutgoingCall | undefined): void {
   const announce = () => {
     const below = socketBelow(socket);
     if (below !== undefined) below.notes.call = call;
@@ -25,7 +25,7 @@ export function announceCall(socket: Socket, call: Call | undefined): void {
 }
 
 /** What the sender has announced about the request that has just arrived on a socket. */
-export const callOn = (socket: Socket): Call | undefined => socketBelow(socket)?.peerNotes.call;
+export const callOn = (socket: Socket): OutgoingCall | undefined => socketBelow(socket)?.peerNotes.call;
 
 const hidden = (value: unknown): PropertyDescriptor => ({ value, writable: true, configurable: true });
 
@@ -57,7 +57,7 @@ export function followRequest(
 }
 
 /** A call that the running code of a program makes. */
-export function callFrom({ host, loop }: SocketProcess): Call {
+export function callFrom({ host, loop }: SocketProcess): OutgoingCall {
   const origin = loop.tasks.here();
   return { operation: origin.task.operation, sender: { host: host.id, origin } };
 }

@@ -4,7 +4,7 @@
  * driver, a statement belongs to the task that writes it to the socket.
  */
 
-import type { Claim, Origin, Task } from '../../world/accesses.ts';
+import type { AccessOrigin, Claim, Task } from '../../world/accesses.ts';
 import type { Untyped } from '../node-library.ts';
 import { socketBelow } from './calls.ts';
 import type { Tasks } from './tasks.ts';
@@ -32,7 +32,7 @@ const packageFile = /.*\/node_modules\/(pg-pool|pg|postgres|ioredis|@redis\/clie
 export class Drivers {
   readonly #tasks: Tasks;
   /** By a driver's object for a statement. */
-  readonly #origins = new WeakMap<object, Origin>();
+  readonly #origins = new WeakMap<object, AccessOrigin>();
   /** By a driver's object for a connection. */
   readonly #batches = new WeakMap<object, Claim[]>();
 

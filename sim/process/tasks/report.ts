@@ -1,9 +1,9 @@
 /** Reports file operations and outgoing calls, as services report their statements. */
-import type { Access, Origin, PendingResult } from '../../world/accesses.ts';
+import type { Access, AccessOrigin, PendingResult } from '../../world/accesses.ts';
 import type { ProcessHost } from '../../world/process-host.ts';
 
 interface CarriedOut extends Pick<Access, 'host' | 'reads' | 'writes' | 'error'> {
-  readonly origin: Origin;
+  readonly origin: AccessOrigin;
   readonly hasChanged: boolean;
   /** For the trace: `POST /charges`, and (below) `201`. */
   readonly text: string;

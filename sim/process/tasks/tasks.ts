@@ -4,14 +4,14 @@
  */
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { afterSlice } from '../../guards/running.ts';
-import type { Origin } from '../../world/accesses.ts';
+import type { AccessOrigin } from '../../world/accesses.ts';
 import type { SharedRunState } from '../../world/process-host.ts';
 import { callersHere, causesHook } from './causes.ts';
 
-const storage = new AsyncLocalStorage<Origin | undefined>();
+const storage = new AsyncLocalStorage<AccessOrigin | undefined>();
 
 export class Tasks {
-  readonly background: Origin;
+  readonly background: AccessOrigin;
   /** What the loader reads from the disk is no access of a task. */
   isLoadingModule = false;
   readonly #run: SharedRunState;
@@ -27,18 +27,18 @@ export class Tasks {
     return this.#run.accesses.isFollowing || this.#run.isTraced;
   }
 
-  get current(): Origin {
+  get current(): AccessOrigin {
     return (this.#state === 'active' && storage.getStore()) || this.background;
   }
 
   /** The current origin. In recorded runs, it has the lines that have led here, unless it has some already. */
-  here(): Origin {
+  here(): AccessOrigin {
     const { current } = this;
     return this.#run.isTraced ? { callers: callersHere(), ...current } : current;
   }
 
   /** Sets the origin for the rest of the current callback, and for all that this starts. */
-  enter(origin: Origin): void {
+  enter(origin: AccessOrigin): void {
     if (!this.areFollowed || origin === this.current) return;
     if (this.#state !== 'active') this.#activate();
     storage.enterWith(origin);

@@ -2,7 +2,7 @@
 
 import { EventEmitter } from 'node:events';
 import type http from 'node:http';
-import type { Call } from '../../world/accesses.ts';
+import type { OutgoingCall } from '../../world/accesses.ts';
 import type { SocketProcess } from '../net/system.ts';
 import { Unanswered } from '../net/unanswered.ts';
 import { nodeInternals, type Untyped } from '../node-library.ts';
@@ -97,7 +97,7 @@ export function observeRequests(system: SocketProcess): (request: Answered) => v
   function observeUndici(): void {
     const { unanswered } = observer();
     const waiting = new WeakMap<object, EventEmitter>();
-    const calls = new WeakMap<object, Call>();
+    const calls = new WeakMap<object, OutgoingCall>();
     subscribe('undici:request:create', ({ request }) => {
       calls.set(request, callFrom(system));
       const { method, origin, path, upgrade } = request;

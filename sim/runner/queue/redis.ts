@@ -13,7 +13,7 @@ export const answerQueue = (sweep: string): string => `skerry-answers-${sweep}`;
 export const aliveKey = (sweep: string): string => `skerry:alive:${sweep}`;
 
 /** Some jobs of a sweep. */
-export interface Task {
+export interface QueuedTask {
   /** Unique for each scenario and command. */
   readonly sweep: string;
   /** The index of the first job. */

@@ -12,9 +12,9 @@ import {
   type BatchAnswer,
   isReachable,
   openRedis,
+  type QueuedTask,
   type RedisAccess,
   silenced,
-  type Task,
   taskQueue,
 } from './redis.ts';
 
@@ -51,7 +51,7 @@ export class QueueRunner implements JobRunner {
     const { sweep } = tasks[0]!;
     const unanswered = new Map(tasks.map((task) => [task.first, task]));
     const queue = silenced(
-      new bullmq.Queue<Task>(taskQueue, { connection, streams: { events: { maxLen: 100 } } }),
+      new bullmq.Queue<QueuedTask>(taskQueue, { connection, streams: { events: { maxLen: 100 } } }),
     );
     let end: (error?: unknown) => void = () => {};
     const ended = new Promise<void>((resolve, reject) => {
@@ -107,7 +107,7 @@ export class QueueRunner implements JobRunner {
   }
 }
 
-function tasksOf(loaded: Loaded, { jobs, watchdogMs }: JobBatch): Task[] {
+function tasksOf(loaded: Loaded, { jobs, watchdogMs }: JobBatch): QueuedTask[] {
   const { name, file, scenario, programHash } = loaded;
   const path = relative('.', file);
   const size = Math.min(jobsPerTaskMax, Math.ceil(jobs.length / tasksPerSweep));
@@ -128,7 +128,7 @@ function tasksOf(loaded: Loaded, { jobs, watchdogMs }: JobBatch): Task[] {
 }
 
 /** Tasks that are still in the queue are not added again. */
-async function add(queue: Queue<Task>, tasks: readonly Task[]): Promise<void> {
+async function add(queue: Queue<QueuedTask>, tasks: readonly QueuedTask[]): Promise<void> {
   await queue.addBulk(
     tasks.map((data) => ({
       name: data.name,

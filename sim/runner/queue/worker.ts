@@ -12,8 +12,8 @@ import {
   type BatchAnswer,
   isReachable,
   openRedis,
+  type QueuedTask,
   silenced,
-  type Task,
   taskQueue,
 } from './redis.ts';
 
@@ -38,7 +38,7 @@ const stalledCheckMs = 5_000;
  */
 export async function workForQueue(
   url: string,
-  options: { readonly jobs: number; readonly signal: AbortSignal; onTask(task: Task): void },
+  options: { readonly jobs: number; readonly signal: AbortSignal; onTask(task: QueuedTask): void },
 ): Promise<WorkerRefusal | undefined> {
   const { bullmq, connection } = await openRedis(url);
   const pools = Array.from({ length: options.jobs }, () => new WorkerPool());
@@ -51,7 +51,7 @@ export async function workForQueue(
     stop = resolve;
   });
 
-  const perform = async (entry: Entry<Task>, token: string | undefined): Promise<void> => {
+  const perform = async (entry: Entry<QueuedTask>, token: string | undefined): Promise<void> => {
     const task = entry.data;
     const isNeeded = async () => (await connection.exists(aliveKey(task.sweep))) === 1;
     // The command may have ended.
@@ -77,7 +77,7 @@ export async function workForQueue(
   };
 
   const worker = silenced(
-    new bullmq.Worker<Task>(taskQueue, perform, {
+    new bullmq.Worker<QueuedTask>(taskQueue, perform, {
       connection,
       concurrency: options.jobs,
       lockDuration: lockMs,
@@ -99,7 +99,7 @@ export async function workForQueue(
   return refusal;
 }
 
-async function programOf(task: Task): Promise<Loaded | WorkerRefusal> {
+async function programOf(task: QueuedTask): Promise<Loaded | WorkerRefusal> {
   const { name, file, scenario, programHash } = task;
   if (task.version !== version()) return { scenario: name, version: task.version };
   try {
@@ -112,7 +112,7 @@ async function programOf(task: Task): Promise<Loaded | WorkerRefusal> {
 }
 
 async function resultsOf(
-  { first, jobs, watchdogMs }: Task,
+  { first, jobs, watchdogMs }: QueuedTask,
   loaded: Loaded,
   pool: WorkerPool,
 ): Promise<BatchAnswer> {

@@ -1,15 +1,15 @@
 /** What SQL reads and writes, according to the parser of Postgres. Views, triggers and cascades do not show in the text. */
 import type { FuncCall, InsertStmt, RangeVar, TransactionStmt, WithClause } from 'libpg-query';
 import { unguarded } from '../../guards/guards.ts';
-import { anything, type Footprint } from '../dialect.ts';
+import { anything, type StatementFootprint } from '../dialect.ts';
 import { isBuiltIn } from './functions.ts';
 
-export interface SqlFootprint extends Footprint {
+export interface SqlFootprint extends StatementFootprint {
   /** One for each statement in the text. */
-  readonly steps: readonly Step[];
+  readonly steps: readonly SqlStep[];
 }
 
-export interface Step {
+export interface SqlStep {
   readonly mayWrite: boolean;
   /** Present for BEGIN, SAVEPOINT and the like. */
   readonly control?: TransactionStmt | undefined;
@@ -53,7 +53,7 @@ function analyse(sql: string): SqlFootprint {
   }
 }
 
-type Found = Record<keyof Footprint, string[]>;
+type Found = Record<keyof StatementFootprint, string[]>;
 
 const statementTypes = (names: string) => new Set(names.split(' ').map((name) => `${name}Stmt`));
 const writing = statementTypes('Insert Update Delete Merge');

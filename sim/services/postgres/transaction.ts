@@ -1,6 +1,6 @@
 /** Follows which changes of a connection are committed, from the tags and the status that the server sends. */
 import type { Effect } from '../dialect.ts';
-import type { Step } from './footprint.ts';
+import type { SqlStep } from './footprint.ts';
 
 export class Transaction {
   /** The changes that others cannot see yet, and the names of the savepoints between them. */
@@ -9,7 +9,7 @@ export class Transaction {
   #hasFailed = false;
 
   /** @param tag such as `UPDATE 1` */
-  completed(effect: Effect, tag: string, { mayWrite, control }: Step = { mayWrite: true }): void {
+  completed(effect: Effect, tag: string, { mayWrite, control }: SqlStep = { mayWrite: true }): void {
     const { kind, savepoint_name: savepoint = '' } = control ?? {};
     if (kind === 'TRANS_STMT_SAVEPOINT') this.#open.push(savepoint);
     else if (kind === 'TRANS_STMT_RELEASE') this.#open.splice(this.#open.lastIndexOf(savepoint), 1);

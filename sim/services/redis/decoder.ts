@@ -9,7 +9,7 @@ import {
   shownText,
   shownValue,
 } from '../dialect.ts';
-import { type Command, footprintOf, hasChanged } from './footprint.ts';
+import { footprintOf, hasChanged, type RedisCommand } from './footprint.ts';
 import { Parser, type Value } from './wire.ts';
 
 const elementsShown = 8;
@@ -22,7 +22,7 @@ const routine = /^(auth|client|command|hello|info|ping|replconf)$/;
 const offer = /^client (setinfo|maint_notifications)$/i;
 const subscription = /^[ps]?(un)?subscribe$/;
 
-interface Pending extends Command {
+interface Pending extends RedisCommand {
   readonly isOffer: boolean;
   readonly text: string;
   readonly effect: Effect;

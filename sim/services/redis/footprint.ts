@@ -1,5 +1,5 @@
 /** What a command reads and writes, according to the command table of Redis. */
-import { anything, type Footprint, QueryError } from '../dialect.ts';
+import { anything, QueryError, type StatementFootprint } from '../dialect.ts';
 import type { Value } from './wire.ts';
 
 const setOf = (names: string) => new Set(names.split(/\s+/));
@@ -20,16 +20,16 @@ export async function loadCommands(): Promise<void> {
   table = await import('@ioredis/commands');
 }
 
-export interface Command {
+export interface RedisCommand {
   /** In lower case. */
   readonly name: string;
   readonly args: string[];
 }
 
-const optionsOf = ({ name, args }: Command): string[] =>
+const optionsOf = ({ name, args }: RedisCommand): string[] =>
   name === 'set' ? args.slice(2).map((option) => option.toLowerCase()) : [];
 
-export function footprintOf(command: Command): Footprint {
+export function footprintOf(command: RedisCommand): StatementFootprint {
   const { name, args } = command;
   const { exists, getKeyIndexes, hasFlag } = table!;
   if (!exists(name)) return { reads: [anything], writes: [anything] };
@@ -41,7 +41,7 @@ export function footprintOf(command: Command): Footprint {
 }
 
 /** Whether a command that may write has done so, as far as its reply tells. */
-export function hasChanged(command: Command, reply: Value): boolean {
+export function hasChanged(command: RedisCommand, reply: Value): boolean {
   const { name } = command;
   const options = optionsOf(command);
   if (reply instanceof QueryError) return false;

@@ -1,7 +1,7 @@
 /** A client's turn, seen from the round that directs it: each operation waits until the round lets it go. */
 import type { HostId } from '../../../../protocols/host.ts';
 import { type Interruption, isRefusal, isThrottled } from '../../../check/index.ts';
-import type { Cue, NextOperation, Turn, Variables } from '../../../scenario/rounds.ts';
+import type { NextOperation, Turn, TurnCue, VariableValues } from '../../../scenario/rounds.ts';
 import type { Reply } from '../../../scenario/session.ts';
 import { alarm } from '../../../world/host.ts';
 import type { Clients } from '../clients.ts';
@@ -26,9 +26,9 @@ function resultOf({ ok, answer }: Reply): Played['result'] {
 
 export class Actor implements Turn {
   readonly client: HostId;
-  readonly cue: Cue;
+  readonly cue: TurnCue;
   /** What it has chosen and captured so far. */
-  variables: Variables;
+  variables: VariableValues;
   readonly #clients: Clients;
   readonly #played: Played[];
   readonly #waiting: Waiting[] = [];
@@ -37,7 +37,7 @@ export class Actor implements Turn {
   #wake = () => {};
 
   /** @param played receives its operations */
-  constructor(clients: Clients, client: HostId, cue: Cue, played: Played[]) {
+  constructor(clients: Clients, client: HostId, cue: TurnCue, played: Played[]) {
     this.#clients = clients;
     this.client = client;
     this.cue = cue;
@@ -67,7 +67,7 @@ export class Actor implements Turn {
     });
   };
 
-  end(variables: Variables = {}): void {
+  end(variables: VariableValues = {}): void {
     this.variables = { ...this.variables, ...variables };
     this.#isOver = true;
     this.#wake();

@@ -1,20 +1,24 @@
 /** Who collides with an operation, and with which variables. */
 import type { RandomStream } from '../../../kernel/choices.ts';
-import type { Action, Cue, Variables } from '../../../scenario/rounds.ts';
+import type { ClientAction, TurnCue, VariableValues } from '../../../scenario/rounds.ts';
 import type { Lead, Part } from './round.ts';
 import type { Rounds } from './rounds.ts';
 
 /** Tells a client to use these variables, except that it should choose other values for some of them. */
 export const differingIn = (
-  variables: Variables,
+  variables: VariableValues,
   names: readonly string[],
-): Required<Pick<Cue, 'given' | 'avoided'>> => ({
+): Required<Pick<TurnCue, 'given' | 'avoided'>> => ({
   given: Object.fromEntries(Object.entries(variables).filter(([name]) => !names.includes(name))),
   avoided: names.map((name) => ({ [name]: variables[name] })),
 });
 
 /** The variables that an action should mostly not take over from earlier ones, because a write of the value that is there shows nothing. */
-export const dataIn = (variables: Variables, { addresses }: Action, random: RandomStream): string[] =>
+export const dataIn = (
+  variables: VariableValues,
+  { addresses }: ClientAction,
+  random: RandomStream,
+): string[] =>
   addresses.length === 0 || random.below(4) === 0
     ? []
     : Object.keys(variables).filter((name) => !addresses.includes(name));
@@ -24,7 +28,13 @@ export const dataIn = (variables: Variables, { addresses }: Action, random: Rand
  * There is none if the scenario has a single client.
  * @param isPlain whether it has the same variables in any case
  */
-export function partnerOf(rounds: Rounds, lead: Lead, action: Action, f?: string, isPlain = false): Part[] {
+export function partnerOf(
+  rounds: Rounds,
+  lead: Lead,
+  action: ClientAction,
+  f?: string,
+  isPlain = false,
+): Part[] {
   const { random, support, clients } = rounds;
   const { part, operation, variables } = lead;
   const others = rounds.ids.filter((id) => id !== part.client);
@@ -35,14 +45,14 @@ export function partnerOf(rounds: Rounds, lead: Lead, action: Action, f?: string
 
   const names = Object.keys(operation.variables);
   const { domains } = support.actions.find(({ name }) => name === part.action)!;
-  const swaps = Object.entries(action.domains).flatMap(([own, domain]) =>
-    names.flatMap((name) => (name !== own && domains[name] === domain ? [[own, name] as const] : [])),
+  const swaps = Object.entries(action.domains).flatMap(([target, domain]) =>
+    names.flatMap((name) => (name !== target && domains[name] === domain ? [[target, name] as const] : [])),
   );
   if (!isPlain && swaps.length > 0 && random.below(2) === 0) {
-    const [own, name] = random.pick(swaps);
-    const back = names.includes(own) && { [name]: variables[own] };
+    const [target, name] = random.pick(swaps);
+    const back = names.includes(target) && { [name]: variables[target] };
     return [
-      { ...partner, given: { ...differingIn(variables, [name]).given, [own]: variables[name], ...back } },
+      { ...partner, given: { ...differingIn(variables, [name]).given, [target]: variables[name], ...back } },
     ];
   }
   const chosen = names.filter((name) => !action.needs.includes(name));

@@ -1,24 +1,24 @@
 /** What a run has learnt about each kind of operation: what it reads and writes, and what must come before it for it to succeed. */
 import { changedBy, intersect, readBy } from '../../../check/index.ts';
 import type { RandomStream } from '../../../kernel/choices.ts';
-import type { Action, Variables } from '../../../scenario/rounds.ts';
+import type { ClientAction, VariableValues } from '../../../scenario/rounds.ts';
 import type { Access } from '../../../world/accesses.ts';
 import type { Played } from './actor.ts';
 
 export interface Profile {
   readonly f: string;
-  readonly action: Action;
+  readonly action: ClientAction;
   /** Whether it is meant as a read, and (below) whether it was never seen to write either. */
   readonly isRead: boolean;
   isPure: boolean;
   /** The accesses of the execution that has done the most, with the `kindOfData` in place of each name. */
   footprint: readonly Access[];
   /** The actions that give it fresh data, in order. */
-  recipe: readonly Action[];
+  recipe: readonly ClientAction[];
   hasSucceeded: boolean;
   /** In how many rounds it has had no success since the last one, and with which variables. */
   refusals: number;
-  refused: Variables[];
+  refused: VariableValues[];
 }
 
 /** An operation that has had no success in so many rounds has used up its data. */
@@ -32,10 +32,10 @@ export class Profiles {
   readonly byName = new Map<string, Profile>();
   /** Changes whenever a footprint does. */
   version = 0;
-  readonly #actions: readonly Action[];
+  readonly #actions: readonly ClientAction[];
   readonly #random: RandomStream;
 
-  constructor(actions: readonly Action[], random: RandomStream) {
+  constructor(actions: readonly ClientAction[], random: RandomStream) {
     this.#actions = actions;
     this.#random = random;
   }
@@ -48,7 +48,7 @@ export class Profiles {
   }
 
   /** Those of the operations that an action has performed so far. */
-  of(action: Action): Profile[] {
+  of(action: ClientAction): Profile[] {
     return [...this.byName.values()].filter((profile) => profile.action === action);
   }
 
@@ -82,11 +82,11 @@ export class Profiles {
   rate(
     profile: Profile,
     { played, collided }: Record<'played' | 'collided', readonly Played[]>,
-    preparation: readonly Action[],
+    preparation: readonly ClientAction[],
   ): void {
-    const own = played.filter(({ f }) => f === profile.f);
+    const attempts = played.filter(({ f }) => f === profile.f);
     const isSuccess = ({ result }: Played) => result === 'success';
-    if (own.some(isSuccess)) {
+    if (attempts.some(isSuccess)) {
       if ((profile.refusals > 0 || !profile.hasSucceeded) && preparation.length > 0)
         profile.recipe = preparation;
       profile.hasSucceeded = true;
@@ -95,14 +95,14 @@ export class Profiles {
     } else if (!collided.some((other) => isSuccess(other) && !other.isRead)) {
       // To lose against another write says nothing about the data.
       profile.refusals += 1;
-      profile.refused.push(...own.map(({ variables }) => variables));
+      profile.refused.push(...attempts.map(({ variables }) => variables));
     }
   }
 
   /** The actions that capture what an action needs, and those that they need in turn. */
-  producersFor(action: Action, consumers: readonly Action[] = []): Action[] {
+  producersFor(action: ClientAction, consumers: readonly ClientAction[] = []): ClientAction[] {
     const chain = [...consumers, action];
-    const producers: Action[] = [];
+    const producers: ClientAction[] = [];
     for (const name of action.needs) {
       if (producers.some(({ gives }) => gives.includes(name))) continue;
       const all = this.#actions.filter(
@@ -116,7 +116,7 @@ export class Profiles {
   }
 
   /** The actions to perform before an operation: mostly its recipe, sometimes none, and others if the recipe no longer helps. */
-  preparationFor(profile: Profile): readonly Action[] {
+  preparationFor(profile: Profile): readonly ClientAction[] {
     const { refusals, recipe, hasSucceeded } = profile;
     if (hasSucceeded && refusals === 0) return this.#random.below(recipe.length + 2) === 0 ? [] : recipe;
     const helpers = this.helpersFor(profile);
@@ -128,7 +128,7 @@ export class Profiles {
    * The ways in which other writes may let a refused operation succeed. People list the steps of a process in their order, so the writes
    * just before it come first.
    */
-  helpersFor({ action, footprint }: Profile): Action[][] {
+  helpersFor({ action, footprint }: Profile): ClientAction[][] {
     const actions = this.#actions;
     const producers = this.producersFor(action);
     const read = readBy(footprint);

@@ -1,5 +1,5 @@
 /** Rounds that are not aimed: those under the faults of a scenario, and a few in other runs. */
-import type { Action } from '../../../scenario/rounds.ts';
+import type { ClientAction } from '../../../scenario/rounds.ts';
 import { partnerOf } from './partners.ts';
 import { Round } from './round.ts';
 import type { Rounds } from './rounds.ts';
@@ -43,9 +43,9 @@ export async function playRandomly(rounds: Rounds, round: Round, size: number): 
 }
 
 /** An action that is not known yet, or that writes in several places, has more to show than the others. */
-function drawAction({ chosenActions, random, profiles }: Rounds, prefersWrites: boolean): Action {
+function drawAction({ chosenActions, random, profiles }: Rounds, prefersWrites: boolean): ClientAction {
   const writes = chosenActions.filter(({ isRead }) => !isRead);
-  const isSimple = (action: Action) => {
+  const isSimple = (action: ClientAction) => {
     const known = profiles.of(action);
     return (
       known.length > 0 &&
@@ -54,6 +54,6 @@ function drawAction({ chosenActions, random, profiles }: Rounds, prefersWrites: 
   };
   const actions = prefersWrites && writes.length > 0 ? writes : chosenActions;
   return random.pick(
-    actions.flatMap((action) => Array<Action>(action.weight * (isSimple(action) ? 1 : 4)).fill(action)),
+    actions.flatMap((action) => Array<ClientAction>(action.weight * (isSimple(action) ? 1 : 4)).fill(action)),
   );
 }

@@ -3,7 +3,7 @@ import type { HostId } from '../../../../protocols/host.ts';
 import { changedBy, hasCycle, type Interruption, intersect, readBy } from '../../../check/index.ts';
 import type { RandomStream } from '../../../kernel/choices.ts';
 import type { SerialSupport } from '../../../scenario/content.ts';
-import type { Action, Cue, NextOperation, Turn, Variables } from '../../../scenario/rounds.ts';
+import type { ClientAction, NextOperation, Turn, TurnCue, VariableValues } from '../../../scenario/rounds.ts';
 import type { Clients } from '../clients.ts';
 import { Actor, type Played } from './actor.ts';
 import { kindOfData, type Profiles } from './profiles.ts';
@@ -19,7 +19,7 @@ export interface RoundContext {
 }
 
 /** A client, and what it is told to do. */
-export interface Part extends Cue {
+export interface Part extends TurnCue {
   readonly client: HostId;
   /** The operation that is to collide. Default: each of them. */
   readonly f?: string | undefined;
@@ -30,7 +30,7 @@ export interface Lead {
   readonly part: Part;
   readonly operation: NextOperation;
   /** All that its client has chosen and captured in this round. */
-  readonly variables: Variables;
+  readonly variables: VariableValues;
 }
 
 interface CollisionOptions {
@@ -58,8 +58,8 @@ export class Round {
   }
 
   /** Has one client perform actions in turn, each with the variables of those before it. Returns all of these. */
-  async prepare(client: HostId, actions: readonly Action[]): Promise<Variables> {
-    let given: Variables = {};
+  async prepare(client: HostId, actions: readonly ClientAction[]): Promise<VariableValues> {
+    let given: VariableValues = {};
     for (const { name } of actions) {
       const actor = await this.#begin({ client, action: name, given });
       await actor.advance();

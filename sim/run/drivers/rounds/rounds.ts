@@ -7,7 +7,7 @@ import { changedBy, intersect, readBy } from '../../../check/index.ts';
 import type { RandomStream } from '../../../kernel/choices.ts';
 import type { SerialSupport } from '../../../scenario/content.ts';
 import { clientIds } from '../../../scenario/hosts.ts';
-import type { Action, Turn } from '../../../scenario/rounds.ts';
+import type { ClientAction, Turn } from '../../../scenario/rounds.ts';
 import { alarm } from '../../../world/host.ts';
 import type { Clients } from '../clients.ts';
 import { serialSupportOf } from '../serial-support.ts';
@@ -35,7 +35,7 @@ export class Rounds implements RoundContext {
   readonly plan: RoundsPlan;
   readonly support: SerialSupport;
   /** Without those that only serve to read back. */
-  readonly chosenActions: readonly Action[];
+  readonly chosenActions: readonly ClientAction[];
   readonly profiles: Profiles;
   readonly random: RandomStream;
   readonly ids: readonly HostId[];
@@ -100,9 +100,15 @@ export class Rounds implements RoundContext {
    * Plays each action once, after those that capture what it needs. Then it looks for the writes that must precede those which were
    * refused: an order has to be paid before it can be refunded. These rounds only count if the scenario fixes their number.
    */
-  async introduceActions(play: (round: Round, part: Part, action: Action) => Promise<void>): Promise<void> {
+  async introduceActions(
+    play: (round: Round, part: Part, action: ClientAction) => Promise<void>,
+  ): Promise<void> {
     const { profiles, random } = this;
-    const introduce = async (action: Action, preparation: readonly Action[], more: Partial<Part> = {}) => {
+    const introduce = async (
+      action: ClientAction,
+      preparation: readonly ClientAction[],
+      more: Partial<Part> = {},
+    ) => {
       if (this.areOver) return;
       const client = this.drawClient();
       const round = await this.play(async (round) =>
