@@ -72,7 +72,7 @@ test('each incident has a failure of its own, unless most seeds fail', async () 
 });
 
 describe('with a deadline', () => {
-  /** Each seed takes a second. */
+  /** Each seed takes 50 s. The end of the budget is a real timer, which must not get to fire. */
   async function resultWithin(budgetMs: number) {
     vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] });
     onTestFinished(() => void vi.useRealTimers());
@@ -80,18 +80,18 @@ describe('with a deadline', () => {
       pool: callingThread,
       shrink: { what: 'unexpected', budget: { runs: 20 } },
       deadline: new Deadline(budgetMs),
-      listener: { failed: () => void vi.advanceTimersByTime(1000) },
+      listener: { failed: () => void vi.advanceTimersByTime(50_000) },
     });
     const { sweep, findings, stopped } = (await results.next()).value.result;
     return { seeds: sweep.outcomes.length, stopped, isShrunk: findings[0].shrunk !== undefined };
   }
 
   test('a sweep that has failed leaves time for shrinking', async () => {
-    expect(await resultWithin(8000)).toEqual({ seeds: 6, stopped: 'budget', isShrunk: true });
+    expect(await resultWithin(400_000)).toEqual({ seeds: 6, stopped: 'budget', isShrunk: true });
   });
 
   test('a failure that comes too late is reported as it was found', async () => {
-    expect(await resultWithin(1000)).toEqual({ seeds: 1, stopped: 'budget', isShrunk: false });
+    expect(await resultWithin(50_000)).toEqual({ seeds: 1, stopped: 'budget', isShrunk: false });
   });
 });
 

@@ -77,7 +77,10 @@ export class Experiments {
     this.obligations = this.#all.ofCalls.filter(({ isIdle }) => !isIdle);
     this.#waivedReads = new Map(
       this.obligations
-        .filter(({ source, demands }) => source.isRead && demands !== 'answer')
+        .filter(
+          ({ source, demands, waiver }) =>
+            waiver === 'overlap' || waiver === 'background' || (source.isRead && demands !== 'answer'),
+        )
         .map(({ source, waiver }) => [source.id, waiver]),
     );
     this.#given = new Set(
@@ -159,7 +162,8 @@ export class Experiments {
     const { call, mismatches } = fit.wrong!;
     const sent = mismatches.filter(({ kind }) => kind === 'sent').map(({ path }) => keyOf(path));
     return (call.copies ?? []).some(
-      ({ from, path }) => sent.includes(keyOf(path)) && this.#waivedReads.get(from) !== 'overlap',
+      ({ from, path }) =>
+        sent.includes(keyOf(path)) && (this.#waivedReads.get(from) ?? 'overlap') !== 'overlap',
     );
   }
 

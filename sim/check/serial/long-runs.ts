@@ -145,10 +145,10 @@ export class LongRun {
       () => repeats === 0 && experiments.renumber(attempt),
       // A field that needs one repair after another may be an id from some other sequence.
       () => repeats === 1 && experiments.probe(attempt),
-      () => experiments.hasSentOutdated(attempt) && experiments.accept(attempt),
       () => this.#examine(attempt, suspects.slice(0, 1)),
       () => experiments.renumber(attempt),
       () => experiments.probe(attempt),
+      () => experiments.hasSentOutdated(attempt) && experiments.accept(attempt),
       async () => (await experiments.admitsIdleReads(attempt.order)) && this.#propose(),
       async () => (await experiments.dependsOnTime(attempt)) && this.#allowForTiming(attempt, suspects),
       () => experiments.calibrate(attempt),

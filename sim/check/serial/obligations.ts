@@ -41,6 +41,10 @@ export const mayDependOn = (reader: Call, writer: Call): boolean =>
     ? !writer.isRead
     : isOpaque(reader) || intersect(readBy(reader.footprint), changedBy(writer.footprint));
 
+const maySee = (reader: Call, writer: Call): boolean =>
+  (writer.operation.callUs ?? 0) <= (reader.operation.returnUs ?? Number.POSITIVE_INFINITY) &&
+  mayDependOn(reader, writer);
+
 export class Obligations {
   readonly ofCalls: readonly Obligation[];
   readonly ofFinalReads: readonly Demand[];
@@ -48,7 +52,7 @@ export class Obligations {
   readonly #calls: readonly Call[];
   readonly #writes: readonly Call[];
   /** The writes that may have been done in part, or that build on such a write. No serial run can repeat them. */
-  readonly #partial: Call[] = [];
+  readonly #partial: readonly Call[];
   /** The names of the operations that were seen to write, or that may do so in memory because they make hardly any queries. */
   readonly #writing: ReadonlySet<string>;
   /** What writes have changed before their answers, and (below) what anything else has changed. */
@@ -60,12 +64,14 @@ export class Obligations {
     this.#calls = run.calls.filter(({ operation }) => operation.type !== 'fail' && !isThrottled(operation));
     this.#writes = this.#calls.filter(({ isRead }) => !isRead);
     const areOpaque = this.#writes.every(isOpaque);
-    for (const write of this.#writes) {
-      const mayBeTorn =
-        write.mayBePartial && (write.wasRepeated || isUnknown(write)) && this.#isProvoked(write);
-      if ((mayBeTorn || this.#seesPartialWrite(write)) && (areOpaque || hasChanged(write)))
-        this.#partial.push(write);
-    }
+    const changing = this.#writes.filter((write) => areOpaque || hasChanged(write));
+    const partial = new Set(
+      changing.filter(
+        (write) => write.mayBePartial && (write.wasRepeated || isUnknown(write)) && this.#isProvoked(write),
+      ),
+    );
+    for (const write of partial) for (const other of changing) if (maySee(other, write)) partial.add(other);
+    this.#partial = [...partial];
     this.#writing = new Set(
       this.#writes
         .filter(
@@ -143,13 +149,11 @@ export class Obligations {
     if (this.#seesPartialWrite(write))
       return { demands: 'nothing', waiver: 'partial', isOptional: isRefused, isUnlikely: isRefused };
     // Whatever it is called, an operation that only ever makes several queries may see a part of a write, as any such read does.
-    if (
-      !isRefused &&
-      !this.#writing.has(operation.f) &&
-      this.#run.consistency !== 'strict' &&
-      others.some(hasChanged)
-    )
-      return { demands: 'success', waiver: 'overlap' };
+    if (!isRefused && !this.#writing.has(operation.f)) {
+      if (this.#meetsBackground(write)) return { demands: 'nothing', waiver: 'background' };
+      if (this.#run.consistency !== 'strict' && others.some(hasChanged))
+        return { demands: 'success', waiver: 'overlap' };
+    }
     if (!isRefused) return { demands: wasRepeated ? 'success' : 'answer', waiver: 'retry' };
     const { callUs = 0, returnUs } = operation;
     const isDisturbed = faults.some(({ fromUs, toUs }) => fromUs <= returnUs! && callUs <= toUs);
@@ -171,7 +175,6 @@ export class Obligations {
 
   /** Why a read may differ from what the writes before it have left; undefined if it may not. */
   #whyOutdated(read: Call): Omission['reason'] | undefined {
-    const { background = [], settleUs = Number.POSITIVE_INFINITY, faults } = this.#run;
     const { operation, staleUs, footprint } = read;
     const { callUs = 0 } = operation;
     if (this.#seesPartialWrite(read)) return 'partial';
@@ -179,25 +182,36 @@ export class Obligations {
       this.#writes.filter(
         (write) =>
           write.operation.call <= endOf(read) &&
-          (endOf(write) >= operation.call || write.operation.returnUs! + us >= callUs),
+          (endOf(write) >= operation.call ||
+            Math.max(write.operation.returnUs!, write.answeredUs ?? 0) + us >= callUs),
       );
     if (staleUs !== undefined && writesWithin(staleUs).length > 0) return 'stale';
     const names = readBy(footprint);
-    const lateUs = followsFault(operation, faults) ? Number.POSITIVE_INFINITY : settleUs;
-    if (background.some(({ atUs, writes }) => Math.abs(atUs - callUs) <= lateUs && intersect(names, writes)))
-      return 'background';
+    if (this.#meetsBackground(read)) return 'background';
     const isUpToDate =
       names.length > 0 &&
       names.every((name) => this.#changedAtOnce.includes(name)) &&
       !intersect(names, this.#changedLater);
-    const mayLag = !isUpToDate && writesWithin(lateUs).some((write) => finishesLater(write, this.#run));
+    const mayLag =
+      !isUpToDate && writesWithin(this.#lateUsOf(read)).some((write) => finishesLater(write, this.#run));
     return mayLag ? 'background' : undefined;
   }
 
-  #seesPartialWrite(call: Call): boolean {
-    const returnUs = call.operation.returnUs ?? Number.POSITIVE_INFINITY;
-    return this.#partial.some(
-      (write) => (write.operation.callUs ?? 0) <= returnUs && mayDependOn(call, write),
+  /** Whether a task in the background changes what an operation reads, at about its time. */
+  #meetsBackground(call: Call): boolean {
+    const [names, lateUs, { callUs = 0 }] = [readBy(call.footprint), this.#lateUsOf(call), call.operation];
+    return (this.#run.background ?? []).some(
+      ({ atUs, writes }) => Math.abs(atUs - callUs) <= lateUs && intersect(names, writes),
     );
+  }
+
+  /** How late work in the background may be. A fault can hold it up for any time. */
+  #lateUsOf({ operation }: Call): number {
+    const { settleUs, faults } = this.#run;
+    return settleUs === undefined || followsFault(operation, faults) ? Number.POSITIVE_INFINITY : settleUs;
+  }
+
+  #seesPartialWrite(call: Call): boolean {
+    return this.#partial.some((write) => maySee(call, write));
   }
 }

@@ -116,10 +116,14 @@ export async function readFinalState(clients: Clients): Promise<ConcurrentRun> {
 }
 
 /** Whether requests can fail without any fault. Links with settings of their own are taken to be bad ones. */
-const isUnreliable = ({ network: { loss, corrupt, reset, links }, buggify }: Scenario): boolean =>
+const isUnreliable = ({
+  network: { loss, corrupt, reset, reorder, links, between },
+  buggify,
+}: Scenario): boolean =>
   buggify !== undefined ||
   links.length > 0 ||
-  [loss, corrupt, reset].some((odds) => odds !== undefined && odds[0] > 0);
+  between !== undefined ||
+  [loss, corrupt, reset, reorder.odds].some((odds) => odds !== undefined && odds[0] > 0);
 
 function callOf({ run: { workload }, context, interruptions }: Clients, operation: Operation): Call {
   const traits = serialSupportOf(workload).traitsOf(context, operation);

@@ -19,7 +19,10 @@ export const scriptDriver = (script: readonly ScriptedOperation[]): Driver => ({
     const clients = new Clients(run);
     const { interruptions } = clients;
     // A script that only gives times would lose its race to any change in the program, so its overlapping operations take turns.
-    const isTimed = scenario.faults.length === 0 && script.every(({ interrupt }) => interrupt === undefined);
+    const isTimed =
+      scenario.faults.length === 0 &&
+      scenario.nemesis === undefined &&
+      script.every(({ interrupt }) => interrupt === undefined);
     const usual = isTimed && isComparedSerially(scenario.workload) ? ({ by: 'others' } as const) : undefined;
     return driveClients(clients, async (host: Host<never>) => {
       const { incarnation, boots } = world.machine(host.id);

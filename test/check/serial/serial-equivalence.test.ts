@@ -310,3 +310,19 @@ test('an answer may repeat the id that its request has taken from the answer to 
   };
   expect([await verdictFor(4), await verdictFor(5)]).toEqual(['passed', 'failed']);
 });
+
+test('what builds on a partial write is not compared, even if it was called first, but all other data is', async () => {
+  const touching = (text: string, reads: string, writes = ''): Call => ({
+    ...callOf(text, 0),
+    footprint: [
+      { reads: [...reads], writes: [...writes], atUs: 3, committedUs: writes === '' ? undefined : 3 },
+    ],
+  });
+  const calls = [
+    touching('book 1-6 201', 'a', 'b'),
+    { ...touching('book 2-4 500', '', 'a'), mayBePartial: true },
+  ];
+  const verdictFor = (table: string) =>
+    verdictOf('', 0, { ...fault, calls, finalReads: [touching('count 99-99 200 7', table)] });
+  expect([await verdictFor('b'), await verdictFor('c')]).toEqual(['passed', 'failed']);
+});
