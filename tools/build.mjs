@@ -126,6 +126,7 @@ async function bundleSimulator() {
     minify: true,
     platform: 'browser',
     target: 'es2022',
+    plugins: [{ name: 'English only', setup: leaveOutLocales }],
     entryPoints: {
       serve: 'reports/page/simulator/serve.ts',
       main: 'reports/page/simulator/skerry.ts',
@@ -171,6 +172,13 @@ async function familiesByName(families) {
   return Object.fromEntries(
     [...names].map((name) => [name, [...new Set(ownersOf(name).flatMap(needed))].sort()]),
   );
+}
+
+/** Zod's messages in all other languages would be in every page. */
+function leaveOutLocales(building) {
+  building.onLoad({ filter: /zod[/\\]v4[/\\]locales[/\\]index\.js$/ }, () => ({
+    contents: "export { default as en } from './en.js';",
+  }));
 }
 
 /** The sources behind the `exports` of package.json, by the names of their bundles. */
