@@ -6,6 +6,7 @@
 import type { SerialEvidence } from '../evidence.ts';
 import { failed, inconclusive, type Violation } from '../verdict.ts';
 import { type Call, groupsOf, isRefusal, isUnknown, overlaps, wasCrashed, withSources } from './calls.ts';
+import type { Mismatch } from './comparison.ts';
 import { changedBy, hasCycle } from './conflicts.ts';
 import type { Attempt, Experiments, SerialVerdict } from './experiments.ts';
 import { titleOf, violationOf } from './explain.ts';
@@ -61,6 +62,16 @@ const fieldOf = ({ fit }: Attempt): string => keyOf(fit.wrong!.mismatches[0]!.pa
 
 const looksWrong = (group: Group): boolean =>
   group.some(isDisturbed) || group.every(isOpaque) || hasCycle(group.map(({ footprint = [] }) => footprint));
+
+/** Whether one operation has sent the value that was seen, and another that of the serial run. Their order then decides which remains. */
+function hasSentBoth(group: Group, { observed, serial }: Mismatch): boolean {
+  const [first, second] = [observed, serial].map((value) =>
+    group.find(({ operation }) =>
+      scalarsIn(operation.value).some((sent) => scalarsIn(value)[0]?.endsWith(sent)),
+    ),
+  );
+  return first !== undefined && second !== undefined && first !== second;
+}
 
 /** Whether two operations are about something that the same earlier one has returned. */
 const areRelated = ({ id, uses = [] }: Call, other: Call): boolean =>
@@ -166,9 +177,10 @@ export class LongRun {
 
   /** The groups that may have caused the wrong answer, the likeliest first, and at most two of each kind. */
   #suspectsOf({ order, fit }: Attempt): Group[] {
-    const { call: wrong, at } = fit.wrong!;
+    const { call: wrong, at, mismatches } = fit.wrong!;
     const scoreOf = (group: Group) =>
-      16 * Number(group.includes(wrong)) +
+      24 * Number(group.includes(wrong)) +
+      12 * Number(hasSentBoth(group, mismatches[0]!)) +
       8 * Number(group.some((call) => mayDependOn(wrong, call))) +
       4 * Number(looksWrong(group)) +
       Number(group.some(isUnknown)) +

@@ -326,3 +326,30 @@ test('what builds on a partial write is not compared, even if it was called firs
     verdictOf('', 0, { ...fault, calls, finalReads: [touching('count 99-99 200 7', table)] });
   expect([await verdictFor('b'), await verdictFor('c')]).toEqual(['passed', 'failed']);
 });
+
+test('a long run finds the early pair of writes whose order only the final state shows', async () => {
+  const calls = Array.from({ length: 24 }, (_, index): Call => {
+    const [pair, at] = [index >> 1, index % 2];
+    const { operation } = callOf(`set${pair} ${4 * pair + at}-${4 * pair + at + 2} 204`, at);
+    return { operation: { ...operation, value: 100 + index }, isRead: false };
+  });
+  const system: RunSerially = async (order) => [
+    ...order.map(({ operation }) => operation),
+    {
+      type: 'ok',
+      answer: answerFor(200),
+      output: order.findLast(({ operation }) => operation.f === 'set0')?.operation.value,
+    },
+  ];
+  const finalReads = [callOf('count 99-99 200 100', 0)];
+  const run = {
+    calls,
+    finalReads,
+    faults: [],
+    consistency: 'relaxed',
+    hasHarshConditions: false,
+    endUs: 99,
+  } as const;
+  const cutOuts = { proven: [], violationOf: async () => undefined };
+  expect((await serialEquivalence(run, system, 50, cutOuts)).verdict).toBe('passed');
+});

@@ -49,7 +49,12 @@ export class Interleavings {
     const open = this.#candidates.filter(({ first, second }) => usable.has(first) && usable.has(second));
     const best = open.reduce((least, candidate) => Math.min(least, rankOf(candidate)), triesMax + 1);
     if (best > triesMax) return undefined;
-    return this.#random.pick(open.filter((candidate) => rankOf(candidate) === best));
+    const tied = open.filter((candidate) => rankOf(candidate) === best);
+    const chosen = this.#random.pick(tied);
+    // Nearly every cache has a race with a slow read, which would hide what the write does wrong. So the write is held first.
+    const isReverse = ({ first, second }: Candidate) =>
+      first === chosen.second && second === chosen.first && !first.isRead;
+    return (chosen.first.isRead && tied.findLast(isReverse)) || chosen;
   }
 
   /** Counts a try. One in which the operations did not get in each other's way counts three times, so that the others come first. */
@@ -81,12 +86,15 @@ function candidatesOf(first: Profile, second: Profile): Candidate[] {
   // Without accesses, all that an operation knows is in memory, where it may conflict with any other.
   const isOpaque = footprint.length === 0 || second.footprint.length === 0;
   if (from < 0) return first === second || isOpaque ? [candidate(undefined, first === second ? 1 : 2)] : [];
+  /** Whether others see its change while an earlier one is not committed yet, as with a cache that is cleared inside a transaction. */
+  const isPremature = ({ atUs, committedUs = atUs }: Access, at: number) =>
+    footprint.slice(0, at).some((earlier) => conflicts(earlier) && committedUs < (earlier.committedUs ?? 0));
   return [
     candidate(undefined, from === to ? 3 : first === second ? 1 : 2),
     // Only a switch between two conflicts can close a cycle.
     ...footprint.flatMap((access, at) =>
       conflicts(access) || (access.isCommit && at > from)
-        ? candidate(at + 1, at < to || first.isPure ? 1 : 3)
+        ? candidate(at + 1, at < to || first.isPure || isPremature(access, at) ? 1 : 3)
         : [],
     ),
   ];
