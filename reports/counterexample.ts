@@ -1,24 +1,29 @@
 /** Violations, and the counterexamples that explain them, in lines. */
-import type { Counterexample, CounterexampleStep, Finding, SerialEvidence, Violation } from '../sim/index.ts';
+import type { Counterexample, CounterexampleStep, Finding, Violation } from '../sim/index.ts';
 import { buildDiagram } from './diagram.ts';
 import { diagramLines } from './diagram-text.ts';
 import { moment } from './numbers.ts';
-import { serialLines } from './serial.ts';
-import { sessionColumns, statementOf } from './sessions.ts';
+import { type Explainable, requestTable } from './requests.ts';
+import { requestLines } from './requests-text.ts';
 import { indented, type Style, spoken, wrapped } from './style.ts';
 import { stepText } from './words/counterexample.ts';
+import { hangText } from './words/patterns.ts';
 import { plainContradiction } from './words/plain.ts';
 
 /** `mutual exclusion: c2 and c5 both held "orders"`. */
-export const violationText = (violation: Violation): string =>
-  `${spoken(violation.check)}: ${plainContradiction(violation) ?? violation.message}`;
+export function violationText(violation: Violation): string {
+  const { check, cause, evidence, message } = violation;
+  if (cause?.kind === undefined) return `${spoken(check)}: ${plainContradiction(violation) ?? message}`;
+  const kind = `${cause.severity === 'warning' ? 'harmless ' : ''}${cause.kind}`;
+  return `${kind[0]!.toUpperCase()}${kind.slice(1)}: ${evidence?.type === 'hang' ? hangText(evidence) : message}`;
+}
 
 /** The first violation of each check in the smallest run. */
 export function violationsOf({ outcome, run }: Pick<Finding, 'outcome' | 'run'>): Violation[] {
   const { violations } = run?.outcome ?? outcome;
-  return [
-    ...new Map([...violations].reverse().map((violation) => [violation.check, violation])).values(),
-  ].reverse();
+  // What else a run with a race or a hang violates is a consequence, or a finding of its own.
+  if (violations[0]?.cause?.kind !== undefined) return violations.slice(0, 1);
+  return violations.filter(({ check }, at) => violations.findIndex((other) => other.check === check) === at);
 }
 
 /** Whether the counterexample shows something that happened during an operation. */
@@ -38,36 +43,21 @@ const isOverlapping = (step: CounterexampleStep, steps: Counterexample['steps'])
  * @param shown a violation that the reader has just seen: it is not repeated at the end
  */
 export function counterexampleLines(
-  { steps }: Counterexample,
+  finding: Explainable,
   shown: Violation | undefined,
   style: Style,
 ): string[] {
+  const table = requestTable(finding);
+  if (table !== undefined) return requestLines(table, style);
+  const { steps = [] } = finding.counterexample ?? {};
   const last = steps.at(-1);
   const isKnown = last?.type === 'violation' && last.violation.message === shown?.message;
   const told = isKnown ? steps.slice(0, -1) : steps;
   const width = Math.max(0, ...told.map(({ atUs }) => moment(atUs).length));
-  const evidence = serialEvidenceOf(steps);
-  const columns = sessionColumns(told, width + 4, style);
-  const margin = ' '.repeat(width + 4);
-  const lines = told.flatMap((step, index) => {
+  return told.map((step) => {
     const at = `  ${style.palette.faint(moment(step.atUs).padStart(width))}  `;
-    const statement = statementOf(step);
-    if (columns === undefined || statement === undefined) {
-      return at + wrapped(stepText(step, isOverlapping(step, steps)), width + 4, width + 4, style.columns);
-    }
-    const isFirst = told.findIndex(statementOf) === index;
-    return [
-      ...(isFirst ? [margin + style.palette.strong(columns.heading)] : []),
-      ...columns.linesOf(statement).map((line, number) => (number === 0 ? at : margin) + line),
-    ];
+    return at + wrapped(stepText(step, isOverlapping(step, steps)), width + 4, width + 4, style.columns);
   });
-  return [...lines, ...(evidence === undefined ? [] : serialLines(evidence, style))];
-}
-
-function serialEvidenceOf(steps: Counterexample['steps']): SerialEvidence | undefined {
-  const last = steps.at(-1);
-  const evidence = last?.type === 'violation' ? last.violation.evidence : undefined;
-  return evidence?.type === 'serial' ? evidence : undefined;
 }
 
 /** How the settings of the run differ from those that the scenario file gives. */
@@ -82,14 +72,15 @@ export function drawnCounterexample(finding: Finding, shown: Violation | undefin
   const { counterexample } = finding;
   if (counterexample === undefined) return [];
   // Statements and requests are too long for the lanes of a diagram.
-  const { steps } = counterexample;
-  const isWordy =
-    steps.some((step) => statementOf(step) !== undefined) || serialEvidenceOf(steps) !== undefined;
-  const diagram = isWordy ? undefined : buildDiagram(finding);
+  const diagram = requestTable(finding) === undefined ? buildDiagram(finding) : undefined;
   const drawn = diagram === undefined ? [] : diagramLines(diagram, style);
-  if (drawn.length === 0) return counterexampleLines(counterexample, shown, style);
+  if (drawn.length === 0) return counterexampleLines(finding, shown, style);
   return [
     ...drawn,
-    ...counterexampleLines({ ...counterexample, steps: counterexample.steps.slice(-1) }, shown, style),
+    ...counterexampleLines(
+      { counterexample: { ...counterexample, steps: counterexample.steps.slice(-1) } },
+      shown,
+      style,
+    ),
   ];
 }

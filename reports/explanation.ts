@@ -1,6 +1,7 @@
 /** A failure explained in full, as `skerry replay` and the verbose report show it. */
 import type { Finding } from '../sim/index.ts';
 import { drawnCounterexample, settingLines, violationsOf } from './counterexample.ts';
+import { counted } from './numbers.ts';
 import type { Replay } from './result.ts';
 import { necessityLines, sizes } from './shrunk.ts';
 import { indented, type Style, spoken, wrapped } from './style.ts';
@@ -12,7 +13,10 @@ export function explanationText(finding: Finding, style: Style): string {
   const { counterexample, shrunk, decisions = [], pointOfNoReturn } = finding;
   if (counterexample === undefined) return '';
   const { guarantee } = counterexample;
-  const choices = decisionTexts(decisions).map((text) => `    ${wrapped(text, 6, 4, style.columns)}`);
+  // A table of requests shows all that there is to a shrunk run.
+  const choices = decisionTexts(counterexample.pattern ? [] : decisions).map(
+    (text) => `    ${wrapped(text, 6, 4, style.columns)}`,
+  );
   const paragraphs = [
     [
       indented(formatHeading(finding), style),
@@ -47,9 +51,19 @@ function formatHeading({ shrunk }: Finding): string {
  * @param check the one that is violated now
  */
 export function formatReplay(
-  { recorded, isExpected }: Replay,
+  { recorded, isExpected, timings }: Replay,
   check: string | undefined,
 ): string | undefined {
+  if (timings?.verdict === 'failed')
+    return 'not fixed: the recorded timing no longer fails, but this other one does';
+  if (timings?.verdict === 'inconclusive')
+    return 'the recorded timing no longer fails, but that does not show that the bug is fixed';
+  if (timings !== undefined) {
+    const other = recorded?.hasOtherBug
+      ? '. The original, longer run still fails because of another finding'
+      : '';
+    return `fixed: the recorded failure no longer occurs, nor does it with any of ${counted(timings.tried, 'other timing')}${other}`;
+  }
   if (recorded === undefined) {
     if (!isExpected) return undefined;
     return check === undefined
@@ -59,9 +73,7 @@ export function formatReplay(
   const { original, shrunk = original } = recorded;
   const then = `it violated ${spoken(recorded.check)} when it was recorded`;
   if (original === 'passed' && shrunk === 'passed') {
-    const runs =
-      recorded.shrunk === undefined ? 'the run passes' : 'both the shrunk and the original run pass';
-    return `no longer fails: ${then}, and now ${runs}`;
+    return `this one timing no longer fails: ${then}. To learn whether the bug is fixed, run its scenario`;
   }
   if (original === 'failed' && shrunk !== 'failed') {
     return 'not fixed: the shrunk run in the file no longer fails, but the original run still does';

@@ -1,85 +1,61 @@
-/** Groups unexpected failures that probably have one cause: the same check, minimal faults and line of the program. */
+/** The findings of all scenarios of a command as one list, in which each bug appears once. */
 
-import type { Scenario, Violation } from '../sim/index.ts';
-import { systemName } from '../sim/scenario/machines/spec.ts';
-import { countViolations, expectedIn, type ReportedFinding, type Result } from './result.ts';
+import type { Cause, Severity } from '../sim/index.ts';
+import { protocolsOf } from '../sim/scenario/machines/spec.ts';
+import { violationsOf, violationText } from './counterexample.ts';
+import { conflictingLines } from './requests.ts';
+import { expectedIn, isNew, type ReportedFinding, type Result } from './result.ts';
 import { spoken } from './style.ts';
 
-/** What failures of one group have in common. */
-export interface FailureKind {
-  readonly protocol: string;
-  readonly check: string;
-  /** The kinds of faults in the smallest failure, sorted. Absent if no failure was shrunk. */
-  readonly faults?: readonly string[];
-  /** The line of the program that threw an error, if that is what was violated. */
-  readonly where?: string;
-}
-
-export interface FailureGroup extends FailureKind {
-  /** One line that is the same for every sweep that finds the group, so that it can be the title of an issue. */
+/** One bug, in all scenarios that show it. */
+export interface FailureGroup {
+  /** One line that is the same for every sweep that finds the bug, so that it can be the title of an issue. */
   readonly title: string;
-  /** The scenarios in which the group was found. */
+  /** What happened in its smallest failure. */
+  readonly headline: string;
+  readonly check: string;
+  readonly severity: Severity;
+  /** Only `new` fails a command. */
+  readonly state: 'new' | 'warning' | 'accepted';
+  /** Why the baseline accepts it. */
+  readonly reason?: string;
+  /** The lines whose statements conflict: `api.ts:12`. */
+  readonly lines: readonly string[];
   readonly scenarios: readonly string[];
-  /** How many seeds violate the check in these scenarios, first of all others. Groups of one check share them. */
+  /** How many seeds count towards it, and (below) how many of those only resemble it, because they were not shrunk. */
   readonly seeds: number;
-  /** The smallest failure of the group. */
-  readonly example: { readonly scenario: string; readonly seed: string; readonly replay: string };
-  /** The regression test that still fails in this way. Absent if the group is new. */
-  readonly known?: string;
-}
-
-/** Undefined if nothing was violated. */
-export function kindOf(
-  scenario: Pick<Scenario, 'machines' | 'faults' | 'nemesis' | 'regression' | 'readBack'>,
-  { outcome, shrunk }: Pick<ReportedFinding, 'outcome' | 'shrunk'>,
-): FailureKind | undefined {
-  const { violations } = shrunk?.outcome ?? outcome;
-  // A regression test was shrunk when it was written, unless it still chooses its faults at random.
-  const isSmall = scenario.regression !== undefined && scenario.nemesis === undefined;
-  return kindOfSmallest(
-    systemName(scenario.machines),
-    violations,
-    shrunk?.scenario ?? (isSmall ? scenario : undefined),
-  );
-}
-
-/** @param shrunk the scenario of the smallest failure */
-export function kindOfSmallest(
-  protocol: string,
-  [violation]: readonly Violation[],
-  shrunk?: Pick<Scenario, 'faults' | 'readBack'> & Partial<Pick<Scenario, 'workload'>>,
-): FailureKind | undefined {
-  if (violation === undefined) return undefined;
-  const { check, evidence } = violation;
-  const last =
-    shrunk?.readBack === 'restart' || shrunk?.readBack === 'power-failure' ? ['final restart'] : [];
-  const crashes = (shrunk?.workload?.script ?? [])
-    .flatMap(({ interrupt }) => interrupt?.by ?? [])
-    .filter((by) => by !== 'others');
-  const faults =
-    shrunk &&
-    [...new Set([...shrunk.faults.map(({ fault }) => faultName(fault)), ...crashes]), ...last].sort();
-  const where = evidence?.type === 'error' ? evidence.where : undefined;
-  // Scenarios in different folders name the same module with different numbers of `../`.
-  return {
-    protocol: protocol.replace(/^(\.\.?\/)+/, ''),
-    check,
-    ...(faults && { faults }),
-    ...(where && { where }),
+  readonly unexamined: number;
+  /** Its smallest failure. */
+  readonly example: {
+    readonly scenario: string;
+    readonly seed: string;
+    readonly replay: string;
+    readonly file?: string;
   };
 }
 
-/** Variants of a fault that reveal different bugs have different names. Shrinking turns a power loss into a kill if it can. */
-function faultName(fault: Scenario['faults'][number]['fault']): string {
-  if (fault.kind === 'disk') return `disk ${fault.shape}`;
-  if (fault.kind !== 'kill' || fault.storage === 'keep') return fault.kind;
-  return fault.storage === 'wipe' ? 'disk wipe' : 'power loss';
+/** `linearizable, after a power loss`. */
+export function causeText({ name, faults = [] }: Pick<Cause, 'name' | 'faults'>): string {
+  const needed = faults.filter((fault) => fault !== 'crash' || !faults.includes('power loss'));
+  return needed.length === 0 ? name : `${name}, after a ${needed.join(' and a ')}`;
 }
 
-export function formatTitle({ protocol, check, faults, where }: FailureKind): string {
-  const needs = faults === undefined ? '' : ` with ${faults.length === 0 ? 'no fault' : faults.join(', ')}`;
-  return `${protocol} violates ${spoken(check)}${needs}${where === undefined ? '' : ` at ${where}`}`;
+function titleOf({ scenario }: Result, cause: Cause, check: string): string {
+  // Scenarios in different folders name the same module with different numbers of `../`.
+  const protocols = protocolsOf(scenario.machines).map((name) => name.replace(/^(\.\.?\/)+/, ''));
+  const text = causeText({
+    ...cause,
+    name: cause.name === check ? `violation of ${spoken(check)}` : cause.name,
+  });
+  return protocols.length === 0 ? text : `${protocols.join(', ')}: ${text}`;
 }
+
+const rankOf = ({ accepted, cause }: ReportedFinding): number =>
+  (accepted ? 4 : 0) + ['data', 'error', 'warning', undefined].indexOf(cause?.severity);
+
+/** The worst first, and those that are accepted last. */
+export const byImportance = (left: ReportedFinding, right: ReportedFinding): number =>
+  rankOf(left) - rankOf(right);
 
 /** Orders failures from the smallest to the largest; those that were not shrunk come last. */
 export function bySize(left: ReportedFinding, right: ReportedFinding): number {
@@ -96,38 +72,55 @@ const sizesOf = ({ shrunk, run, outcome }: ReportedFinding): number[] => [
   outcome.events,
 ];
 
-/** New groups first, each in the order in which they were found. */
+/** By importance. Failures that their scenario expects are left out. */
 export function groupFailures(results: readonly Result[]): FailureGroup[] {
-  const groups = new Map<
-    string,
-    { kind: FailureKind; found: { result: Result; finding: ReportedFinding }[] }
-  >();
-  for (const result of results) {
-    const isExpected = expectedIn(result);
-    for (const finding of result.findings) {
-      const kind = kindOf(result.scenario, finding);
-      if (kind === undefined || isExpected(finding.outcome)) continue;
-      const title = formatTitle(kind);
-      const group = groups.get(title) ?? { kind, found: [] };
-      group.found.push({ result, finding });
-      groups.set(title, group);
-    }
-  }
-  const all = [...groups].map(([title, { kind, found }]) => {
-    const [smallest] = [...found].sort((left, right) => bySize(left.finding, right.finding));
-    const { result, finding } = smallest!;
-    const failing = [...new Set(found.map((entry) => entry.result))];
+  const all = results
+    .flatMap((result) => {
+      const isExpected = result.scenario.expect.verdict === 'failed' ? expectedIn(result) : () => false;
+      return result.findings.flatMap((finding) =>
+        finding.cause === undefined || isExpected(finding.outcome)
+          ? []
+          : { finding, group: groupOf(result, finding) },
+      );
+    })
+    .sort((left, right) => byImportance(left.finding, right.finding));
+  const keyOf = ({ group }: (typeof all)[number]) => `${group.state} ${group.title}`;
+  return [...new Set(all.map(keyOf))].map((key) => {
+    const same = all.filter((entry) => keyOf(entry) === key);
+    const total = (of: 'seeds' | 'unexamined') => same.reduce((sum, { group }) => sum + group[of], 0);
     return {
-      ...kind,
-      title,
-      scenarios: failing.map(({ sweep }) => sweep.scenario),
-      seeds: failing.reduce(
-        (sum, { sweep }) => sum + (countViolations(sweep.outcomes).get(kind.check) ?? 0),
-        0,
-      ),
-      example: { scenario: result.sweep.scenario, seed: finding.outcome.seed, replay: finding.replay },
-      ...(finding.known !== undefined && { known: finding.known }),
+      ...same.toSorted((left, right) => bySize(left.finding, right.finding))[0]!.group,
+      scenarios: [...new Set(same.flatMap(({ group }) => group.scenarios))],
+      seeds: total('seeds'),
+      unexamined: total('unexamined'),
     };
   });
-  return all.sort((left, right) => Number(left.known !== undefined) - Number(right.known !== undefined));
+}
+
+/** The group that consists of one finding, which must have a cause. */
+export function groupOf(result: Result, finding: ReportedFinding): FailureGroup {
+  const {
+    cause,
+    accepted,
+    seeds = 1,
+    unexamined = 0,
+    outcome: { seed },
+    replay,
+    file,
+  } = finding;
+  const violation = violationsOf(finding)[0]!;
+  const { scenario } = result.sweep;
+  return {
+    title: titleOf(result, cause!, violation.check),
+    headline: violationText(violation),
+    check: violation.check,
+    severity: cause!.severity,
+    state: accepted ? 'accepted' : isNew(result.scenario, finding) ? 'new' : 'warning',
+    ...(accepted && { reason: accepted.reason }),
+    lines: conflictingLines(finding),
+    scenarios: [scenario],
+    seeds,
+    unexamined,
+    example: { scenario, seed, replay, ...(file !== undefined && { file }) },
+  };
 }

@@ -36,20 +36,21 @@ export { type CheckReport, checkerOptionText, checkJson, checkText } from './che
 export { comparisonText } from './comparison.ts';
 export { violationText } from './counterexample.ts';
 export { type DriveReport, driveData, driveText } from './drive.ts';
-export { bySize, formatTitle, kindOf, kindOfSmallest } from './groups.ts';
+export { byImportance, bySize, causeText, type FailureGroup, groupFailures, groupOf } from './groups.ts';
 export { type JsonReport, jsonFinding, jsonSweep } from './json.ts';
 export { mutationText } from './mutation.ts';
 export { compact, counted, duration, grouped, moment } from './numbers.ts';
 export { plainPalette } from './palette.ts';
 export { printable, printableInColor, printableLines, withoutLineBreaks } from './printable.ts';
 export {
-  countViolations,
   isGood,
+  isNew,
   type Origin,
   type Replay,
   type Report,
   type ReportedFinding,
   type Result,
+  type SourceExcerpt,
   type Status,
   statusOf,
 } from './result.ts';
@@ -59,6 +60,7 @@ export { type StoredSweep, storedSweeps } from './stored.ts';
 export { type Reporter, type Style, wrapped } from './style.ts';
 export { type SuggestedCommand, sweepFailureText, testFailureText } from './test-failure.ts';
 export { traceLines } from './trace.ts';
+export { coveredLines } from './words/covered.ts';
 export { causeLines, differenceText } from './words/difference.ts';
 export { omissionLines } from './words/omissions.ts';
 export { reasonsText, reasonText } from './words/reasons.ts';

@@ -32,22 +32,23 @@ export interface JsonReport {
   readonly results: readonly JsonResult[];
   /** One sweep for each scenario. Whether a scenario met its `expect` depends on all its seeds. */
   readonly sweeps: readonly JsonSweep[];
-  /** The failures worth looking at: for each scenario, the first seed that violated each check. */
+  /** For each scenario, one failure of each distinct bug. */
   readonly findings: readonly JsonFinding[];
-  /** Unexpected failures that probably have one cause. */
+  /** The distinct bugs of all scenarios, the worst first, without those that their scenario expects. */
   readonly groups: readonly FailureGroup[];
+  /** The accepted findings that did not occur. */
+  readonly absent?: Report['absent'];
 }
 
 /** A failure with everything that it takes to explain it. */
 export interface JsonFinding
-  extends Pick<Finding, 'settings' | 'decisions' | 'counterexample' | 'repeatedAs' | 'pointOfNoReturn'> {
+  extends Pick<Finding, 'settings' | 'decisions' | 'counterexample' | 'repeatedAs' | 'pointOfNoReturn'>,
+    Pick<ReportedFinding, 'cause' | 'seeds' | 'unexamined' | 'accepted' | 'sources' | 'guide'> {
   readonly scenario: string;
   readonly seed: string;
   readonly violations: Outcome['violations'];
   /** The command that repeats the run. */
   readonly replay: string;
-  /** The path of a regression test that still fails in the same way. */
-  readonly known?: string;
   /** The smallest known run that violates the same check. Absent for expected failures that were not shrunk. */
   readonly run?: JsonRun;
   /** What shrinking achieved. */
@@ -65,7 +66,7 @@ interface JsonRun extends Omit<RunRecord, 'tape'> {
 }
 
 /** What only the runner needs of an outcome, and what the report has in another form. */
-type Unreported = 'record' | 'observed' | 'violations' | 'reasons';
+type Unreported = 'record' | 'observed' | 'cutOuts' | 'toAvoid' | 'violations' | 'reasons';
 
 interface JsonResult extends Omit<Outcome, Unreported> {
   readonly scenario: string;
@@ -111,11 +112,12 @@ export const jsonReporter: Reporter = {
   lines: jsonLines,
 };
 
-function withoutResults({ version, results }: Report): Omit<JsonReport, 'results'> {
+function withoutResults({ version, results, absent }: Report): Omit<JsonReport, 'results'> {
   return {
     tool: 'skerry',
     version,
     ok: results.every((result) => isGood(statusOf(result))),
+    ...(absent && { absent }),
     sweeps: results.map(jsonSweep),
     findings: results.flatMap(({ sweep, findings }) =>
       findings.map((finding) => jsonFinding(sweep.scenario, finding)),
@@ -141,13 +143,13 @@ function jsonResult(scenario: string, outcome: Outcome, expected: boolean): Json
     ...pick(outcome, 'fingerprint', 'events', 'virtualUs'),
     wallMs: Math.round(outcome.wallMs * 1000) / 1000,
     ...pick(outcome, 'faults', 'drawn', 'damage', 'halts', 'processes'),
-    violations: outcome.violations.map((violation) => pick(violation, 'check', 'message', 'atUs')),
+    violations: outcome.violations.map((violation) => pick(violation, 'check', 'message', 'atUs', 'cause')),
     reasons: outcome.reasons.map(withMessage),
     ...pick(
       outcome,
       'operations',
       'exercised',
-      'collisions',
+      'raceCoverage',
       'notCompared',
       'availability',
       'messages',
@@ -164,7 +166,7 @@ export function jsonFinding(scenario: string, finding: ReportedFinding): JsonFin
   return {
     scenario,
     ...pick(outcome, 'seed', 'violations'),
-    ...pick(finding, 'replay', 'known', 'repeatedAs'),
+    ...pick(finding, 'replay', 'cause', 'seeds', 'unexamined', 'accepted', 'repeatedAs', 'sources', 'guide'),
     ...(shrunk !== undefined && { shrunk: jsonShrunk(shrunk) }),
     ...pick(finding, 'settings', 'counterexample', 'decisions', 'pointOfNoReturn'),
     ...(run?.outcome.record !== undefined && { run: jsonRun(run, run.outcome.record) }),

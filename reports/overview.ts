@@ -1,5 +1,4 @@
-/** What many sweeps say together: groups of failures, rare coverage points and slow seeds. */
-import { type FailureGroup, groupFailures } from './groups.ts';
+/** What many sweeps say together: rare coverage points and slow seeds. */
 import { counted, duration, grouped } from './numbers.ts';
 import type { Result } from './result.ts';
 import { type Style, spoken } from './style.ts';
@@ -9,43 +8,8 @@ const shownMax = 10;
 const slowestMax = 3;
 
 export function overviewLines(results: readonly Result[], style: Style): string[] {
-  return [...failures(results, style), ...coveragePoints(results, style), ...slowest(results, style)];
+  return [...coveragePoints(results, style), ...slowest(results, style)];
 }
-
-/** New failures, and those whose regression test still fails. */
-function failures(results: readonly Result[], style: Style): string[] {
-  const { palette } = style;
-  const groups = groupFailures(results);
-  const rows = (isKnown: boolean) =>
-    groups
-      .filter(({ known }) => (known !== undefined) === isKnown)
-      .flatMap((group) => {
-        const {
-          title,
-          known,
-          example: { scenario, seed, replay },
-        } = group;
-        const seeds = `${sharesSeeds(group, groups) ? 'up to ' : ''}${counted(group.seeds, 'seed')}`;
-        return [
-          `  ${palette.bad(title)}   ${palette.faint(`${seeds}; the smallest in ${scenario}, seed ${seed}`)}`,
-          `    ${palette.faint('replay:')} ${palette.command(replay)}`,
-          ...(known === undefined ? [] : [`    ${palette.faint(`known: ${known}`)}`]),
-        ];
-      });
-  return [
-    ...section('New failures, by their probable cause', rows(false), style),
-    ...section('Known failures', rows(true), style),
-  ];
-}
-
-/** Few seeds are shrunk, so the others may belong to any group of their check. */
-const sharesSeeds = (group: FailureGroup, all: readonly FailureGroup[]): boolean =>
-  all.some(
-    (other) =>
-      other !== group &&
-      other.check === group.check &&
-      other.scenarios.some((name) => group.scenarios.includes(name)),
-  );
 
 /** The rarest coverage points first: more seeds or other faults would show more of them. */
 function coveragePoints(results: readonly Result[], style: Style): string[] {

@@ -1,5 +1,5 @@
 /** The input of reports, as plain data. */
-import type { Finding, Nondeterminism, Outcome, Scenario, SeedRequest, Sweep } from '../sim/index.ts';
+import type { Cause, Finding, Nondeterminism, Outcome, Scenario, SeedRequest, Sweep } from '../sim/index.ts';
 
 /** The result of one scenario. */
 export interface Result {
@@ -11,7 +11,7 @@ export interface Result {
   readonly seedsAsked: number;
   /** What stopped the sweep early. */
   readonly stopped?: 'bail' | 'budget' | 'interrupt';
-  /** The first seed that violated each check. */
+  /** One for each distinct bug, the worst first. */
   readonly findings: readonly ReportedFinding[];
   /** Seeds whose two runs differed. */
   readonly nondeterministic: readonly Nondeterminism[];
@@ -31,7 +31,11 @@ export interface Replay {
     readonly check: string;
     readonly original: Outcome['verdict'];
     readonly shrunk?: Outcome['verdict'];
+    /** The original run counts as passed, because what it shows now is another finding. */
+    readonly hasOtherBug?: boolean;
   };
+  /** How many other timings of the shrunk run were tried, and with which result. */
+  readonly timings?: { readonly tried: number; readonly verdict: Outcome['verdict'] };
 }
 
 export interface Origin {
@@ -54,9 +58,39 @@ export interface ReportedFinding extends Finding {
   readonly file?: string;
   /** The path of the page that explains the finding. */
   readonly page?: string;
-  /** The path of a regression test that still fails in the same way. */
-  readonly known?: string;
+  /** Which bug it is. Absent if nothing was violated. */
+  readonly cause?: Cause;
+  /** How many seeds count towards it, and (below) how many of those only resemble it, because they were not shrunk. Default: 1 and 0. */
+  readonly seeds?: number;
+  readonly unexamined?: number;
+  readonly accepted?: BaselineEntry;
+  /** The code around the lines that its statements name, by `file:line`. */
+  readonly sources?: Readonly<Record<string, SourceExcerpt>>;
+  /** The path of the guide to the usual fixes. */
+  readonly guide?: string;
+  /** The lines that its annotations point to. */
+  readonly locations?: readonly NonNullable<Result['location']>[];
 }
+
+export interface SourceExcerpt {
+  /** From 1. */
+  readonly firstLine: number;
+  readonly lines: readonly string[];
+}
+
+/** An accepted finding. It applies to all scenarios that run its `program`, and is expected to occur in its `scenario`. */
+export interface BaselineEntry {
+  /** The name of its cause. */
+  readonly finding: string;
+  readonly faults?: Cause['faults'];
+  readonly reason: string;
+  readonly program: string;
+  readonly scenario: string;
+}
+
+/** Whether a finding is neither accepted nor a mere warning. */
+export const isNew = ({ warnings }: Scenario, { cause, accepted }: ReportedFinding): boolean =>
+  cause !== undefined && accepted === undefined && (cause.severity !== 'warning' || warnings === 'fail');
 
 /** All scenarios of one command. */
 export interface Report {
@@ -65,6 +99,8 @@ export interface Report {
   readonly wallMs: number;
   /** Whether the report combines the results of several commands, in which case it says more about all of them together. */
   readonly isMerged?: true;
+  /** The accepted findings that did not occur, and the path of their file. */
+  readonly absent?: { readonly baseline: string; readonly entries: readonly BaselineEntry[] };
 }
 
 /**
@@ -74,6 +110,15 @@ export interface Report {
  * `unsupported`: a program needs something that is not simulated, and no other seed has failed.
  */
 export type Status = 'passed' | 'found' | 'failed' | 'inconclusive' | 'nondeterministic' | 'unsupported';
+
+export const statusTexts: Readonly<Record<Status, string>> = {
+  passed: 'passed',
+  found: 'failed as expected',
+  failed: 'failed',
+  inconclusive: 'inconclusive',
+  nondeterministic: 'not deterministic',
+  unsupported: 'unsupported',
+};
 
 export function statusOf({ sweep, nondeterministic }: Result): Status {
   if (

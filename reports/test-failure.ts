@@ -34,7 +34,7 @@ export interface TestFailure {
 /** One failing seed. */
 export function testFailureText(failure: TestFailure): string {
   const { name, finding, seeds, commands, isStated = false } = failure;
-  const { outcome, counterexample, shrunk, file, page } = finding;
+  const { outcome, shrunk, file, page } = finding;
   const { nondeterminismSource: source, unsupported, reasons, verdict } = outcome;
   const { violations } = shrunk?.outcome ?? outcome;
   const result = unsupported
@@ -50,10 +50,9 @@ export function testFailureText(failure: TestFailure): string {
   } else if (unsupported !== undefined) {
     lines.push(`  ${unsupportedText(unsupported)}`, `  ${unsupported.instead}`);
   } else {
-    if (!isStated) lines.push(...violations.map((violation) => `  ${violationText(violation)}`));
+    if (!isStated) lines.push(...new Set(violations.map((violation) => `  ${violationText(violation)}`)));
     lines.push(...settingLines(finding, plainStyle));
-    if (counterexample !== undefined)
-      lines.push(...counterexampleLines(counterexample, violations[0], plainStyle));
+    lines.push(...counterexampleLines(finding, violations[0], plainStyle));
     if (shrunk !== undefined && isSmaller(shrunk)) lines.push(shrunkLine(shrunk));
     lines.push(...reasons.map((reason) => `  ${reasonText(reason)}`), ...unhealthyLines(outcome, plainStyle));
   }

@@ -6,21 +6,24 @@ import { adviceFor } from './advice.ts';
 import { counterexampleLines, settingLines, violationsOf, violationText } from './counterexample.ts';
 import { coverageLines } from './coverage.ts';
 import { explanationText, formatReplay } from './explanation.ts';
+import { findingLines } from './findings.ts';
 import { compact, counted, duration, formatSeeds, grouped, moment, virtual } from './numbers.ts';
 import { overviewLines } from './overview.ts';
 import {
   countViolations,
-  isGood,
+  isNew,
   type Report,
   type ReportedFinding,
   type Result,
   statusOf,
+  statusTexts,
   totalsOf,
 } from './result.ts';
 import { necessityLines, shrunkLine } from './shrunk.ts';
 import { indented, type Reporter, type Style, spoken, wrapped } from './style.ts';
 import { unhealthyLines } from './unhealthy.ts';
 import { gapText, isLong } from './words/availability.ts';
+import { coveredLines } from './words/covered.ts';
 import { causeLines, differenceText } from './words/difference.ts';
 import { engineLimits } from './words/engines.ts';
 import { gradingText } from './words/maelstrom.ts';
@@ -44,6 +47,11 @@ export function resultText(result: Result, style: Style): string {
   return lines(
     texts[statusOf(result)](result, result.replay === undefined ? style : { ...style, isExplained: true }),
     statusOf(result) === 'failed' ? '' : replayLine(result, style),
+    ...(statusOf(result) === 'passed'
+      ? coveredLines(result).map((line, at) =>
+          indented(line, style, at > 0 ? style.palette.faint : undefined),
+        )
+      : []),
     ...(result.sweep.verdict === 'failed' ? [] : notCompared(result, style)),
     ...engineLimits(result.scenario).map((text) => indented(text, style, style.palette.faint)),
     ...(explored === undefined ? [] : [indented(exploredText(explored), style)]),
@@ -58,6 +66,10 @@ function passed(result: Result, style: Style): string {
     protocolsOf(result.scenario.machines).some(isMaelstromNode)
       ? indented(gradingText(result.sweep.outcomes), style)
       : unserved(result, style),
+    // A replay has no list of findings, and was asked to show this one.
+    ...(result.replay === undefined
+      ? []
+      : result.findings.map((finding) => findingText(result, finding, style))),
     cutShort(result, style),
   );
 }
@@ -81,15 +93,15 @@ function unserved({ sweep: { availability, outcomes } }: Result, style: Style): 
   return indented(`${typically}${gapText(medianGap)}`, style, style.palette.faint);
 }
 
-/** An expected failure is a success: what was found, and how. */
+/** An expected failure is a success of the scenario, but not of the system, so it has a sign of its own. */
 function found(result: Result, style: Style): string {
   const { palette } = style;
   const [first] = result.findings;
-  const sign = palette.good('✓');
+  const sign = palette.doubt('●');
   if (first === undefined) return `${sign} ${summary(result, style)}`;
   const [violation] = violationsOf(first);
-  const head = `${name(result, style)}  found in ${palette.strong(`seed ${first.outcome.seed}`)}: `;
-  const used = style.nameWidth + `found in seed ${first.outcome.seed}: `.length + 4;
+  const head = `${name(result, style)}  fails as expected in ${palette.strong(`seed ${first.outcome.seed}`)}: `;
+  const used = style.nameWidth + `fails as expected in seed ${first.outcome.seed}: `.length + 4;
   const text = violation === undefined ? 'it failed' : violationText(violation);
   return lines(
     `${sign} ${head}${wrapped(text, 2, used, style.columns)}`,
@@ -107,25 +119,31 @@ function failed(result: Result, style: Style): string {
     const reasons = sweep.reasons.map((reason) => indented(reasonText(reason), style, palette.bad));
     return lines(`${sign} ${summary(result, style)}`, ...reasons, ...advice(result, style));
   }
-  const blocks = findings.map((finding, index) => {
+  const shown = findings.filter((finding) => finding.cause === undefined || isNew(result.scenario, finding));
+  const blocks = shown.map((finding, index) => {
+    const { seed } = finding.outcome;
     const of = `of ${grouped(result.seedsAsked)}`;
     // The seeds of a range or a shard are not counted from 1.
-    const isCounted = Number.parseInt(finding.outcome.seed, 10) <= result.seedsAsked;
-    const all = result.seedsAsked === 1 ? '' : isCounted ? ` ${of}` : ` (one ${of})`;
-    const seed = `${palette.strong(`seed ${finding.outcome.seed}`)}${all}`;
-    return lines(
-      index === 0 ? `${sign} ${name(result, style)}  ${seed}` : `  also in ${seed}`,
-      ...violationsOf(finding).map((violation) => indented(violationText(violation), style, palette.bad)),
-      ...finding.outcome.reasons.map((reason) => indented(reasonText(reason), style, palette.doubt)),
-      ...counterexample(finding, style),
-      ...unhealthyLines(finding.outcome, style),
-      replayLine(result, style),
-      ...next('replay', finding.replay, style),
-      ...next('page', finding.page, style),
-      ...next('known', finding.known, style),
-    );
+    const all = result.seedsAsked === 1 ? '' : Number(seed) <= result.seedsAsked ? ` ${of}` : ` (one ${of})`;
+    const head = `${index === 0 ? '' : '\n'}${sign} ${name(result, style)}  ${palette.strong(`seed ${seed}`)}${all}`;
+    return lines(head, findingText(result, finding, style));
   });
   return lines(...blocks, ...others(result, style), ...formatReasons(result, style), cutShort(result, style));
+}
+
+/** What happened, how it came about, and how to see it again. */
+export function findingText(result: Result, finding: ReportedFinding, style: Style): string {
+  const { bad, doubt } = style.palette;
+  const paint = isNew(result.scenario, finding) ? bad : doubt;
+  return lines(
+    ...violationsOf(finding).map((violation) => indented(violationText(violation), style, paint)),
+    ...finding.outcome.reasons.map((reason) => indented(reasonText(reason), style, doubt)),
+    ...counterexample(finding, style),
+    ...unhealthyLines(finding.outcome, style),
+    statusOf(result) === 'failed' ? replayLine(result, style) : '',
+    ...next('replay', finding.replay, style),
+    ...next('page', finding.page, style),
+  );
 }
 
 function inconclusive(result: Result, style: Style): string {
@@ -138,7 +156,7 @@ function inconclusive(result: Result, style: Style): string {
       style,
     ),
     cutShort(result, style),
-    ...result.findings.flatMap(({ replay }) => next('replay', replay, style)),
+    ...result.findings.flatMap(({ replay, cause }) => (cause ? [] : next('replay', replay, style))),
     ...advice(result, style),
   );
 }
@@ -223,14 +241,16 @@ function summary(result: Result, style: Style): string {
   return `${name(result, style)}  ${cells.filter((cell) => cell !== '').join('   ')}`;
 }
 
-/** The share of the operations that succeeded, rounded down so that only everything is 100%. */
+/** The share of the operations that succeeded or were properly turned down, rounded down so that only everything is 100%. */
 function successText(outcomes: readonly Outcome[]): string {
-  let [ended, succeeded] = [0, 0];
+  let [ended, succeeded, turnedDown] = [0, 0, 0];
   for (const kind of outcomes.flatMap(({ exercised }) => Object.values(exercised?.kinds ?? {}))) {
     ended += kind.ended;
     succeeded += kind.succeeded;
+    turnedDown += kind.turnedDown ?? 0;
   }
-  return ended === 0 ? '' : `${Math.floor((100 * succeeded) / ended)}% succeeded`.padStart(14);
+  const share = Math.floor((100 * (succeeded + turnedDown)) / ended);
+  return ended === 0 ? '' : `${share}% ${turnedDown > 0 ? 'answered' : 'succeeded'}`.padStart(14);
 }
 
 const name = ({ sweep }: Result, style: Style): string =>
@@ -238,11 +258,11 @@ const name = ({ sweep }: Result, style: Style): string =>
 
 function counterexample(finding: ReportedFinding, style: Style): string[] {
   if (style.isExplained) return [explanationText(finding, style)];
-  const { counterexample, shrunk } = finding;
+  const { shrunk } = finding;
   const [shown] = violationsOf(finding);
   return [
     ...settingLines(finding, style),
-    ...(counterexample === undefined ? [] : counterexampleLines(counterexample, shown, style)),
+    counterexampleLines(finding, shown, style).join('\n'),
     ...(shrunk === undefined
       ? []
       : [...necessityLines(shrunk, style), style.palette.faint(shrunkLine(shrunk))]),
@@ -269,7 +289,8 @@ const advice = (result: Result, style: Style): string[] =>
 /** How many seeds failed by which check, if not all of them are shown. */
 function others({ sweep, findings }: Result, style: Style): string[] {
   const seeds = sweep.outcomes.filter(({ verdict }) => verdict === 'failed').map(({ seed }) => seed);
-  if (seeds.length <= findings.length) return [];
+  // With several findings, their list says how many seeds each has.
+  if (seeds.length <= 1 || findings.length > 1) return [];
   const parts = [...countViolations(sweep.outcomes)].map(([check, count]) => `${spoken(check)}×${count}`);
   const text = `${counted(seeds.length, 'seed')} failed (${parts.join(', ')}): ${formatSeeds(seeds)}`;
   return [indented(text, style, style.palette.faint)];
@@ -286,22 +307,19 @@ function cutShort({ stopped, sweep, seedsAsked }: Result, style: Style): string 
   return indented(text, style, style.palette.doubt);
 }
 
-function endText({ results, wallMs, isMerged }: Report, style: Style): string {
+function endText(report: Report, style: Style): string {
+  const { results, wallMs, isMerged } = report;
   const { palette } = style;
   if (results.every(({ replay }) => replay !== undefined)) return '';
   const { seeds, events } = totalsOf(results.flatMap(({ sweep }) => sweep.outcomes));
   const counts = new Map<string, number>();
   for (const result of results) {
-    const status = statusOf(result);
-    const word = isGood(status)
-      ? 'as expected'
-      : status === 'nondeterministic'
-        ? 'not deterministic'
-        : status;
+    const word = statusTexts[statusOf(result)];
     counts.set(word, (counts.get(word) ?? 0) + 1);
   }
   const paint = new Map([
-    ['as expected', palette.good],
+    ['passed', palette.good],
+    ['failed as expected', palette.doubt],
     ['inconclusive', palette.doubt],
     ['unsupported', palette.doubt],
   ]);
@@ -309,7 +327,7 @@ function endText({ results, wallMs, isMerged }: Report, style: Style): string {
   const rate = wallMs >= 1 ? `, ${compact((events * 1000) / wallMs)} events/s` : '';
   const figures = `${counted(seeds, 'seed')}, ${compact(events)} events in ${duration(wallMs)}${rate}`;
   const all = `\n${counted(results.length, 'scenario')}: ${parts.join(', ')}   ${palette.faint(figures)}`;
-  return isMerged ? lines(...overviewLines(results, style), all) : all;
+  return lines(...(isMerged ? overviewLines(results, style) : []), ...findingLines(report, style), all);
 }
 
 const lines = (...parts: readonly string[]): string => parts.filter((part) => part !== '').join('\n');

@@ -4,12 +4,13 @@ export type { Ratio } from '../protocols/host.ts';
 export type { OptionTable, OptionValues } from '../protocols/options.ts';
 export type { Protocol } from '../protocols/protocol.ts';
 export * from './check/index.ts';
-export type { CounterexampleStep, PacketEventType } from './explain/candidates.ts';
+export type { CounterexampleStep, PacketEventType, StatementRole } from './explain/candidates.ts';
 export {
   buildCounterexample,
   type Counterexample,
 } from './explain/counterexample.ts';
 export * from './explain/finding.ts';
+export type { Pattern } from './explain/patterns.ts';
 export * from './explain/point-of-no-return.ts';
 export { Choices } from './kernel/choices.ts';
 export { bodyDriver } from './run/drivers/test-body/body-driver.ts';

@@ -3,42 +3,70 @@
  * (https://docs.github.com/actions/reference/workflow-commands-for-github-actions), and a summary in Markdown.
  */
 
+import { absenceTexts, occurrenceText, standingText } from '../findings.ts';
+import { groupFailures, groupOf } from '../groups.ts';
 import { counted, duration } from '../numbers.ts';
-import { isGood, type Report, type Result, type Status, statusOf } from '../result.ts';
+import { requestTable } from '../requests.ts';
+import { isGood, type Report, type Result, type Status, statusOf, statusTexts } from '../result.ts';
 import type { Reporter } from '../style.ts';
 import { plainStyle } from '../style.ts';
-import { resultText } from '../text.ts';
+import { findingText, resultText } from '../text.ts';
+import { coveredLines } from '../words/covered.ts';
 import { mermaidDiagram } from './mermaid.ts';
 import { runsOf } from './runs.ts';
 
 export const githubReporter: Reporter = {
   name: 'github',
   about: 'annotations for GitHub Actions',
-  result: annotation,
-  end: () => '',
+  result: annotations,
+  end: (report) =>
+    absenceTexts(report)
+      .map((text) =>
+        annotation(
+          'notice',
+          { file: report.absent!.baseline, line: 1 },
+          'An accepted finding no longer occurs',
+          text,
+        ),
+      )
+      .join('\n'),
 };
 
-/** Nothing if the result is as expected. */
-function annotation(result: Result): string {
+const annotation = (
+  level: string,
+  { file, line }: NonNullable<Result['location']>,
+  title: string,
+  text: string,
+): string => `::${level} file=${property(file)},line=${line},title=${property(title)}::${data(text)}`;
+
+/** GitHub shows ten errors for each step, which one finding must not use up. */
+const linesMax = 3;
+
+/** One for each line of each finding, or else one for the scenario. Nothing for what is expected or accepted. */
+function annotations(result: Result): string {
   const status = statusOf(result);
-  if (isGood(status)) return '';
-  const { scenario } = result.sweep;
-  const { file, line } = result.location ?? { file: result.sweep.file, line: 1 };
-  const level = isUndecided(status) ? 'warning' : 'error';
-  const title = `${scenario}: ${titles[status]}`;
-  return `::${level} file=${property(file)},line=${line},title=${property(title)}::${data(resultText(result, plainStyle))}`;
+  const { sweep, scenario, location = { file: sweep.file, line: 1 } } = result;
+  const findings = result.findings.filter(
+    ({ cause, accepted }) => cause && !accepted && scenario.expect.verdict === 'passed',
+  );
+  const ofFindings = findings.flatMap((finding) => {
+    const { title, headline, state } = groupOf(result, finding);
+    const whole = `${sweep.scenario}, seed ${finding.outcome.seed}\n${findingText(result, finding, plainStyle)}`;
+    return (finding.locations ?? [location])
+      .slice(0, linesMax)
+      .map((place, at) =>
+        annotation(state === 'new' ? 'error' : 'warning', place, title, at === 0 ? whole : headline),
+      );
+  });
+  if (isGood(status) || (status === 'failed' && findings.length > 0)) return ofFindings.join('\n');
+  const title = `${sweep.scenario}: ${statusTexts[status]}`;
+  return [
+    annotation(isUndecided(status) ? 'warning' : 'error', location, title, resultText(result, plainStyle)),
+    ...ofFindings,
+  ].join('\n');
 }
 
 const isUndecided = (status: Status): boolean => status === 'inconclusive' || status === 'unsupported';
-
-const titles: Readonly<Record<Status, string>> = {
-  passed: 'passed',
-  found: 'failed as expected',
-  failed: 'failed',
-  inconclusive: 'inconclusive',
-  nondeterministic: 'not deterministic',
-  unsupported: 'unsupported',
-};
 
 const data = (text: string): string =>
   text.replaceAll('%', '%25').replaceAll('\r', '%0D').replaceAll('\n', '%0A');
@@ -59,8 +87,8 @@ function markdownText(report: Report): string {
   const rows = report.results.map((result) => {
     const { sweep, wallMs } = result;
     const status = statusOf(result);
-    const sign = isGood(status) ? '✅' : isUndecided(status) ? '❔' : '❌';
-    return `| ${sign} ${titles[status]} | ${cell(sweep.scenario)} | ${counted(sweep.outcomes.length, 'seed')} | ${duration(wallMs)} |`;
+    const sign = status === 'found' ? '🐞' : status === 'passed' ? '✅' : isUndecided(status) ? '❔' : '❌';
+    return `| ${sign} ${statusTexts[status]} | ${cell(sweep.scenario)} | ${counted(sweep.outcomes.length, 'seed')} | ${duration(wallMs)} |`;
   });
   return [
     `## skerry: ${counted(report.results.length, 'scenario')}, ${bad.length === 0 ? 'all as expected' : `${bad.length} not as expected`}`,
@@ -68,13 +96,37 @@ function markdownText(report: Report): string {
     '| result | scenario | seeds | time |',
     '|---|---|---|---|',
     ...rows,
+    ...findingsTable(report),
+    ...report.results
+      .filter((result) => statusOf(result) === 'passed')
+      .flatMap((result) =>
+        coveredLines(result).flatMap((line) => ['', cell(`${result.sweep.scenario}, ${line}`)]),
+      ),
     ...bad.slice(0, failuresMax).flatMap((result) => details(report, result)),
   ].join('\n');
 }
 
+function findingsTable(report: Report): string[] {
+  const rows = groupFailures(report.results).map((group) => {
+    const cells = [
+      standingText(group),
+      group.title,
+      group.reason ?? group.headline,
+      occurrenceText(group, true),
+    ];
+    return `| ${cells.map(cell).join(' | ')} |`;
+  });
+  return [
+    ...(rows.length === 0 ? [] : ['', '| | finding | details | where |', '|---|---|---|---|', ...rows]),
+    ...absenceTexts(report).flatMap((text) => ['', cell(text)]),
+  ];
+}
+
 function details(report: Report, result: Result): string[] {
   const [run] = runsOf({ ...report, results: [result] });
-  const diagram = run && mermaidDiagram(run);
+  const diagram = result.findings.some((finding) => requestTable(finding))
+    ? undefined
+    : run && mermaidDiagram(run);
   return [
     '',
     `### ${cell(result.sweep.scenario)}`,

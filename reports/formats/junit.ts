@@ -1,10 +1,12 @@
-/** JUnit XML, which most CI systems display: one test case for each scenario. */
+/** JUnit XML, which most CI systems display: one test case for each finding, and for each scenario without a new one. */
 
+import { groupOf } from '../groups.ts';
 import { printable } from '../printable.ts';
 import { isGood, type Report, type Result, statusOf } from '../result.ts';
 import type { Reporter } from '../style.ts';
 import { plainStyle } from '../style.ts';
-import { resultText } from '../text.ts';
+import { findingText, resultText } from '../text.ts';
+import { coveredLines } from '../words/covered.ts';
 
 export const junitReporter: Reporter = {
   name: 'junit',
@@ -14,34 +16,70 @@ export const junitReporter: Reporter = {
 
 /** Attributes and order as in https://github.com/jenkinsci/xunit-plugin, `junit-10.xsd`. */
 function junitXml({ results, wallMs }: Report): string {
-  const statuses = results.map(statusOf);
-  const failures = statuses.filter((status) => status === 'failed').length;
-  const errors = statuses.filter((status) => !isGood(status)).length - failures;
-  const counts = `tests="${results.length}" failures="${failures}" errors="${errors}" time="${seconds(wallMs)}"`;
+  const cases = results.flatMap(casesOf);
+  const count = (wanted: TestCase['element']) => cases.filter(({ element }) => element === wanted).length;
+  const counts = `tests="${cases.length}" failures="${count('failure')}" errors="${count('error')}" time="${seconds(wallMs)}"`;
   return [
     '<?xml version="1.0" encoding="UTF-8"?>',
     `<testsuites name="skerry" ${counts}>`,
     `  <testsuite name="skerry" ${counts}>`,
-    ...results.map(testCase),
+    ...cases.map(caseXml),
     '  </testsuite>',
     '</testsuites>',
   ].join('\n');
 }
 
-function testCase(result: Result): string {
+interface TestCase {
+  readonly result: Result;
+  readonly name: string;
+  /** Warnings and accepted findings are `skipped`. A test without an element, or with output, has passed. */
+  readonly element: 'failure' | 'error' | 'skipped' | 'system-out' | undefined;
+  readonly message?: string;
+  readonly text: string;
+}
+
+function casesOf(result: Result): TestCase[] {
+  const [status, { scenario: name }] = [statusOf(result), result.sweep];
+  const findings = result.findings.filter(
+    ({ cause }) => cause && result.scenario.expect.verdict === 'passed',
+  );
+  const cases = findings.map((finding): TestCase => {
+    const { title, state, headline, reason } = groupOf(result, finding);
+    return {
+      result,
+      name: `${name}: ${title}`,
+      element: state === 'new' ? 'failure' : 'skipped',
+      message: reason === undefined ? headline : `accepted: ${reason}`,
+      text: `seed ${finding.outcome.seed}\n${findingText(result, finding, plainStyle)}`,
+    };
+  });
+  if (status === 'failed' && cases.some(({ element }) => element === 'failure')) return cases;
+  const text = resultText(result, plainStyle);
+  if (isGood(status)) {
+    const isTelling = status === 'found' || coveredLines(result).length > 0;
+    return [{ result, name, element: isTelling ? 'system-out' : undefined, text }, ...cases];
+  }
+  const [first = '', second = first] = text.split('\n');
+  return [
+    { result, name, element: status === 'failed' ? 'failure' : 'error', message: second.trim(), text },
+    ...cases,
+  ];
+}
+
+function caseXml(
+  { result, name, element, message, text }: TestCase,
+  at: number,
+  all: readonly TestCase[],
+): string {
   const { scenario } = result.sweep;
   const folder = scenario.includes('/') ? scenario.slice(0, scenario.lastIndexOf('/')) : 'skerry';
-  const head = `    <testcase classname="${escaped(folder)}" name="${escaped(scenario)}" time="${seconds(result.wallMs)}"`;
-  const status = statusOf(result);
-  if (isGood(status)) return `${head}/>`;
-  const text = resultText(result, plainStyle);
-  const [first = '', second = first] = text.split('\n');
-  const element = status === 'failed' ? 'failure' : 'error';
-  return [
-    `${head}>`,
-    `      <${element} message="${escaped(second.trim())}" type="${status}">${escaped(text)}</${element}>`,
-    '    </testcase>',
-  ].join('\n');
+  const time = seconds(all[at - 1]?.result === result ? 0 : result.wallMs);
+  const head = `    <testcase classname="${escaped(folder)}" name="${escaped(name)}" time="${time}"`;
+  if (element === undefined) return `${head}/>`;
+  const attributes = message === undefined ? '' : ` message="${escaped(message)}" type="${statusOf(result)}"`;
+  return [`${head}>`, `      <${element}${attributes}>${escaped(text)}</${element}>`, '    </testcase>'].join(
+    '\n',
+  );
 }
 
 const seconds = (ms: number): string => (ms / 1000).toFixed(3);

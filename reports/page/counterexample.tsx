@@ -1,5 +1,6 @@
 /** The first screen: the guarantee, what happened instead, the counterexample, and how to repeat it. */
 import { violationText } from '../counterexample.ts';
+import { requestTable } from '../requests.ts';
 import { spoken } from '../style.ts';
 import { faultName } from '../words/faults.ts';
 import { plainViolation } from '../words/plain.ts';
@@ -7,6 +8,7 @@ import { reasonText } from '../words/reasons.ts';
 import { Board } from './board.tsx';
 import type { PageRun } from './data.ts';
 import { PointOfNoReturnView } from './point-of-no-return.tsx';
+import { RequestsView } from './requests.tsx';
 import { CommandLine, capitalized, Named } from './text.tsx';
 
 export function CounterexampleView({
@@ -20,23 +22,28 @@ export function CounterexampleView({
   readonly onTry: ((fault: number) => void) | undefined;
 }) {
   const hosts = run.run?.hosts.map(({ host }) => host) ?? [];
+  const table = requestTable(run);
   return (
     <>
       <Verdict {...{ run, hosts }} />
-      <section aria-label="The run">
-        <h2>{run.verdict === 'failed' ? 'Counterexample' : 'What happened'}</h2>
-        <p class="faint">
-          {run.shrunk !== undefined && 'This is the smallest run found that violates the guarantee. '}
-          Time runs downwards. Every column is a machine: clients on the left, servers on the right.
-        </p>
-        {run.settings !== undefined && (
+      {table !== undefined ? (
+        <RequestsView table={table} />
+      ) : (
+        <section aria-label="The run">
+          <h2>{run.verdict === 'failed' ? 'Counterexample' : 'What happened'}</h2>
           <p class="faint">
-            This seed changes settings of the scenario:{' '}
-            {run.settings.map(({ path, value }) => `${path} ${value}`).join(', ')}.
+            {run.shrunk !== undefined && 'This is the smallest run found that violates the guarantee. '}
+            Time runs downwards. Every column is a machine: clients on the left, servers on the right.
           </p>
-        )}
-        <Board run={run} onOpen={onOpen} />
-      </section>
+          {run.settings !== undefined && (
+            <p class="faint">
+              This seed changes settings of the scenario:{' '}
+              {run.settings.map(({ path, value }) => `${path} ${value}`).join(', ')}.
+            </p>
+          )}
+          <Board run={run} onOpen={onOpen} />
+        </section>
+      )}
       <Needs run={run} onTry={onTry} />
       {(run.run?.scenario.about ?? '') !== '' && (
         <section aria-label="The scenario">
@@ -72,6 +79,14 @@ function Verdict({ run, hosts }: { readonly run: PageRun; readonly hosts: readon
         ))}
         <p>{run.system}</p>
       </section>
+    );
+  }
+  if (violation.cause?.kind !== undefined) {
+    return (
+      <h1 class="headline">
+        <span class="sign">{violation.cause.severity === 'warning' ? '!' : '✕'}</span>{' '}
+        {violationText(violation)}
+      </h1>
     );
   }
   const guarantee = run.counterexample?.guarantee;

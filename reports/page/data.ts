@@ -2,6 +2,7 @@
 
 import type { Outcome, RunReason, SweepReason, Violation } from '../../sim/index.ts';
 import type { CheckReport } from '../check.ts';
+import type { FailureGroup } from '../groups.ts';
 import type { JsonFinding, JsonSweep } from '../json.ts';
 import type { Status } from '../result.ts';
 import type { TimedAction } from './cluster/actions.ts';
@@ -45,12 +46,14 @@ export interface PageSweep extends JsonSweep {
   readonly status: Status;
   /** What the comparison with serial runs has left out, a line for each reason. */
   readonly notCompared: readonly string[];
+  /** What a pass has covered, and what it has not. */
+  readonly covered: readonly string[];
+  /** Each with its place in `PageData.runs`. */
+  readonly findings: readonly (FailureGroup & { readonly run: number })[];
   /** What to do about an unexpected result. */
   readonly advice: readonly string[];
   /** The first seeds, and those that the page explains. */
   readonly outcomes: readonly PageOutcome[];
-  /** By the check that was violated first. */
-  readonly violations: readonly { readonly check: string; readonly seeds: number }[];
   /** In milliseconds of real time. */
   readonly pace: { readonly median: number; readonly slowest: readonly Pick<Outcome, 'seed' | 'wallMs'>[] };
 }

@@ -161,8 +161,10 @@ function placesOf(order: readonly Operation[], startOf: (operation: Operation) =
   });
 }
 
-function actionOf({ f, key, value, output, type }: Operation): string {
-  const asked = `${f}${key === undefined ? '' : ` ${JSON.stringify(key)}`}${value === undefined ? '' : ` ${short(value, 40)}`}`;
+function actionOf({ title, f, key, value, output, type }: Operation): string {
+  const asked =
+    title ??
+    `${f}${key === undefined ? '' : ` ${JSON.stringify(key)}`}${value === undefined ? '' : ` ${short(value, 40)}`}`;
   if (type === 'fail') return `${asked}: refused`;
   if (type === 'info') return `${asked}: outcome unknown`;
   return output === undefined ? asked : `${asked} → ${short(output, 40)}`;

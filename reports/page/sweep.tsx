@@ -1,4 +1,5 @@
-/** The overview of a sweep: every seed, the failures by check, and coverage points that were never reached. */
+/** The overview of a sweep: every seed, the findings, and coverage points that were never reached. */
+import { occurrenceText, standingText } from '../findings.ts';
 import { counted, duration, grouped, percent, virtual } from '../numbers.ts';
 import { isGood, type Status } from '../result.ts';
 import { spoken } from '../style.ts';
@@ -12,7 +13,7 @@ const slowFactor = 5;
 
 const statusTexts: Readonly<Record<Status, string>> = {
   passed: '✓ passed',
-  found: '✓ the expected failure was found',
+  found: '● fails as expected',
   failed: '✕ not as expected',
   inconclusive: '? inconclusive',
   nondeterministic: '! not deterministic',
@@ -44,7 +45,7 @@ export function SweepView({ sweeps }: { readonly sweeps: readonly PageSweep[] })
 }
 
 function Sweep({ sweep }: { readonly sweep: PageSweep }) {
-  const { scenario, status, seeds, outcomes, violations, reasons, medians, sometimes, advice } = sweep;
+  const { scenario, status, seeds, outcomes, findings, reasons, medians, sometimes, advice } = sweep;
   return (
     <section class={`sweep ${status}`} aria-label={scenario}>
       <h2>
@@ -56,6 +57,24 @@ function Sweep({ sweep }: { readonly sweep: PageSweep }) {
         ))}
       </ol>
       {seeds > outcomes.length && <p class="faint">and {counted(seeds - outcomes.length, 'more seed')}</p>}
+      {findings.length > 0 && (
+        <ul>
+          {findings.map((finding) => (
+            <li key={finding.run}>
+              <b>{standingText(finding)}</b>:{' '}
+              {finding.state === 'accepted' ? (
+                `${finding.title} (${finding.reason})`
+              ) : (
+                <a href={writeRoute({ run: finding.run + 1, view: 'counterexample' })}>{finding.title}</a>
+              )}{' '}
+              <span class="faint">{occurrenceText(finding)}</span>
+            </li>
+          ))}
+        </ul>
+      )}
+      {sweep.covered.map((line) => (
+        <p key={line}>{line}</p>
+      ))}
       {sweep.notCompared.length > 0 && (
         <>
           <p class="faint">Not compared with serial runs:</p>
@@ -65,26 +84,6 @@ function Sweep({ sweep }: { readonly sweep: PageSweep }) {
             ))}
           </ul>
         </>
-      )}
-      {violations.length > 0 && (
-        <ul>
-          {violations.map(({ check, seeds: violating }) => {
-            const shown = outcomes.find((outcome) => outcome.check === check && outcome.run !== undefined);
-            return (
-              <li key={check}>
-                <b>{spoken(check)}</b> was violated in {counted(violating, 'seed')}
-                {shown?.run !== undefined && (
-                  <>
-                    :{' '}
-                    <a href={writeRoute({ run: shown.run + 1, view: 'counterexample' })}>
-                      the counterexample of seed {shown.seed}
-                    </a>
-                  </>
-                )}
-              </li>
-            );
-          })}
-        </ul>
       )}
       {reasons.map(({ message }) => (
         <p key={message} class="reason">

@@ -35,6 +35,10 @@ export function reasonText(reason: RunReason | SweepReason): string {
       return idleFaultText(reason.fault);
     case 'no-seeds':
       return 'no seed was run';
+    case 'interrupted':
+      return 'the sweep did not finish';
+    case 'never-collided':
+      return 'no two requests that change something ever overlapped, so no race could show';
     case 'missing-shards': {
       const { shards, of } = reason;
       const named = shards.slice(0, 8).map((shard) => `${shard}/${of}`);

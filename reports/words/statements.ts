@@ -8,19 +8,24 @@ const cut = (text: string): string => (text.length > lengthMax ? `${text.slice(0
 
 /** `update stock set n = $1 [4] → UPDATE 1  (api.ts:12)`. */
 export function statementText(statement: TraceEventOf<'statement'>): string {
-  const { stage, text, parameters, result, overlapsFromUs, where } = statement;
-  const values = parameters === undefined ? '' : ` [${cut(parameters.join(', '))}]`;
-  const isObvious = result === undefined || result.toLowerCase() === text.toLowerCase().replace(/\s*;$/, '');
-  const outcome = stage === 'wait' ? ` … ${waitingText(statement)}` : isObvious ? '' : ` → ${cut(result)}`;
-  const overlap = overlapsFromUs === undefined ? '' : `, running since ${moment(overlapsFromUs)}`;
-  return `${cut(text)}${values}${outcome}${overlap}${where === undefined ? '' : `  (${where})`}`;
+  const { where } = statement;
+  return (
+    `${queryText(statement)} ${outcomeText(statement)}`.trimEnd() +
+    (where === undefined ? '' : `  (${where})`)
+  );
 }
 
-function waitingText({ unanswered, host, connection }: TraceEventOf<'statement'>): string {
-  if (unanswered === undefined) return 'waits';
-  const place = connection === undefined ? `a new connection to ${host}` : `${host}#${connection}`;
-  const cause = unanswered.isForgotten ? `, which ${host} has forgotten; set a keep-alive or a time-out` : '';
-  return `has waited since ${moment(unanswered.sinceUs)} for a reply on ${place}${cause}`;
+export const queryText = ({ text, parameters }: TraceEventOf<'statement'>): string =>
+  parameters === undefined ? cut(text) : `${cut(text)} [${cut(parameters.join(', '))}]`;
+
+/** `→ UPDATE 1`, `… waits`. Empty if the result only repeats the statement. */
+export function outcomeText(statement: TraceEventOf<'statement'>): string {
+  const { stage, text, result, overlapsFromUs, unanswered, host } = statement;
+  if (unanswered !== undefined)
+    return `… never returns${unanswered.isForgotten ? `: ${host} has forgotten the connection` : ''}`;
+  if (stage === 'wait') return '… waits';
+  if (result === undefined || result.toLowerCase() === text.toLowerCase().replace(/\s*;$/, '')) return '';
+  return `→ ${cut(result)}${overlapsFromUs === undefined ? '' : `, running since ${moment(overlapsFromUs)}`}`;
 }
 
 /** Longer statements were probably generated. */
@@ -29,8 +34,14 @@ const name = '"?\\w+"?';
 const column = `(?:${name}\\.){0,2}${name}(?: as "?[\\w.]+"?)?`;
 const columnList = new RegExp(`\\b(select|returning) ${column}(?:, ?${column}){3,}(?=;|$| from\\b)`, 'gi');
 
-/** Without what makes the SQL of an ORM long: lists of columns, quotes, and the usual schema. Long results are cut. */
-export function briefly(statement: TraceEventOf<'statement'>): TraceEventOf<'statement'> {
+/**
+ * Without what makes the SQL of an ORM long: lists of columns, quotes, and the usual schema. Long results are cut.
+ * @param writes the columns that these statements name are the last to be cut
+ */
+export function briefly(
+  statement: TraceEventOf<'statement'>,
+  writes: readonly { readonly text: string }[] = [],
+): TraceEventOf<'statement'> {
   const { text, result } = statement;
   const isSql = /^(select|insert|update|delete|with) /i.test(text);
   const short = text.length > briefMax ? text.replace(columnList, '$1 …') : text;
@@ -39,8 +50,19 @@ export function briefly(statement: TraceEventOf<'statement'>): TraceEventOf<'sta
   return {
     ...statement,
     ...(isSql && { text: unquoted }),
-    ...(isLong && { result: `${result.slice(0, briefMax)}…` }),
+    ...(isLong && { result: briefResult(result, writes) }),
   };
+}
+
+function briefResult(result: string, writes: readonly { readonly text: string }[]): string {
+  const words = writes.flatMap(({ text }) => text.replace(/\breturning\b.*/i, '').match(/\w+/g) ?? []);
+  // ORMs put the name of the table before that of the column.
+  const isNamed = (field: string) => words.some((word) => field === word || field.endsWith(`_${word}`));
+  const kept = result.replace(/, (\w+): (?:(?!, \w+: |\)(?: |$)).)*/g, (whole, field) =>
+    words.length === 0 || isNamed(field) ? whole : ', …',
+  );
+  const short = kept.replace(/(, …)+/g, ', …');
+  return short.length > briefMax ? `${short.slice(0, briefMax)}…` : short;
 }
 
 /** `db#3`: the machine that has carried out a statement, and the number of the connection if there is one. */
@@ -48,7 +70,7 @@ export const placeText = ({ host, connection }: TraceEventOf<'statement'>): stri
   connection === undefined ? host : `${host}#${connection}`;
 
 /** `c2's "book"`, or `POST /hooks` for a request that is no named operation. Undefined for background work. */
-export function requestText({ request, task }: TraceEventOf<'statement'>): string | undefined {
+function requestText({ request, task }: TraceEventOf<'statement'>): string | undefined {
   if (request !== undefined) return `${request.client}'s "${request.name}"`;
   return task.name === 'background' ? undefined : task.name;
 }

@@ -13,6 +13,8 @@ export type Evidence =
   | GoodputEvidence
   | LinearizabilityEvidence
   | SerialEvidence
+  | HangEvidence
+  | LeakEvidence
   | Anomaly
   | ReadsEvidence
   | ElementEvidence
@@ -76,6 +78,71 @@ export interface SerialEvidence {
   readonly field: readonly string[];
   /** How many orders were tried. All others begin like one of them. */
   readonly orders: number;
+  /** The `call` of each operation to blame, the likeliest first, and (below) those of their accesses that conflict. */
+  readonly culprits: readonly number[];
+  readonly conflicts: readonly Conflict[];
+  /** Whether the wrong answer is about another machine than those on which these accesses were made. */
+  readonly spansMachines: boolean;
+  /** The first few parts of the wrong answer that differ. Empty if it is another kind of answer altogether. */
+  readonly differences: readonly DifferingPart[];
+}
+
+/** A value, or an element of a list. One side is undefined if it lacks that part. */
+export interface DifferingPart {
+  readonly field: readonly string[];
+  readonly observed?: unknown;
+  readonly serial?: unknown;
+}
+
+/** An access of an operation that has a part in a violation. */
+export interface Conflict {
+  /** The id of the operation. */
+  readonly operation: string;
+  readonly atUs: number;
+  readonly reads: readonly string[];
+  readonly writes: readonly string[];
+  /**
+   * - `stale read`, `change`, `stale write`: one operation reads, another changes that, and the first acts on what it has read.
+   * - `early write`: others can see it before the commit that it belongs to.
+   * - `write`: it changes something that another operation uses at the same time.
+   * - `committed`: it has taken effect, although its operation was cut off or repeated.
+   */
+  readonly role: 'stale read' | 'change' | 'stale write' | 'early write' | 'write' | 'committed';
+}
+
+/** The evidence of `requests-answered`: the wait that most likely has caused all others. */
+export interface HangEvidence {
+  readonly type: 'hang';
+  /**
+   * `half-open`: a reply on a connection that the peer has forgotten. `pool`: a free connection. `program`: nothing outside its own
+   * process.
+   */
+  readonly waitsFor: 'lock' | 'half-open' | 'reply' | 'pool' | 'program';
+  /** The machine of the program that waits, and (below) the one that should answer. */
+  readonly host: string;
+  readonly peer?: string;
+  readonly request: Pick<Holder, 'route' | 'operation'>;
+  readonly connection?: number;
+  /** Who has the lock, or the connections of the pool. */
+  readonly holders: readonly Holder[];
+}
+
+export interface Holder {
+  /** Such as `POST /orders/{order}`, or `background`; and (below) the id of its operation. */
+  readonly route: string;
+  readonly operation?: string | undefined;
+  readonly connection: number;
+  readonly hasAnswered: boolean;
+  /** Its program has lost the connection, and the server has not noticed. */
+  readonly isAbandoned: boolean;
+}
+
+/** The evidence of `connections-returned`: the first request that has kept a connection. */
+export interface LeakEvidence {
+  readonly type: 'leak';
+  readonly request: string;
+  readonly operation: string;
+  readonly isInTransaction: boolean;
 }
 
 export interface SerialRow {

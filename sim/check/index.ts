@@ -15,10 +15,27 @@ export {
   type ServiceByPeriod,
   type ServiceLevel,
 } from './availability.ts';
+export {
+  bySeverity,
+  type Cause,
+  type FaultClass,
+  faultClasses,
+  isSameCause,
+  mayShow,
+  type Severity,
+} from './cause.ts';
 export type { Checker, CheckerOption } from './checker.ts';
 export { checkers } from './checkers.ts';
 export { siblingsKept } from './consistency/siblings.ts';
-export type { SerialEvidence, SerialRow } from './evidence.ts';
+export type {
+  Conflict,
+  DifferingPart,
+  HangEvidence,
+  Holder,
+  LeakEvidence,
+  SerialEvidence,
+  SerialRow,
+} from './evidence.ts';
 export { formatFinding } from './formats/findings.ts';
 export { readHistory } from './formats/read.ts';
 export { operationLine } from './formats/write.ts';
@@ -117,13 +134,15 @@ export {
   isRefusal,
   isUnknown,
   type OperationTraits,
+  overlaps,
   wasCrashed,
   withSources,
 } from './serial/calls.ts';
 export type { SerialAnswer } from './serial/comparison.ts';
-export { changedBy, hasCycle, intersect, readBy } from './serial/conflicts.ts';
+export { changedBy, hasCycle, intersect, kindOfData, readBy } from './serial/conflicts.ts';
 export type { RunSerially, SerialVariant } from './serial/experiments.ts';
 export { serialEquivalenceCheck } from './serial/explain.ts';
+export { mayHaveHarmlessRace } from './serial/harmless.ts';
 export type { CutOuts, Excerpt } from './serial/long-runs.ts';
 export type { Omission } from './serial/omissions.ts';
 export { sequenceShift } from './serial/roles.ts';

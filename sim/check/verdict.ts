@@ -2,6 +2,7 @@
  * What a checker can say: passed, failed or inconclusive. A check that ran out of its budget, or had nothing to judge,
  * has not passed.
  */
+import type { Cause } from './cause.ts';
 import type { Evidence, ShownState } from './evidence.ts';
 import type { Operation } from './history.ts';
 
@@ -48,6 +49,8 @@ export interface Violation {
   readonly explanation?: readonly string[];
   /** Facts beyond `about`, in a shape of their own for each kind of checker. */
   readonly evidence?: Evidence;
+  /** Which bug it shows. A run fills this in, unless the check has. */
+  readonly cause?: Cause;
 }
 
 /** The check had something to judge, and found no violation. */

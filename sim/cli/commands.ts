@@ -19,7 +19,7 @@ export const commands: CommandTable = {
     load: async () => (await import('./replay.ts')).replay,
   },
   keep: {
-    about: 'Keep a failure as a regression test',
+    about: 'Keep a failure as a regression test, or accept it',
     load: async () => (await import('./keep.ts')).keep,
   },
   check: {

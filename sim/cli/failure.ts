@@ -2,18 +2,34 @@
 
 import { existsSync } from 'node:fs';
 import { notShrunkLines, type Replay } from '../../reports/index.ts';
-import { buildFinding, type Finding, type Nondeterminism, type Outcome, type Shrunk } from '../index.ts';
+import {
+  buildFinding,
+  type Finding,
+  type Nondeterminism,
+  type Outcome,
+  type Shrunk,
+  type SweepReason,
+  type Violation,
+} from '../index.ts';
 import { version } from '../installation.ts';
-import { type Failure, FailureFileError, type KeptShrunk, OnlyInTestError } from '../load/failure-file.ts';
+import {
+  type Failure,
+  FailureFileError,
+  type KeptShrunk,
+  OnlyInTestError,
+  readFailure,
+} from '../load/failure-file.ts';
 import { expectsFailure, type Loaded, loadFailure, loadScenario } from '../load/load.ts';
 import { ModuleError } from '../loader/module-error.ts';
-import { findFailingSeed, runFully, shrinkFailure } from '../runner/engine.ts';
+import { causeOf, focusedOn } from '../run/causes.ts';
+import { findFailingSeed, runFully, shrinkFailure, sweep } from '../runner/engine.ts';
 import { shellWord } from '../runner/shell.ts';
 import type { JobRunner } from '../runner/worker-pool.ts';
 import { runsProcesses } from '../scenario/machines/spec.ts';
+import { hasOnlyWarnings } from '../search/sweep.ts';
+import { hasTimings } from '../search/timings.ts';
 import { blamed } from './blame.ts';
 import type { CommandContext } from './command.ts';
-import { failingRun } from './regressions.ts';
 import { type ShrinkCost, shrinkingLine } from './shrinking.ts';
 import { oneScenario } from './targets.ts';
 import { badScenarios, UsageError } from './usage-error.ts';
@@ -27,6 +43,8 @@ export interface NamedRun {
   readonly words: string;
   /** What the failure file has recorded, if one was named. */
   readonly failure?: Failure;
+  /** Whether the command has asked for this very seed. */
+  readonly hasSeed?: boolean;
 }
 
 /**
@@ -54,7 +72,25 @@ export async function loadSubject(
     );
   }
   const words = [target, '--seed', seed, ...set.flatMap((value) => ['--set', value])];
-  return { loaded, seed, words: words.map(shellWord).join(' ') };
+  return { loaded, seed, hasSeed: given.seed !== undefined, words: words.map(shellWord).join(' ') };
+}
+
+/** A failure file stands for its shrunk run, unless only its original run still fails. Any other scenario is returned as it is. */
+export async function failingRun(loaded: Loaded): Promise<Loaded> {
+  // A program that cannot even start is reported by whoever sweeps it.
+  const run = (source: Loaded) => runFully(source, source.scenario.seeds[0]!).catch(() => undefined);
+  const { original, file } = loaded;
+  if (original === undefined || (await run(loaded))?.verdict === 'failed') return loaded;
+  const outcome = await run(original);
+  return outcome?.verdict === 'failed' && !showsOtherBug(outcome, await readFailure(file))
+    ? original
+    : loaded;
+}
+
+/** Whether a run fails, but only because of bugs that are known to differ from the recorded one. */
+function showsOtherBug({ violations }: Outcome, { violations: [recorded] }: Failure): boolean {
+  const isOther = (violation: Violation) => causeOf(violation).name !== recorded?.cause?.name;
+  return recorded?.cause?.kind !== undefined && violations.length > 0 && violations.every(isOther);
 }
 
 export function asUsageError(error: unknown): never {
@@ -127,13 +163,17 @@ export interface Reproduction {
   readonly isNewlyShrunk: boolean;
   /** The runs of a failure file, then and now. */
   readonly recorded?: Replay['recorded'];
+  /** The search through the other timings of the shrunk run, if it was needed. */
+  readonly timings?: Replay['timings'];
+  /** Why that search shows nothing. */
+  readonly doubts?: readonly SweepReason[];
   /** Runs that differ from the recorded ones although nothing has changed. */
   readonly nondeterministic: readonly Nondeterminism[];
 }
 
 /**
  * Repeats a run. For a failure file it repeats both the original and the shrunk run, because a change that does not fix
- * the bug can make either of them miss it.
+ * the bug can make either of them miss it. If both pass, it tries the other timings of the shrunk run.
  */
 export async function reproduce(
   subject: NamedRun,
@@ -142,25 +182,71 @@ export async function reproduce(
 ): Promise<Reproduction> {
   const { loaded, seed, failure } = subject;
   const { checks } = loaded.catalogue;
-  const original = await runOnce(loaded, seed, options);
+  const original = focusedOn(await runOnce(loaded, seed, options), failure?.violations[0]);
   const kept = failure?.shrunk;
   const small = kept && { ...loaded, scenario: kept.scenario };
-  const again = kept && small && (await runOnce(small, kept.seed, options));
+  const again = kept && small && focusedOn(await runOnce(small, kept.seed, options), kept.violations[0]);
   const stored = kept && again && withOutcome(kept, again);
   const check = failure?.violations[0]?.check;
+  // A warning is what was recorded, or else what a fix may leave.
+  const warnings = failure?.violations[0]?.cause?.severity === 'warning' ? 'fail' : loaded.scenario.warnings;
+  const verdictOf = (outcome: Outcome) =>
+    outcome.verdict === 'failed' && hasOnlyWarnings({ ...loaded.scenario, warnings }, outcome)
+      ? 'passed'
+      : outcome.verdict;
+  const hasOtherBug = kept !== undefined && showsOtherBug(original, failure!);
+  const verdict = hasOtherBug ? 'passed' : verdictOf(original);
   const facts = {
     ...(check !== undefined && {
-      recorded: { check, original: original.verdict, ...(again && { shrunk: again.verdict }) },
+      recorded: {
+        check,
+        original: verdict,
+        ...(again && { shrunk: verdictOf(again) }),
+        ...(hasOtherBug && { hasOtherBug }),
+      },
     }),
     nondeterministic: differences(subject, original, again),
   };
-  if (original.verdict !== 'failed' && small && again && again.verdict !== 'passed') {
+  if (verdict !== 'failed' && small && again && verdictOf(again) !== 'passed') {
     const finding = buildFinding(small.scenario, again, checks, stored);
     return { ...facts, outcome: again, loaded: small, finding, isNewlyShrunk: false };
   }
+  const test = small ?? loaded;
+  if (verdict === 'passed' && hasTimings(test.scenario) && !subject.hasSeed) {
+    const { pool, watchdogMs } = options;
+    const search = {
+      pool,
+      watchdogMs,
+      signal: context.signal,
+      seeds: [kept?.seed ?? seed],
+      triesTimings: true,
+      runsOnce: true,
+    };
+    const { outcomes, reasons } = await sweep({ ...test, scenario: { ...test.scenario, warnings } }, search);
+    const failing = outcomes.find((outcome) => verdictOf(outcome) === 'failed');
+    const [source, outcome] = failing
+      ? [test, await runOnce(test, failing.seed, options)]
+      : hasOtherBug
+        ? [test, again!]
+        : [loaded, original];
+    const doubts = context.signal.aborted ? [{ type: 'interrupted' } as const] : reasons;
+    const timings = {
+      tried: outcomes.length - 1,
+      verdict: failing ? 'failed' : doubts.length > 0 ? 'inconclusive' : 'passed',
+    } as const;
+    return {
+      ...facts,
+      timings,
+      doubts,
+      outcome,
+      loaded: source,
+      finding: buildFinding(source.scenario, outcome, checks),
+      isNewlyShrunk: false,
+    };
+  }
   const isWanted = options.shrunk === 'new' || (options.shrunk === 'any' && stored === undefined);
   const isPossible = original.verdict === 'failed' && original.record !== undefined && !loaded.isRealTime;
-  const fresh = isWanted && isPossible ? await shrinkVisibly(loaded, seed, options, context) : undefined;
+  const fresh = isWanted && isPossible ? await shrinkVisibly(loaded, original, options, context) : undefined;
   const shrunk = fresh ?? (options.shrunk === 'none' ? undefined : stored);
   const finding = buildFinding(loaded.scenario, original, checks, shrunk);
   return { ...facts, outcome: original, loaded, finding, isNewlyShrunk: fresh !== undefined };
@@ -203,7 +289,7 @@ function differences({ failure, loaded }: NamedRun, original: Outcome, shrunk?: 
 
 async function shrinkVisibly(
   loaded: Loaded,
-  seed: string,
+  { seed, violations: [focus] }: Outcome,
   { budget, pool }: ReproduceOptions,
   { terminal, signal }: CommandContext,
 ): Promise<Shrunk | undefined> {
@@ -213,7 +299,7 @@ async function shrinkVisibly(
     return undefined;
   }
   const line = shrinkingLine(terminal, loaded.name, seed);
-  const result = await shrinkFailure(loaded, seed, { budget, pool, onProgress: line.show, signal })
+  const result = await shrinkFailure(loaded, seed, { focus, budget, pool, onProgress: line.show, signal })
     .catch((error) => {
       throw blamed(error, loaded);
     })

@@ -1,19 +1,25 @@
-/** `skerry keep`: turns a failure into a regression test. */
+/** `skerry keep`: turns a failure into a regression test, or accepts findings. */
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { formatTitle, kindOfSmallest } from '../../reports/index.ts';
-import { asRegression } from '../index.ts';
-import { saveScenario } from '../load/save.ts';
+import { causeText, counted, type Result, statusOf } from '../../reports/index.ts';
+import { asRegression, type Scenario, type Violation } from '../index.ts';
+import { Baseline } from '../load/baseline.ts';
+import { isFailureFile } from '../load/failure-file.ts';
+import { saveRegression } from '../load/save.ts';
+import { near } from '../loader/module-error.ts';
+import { causeOf } from '../run/causes.ts';
+import { identify } from '../runner/triage.ts';
 import { withWorkerPool } from '../runner/worker-pool.ts';
-import { systemName } from '../scenario/machines/spec.ts';
-import { quoted, shellWord } from './arguments.ts';
+import { jobCount, quoted, seedChoice, shellWord } from './arguments.ts';
 import type { Command, CommandContext, ParsedArgs } from './command.ts';
 import { type ExitCode, exitCodes } from './exit.ts';
 import { loadSubject, reproduce } from './failure.ts';
-import { Regressions, regressionFolder } from './regressions.ts';
+import { mergeReports } from './merge.ts';
 import { checkSeed } from './seed.ts';
-import { shrinkBudget } from './shrinking.ts';
+import { shrinkBudget, shrinkEventsDefault } from './shrinking.ts';
+import { type CommandPlan, sweeps } from './sweeps.ts';
+import { loadScenarios } from './targets.ts';
 import { fileTrouble, UsageError } from './usage-error.ts';
 
 const shrinkEvents = 10_000_000;
@@ -21,17 +27,57 @@ const shrinkEvents = 10_000_000;
 export const keep: Command = {
   name: 'keep',
   takes: '<failure.json | scenario --seed S> [name]',
-  options: { seed: { value: 'S', about: 'With a scenario: the seed that fails', example: '17' } },
+  options: {
+    seed: { value: 'S', about: 'With a scenario: the seed that fails', example: '17' },
+    accept: {
+      value: 'REASON',
+      about:
+        'Instead of writing a test, add the finding to skerry-baseline.yaml. With scenarios or JSON reports: all their findings',
+      example: '"see ticket 212"',
+    },
+  },
   examples: [
     ['skerry keep .skerry/failures/raft-partition-17.json lost-vote', 'writes regressions/lost-vote.yaml'],
+    [
+      'skerry keep .skerry/failures/shop-3.json --accept "likes may be off by one"',
+      'this finding no longer fails a sweep',
+    ],
+    ['skerry keep shop.yaml --accept "found before we used skerry"', 'only new findings fail from now on'],
   ],
-  details: `Shrinks the failure unless that was done before, and writes it as a scenario that you can read and edit: to \
-scenarios/regressions, or to regressions if there is no folder called scenarios. It fails until the bug is fixed, and until \
-then reports call failures of the same kind known.`,
-  run: keepCommand,
+  details: `Shrinks the failure unless that was done before, and writes it as a short scenario that you can read and edit: to \
+scenarios/regressions, or to regressions if there is no folder called scenarios. Running it tries its operations and faults with \
+many timings, so it fails until the bug is fixed.`,
+  run: (given, context) => (given.flag('accept') ? accept(given, context) : writeRegression(given, context)),
 };
 
-async function keepCommand(given: ParsedArgs, context: CommandContext): Promise<ExitCode> {
+/** Next to the other scenarios, so that `skerry run scenarios` includes it. */
+const regressionFolder = (): string =>
+  existsSync('scenarios') ? join('scenarios', 'regressions') : 'regressions';
+
+/** Undefined after an interrupt. */
+async function smallestFailure(target: string, given: ParsedArgs, context: CommandContext) {
+  const subject = await loadSubject(target, { seed: checkSeed(given.text('seed')) });
+  const { loaded, failure } = subject;
+  const budget = shrinkBudget('budget', undefined, shrinkEvents);
+  const { outcome, finding } = await withWorkerPool(undefined, (pool) =>
+    reproduce(subject, { shrunk: 'any', budget, pool }, context),
+  );
+  if (context.signal.aborted) return undefined;
+  // Even if the bug is already fixed, the failure that the file has recorded is still worth a test.
+  const stillFails = outcome.verdict === 'failed';
+  const shrunk = (stillFails && finding.shrunk) || failure?.shrunk;
+  const [violation] =
+    (stillFails ? (finding.run?.outcome ?? outcome) : (failure?.shrunk ?? failure))?.violations ?? [];
+  if (violation === undefined) {
+    throw new UsageError(
+      `seed ${subject.seed} of ${loaded.name} does not fail, so there is nothing to keep`,
+      `To find a seed that does: skerry run ${shellWord(loaded.file)}`,
+    );
+  }
+  return { subject, finding, shrunk, violation, stillFails };
+}
+
+async function writeRegression(given: ParsedArgs, context: CommandContext): Promise<ExitCode> {
   given.atMost(2);
   const [target, name] = given.positional;
   if (target === undefined) {
@@ -40,52 +86,124 @@ async function keepCommand(given: ParsedArgs, context: CommandContext): Promise<
   if (name !== undefined && !/^[\w][\w.-]*$/.test(name)) {
     throw new UsageError(`${quoted(name)} cannot be the name of a file`, 'Use letters, digits and hyphens.');
   }
-  const subject = await loadSubject(target, { seed: checkSeed(given.text('seed')) });
-  const { loaded, failure, words } = subject;
-  const budget = shrinkBudget('budget', undefined, shrinkEvents);
-  const { outcome, finding } = await withWorkerPool(undefined, (pool) =>
-    reproduce(subject, { shrunk: 'any', budget, pool }, context),
-  );
-  if (context.signal.aborted) return exitCodes.interrupted;
-
-  // Even if the bug is already fixed, the failure that the file has recorded is still worth a test.
-  const stillFails = outcome.verdict === 'failed';
-  const shrunk = stillFails ? finding.shrunk : failure?.shrunk;
-  const violations = stillFails ? finding.run!.outcome.violations : (failure?.violations ?? []);
-  const kind = kindOfSmallest(systemName(loaded.scenario.machines), violations, shrunk?.scenario);
-  if (kind === undefined) {
-    throw new UsageError(
-      `seed ${subject.seed} of ${loaded.name} does not fail, so there is nothing to keep`,
-      `To find a seed that does: skerry run ${shellWord(loaded.file)}`,
-    );
-  }
-  const title = name ?? slugify(formatTitle(kind));
+  const smallest = await smallestFailure(target, given, context);
+  if (smallest === undefined) return exitCodes.interrupted;
+  const {
+    subject: { loaded, seed, words },
+    finding,
+    shrunk,
+    violation,
+    stillFails,
+  } = smallest;
+  const title = name ?? slugOf(violation);
   const path = join(regressionFolder(), `${title}.yaml`);
   if (existsSync(path)) {
     throw new UsageError(`${path} exists already`, `Choose another name: skerry keep ${words} NAME`);
   }
-  const { known } = await new Regressions().find(loaded, finding);
-  const regression = {
-    ...asRegression(shrunk?.scenario ?? loaded.scenario, kind.check, loaded.catalogue),
+  const regression: Scenario = {
+    ...asRegression(shrunk?.scenario ?? loaded.scenario, violation.check, loaded.catalogue),
     name: title,
-    about: `Found as seed ${subject.seed} of ${loaded.name}. ${violations[0]!.message}`.slice(0, 1000),
-    seeds: [shrunk?.seed ?? subject.seed],
+    about: `Found as seed ${seed} of ${loaded.name}: ${violation.message}`.slice(0, 1000),
+    seeds: [shrunk?.seed ?? seed],
+    ...(causeOf(violation).severity === 'warning' && { warnings: 'fail' }),
   };
-  await saveScenario(path, regression, loaded).catch((error) => {
+  await saveRegression(path, regression, loaded, finding.shrunk?.outcome).catch((error) => {
     throw new UsageError(`${path} could not be written: ${fileTrouble(error)}`);
   });
-
-  const { terminal } = context;
-  terminal.print(path);
-  if (known !== undefined) terminal.say(terminal.sayPalette.doubt(`${known} fails in the same way`));
+  context.terminal.print(path);
   const state = stillFails ? 'It fails until the bug is fixed' : 'The failure no longer occurs, so it passes';
-  terminal.say(`${state}: skerry run ${shellWord(path)}`);
+  context.terminal.say(`${state}: skerry run ${shellWord(path)}`);
   return exitCodes.ok;
 }
 
-const slugify = (title: string): string =>
-  title
+const slugOf = (violation: Violation): string =>
+  causeText(causeOf(violation))
     .toLowerCase()
     .replace(/[^a-z0-9]+/g, '-')
-    .replace(/^-|-$/g, '')
-    .slice(0, 80);
+    .slice(0, 80)
+    .replace(/^-|-$/g, '');
+
+type Accepted = Parameters<Baseline['accept']>[0][number];
+
+async function accept(given: ParsedArgs, context: CommandContext): Promise<ExitCode> {
+  const { terminal, signal } = context;
+  const reason = given.text('accept')!.trim();
+  if (reason === '' || reason.length > 2000 || (/\.(json|ya?ml)$/.test(reason) && existsSync(reason))) {
+    throw new UsageError(
+      '--accept needs a short reason, for whoever reads the baseline',
+      'For example: skerry keep FILE --accept "see ticket 212"',
+    );
+  }
+  const baseline = await Baseline.load();
+  const [findings, reports, scenarios]: [Accepted[], string[], string[]] = [[], [], []];
+  for (const target of given.positional) {
+    if (given.flag('seed') || (await isFailureFile(target)))
+      findings.push(...(await findingOf(target, given, context)));
+    else (/\.json$/i.test(target) ? reports : scenarios).push(target);
+  }
+  findings.push(...(await mergeReports(reports, baseline)).flatMap(findingsIn));
+  if (scenarios.length > 0 || given.positional.length === 0)
+    findings.push(...(await sweepFor(scenarios, baseline, context)));
+  if (signal.aborted) return exitCodes.interrupted;
+
+  const path = near(baseline.path);
+  const added = await baseline.accept(findings, reason).catch((error) => {
+    throw new UsageError(`${path} could not be written: ${fileTrouble(error)}`);
+  });
+  for (const { finding: name, faults } of added) terminal.print(`accepted: ${causeText({ name, faults })}`);
+  terminal.say(
+    added.length === 0
+      ? 'There was no new finding to accept.'
+      : `Added ${counted(added.length, 'finding')} to ${path}. Commit that file, and only new findings will fail.`,
+  );
+  return exitCodes.ok;
+}
+
+async function findingOf(target: string, given: ParsedArgs, context: CommandContext): Promise<Accepted[]> {
+  const smallest = await smallestFailure(target, given, context);
+  if (smallest === undefined) return [];
+  const {
+    subject: { loaded },
+    finding,
+    stillFails,
+  } = smallest;
+  if (!stillFails) throw new UsageError(`${target} no longer fails, so there is nothing to accept`);
+  return [{ ...loaded, cause: identify(loaded, finding).cause! }];
+}
+
+const findingsIn = ({ sweep, scenario, findings }: Result): Accepted[] =>
+  findings.flatMap(({ cause, accepted }) =>
+    cause === undefined || accepted || scenario.expect.verdict === 'failed'
+      ? []
+      : { name: sweep.scenario, file: sweep.file, scenario, cause },
+  );
+
+/** Runs scenarios as `skerry run` does by default. */
+async function sweepFor(
+  named: readonly string[],
+  baseline: Baseline,
+  context: CommandContext,
+): Promise<Accepted[]> {
+  const scenarios = await loadScenarios(named);
+  const plan: CommandPlan = {
+    shrink: { what: 'unexpected', budget: shrinkBudget('budget', undefined, shrinkEventsDefault) },
+    asked: { seeds: seedChoice(undefined, undefined) },
+    hasSeeds: false,
+    jobs: jobCount(undefined),
+    named,
+    set: [],
+    baseline,
+    isThorough: true,
+  };
+  return withWorkerPool(undefined, async (pool) => {
+    const findings: Accepted[] = [];
+    for await (const { loaded, result } of sweeps(scenarios, plan, context, { pool })) {
+      findings.push(...findingsIn(result).map((finding) => ({ ...loaded, ...finding })));
+      if (!['passed', 'found', 'failed'].includes(statusOf(result)) && !context.signal.aborted)
+        context.terminal.say(
+          `${loaded.name} neither passes nor fails; to see why: skerry run ${shellWord(loaded.file)}`,
+        );
+    }
+    return findings;
+  });
+}

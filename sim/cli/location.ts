@@ -2,15 +2,31 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { isAbsolute, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { conflictingLines } from '../../reports/requests.ts';
 import { expectedIn, type Result } from '../../reports/result.ts';
+import type { Outcome } from '../index.ts';
 
 type Location = NonNullable<Result['location']>;
 
-/** The user's code that threw, asserted or was not deterministic; otherwise the place in the scenario that is not met. */
-export function locate(result: Result): Location {
-  const { sweep, scenario } = result;
+/** Adds the line of a result, and the lines of each of its findings. */
+export function withLocations(result: Result): Result {
   const isExpected = expectedIn(result);
-  const outcome = sweep.outcomes.find((candidate) => !isExpected(candidate));
+  const findings = result.findings.map((finding) => {
+    const lines = conflictingLines(finding).flatMap((place) => inProject(`${place}:1`) ?? []);
+    return { ...finding, locations: lines.length > 0 ? lines : [locate(result, finding.outcome)] };
+  });
+  return {
+    ...result,
+    findings,
+    location: locate(
+      result,
+      result.sweep.outcomes.find((outcome) => !isExpected(outcome)),
+    ),
+  };
+}
+
+/** The user's code that threw, asserted or was not deterministic; otherwise the place in the scenario that is not met. */
+function locate({ sweep, scenario }: Result, outcome: Outcome | undefined): Location {
   const [violation] = outcome?.violations ?? [];
   const evidence = violation?.evidence;
   const where =

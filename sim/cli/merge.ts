@@ -1,15 +1,16 @@
 /** `skerry merge`: one report of many. */
 import { type JsonReport, type ReportedFinding, type Result, statusOf } from '../../reports/index.ts';
+import { Baseline } from '../load/baseline.ts';
 import { saveFailure } from '../load/failure-file.ts';
 import { type Loaded, loadFromValue } from '../load/load.ts';
 import { ModuleError } from '../loader/module-error.ts';
 import { MergeConflict, Merger } from '../runner/merge.ts';
 import { readReport } from '../runner/report-file.ts';
 import { shellWord } from './arguments.ts';
+import { absentFrom } from './baseline.ts';
 import type { Command, CommandContext, ParsedArgs } from './command.ts';
 import { codeOf, type ExitCode, exitCodes, exitCodesHelp, worst } from './exit.ts';
 import { outputOptions, ResultPrinter } from './output.ts';
-import { Regressions } from './regressions.ts';
 import { warnNotSaved } from './sweeps.ts';
 import type { Terminal } from './terminal.ts';
 import { badScenarios, fileTrouble, UsageError } from './usage-error.ts';
@@ -26,7 +27,7 @@ export const merge: Command = {
     ],
   ],
   details: `Takes the reports that skerry run --reporter json:PATH wrote, in any order. A seed that occurs in several of them \
-counts once. Of every group of failures, the smallest is reported and saved in .skerry/failures.\n\n${exitCodesHelp}`,
+counts once. Of each finding, the smallest failure is reported and saved in .skerry/failures.\n\n${exitCodesHelp}`,
   run: mergeCommand,
 };
 
@@ -38,32 +39,32 @@ async function mergeCommand(given: ParsedArgs, { terminal }: CommandContext): Pr
       'skerry run … --reporter json:reports/1.json writes a report.',
     );
   }
-  const merger = new Merger();
-  for (const path of given.positional) add(merger, path, await reportIn(path));
-  const results = merger.results();
+  const baseline = await Baseline.load();
+  const results = await mergeReports(given.positional, baseline);
   const output = new ResultPrinter(
     given,
     terminal,
     results.map(({ sweep }) => ({ name: sweep.scenario })),
   );
-  const regressions = new Regressions();
   for (const result of results) {
-    const findings = await Promise.all(
-      result.findings.map(async ({ known: _, ...finding }) => ({
-        ...(await keptHere(result, finding, terminal)),
-        ...(await regressions.find({ file: result.sweep.file, scenario: result.scenario }, finding)),
-      })),
-    );
+    const findings = await Promise.all(result.findings.map((finding) => keptHere(result, finding, terminal)));
     output.result({ ...result, findings }, output.hasPage ? await programOf(result) : undefined);
   }
   const wallMs = results.reduce((sum, result) => sum + result.wallMs, 0);
-  await output.end({ isMerged: true, wallMs });
+  await output.end({ isMerged: true, wallMs, ...absentFrom(results, baseline) });
   // Scenarios that an interrupted command has not begun are not in its report.
   const isCutShort = results.some(({ stopped }) => stopped === 'interrupt');
   return worst([
     ...results.map((result) => codeOf(statusOf(result))),
     ...(isCutShort ? [exitCodes.inconclusive] : []),
   ]);
+}
+
+/** @throws UsageError a file is no report, or the reports do not belong together */
+export async function mergeReports(paths: readonly string[], baseline: Baseline): Promise<Result[]> {
+  const merger = new Merger();
+  for (const path of paths) add(merger, path, await reportIn(path));
+  return merger.results(baseline);
 }
 
 async function reportIn(path: string): Promise<JsonReport> {
@@ -112,7 +113,12 @@ async function keptHere(
   terminal: Terminal,
 ): Promise<ReportedFinding> {
   const isRegression = scenario.regression !== undefined;
-  if (isRegression || finding.outcome.verdict !== 'failed' || finding.repeatedAs !== undefined)
+  if (
+    isRegression ||
+    finding.accepted ||
+    finding.outcome.verdict !== 'failed' ||
+    finding.repeatedAs !== undefined
+  )
     return finding;
   const { hash, program } = origin!;
   const source = { name: sweep.scenario, file: sweep.file, hash, scenario };
@@ -121,7 +127,7 @@ async function keptHere(
       { ...source, programHash: program.hash, modules: program.modules },
       finding,
     );
-    return { ...finding, replay: `skerry replay ${shellWord(file)}` };
+    return { ...finding, file, replay: `skerry replay ${shellWord(file)}` };
   } catch (error) {
     warnNotSaved(terminal, finding.outcome.seed, error);
     return finding;

@@ -19,7 +19,7 @@ import { writeWhole } from '../loader/whole-file.ts';
 import type { LoadedResult } from '../pages/page.ts';
 import { reporting } from './arguments.ts';
 import type { OptionSpec, ParsedArgs } from './command.ts';
-import { locate } from './location.ts';
+import { withLocations } from './location.ts';
 import type { Terminal } from './terminal.ts';
 import { fileTrouble, UsageError } from './usage-error.ts';
 
@@ -83,6 +83,11 @@ export class ResultPrinter {
     return this.#page !== undefined;
   }
 
+  /** All results so far. */
+  get results(): readonly Result[] {
+    return this.#results;
+  }
+
   /** Where the JSON report will be written, if anywhere. */
   get jsonPath(): string | undefined {
     return this.#files.find(({ reporter }) => reporter.name === 'json')?.path;
@@ -92,12 +97,7 @@ export class ResultPrinter {
     const shown = withoutLineBreaks(result);
     this.#tell((reporter, style) => {
       const reported = reporter.isForPrograms ? result : shown;
-      return (
-        reporter.result?.(
-          reporter.name === 'github' ? { ...reported, location: locate(result) } : reported,
-          style,
-        ) ?? ''
-      );
+      return reporter.result?.(reporter.name === 'github' ? withLocations(reported) : reported, style) ?? '';
     });
     if (this.hasPage && loaded !== undefined) this.#pageResults.push({ loaded, result });
     const shorten = isGood(statusOf(result)) ? withoutLongRuns : (whole: Result) => whole;
@@ -106,7 +106,7 @@ export class ResultPrinter {
   }
 
   /** @throws UsageError a file cannot be written */
-  async end(about: Partial<Pick<Report, 'isMerged' | 'wallMs'>> = {}): Promise<readonly Result[]> {
+  async end(about: Partial<Pick<Report, 'isMerged' | 'wallMs' | 'absent'>> = {}): Promise<readonly Result[]> {
     const report: Report = {
       version: version(),
       results: this.#results,

@@ -13,6 +13,8 @@ import type { Loaded } from '../load/load.ts';
 import { writeWhole } from '../loader/whole-file.ts';
 import { findPointOfNoReturn } from '../runner/point-of-no-return.ts';
 import { withReplies } from '../runner/recorded-services.ts';
+import { sourcesOf } from '../runner/sources.ts';
+import { identify } from '../runner/triage.ts';
 import { withWorkerPool } from '../runner/worker-pool.ts';
 import { milliseconds, shellWord } from './arguments.ts';
 import type { Command, CommandContext, ParsedArgs } from './command.ts';
@@ -29,11 +31,10 @@ import {
 import { outputOptions, ResultPrinter } from './output.ts';
 import { printedLines } from './printed.ts';
 import { checkSeed } from './seed.ts';
-import { shrinkBudget } from './shrinking.ts';
+import { shrinkBudget, shrinkEventsDefault } from './shrinking.ts';
 import { scenarioNames, setOption } from './targets.ts';
 import { fileTrouble, UsageError } from './usage-error.ts';
 
-const shrinkEventsDefault = 3_000_000;
 /** The point of no return of a failure that would need more events is not looked for. */
 const pointOfNoReturnEvents = 3_000_000;
 
@@ -101,7 +102,7 @@ export const replay: Command = {
     ],
   ],
   details: `Runs the program as it is now, and shows the shrunk failure with its diagram. A failure file fails as long as its shrunk \
-run or its original run does. --until, --log, --inspect, --trace and --history never start shrinking: they look at the shrunk run of a failure \
+run, any other timing of that, or its original run does. --until, --log, --inspect, --trace and --history never start shrinking: they look at the shrunk run of a failure \
 file, and otherwise at the original run.
 Exit codes: 0 passed, 1 failed (even if the scenario expects that), 2 inconclusive, 3 the run differs although nothing has changed, \
 64 bad arguments. With --until, no checks run and the exit code is 0.`,
@@ -184,10 +185,12 @@ async function showResult(
   const startMs = performance.now();
   const output = new ResultPrinter(given, context.terminal, [subject.loaded]);
   const reproduction = await reproduce(subject, options, context);
-  const { loaded, outcome, recorded, nondeterministic } = reproduction;
+  const { loaded, outcome, recorded, timings, doubts = [], nondeterministic } = reproduction;
   const hasFailed = outcome.verdict === 'failed';
   const finding: ReportedFinding = {
     ...reproduction.finding,
+    ...identify(loaded, reproduction.finding),
+    ...sourcesOf(reproduction.finding),
     ...(hasFailed && given.flag('point-of-no-return') && (await pointOfNoReturn(reproduction, context))),
     replay: `skerry replay ${await wordsToRepeat(subject, reproduction, options, context)}`,
   };
@@ -208,13 +211,18 @@ async function showResult(
       file: loaded.file,
       outcomes: [outcome],
       ...judgeSweep(scenario, [outcome]),
+      ...(timings?.verdict === 'inconclusive' && {
+        verdict: timings.verdict,
+        expected: false,
+        reasons: doubts,
+      }),
     },
     scenario,
     wallMs: performance.now() - startMs,
     seedsAsked: 1,
     findings: hasFailed ? [finding] : [],
     nondeterministic,
-    replay: { isExpected, ...(recorded && { recorded }) },
+    replay: { isExpected, ...(recorded && { recorded }), ...(timings && { timings }) },
   };
   output.result(result, loaded);
   await output.end();
@@ -248,11 +256,13 @@ async function showState(
 /** The arguments that show the same run again. A newly shrunk failure is saved for that. */
 async function wordsToRepeat(
   subject: NamedRun,
-  { finding, isNewlyShrunk }: Reproduction,
+  { finding, isNewlyShrunk, timings }: Reproduction,
   options: ReproduceOptions,
   { terminal }: CommandContext,
 ): Promise<string> {
   const { loaded, failure, words } = subject;
+  if (timings?.verdict === 'failed')
+    return failure ? words : words.replace(/(?<= --seed )\S+/, finding.outcome.seed);
   if (finding.shrunk === undefined) {
     return finding.outcome.verdict === 'failed' && !isRegression(subject) ? `${words} --no-shrink` : words;
   }

@@ -1,5 +1,6 @@
 /** `skerry run`: scenarios, each with many seeds. */
 import { counted, type Result, statusOf } from '../../reports/index.ts';
+import { Baseline } from '../load/baseline.ts';
 import type { Shrinking } from '../runner/findings.ts';
 import { Journal } from '../runner/journal.ts';
 import { type JobRunner, WorkerPool } from '../runner/worker-pool.ts';
@@ -12,16 +13,17 @@ import {
   seedsDefault,
   shellWord,
 } from './arguments.ts';
+import { absentFrom } from './baseline.ts';
 import type { Command, CommandContext, ParsedArgs } from './command.ts';
 import { dryRun } from './dry-run.ts';
 import { codeOf, type ExitCode, exitCodes, exitCodesHelp, worst } from './exit.ts';
+import { failingRun } from './failure.ts';
 import { sayInternalError } from './internal-error.ts';
 import { jobsOption } from './options.ts';
 import { outputOptions, ResultPrinter } from './output.ts';
 import { sayPrinted } from './printed.ts';
-import { failingRun, Regressions } from './regressions.ts';
 import { checkSeed } from './seed.ts';
-import { shrinkBudget } from './shrinking.ts';
+import { shrinkBudget, shrinkEventsDefault } from './shrinking.ts';
 import { type CommandPlan, type SweepResources, sweeps } from './sweeps.ts';
 import { loadScenarios, scenarioNames, setOption } from './targets.ts';
 import { fileTrouble, UsageError } from './usage-error.ts';
@@ -63,7 +65,7 @@ export const run: Command = {
       parts: ['shrink', 'event'],
       repeatable: true,
     },
-    bail: { group: 'Effort', about: 'Stop at the first seed that fails' },
+    bail: { group: 'Effort', about: 'Stop at the first finding that is neither accepted nor a warning' },
     shrink: { group: 'Effort', about: 'Shrink expected failures, too', conflicts: ['no-shrink'] },
     'no-shrink': { group: 'Effort', about: 'Do not shrink failures' },
     set: setOption,
@@ -81,14 +83,13 @@ export const run: Command = {
       'more loss than the file says, for a minute',
     ],
   ],
-  details: `Failures are shrunk, and saved in .skerry/failures for skerry replay. A scenario with "expect: failed" passes if its \
+  details: `Failures are shrunk, and saved in .skerry/failures for skerry replay. Warnings, and the findings in \
+skerry-baseline.yaml, do not fail the command. A scenario with "expect: failed" passes if its \
 bug is found. With --reporter json:PATH, an interrupted sweep continues where it was when you repeat the command.
 
 ${exitCodesHelp}`,
   run: runCommand,
 };
-
-const shrinkEventsDefault = 3_000_000;
 
 function parseShrinking(given: ParsedArgs): Shrinking {
   const [all, none] = [given.flag('shrink'), given.flag('no-shrink')];
@@ -99,7 +100,6 @@ function parseShrinking(given: ParsedArgs): Shrinking {
 function buildPlan(given: ParsedArgs): CommandPlan {
   const shard = parseShard(given.text('shard'));
   const seeds = seedChoice(checkSeed(given.text('seed')), given.text('seeds'));
-  const regressions = new Regressions();
   const budgetMs = milliseconds('budget', given.text('budget'));
   // A budget that is given for shrinking comes on top.
   const isTotal = budgetMs !== undefined && given.text('budget shrink') === undefined;
@@ -118,7 +118,6 @@ function buildPlan(given: ParsedArgs): CommandPlan {
     coverage: given.flag('coverage') || given.list('reporter').some((name) => /^lcov(:|$)/.test(name)),
     isRecorded: given.list('reporter').some((name) => /^(prometheus|perfetto|shiviz|jepsen)(:|$)/.test(name)),
     set: given.list('set'),
-    findKnown: (loaded, finding) => regressions.find(loaded, finding),
   };
 }
 
@@ -135,7 +134,7 @@ function changesMax(given: ParsedArgs): number | undefined {
 }
 
 async function runCommand(given: ParsedArgs, commandContext: CommandContext): Promise<ExitCode> {
-  const plan = buildPlan(given);
+  const plan = { ...buildPlan(given), baseline: await Baseline.load() };
   if (given.flag('dry-run')) {
     // The printer is created only so that it rejects unknown reporters.
     new ResultPrinter(given, commandContext.terminal, []);
@@ -162,7 +161,7 @@ async function runCommand(given: ParsedArgs, commandContext: CommandContext): Pr
       codes.push(codeOf(status), ...codesOfErrors(result, commandContext));
       if (plan.bail && status === 'failed') break;
     }
-    await output.end();
+    await output.end(absentFrom(output.results, plan.baseline));
     isFinished = !commandContext.signal.aborted;
     if (!isFinished && journal) commandContext.terminal.say('to continue, repeat the command');
   } finally {

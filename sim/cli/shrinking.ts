@@ -43,3 +43,5 @@ export function shrinkingLine(terminal: Terminal, scenario: string, seed: string
     stop: (): void => terminal.rewrite(''),
   };
 }
+
+export const shrinkEventsDefault = 3_000_000;

@@ -54,7 +54,7 @@ export async function* sweeps(
   }
   const announcements = new Map<Loaded, NodeJS.Timeout>();
   const failed: ScenarioListener['failed'] = (loaded, { seed, violations }) => {
-    if (announcements.has(loaded)) return;
+    if (announcements.has(loaded) || plan.isThorough) return;
     const announce = () => {
       terminal.say(
         terminal.sayPalette.bad(
@@ -92,10 +92,11 @@ function createTarget(loaded: Loaded, plan: CommandPlan): Target {
 function requestFor(loaded: Loaded, { asked, hasSeeds, named }: CommandPlan): SeedRequest {
   const { isRealTime, file } = loaded;
   const { regression } = loaded.scenario;
-  // Other seeds of a regression test say little. They are for commands that name it, or its folder.
+  // A regression test has timings of its own. Further seeds are for commands that name it, or its folder.
   const isNamed = named.some((path) => [resolve(file), dirname(resolve(file))].includes(resolve(path)));
   if (hasSeeds && (regression === undefined || isNamed)) return asked;
-  if (regression !== undefined) return { ...asked, seeds: { kind: 'pinned' } };
+  if (regression !== undefined && loaded.scenario.seeds.length > 0)
+    return { ...asked, seeds: { kind: 'pinned' } };
   return isRealTime ? { ...asked, seeds: { kind: 'range', from: 1, to: realTimeSeeds } } : asked;
 }
 

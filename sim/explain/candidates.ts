@@ -1,5 +1,5 @@
 /** The steps that a counterexample could have, each with a score: events, operations, packets, and the start of the recovery phase. */
-import type { Operation, Subject, Violation } from '../check/index.ts';
+import type { Conflict, Operation, Subject, Violation } from '../check/index.ts';
 import type { Tape } from '../kernel/choices.ts';
 import type { TraceEvent, TraceEventOf } from '../world/events.ts';
 import type { FaultKind, TimedFault } from '../world/spec.ts';
@@ -9,6 +9,8 @@ import type { Scene } from './scene.ts';
 export type CounterexampleStep = { readonly atUs: number } & (
   | {
       readonly type: 'event';
+      /** Of a statement that has a part in the violation. */
+      readonly role?: StatementRole;
       readonly event: TraceEventOf<CounterexampleEventType | 'statement'>;
       /** For a kill or exit: the next start of the program, if there was one before the violation. */
       readonly boot?: TraceEventOf<'boot'>;
@@ -21,11 +23,13 @@ export type CounterexampleStep = { readonly atUs: number } & (
     }
   /** A packet that was lost, duplicated or late, and that mattered. */
   | { readonly type: 'packet'; readonly event: TraceEventOf<PacketEventType>; readonly underWayUs: number }
-  | { readonly type: 'operation'; readonly operation: Operation }
+  | { readonly type: 'operation'; readonly operation: Operation; readonly isFinalRead?: true }
   | { readonly type: 'violation'; readonly violation: Violation }
 );
 
 type CounterexampleEventType = 'fault' | 'heal' | 'kill' | 'halt' | 'boot' | 'log';
+
+export type StatementRole = Conflict['role'] | 'takes the lock' | 'keeps the connection' | 'waits';
 
 export type PacketEventType = 'lost' | 'duplicated' | 'deliver';
 

@@ -2,6 +2,8 @@
 import { addTo } from '../check/collections.ts';
 import type { Outcome } from '../run/outcome.ts';
 import { type Candidate, type CounterexampleStep, candidatesIn, score } from './candidates.ts';
+import { hangSteps } from './hang.ts';
+import { type Pattern, patternOf } from './patterns.ts';
 import { raceSteps, staysInRace } from './race.ts';
 import { type CounterexampleOptions, Scene } from './scene.ts';
 import { statementsAround } from './statements.ts';
@@ -12,6 +14,8 @@ export interface Counterexample {
   readonly check: string;
   /** What the check guarantees: its `about` in the catalogue. */
   readonly guarantee?: string;
+  /** The usual name of the mistake, for violations that are about requests. */
+  readonly pattern?: Pattern;
   /**
    * In the order of time; the last one is the violation. About twelve, and up to sixteen statements of services. Those of a shrunk run
    * include all its operations and faults, unless it has more than twenty or twelve of them.
@@ -43,21 +47,27 @@ export function buildCounterexample(
   const candidates = candidatesIn(scene);
   const survivors = candidates.filter(({ hasSurvived }) => hasSurvived);
   const { evidence } = violation;
-  // A race brings its own operations and logs, so the usual ones must not take up the room that faults need.
+  const isAboutRequests = ['serial', 'hang', 'leak'].includes(evidence?.type ?? '');
+  // A race or a hang brings its own operations and logs, so the usual ones must not take up the room that faults need.
   const others = candidates.filter(
-    (candidate) => !candidate.hasSurvived && (evidence?.type !== 'serial' || staysInRace(candidate)),
+    (candidate) => !candidate.hasSurvived && (!isAboutRequests || staysInRace(candidate)),
   );
   const events = [...survivors, ...choose(others, Math.max(othersMin, stepsMax - 1 - survivors.length))];
   const chosen = (
     evidence?.type === 'serial'
       ? raceSteps(violation, evidence, record.trace, events)
-      : [...events, ...statementsAround(events, scene)]
+      : evidence?.type === 'hang' || evidence?.type === 'leak'
+        ? hangSteps(evidence, record, events)
+        : [...events, ...statementsAround(events, scene)]
   ).sort((left, right) => left.step.atUs - right.step.atUs || left.seq - right.seq);
   const { guarantee } = options;
+  const steps = chosen.map(({ step }) => step);
+  const pattern = patternOf(violation, steps);
   return {
     check: violation.check,
     ...(guarantee !== undefined && { guarantee }),
-    steps: [...chosen.map(({ step }) => step), { type: 'violation', atUs: scene.seenUs, violation }],
+    ...(pattern !== undefined && { pattern }),
+    steps: [...steps, { type: 'violation', atUs: scene.seenUs, violation }],
   };
 }
 

@@ -1,28 +1,31 @@
 /** The steps that explain a violation of `serial-equivalence`: its operations, and what the servers did during the suspects. */
 
-import type { Operation, SerialEvidence, Violation } from '../check/index.ts';
+import type { Conflict, Operation, SerialEvidence, Violation } from '../check/index.ts';
 import { labelOf } from '../run/attribution.ts';
 import type { TraceEvent, TraceEventOf } from '../world/events.ts';
-import type { Candidate } from './candidates.ts';
-import { statementsOf, statementsOfRace } from './statements.ts';
+import type { Candidate, StatementRole } from './candidates.ts';
+import { lockingAmong, statementsOf, statementsOfRace } from './statements.ts';
 
 const operationsMax = 12;
 /** Statements say more than the lines that programs print. Next to them, standard output is left out: it is mostly an access log. */
 const logsMax = { withStatements: 3, alone: 12 };
 
-/** Whether one of the usual steps is also shown in a race. Only faults and their effects are. */
+/** Whether one of the usual steps is also shown in a race. Only faults, and what they do to machines, are. */
 export const staysInRace = ({ step }: Candidate): boolean =>
-  step.type === 'packet' || (step.type === 'event' && step.event.type !== 'log');
+  step.type === 'event' && step.event.type !== 'log';
 
 /** @param usual the steps that were chosen as for any violation. Their faults stay. */
 export function raceSteps(
-  { about: { operations: suspects = [] }, atUs: endUs = 0 }: Violation,
-  { rows, finalRead }: SerialEvidence,
+  { about, cause, atUs: endUs = 0 }: Violation,
+  { rows, finalRead, culprits, conflicts, wrongPlace }: SerialEvidence,
   trace: readonly TraceEvent[],
   usual: readonly Candidate[],
 ): Candidate[] {
   const all = rows.map(({ operation }) => operation);
-  const isSuspect = ({ call }: Operation) => suspects.some((suspect) => suspect.call === call);
+  const blamed = all.filter(({ call }) => culprits.includes(call));
+  const suspects = blamed.length > 0 ? blamed : (about.operations ?? []);
+  const wrong = rows.find(({ place }) => place === wrongPlace)?.operation;
+  const isSuspect = ({ call }: Operation) => [...suspects, wrong].some((suspect) => suspect?.call === call);
   const operations = [
     ...all.filter(isSuspect),
     ...all.filter((operation) => !isSuspect(operation)).reverse(),
@@ -48,10 +51,15 @@ export function raceSteps(
     }),
   );
   const isDuring = (event: TraceEvent) => periods.some((period) => contains(period, event));
-  const statements = statementsOfRace(
-    periods.map((period) => sent.filter((event) => contains(period, event))),
-    finalRead === undefined,
-  );
+  const during = sent.filter(isDuring);
+  const roles = cause?.kind === 'deadlock' ? rolesInDeadlock(during) : rolesOf(conflicts, during);
+  const statements =
+    roles.size > 0
+      ? aroundConflicts(during, roles)
+      : statementsOfRace(
+          periods.map((period) => sent.filter((event) => contains(period, event))),
+          finalRead === undefined,
+        );
   const logs = inside
     .filter((event) => event.type === 'log')
     .filter(({ name }) => statements.length === 0 || name !== 'stdout')
@@ -63,18 +71,71 @@ export function raceSteps(
 
   return [
     ...usual.filter(staysInRace),
-    ...statements.map(eventStep),
+    ...statements.map((event) => eventStep(event, roles.get(event))),
     ...[...logs.filter(isDuring), ...logs.filter((event) => !isDuring(event))]
       .slice(0, mostLogs)
-      .map(eventStep),
-    ...[...operations, ...(finalRead === undefined ? [] : [finalRead.operation])].map(
+      .map((event) => eventStep(event)),
+    ...operations.map((operation) => operationStep(operation, trace.length)),
+    ...(finalRead === undefined ? [] : [finalRead.operation]).map(
       (operation): Candidate => ({
-        step: { type: 'operation', atUs: operation.returnUs ?? operation.callUs ?? endUs, operation },
+        step: { type: 'operation', atUs: operation.returnUs ?? endUs, operation, isFinalRead: true },
         seq: trace.length,
         score: 0,
       }),
     ),
   ];
+}
+
+type Statement = TraceEventOf<'statement'>;
+type RolesOfStatements = ReadonlyMap<Statement, StatementRole>;
+
+const rolesOf = (conflicts: readonly Conflict[], sent: readonly Statement[]): RolesOfStatements =>
+  new Map(
+    conflicts.flatMap(({ operation, atUs, reads, writes, role }) =>
+      sent
+        .filter(
+          (event) => event.stage === 'done' && event.task.operation === operation && event.atUs === atUs,
+        )
+        .filter((event) => JSON.stringify([event.reads, event.writes]) === JSON.stringify([reads, writes]))
+        .map((event) => [event, role] as const),
+    ),
+  );
+
+/** Each transaction waits for what an earlier statement of the other one has locked. */
+function rolesInDeadlock(sent: readonly Statement[]): RolesOfStatements {
+  const before = sent.slice(
+    0,
+    sent.findIndex(({ isError }) => isError),
+  );
+  const waits = new Map(
+    before.filter(({ stage }) => stage === 'wait').map((event) => [event.task.operation, event]),
+  );
+  const roles = new Map<Statement, StatementRole>();
+  for (const [operation, wait] of waits) {
+    const lock = lockingAmong(
+      before.filter(({ task, stage }) => task.operation !== operation && stage === 'done'),
+      wait,
+    );
+    if (lock !== undefined) roles.set(lock, 'takes the lock');
+    roles.set(wait, 'waits');
+  }
+  return roles;
+}
+
+const fewStatements = 12;
+
+/** The statements that conflict, and those that begin and end their transactions. Other writes and reads are added if there is room. */
+function aroundConflicts(sent: readonly Statement[], roles: RolesOfStatements): Statement[] {
+  const isEssential = (event: Statement) =>
+    roles.has(event) ||
+    (event.task.operation !== undefined && (event.isError || event.reads.length + event.writes.length === 0));
+  const twins = new Set([...roles.keys()].map(({ text }) => text));
+  const isTelling = (event: Statement) =>
+    isEssential(event) || (twins.has(event.text) && event.stage === 'done');
+  const choices = [sent, sent.filter((event) => isTelling(event) || event.writes.length > 0)];
+  return (choices.find(({ length }) => length <= fewStatements) ?? sent.filter(isTelling)).filter(
+    (event, at) => at < 2 * fewStatements || roles.has(event),
+  );
 }
 
 interface Period {
@@ -95,9 +156,15 @@ function joined(periods: readonly Period[]): Period[] {
   return all;
 }
 
-const eventStep = (event: TraceEventOf<'log' | 'statement'>): Candidate => ({
-  step: { type: 'event', atUs: event.atUs, event },
+export const eventStep = (event: TraceEventOf<'log' | 'statement'>, role?: StatementRole): Candidate => ({
+  step: { type: 'event', atUs: event.atUs, event, ...(role && { role }) },
   seq: event.seq,
+  score: 0,
+});
+
+export const operationStep = (operation: Operation, seq: number): Candidate => ({
+  step: { type: 'operation', atUs: operation.returnUs ?? operation.callUs ?? 0, operation },
+  seq,
   score: 0,
 });
 

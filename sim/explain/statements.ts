@@ -1,4 +1,5 @@
 /** Selects the SQL statements and Redis commands of a counterexample. */
+import { intersect } from '../check/index.ts';
 import type { TraceEventOf } from '../world/events.ts';
 import type { Candidate } from './candidates.ts';
 import type { Scene } from './scene.ts';
@@ -111,13 +112,6 @@ function withoutPolling(period: Period): Period {
 
 const writtenIn = (period: Period): string[] => [...new Set(period.flatMap(({ writes }) => writes))];
 
-/** `db/*` stands for anything on that machine. */
-const covers = (name: string, other: string): boolean =>
-  name === other || (name.endsWith('/*') && other.startsWith(name.slice(0, -1)));
-
-const overlap = (names: readonly string[], others: readonly string[]): boolean =>
-  names.some((name) => others.some((other) => covers(name, other) || covers(other, name)));
-
 /** The statements of some operations, and those of no operation that conflict with them. */
 export function statementsOf(operations: ReadonlySet<string | undefined>, sent: Period): StatementEvent[] {
   const isOwn = ({ task: { operation } }: StatementEvent) =>
@@ -126,7 +120,7 @@ export function statementsOf(operations: ReadonlySet<string | undefined>, sent: 
   if (requested.length === 0) return sent.filter(({ task }) => task.operation === undefined);
   const [read, written] = [requested.flatMap(({ reads }) => reads), writtenIn(requested)];
   const conflicts = ({ reads, writes }: StatementEvent) =>
-    overlap(writes, read) || overlap([...reads, ...writes], written);
+    intersect(writes, read) || intersect([...reads, ...writes], written);
   return sent.filter((event) => isOwn(event) || (event.task.operation === undefined && conflicts(event)));
 }
 
@@ -136,7 +130,7 @@ function conflictIn(period: Period): number {
   return period.findIndex((event, at) =>
     period
       .slice(0, at)
-      .some((before) => ownerOf(before) !== ownerOf(event) && overlap(before.writes, event.writes)),
+      .some((before) => ownerOf(before) !== ownerOf(event) && intersect(before.writes, event.writes)),
   );
 }
 
@@ -146,7 +140,7 @@ function withoutBystanders(period: Period, writtenAtAll: readonly string[]): Per
   const written = writtenHere.length > 0 ? writtenHere : writtenAtAll;
   const contested = [...written, ...period.flatMap(({ stage, reads }) => (stage === 'wait' ? reads : []))];
   const isBystander = ({ reads, writes, isError }: StatementEvent) =>
-    reads.length > 0 && writes.length === 0 && !overlap(reads, contested) && isError !== true;
+    reads.length > 0 && writes.length === 0 && !intersect(reads, contested) && isError !== true;
   return period.filter((statement) => written.length === 0 || !isBystander(statement));
 }
 
@@ -177,4 +171,23 @@ function withoutRepetitions(events: readonly StatementEvent[]): StatementEvent[]
     .toReversed()
     .filter((event) => !isRepeated(event))
     .reverse();
+}
+
+/** The first statement of a transaction that locks something which the waiting one needs. */
+export function lockingAmong(
+  holding: Period,
+  waiting: StatementEvent | undefined,
+): StatementEvent | undefined {
+  const needed = [...(waiting?.reads ?? []), ...(waiting?.writes ?? [])];
+  const transaction = holding.slice(
+    holding.findLastIndex(({ text }) => /^(begin|start transaction)\b/i.test(text)) + 1,
+  );
+  const locking = [...transaction, ...holding].filter(
+    ({ text, writes }) => writes.length > 0 || /\bfor [\w ]*(update|share)\b|lock/i.test(text),
+  );
+  return (
+    locking.find(({ text }) => text === waiting?.text) ??
+    locking.find(({ reads, writes }) => intersect([...reads, ...writes], needed)) ??
+    locking[0]
+  );
 }

@@ -37,7 +37,7 @@ const isHigh = (pile: readonly KeptConnection[]): boolean =>
   new Set(pile.map(({ operation }) => operation)).size >= pileMin;
 
 function violationOf(pile: readonly KeptConnection[]): Violation {
-  const { host, service, request, statement, isInTransaction } = pile[0]!;
+  const { host, service, request, operation, statement, isInTransaction } = pile[0]!;
   const what = isInTransaction
     ? `has left ${pile.length} transactions open on ${service}`
     : `has not returned ${pile.length} connections to ${service} to their pool`;
@@ -46,6 +46,7 @@ function violationOf(pile: readonly KeptConnection[]): Violation {
   return {
     check,
     message: `${host} ${what} after answering requests such as ${request}, which ${last}`,
+    evidence: { type: 'leak', request, operation, isInTransaction },
     about: {
       hosts: [host],
       ids: first.map(({ operation }) => operation),

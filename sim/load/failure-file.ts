@@ -11,6 +11,7 @@ import { near } from '../loader/module-error.ts';
 import { writeWhole } from '../loader/whole-file.ts';
 import type { Outcome } from '../run/outcome.ts';
 import type { Scenario } from '../scenario/scenario.ts';
+import { withoutAvoided } from '../search/seed.ts';
 import type { Shrunk } from '../search/shrink/shrink.ts';
 import { sha256 } from './program-hash.ts';
 import type { Servers } from './server-facts.ts';
@@ -227,8 +228,15 @@ export interface FailureSource extends Omit<Failure['scenario'], 'value'> {
 /** A path that no other scenario uses. The plain name belongs to the first scenario file that fails with it, and runs without `--set`. */
 export async function ownFailurePath(
   { name, file, hash, set, owner }: FailureSource,
-  seed: string,
+  { seed: whole, violations }: Pick<Outcome, 'seed' | 'violations'>,
 ): Promise<string> {
+  // One run may show several bugs, and what a seed avoids would make a long name.
+  const hasSeveral = new Set(violations.map(({ cause }) => cause?.name)).size > 1;
+  const mark =
+    hasSeveral || whole !== withoutAvoided(whole)
+      ? `-${hashOf([whole, violations[0]?.cause?.name]).slice(0, 4)}`
+      : '';
+  const seed = withoutAvoided(whole).replace(/(?=\+)|$/, mark);
   const specific = failurePath(name, seed, owner ?? [near(resolve(file)), set ?? hash]);
   if (owner !== undefined || set?.length) return specific;
   const plain = failurePath(name, seed);
@@ -259,7 +267,7 @@ export async function saveFailure(
     ...(test && { test }),
     ...(services && { services }),
   };
-  return writeFailure(failure, '.', await ownFailurePath(source, seed));
+  return writeFailure(failure, '.', await ownFailurePath(source, outcome));
 }
 
 function keptOf({ outcome: { violations, fingerprint, events }, ...shrunk }: Shrunk): KeptShrunk {

@@ -1,6 +1,6 @@
 /** Finds the scenario files that arguments refer to. */
 import { readdir, stat } from 'node:fs/promises';
-import { join, normalize, relative } from 'node:path';
+import { basename, join, normalize, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { packageRoot } from '../installation.ts';
 import { near } from '../loader/module-error.ts';
@@ -16,6 +16,8 @@ export interface FoundScenarios {
   readonly missing: readonly string[];
 }
 
+export const baselineName = 'skerry-baseline.yaml';
+
 const inFolder = /(\.ya?ml|\.scenario\.[cm]?[jt]s)$/;
 const byName = /\.(ya?ml|[cm]?[jt]s|json)$/;
 const kinds = 'scenarios end in .yaml, .yml or .scenario.ts, failure files in .json';
@@ -28,7 +30,8 @@ export async function findScenarios(paths: readonly string[]): Promise<FoundScen
   const files = new Set<string>();
   const problems: Problem[] = [];
   const missing: string[] = [];
-  for (const path of paths) {
+  // A pattern such as *.yaml also matches the baseline.
+  for (const path of paths.filter((given) => basename(given) !== baselineName)) {
     const name = normalize(path).replace(/(.)[/\\]$/, '$1');
     const found = await stat(path).catch((error: NodeJS.ErrnoException) => error);
     if (found instanceof Error) {
@@ -60,7 +63,7 @@ async function walk(folder: string, problems: Problem[]): Promise<string[]> {
   });
   entries.sort((a, b) => (a.name < b.name ? -1 : 1));
   const files: string[] = [];
-  for (const entry of entries) {
+  for (const entry of entries.filter(({ name }) => name !== baselineName)) {
     const path = join(folder, entry.name);
     if (entry.isDirectory()) {
       const isLeftOut = entry.name === 'node_modules' || entry.name.startsWith('.');

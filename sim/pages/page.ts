@@ -1,9 +1,11 @@
 /** Makes HTML pages of results. */
 
+import { pathToFileURL } from 'node:url';
 import {
   adviceFor,
   type CheckReport,
-  countViolations,
+  coveredLines,
+  groupOf,
   isGood,
   jsonFinding,
   jsonSweep,
@@ -47,6 +49,9 @@ export async function sweepPage(results: readonly LoadedResult[]): Promise<strin
   const runs: PageRun[] = [];
   const sweeps = results.map(({ loaded, result }): PageSweep => {
     const places = new Map<string, number>();
+    const findings = result.findings.flatMap((finding, at) =>
+      finding.cause === undefined ? [] : { ...groupOf(result, finding), run: runs.length + at },
+    );
     for (const finding of result.findings) {
       places.set(finding.outcome.seed, runs.length);
       runs.push(pageRun(loaded, finding));
@@ -63,7 +68,8 @@ export async function sweepPage(results: readonly LoadedResult[]): Promise<strin
           ...(violations[0] !== undefined && { check: violations[0].check }),
           ...(places.has(seed) && { run: places.get(seed)! }),
         })),
-      violations: [...countViolations(result.sweep.outcomes)].map(([check, seeds]) => ({ check, seeds })),
+      findings,
+      covered: statusOf(result) === 'passed' ? coveredLines(result) : [],
       notCompared: omissionLines(result.sweep.outcomes),
       pace: paceOf(result.sweep),
     };
@@ -199,6 +205,8 @@ function pageRun({ name, catalogue }: Loaded, finding: ReportedFinding): PageRun
   const { run, ...facts } = jsonFinding(name, finding);
   return {
     ...facts,
+    // The page may be written to any folder.
+    ...(facts.guide !== undefined && { guide: pathToFileURL(facts.guide).href }),
     // The page has no use for random choices, which are half of a record.
     ...(run !== undefined && { run: { ...run, choices: {} } }),
     verdict,

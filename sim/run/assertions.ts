@@ -53,7 +53,15 @@ export class Assertions {
       // Above the caller are this function, and two of skerry/assert.
       const where = new Error().stack?.match(/(?<=^\s+at ).*/gm)?.[3];
       const evidence = { type: 'assertion', ...(where !== undefined && { where }) } as const;
-      this.#violated({ check: 'assertions', message, about: { hosts }, evidence, atUs: this.#world.nowUs });
+      const cause = { name: `assertion "${name}"`, severity: 'data' } as const;
+      this.#violated({
+        check: 'assertions',
+        message,
+        cause,
+        about: { hosts },
+        evidence,
+        atUs: this.#world.nowUs,
+      });
     }
   };
 }
@@ -67,7 +75,29 @@ export function uncaughtViolation(host: string, error: unknown, atUs: number): V
     ...(evidence && { evidence }),
     about: { hosts: [host] },
     atUs,
+    cause: { name: `uncaught ${errorName(error)}`, severity: 'error' },
   };
+}
+
+/** The class of an error, the file of the user's that threw it, and its message without values. */
+function errorName(error: unknown): string {
+  const {
+    name = typeof error,
+    message = '',
+    stack = '',
+    code = '',
+  } = (error ?? {}) as Record<string, unknown>;
+  const frames = String(stack).match(/(?<=^\s+at .*)[^\s(]+(?=:\d+:\d+\)?$)/gm) ?? [];
+  const file = frames.find((path) => !/^node:|node_modules/.test(path))?.replace(/.*[/\\]/, '');
+  // Drivers have many words for a connection that has broken.
+  const isDisconnect =
+    /^(ECONN|EPIPE|ETIMEDOUT|EHOST|57P0)/.test(String(code)) ||
+    /connection.*(terminated|closed)|socket/i.test(String(message));
+  if (isDisconnect) return 'error of a connection';
+  const words = String(message)
+    .split('\n')[0]!
+    .replace(/"[^"]*"|\S*\d\S*|\b[a-z]\b/g, '*');
+  return `${name}${file === undefined ? '' : ` in ${file}`}${words && `: ${words.slice(0, 80)}`}`;
 }
 
 /** Anything can be thrown, even objects that have a cycle or no `toString`. */

@@ -59,6 +59,8 @@ export interface Run extends DriverContext {
   readonly assertions: Assertions;
   readonly invariants: DataInvariants;
   readonly recording: Recording | undefined;
+  /** Whether it would keep the log of accesses even if it were not recorded. */
+  readonly followsRequests: boolean;
 }
 
 /** Every machine is about to boot, and no fault is scheduled yet. */
@@ -104,7 +106,8 @@ export function buildRun(written: Scenario, seed: Seed, catalogue: Catalogue, op
     driving!.boot(host),
   );
   const world: World = World.build(worldSpec(scenario), machines, choices, observer, membership);
-  world.accesses.isFollowing = world.isTraced || needsAccesses(scenario);
+  const followsRequests = needsAccesses(scenario);
+  world.accesses.isFollowing = world.isTraced || followsRequests;
   checks.watchMessages(world);
   const faults = new Faults(world, new Set(scenario.without));
   // V8 creates a function in the old generation if it is assigned to a property right away, and there it would keep the whole run alive.
@@ -138,6 +141,7 @@ export function buildRun(written: Scenario, seed: Seed, catalogue: Catalogue, op
     invariants: new DataInvariants(scenario, catalogue, world),
     assertions: new Assertions(world, end),
     recording,
+    followsRequests,
     ...context,
   };
   return run;

@@ -14,8 +14,6 @@ export interface CutOut {
   readonly script: readonly ScriptedOperation[];
   readonly durationUs: number;
   readonly seed: string;
-  /** Is equal for parts that would prove the same. */
-  readonly signature: string;
   /** The places in the script of the operations without which nothing would collide. */
   readonly essential: readonly number[];
 }
@@ -53,7 +51,7 @@ const marginUs = 100_000;
  * The calls one at a time, except for those of the suspect. Each is followed by at least the time that its round had in the whole run.
  * @param all the calls of the whole run
  */
-export function cutOut({ calls, suspect, signature, seed }: Excerpt, all: readonly Call[]): CutOut {
+export function cutOut({ calls, suspect, seed }: Excerpt, all: readonly Call[]): CutOut {
   const groups = groupsOf(all);
   const startOf = ([first]: readonly Call[]) => first!.operation.callUs!;
   const rounded = (us: number) => Math.ceil(us / marginUs) * marginUs;
@@ -71,11 +69,16 @@ export function cutOut({ calls, suspect, signature, seed }: Excerpt, all: readon
     return operations.map((operation) => ({ ...operation, atUs: operation.atUs + offsetUs }));
   });
   const essential = suspect.length > 2 ? [] : withSources(suspect, calls).map((call) => calls.indexOf(call));
-  return { script, durationUs: nowUs + 10 * marginUs, seed: String(seed), signature, essential };
+  return { script, durationUs: nowUs + 10 * marginUs, seed: String(seed), essential };
 }
 
-export const withCutOut = (scenario: Scenario, { script, durationUs }: CutOut): Scenario => ({
+/** A cut-out repeats the crashes of its operations, but no other faults. */
+export const withCutOut = (
+  { nemesis: _, ...scenario }: Scenario,
+  { script, durationUs }: CutOut,
+): Scenario => ({
   ...scenario,
   durationUs,
+  faults: [],
   workload: { ...scenario.workload, script },
 });

@@ -132,7 +132,8 @@ export class DataInvariants {
     if (wrong === undefined) watched.hasHeld = true;
     else {
       const message = `"${name}" does not hold${spec.when === 'always' ? '' : ' after recovery'}${wrong}`;
-      watched.violation = { check, message, about: { hosts: [...hosts] }, atUs: this.#world.nowUs };
+      const cause = { name: `invariant "${name}"`, severity: 'data', faults: [] } as const;
+      watched.violation = { check, message, cause, about: { hosts: [...hosts] }, atUs: this.#world.nowUs };
     }
   }
 

@@ -36,6 +36,8 @@ export interface ActiveDriver {
   /** The step in which clients read the final state, after the recovery phase. Undefined if this run has none. */
   finalReads?(): Step | undefined;
   interruptionOf?(operation: Operation): Interruption | undefined;
+  /** The route of the operation with this id. */
+  routeOf?(id: string): string | undefined;
   report(): DriverReport;
 }
 

@@ -1,6 +1,13 @@
 /** What a run has shown to work. A sweep passes only if its runs together have shown enough. */
 
-import { answerOf, type History, illegal, type Model, type Operation } from '../check/index.ts';
+import {
+  answerOf,
+  type History,
+  illegal,
+  isServerFailure,
+  type Model,
+  type Operation,
+} from '../check/index.ts';
 import type { FinishedRun } from '../scenario/content.ts';
 import { finishedRun, type Run } from './build.ts';
 import type { Exercised, KindCounts } from './outcome.ts';
@@ -69,6 +76,13 @@ function countKinds(
     if (operation.return !== null) counts.ended += 1;
     if (isSuccess) counts.succeeded += 1;
     else if (answer?.label !== undefined) counts.lastAnswer = answer.label;
+    if (
+      !isSuccess &&
+      answer?.label !== undefined &&
+      !isServerFailure(answer.kind) &&
+      answer.kind !== 'failed'
+    )
+      counts.turnedDown = (counts.turnedDown ?? 0) + 1;
     // A fault may still be why an operation fails that was called during it.
     if (isAfterFaults && (isSuccess || (operation.callUs ?? faultFreeUs) >= faultFreeUs))
       counts.afterFaults += 1;

@@ -10,8 +10,6 @@ import type { Observer } from './strategy.ts';
 export interface RunControls extends Omit<BuildOptions, 'driver' | 'watchTrace' | 'timescales'> {
   /** Leaves out the serial runs that `model: self` compares the run with. The verdict then says nothing about that check. */
   readonly isAlone?: boolean;
-  /** The signatures of the cut-outs in earlier outcomes of the same sweep. A run that meets one of them again fails without proving it. */
-  readonly provenRaces?: readonly string[];
   /** Only sets the system up and tries the requests, without faults. A mistake becomes a reason of the type `set-up`. */
   readonly isTrial?: boolean;
   /** Measures how well clients were served by the operations of this function only. Default: by all. */

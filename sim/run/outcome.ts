@@ -9,6 +9,7 @@ import type { FaultFacts, ScriptedFault, TraceEvent } from '../world/events.ts';
 import type { ListeningPlace } from '../world/process-host.ts';
 import type { FaultKind } from '../world/spec.ts';
 import type { CutOut } from './cut-out.ts';
+import type { RaceCoverage } from './race-coverage.ts';
 import type { RunReason } from './reason.ts';
 import type { ChosenSetting } from './settings/chosen.ts';
 
@@ -52,13 +53,14 @@ export interface Outcome {
   readonly syncs?: number;
   /** With `model: self`: the number of serial runs that the verdict rests on, including those that were known already. */
   readonly serialRuns?: number;
-  /** With `model: self`: what the comparison with those runs has left out. Absent if the run has failed. */
+  /** With `model: self`: what the comparison with those runs has left out. Absent if a violation has ended it. */
   readonly notCompared?: readonly Omission[];
-  /** With `model: self`, for a run that has passed: how often operations have overlapped and a write among them has succeeded. */
-  readonly collisions?: number;
-  /** With `model: self`, for a long run that has failed: identifies its race, and (below) the part of the run that fails by itself. */
-  readonly race?: string;
-  readonly cutOut?: CutOut;
+  /** With `model: self`: the collisions and crash points that were tried. */
+  readonly raceCoverage?: RaceCoverage;
+  /** With `model: self`: the parts of the run that fail by themselves, by the name of their cause. */
+  readonly cutOuts?: Readonly<Record<string, CutOut>>;
+  /** With `model: self`: what a seed must avoid to get past the violation of this one; see `Seed.avoided`. */
+  readonly toAvoid?: string;
   /** What checks have measured, by name. */
   readonly figures?: Readonly<Record<string, number>>;
   /** The numbers that servers exposed at the end, by name: the largest of all servers. */
@@ -104,6 +106,8 @@ export interface Exercised {
 export interface KindCounts {
   readonly ended: number;
   readonly succeeded: number;
+  /** Those that the system has turned down with a proper answer, such as 409. Absent if none. */
+  readonly turnedDown?: number;
   /** Those that had not ended when the last fault did. */
   readonly afterFaults: number;
   readonly succeededAfterFaults: number;

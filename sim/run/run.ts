@@ -4,10 +4,12 @@ import type { Catalogue } from '../scenario/catalogue.ts';
 import { faultFreeScenario } from '../scenario/fault-free.ts';
 import type { Scenario } from '../scenario/index.ts';
 import { type BuildOptions, buildRun, drawsSettings, type Run } from './build.ts';
+import { withCause } from './causes.ts';
 import type { Driver } from './driver.ts';
 import { trialDriver } from './drivers/serial.ts';
 import { measuredScenario, observeTimescales } from './fault-free-run.ts';
 import { watchGuards } from './guard-reports.ts';
+import { traceWaits } from './hangs.ts';
 import { describeRun, type Measurements, measure } from './measure.ts';
 import type { RunControls, RunHooks } from './options.ts';
 import type { Outcome } from './outcome.ts';
@@ -81,11 +83,15 @@ async function runOnce(
       measured = measure(run, options.operation);
     });
     for (const cleanUp of run.world.cleanUps) cleanUp();
+    const { violations, ...judgement } = judge(run, stop, guardReports);
+    const explained = violations.map((violation) => withCause(violation, run));
+    traceWaits(run);
 
     const wallMs = pump.nowMs() - startMs;
     const outcome: Outcome = {
       seed: seed.text,
-      ...judge(run, stop, guardReports),
+      ...judgement,
+      violations: explained,
       wallMs,
       ...describeRun(run, measured ?? measure(run, options.operation)),
       ...(observed && { observed: observed() }),

@@ -3,13 +3,12 @@ import {
   type Call,
   type ConcurrentRun,
   type CutOuts,
-  changedBy,
-  groupsOf,
-  isRefusal,
   type RunSerially,
   type SerialAnswer,
+  type SerialEvidence,
   serialEquivalence,
   serialEquivalenceCheck,
+  type Violation,
   wasCrashed,
 } from '../check/index.ts';
 import { faultFreeScenario } from '../scenario/fault-free.ts';
@@ -19,9 +18,11 @@ import { entriesOf } from '../scenario/machines/spec.ts';
 import type { Run } from './build.ts';
 import { type CutOut, cutOut, withCutOut } from './cut-out.ts';
 import type { Driver } from './driver.ts';
+import { collisionKey, disturbanceKey } from './drivers/rounds/avoided.ts';
 import { scriptDriver } from './drivers/script.ts';
 import { planSerially, serialDriver } from './drivers/serial.ts';
 import type { Outcome } from './outcome.ts';
+import { raceCoverageOf } from './race-coverage.ts';
 
 /** The answers of earlier serial runs of the same programs, by everything else that decides them. It never changes a verdict. */
 export type SerialCache = Map<string, readonly SerialAnswer[]>;
@@ -51,22 +52,27 @@ class Unusable extends Error {
 export async function comparedSerially(
   { run, outcome }: Finished,
   runWith: RunWith,
-  {
-    serialCache: cache = new Map(),
-    provenRaces: proven = [],
-  }: { readonly serialCache?: SerialCache; readonly provenRaces?: readonly string[] },
+  { serialCache: cache = new Map() }: { readonly serialCache?: SerialCache },
 ): Promise<Outcome> {
-  if (outcome.verdict === 'failed') return outcome;
   const { scenario } = run;
   const whole = run.driving.report().concurrentRun!;
+  // A leak or a hang must not hide the races of its run, as long as the program still answers.
+  const mayGoOn =
+    outcome.violations.every(({ cause }) => cause?.severity === 'error') &&
+    whole.finalReads.every(({ operation }) => operation.type === 'ok');
+  if (outcome.verdict === 'failed' && !mayGoOn) return outcome;
   const faultFree = faultFreeScenario(scenario);
   const asked = new Set<string>();
   const serialRunsOf =
     ({ seed, driving }: Run): RunSerially =>
-    async (calls, variant, skipsFinalReads) => {
+    async (calls, variant, finalReads) => {
       const concurrent = driving.report().concurrentRun!;
-      const compared = skipsFinalReads ? { ...concurrent, finalReads: [] } : concurrent;
-      const plan = planSerially(calls, compared, variant, spareWorkersIn(run, concurrent));
+      const plan = planSerially(
+        calls,
+        { ...concurrent, finalReads },
+        variant,
+        spareWorkersIn(run, concurrent),
+      );
       const serialSeed =
         variant === 'hurried' || variant === 'late' ? seed.base : variant === 'shifted' ? variant : 'usual';
       const key = JSON.stringify([serialSeed, plan, faultFree]);
@@ -83,9 +89,10 @@ export async function comparedSerially(
       cache.set(key, all);
       return all;
     };
-  let failing: CutOut | undefined;
+  const failing: Record<string, CutOut> = {};
+  const keys = new Map<string, string>();
   const cutOuts: CutOuts = {
-    proven,
+    lacksFaults: scenario.faults.length > 0 || whole.faults.length > whole.calls.filter(wasCrashed).length,
     async violationOf(excerpt) {
       const part = cutOut(excerpt, whole.calls);
       const checks = scenario.checks.filter(({ name }) => name === serialEquivalenceCheck);
@@ -97,35 +104,58 @@ export async function comparedSerially(
       const concurrent = other.driving.report().concurrentRun;
       const judged = concurrent && (await serialEquivalence(concurrent, serialRunsOf(other), ordersMax));
       if (judged?.verdict !== 'failed') return undefined;
-      failing = part;
-      return judged.violations[0];
+      const violation = judged.violations[0]!;
+      const { name, severity } = violation.cause!;
+      failing[name] = part;
+      const culprits = culpritsOf(violation, concurrent!.calls);
+      if (severity !== 'warning' && culprits.length > 0) keys.set(name, keyToAvoid(culprits));
+      return violation;
     },
   };
-  // A cut-out repeats the crashes of its operations, but no other faults.
-  const isDivisible =
-    scenario.faults.length === 0 && whole.faults.length <= whole.calls.filter(wasCrashed).length;
   try {
+    const isShortScript = run.driver.isScripted && (cutOuts.lacksFaults || scenario.regression !== undefined);
     const { omissions, ...verdict } = await serialEquivalence(
       whole,
       serialRunsOf(run),
       ordersMax,
-      isDivisible ? cutOuts : undefined,
+      isShortScript ? undefined : cutOuts,
     );
-    const measured = { ...outcome, serialRuns: asked.size };
-    if (verdict.verdict === 'passed')
-      return { ...measured, collisions: countCollisions(whole.calls), notCompared: omissions };
-    if (verdict.verdict === 'failed')
-      return { ...measured, ...verdict, reasons: [], ...(failing && { cutOut: failing }) };
+    const violations = verdict.verdict === 'failed' ? verdict.violations : [];
+    const isComplete = omissions !== undefined && verdict.verdict !== 'inconclusive';
+    const judged = isComplete
+      ? whole.calls
+      : whole.calls.filter((call) =>
+          violations.some((violation) => culpritsOf(violation, [call]).length > 0),
+        );
+    const measured = {
+      ...outcome,
+      serialRuns: asked.size,
+      raceCoverage: raceCoverageOf(whole.calls, judged),
+      ...(omissions && { notCompared: omissions }),
+    };
+    if (verdict.verdict === 'failed') {
+      const toAvoid = run.driver.isScripted ? undefined : keys.get(violations[0]!.cause!.name);
+      const all = [...outcome.violations, ...violations];
+      return {
+        ...measured,
+        verdict: 'failed',
+        violations: all,
+        reasons: [],
+        cutOuts: failing,
+        ...(toAvoid && { toAvoid }),
+      };
+    }
+    if (verdict.verdict === 'passed' || outcome.verdict === 'failed') return measured;
     const { reason: text, budget } = verdict;
     const reason = { type: 'check', check: serialEquivalenceCheck, text, ...(budget && { budget }) } as const;
     return {
       ...measured,
       verdict: 'inconclusive',
       reasons: [reason, ...outcome.reasons],
-      ...(omissions && { notCompared: omissions }),
     };
   } catch (error) {
     if (!(error instanceof Unusable)) throw error;
+    if (outcome.verdict === 'failed') return outcome;
     const { reasons, unsupported, nondeterminismSource } = error.outcome;
     return {
       ...outcome,
@@ -137,11 +167,18 @@ export async function comparedSerially(
   }
 }
 
-const isSuccessfulWrite = ({ operation, isRead, footprint }: Call): boolean =>
-  operation.type === 'ok' && !isRefusal(operation) && (!isRead || changedBy(footprint).length > 0);
+const culpritsOf = ({ evidence }: Violation, calls: readonly Call[]): Call[] =>
+  (evidence as SerialEvidence).culprits.flatMap((at) =>
+    calls.filter(({ operation }) => operation.call === at),
+  );
 
-const countCollisions = (calls: readonly Call[]): number =>
-  groupsOf(calls).filter((group) => group.length > 1 && group.some(isSuccessfulWrite)).length;
+function keyToAvoid(culprits: readonly Call[]): string {
+  const held = culprits.find(({ interruption }) => interruption?.after !== undefined) ?? culprits[0]!;
+  const rival = culprits.find((call) => call !== held);
+  return rival === undefined
+    ? disturbanceKey(held.operation.f)
+    : collisionKey(held.operation.f, rival.operation.f);
+}
 
 /** If there was work in the background: all copies but the first of each program that listens on no port. */
 function spareWorkersIn({ scenario, system, world }: Run, { background = [] }: ConcurrentRun): string[] {

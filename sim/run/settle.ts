@@ -1,5 +1,6 @@
 /** What follows the safety phase. One loop takes step after step, until nothing is left to wait for or something ends the run. */
 import type { Pump, Stop } from '../kernel/loop.ts';
+import { isComparedSerially } from '../scenario/serial.ts';
 import { finishedRun, type Run } from './build.ts';
 import type { Step } from './driver.ts';
 import { endWhenRecovered } from './early-end.ts';
@@ -46,7 +47,8 @@ function* stepsOf(run: Run, onRecovered: () => void): Generator<Step> {
       yield waitUntil(world.nowUs + quietStepUs);
     }
 
-    const finalReads = checks.hasFailed ? undefined : run.driving.finalReads?.();
+    const isDecided = checks.hasFailed && !isComparedSerially(run.scenario.workload);
+    const finalReads = isDecided ? undefined : run.driving.finalReads?.();
     if (finalReads !== undefined) yield finalReads;
   }
 

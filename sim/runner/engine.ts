@@ -11,13 +11,17 @@ import {
   type ShrinkProgress,
   type Shrunk,
   type Sweep,
+  type Violation,
 } from '../index.ts';
 import type { Loaded } from '../load/load.ts';
 import { hasLostService } from '../run/reason.ts';
 import { isComparedSerially } from '../scenario/serial.ts';
 import { Branches } from '../search/branching.ts';
 import { combinedCoverage } from '../search/coverage.ts';
+import { avoiding, parseSeed } from '../search/seed.ts';
 import { seedsToFailure } from '../search/seeds.ts';
+import { hasOnlyWarnings } from '../search/sweep.ts';
+import { hasTimings, timingSeeds } from '../search/timings.ts';
 import type { Job, JobResult } from './job-data.ts';
 import { SharedShrinkProgress } from './job-data.ts';
 import { SpillFile } from './spill-file.ts';
@@ -32,6 +36,12 @@ export interface SweepOptions extends PoolOption {
   readonly seeds: readonly string[];
   /** Further seeds, which run only if none of `seeds` has failed, and only until one of them does. */
   readonly reserve?: readonly string[];
+  /** For a regression test: adds its other timings to the reserve. */
+  readonly triesTimings?: boolean;
+  /** Whether a failed run neither stops the sweep nor counts as the failure that the reserve looks for. Default: if it has only warnings. */
+  isTolerated?(outcome: Outcome): boolean;
+  /** With `model: self`: later seeds avoid the races that earlier ones have proven, and those run again without them. */
+  readonly goesOn?: boolean;
   /** The number of workers, which does not affect the result. Default: one per processor. */
   readonly jobs?: number;
   /** Stop at the first seed that fails or uses a source of nondeterminism, in the order of the seeds. */
@@ -85,23 +95,24 @@ function* inRounds(seeds: readonly string[]): Generator<readonly string[]> {
 }
 
 /**
- * With `model: self`, the first seeds prove most races, and the others need not do that again. With `bail`, the very first goes ahead
+ * With `model: self`, the first seeds prove most races, which the others can then avoid. With `bail`, the very first goes ahead
  * alone: if it fails, further workers would have spent seconds on loading the programs in vain.
  */
 function* afterFirstSeeds({ seeds, bail }: SweepOptions): Generator<readonly string[]> {
-  const count = bail ? 1 : 4;
+  const count = bail ? 1 : 2;
   yield seeds.slice(0, count);
-  yield* inRounds(seeds.slice(count));
+  yield seeds.slice(count, 6);
+  yield* inRounds(seeds.slice(6));
 }
 
 const withoutObserved = ({ observed: _, ...rest }: Outcome): Outcome => rest;
 
 /** Whether `bail` stops at this outcome. */
-export const endsSweep = ({ verdict, nondeterminismSource, unsupported, reasons }: Outcome): boolean =>
-  verdict === 'failed' ||
-  hasLostService(reasons) ||
-  nondeterminismSource !== undefined ||
-  unsupported !== undefined;
+export const endsSweep = (outcome: Outcome, isTolerated: (outcome: Outcome) => boolean): boolean =>
+  (outcome.verdict === 'failed' && !isTolerated(outcome)) ||
+  hasLostService(outcome.reasons) ||
+  outcome.nondeterminismSource !== undefined ||
+  outcome.unsupported !== undefined;
 
 /**
  * Runs a scenario with many seeds, and judges them together. It neither examines nor saves failures; `check` does. Without a budget
@@ -130,34 +141,52 @@ export async function sweep(loaded: Loaded, options: SweepOptions): Promise<Swee
   let total = options.seeds.length;
   let done = 0;
   let { bail } = options;
-  const races = new Set<string>();
+  const { scenario } = loaded;
+  const { isTolerated = (outcome: Outcome) => hasOnlyWarnings(scenario, outcome) } = options;
+  const avoided = new Set<string>();
   const spillFile = new SpillFile();
-  const isLast = ({ outcome }: JobResult) => (bail && endsSweep(outcome)) || hasLostService(outcome.reasons);
+  const isLast = ({ outcome }: JobResult) =>
+    (bail && endsSweep(outcome, isTolerated)) || hasLostService(outcome.reasons);
   const note = (index: number, result: JobResult) => {
     const outcome = branches === undefined ? result.outcome : withoutObserved(result.outcome);
     results[index] = { ...result, outcome: spillFile.add(outcome) };
     done += 1;
-    if (outcome.cutOut !== undefined) races.add(outcome.cutOut.signature);
     options.onOutcome?.(outcome, done, total);
     if (isLast(result)) last = Math.min(last, index);
     // Earlier seeds are still running: one of them may fail, too.
     if (last < total - 1 && results.slice(0, last + 1).every((known) => known !== undefined)) end();
   };
+  /** A round, and then again those of its seeds that have stopped at a race which they can avoid. */
+  function* withRepetitions(round: readonly string[]): Generator<readonly string[]> {
+    for (let seeds = round; seeds.length > 0; total += seeds.length) {
+      const first = results.length;
+      yield seeds;
+      const stopped = (options.goesOn && last >= results.length ? results.slice(first) : [])
+        .map((result) => result!.outcome)
+        .filter(({ seed, toAvoid }) => toAvoid !== undefined && !parseSeed(seed).avoided.includes(toAvoid))
+        .filter((outcome) => options.seeds.length > 1 || options.isPart || isTolerated(outcome));
+      for (const { toAvoid } of stopped) avoided.add(toAvoid!);
+      seeds = stopped.map(({ seed }) => seed);
+    }
+  }
   function* rounds(): Generator<readonly string[]> {
-    const { seeds, reserve = [] } = options;
-    if (branches !== undefined) yield* inRounds(seeds);
-    else yield* isComparedSerially(loaded.scenario.workload) ? afterFirstSeeds(options) : [seeds];
-    if (reserve.length === 0 || results.some((result) => result && endsSweep(result.outcome))) return;
+    const { seeds, triesTimings } = options;
+    if (isComparedSerially(scenario.workload))
+      for (const round of afterFirstSeeds(options)) yield* withRepetitions(round);
+    else yield* branches === undefined ? [seeds] : inRounds(seeds);
+    const pinned = triesTimings && hasTimings(scenario) ? results[0]?.outcome : undefined;
+    const reserve = [...(pinned ? timingSeeds(scenario, pinned) : []), ...(options.reserve ?? [])];
+    if (reserve.length === 0 || results.some((result) => result && endsSweep(result.outcome, isTolerated)))
+      return;
     bail = true;
     total += reserve.length;
     yield reserve;
   }
   try {
     const job = (seed: string, index: number): Job => ({
-      seed,
+      // It only changes between rounds, so it does not depend on the workers.
+      seed: avoiding(seed, avoided),
       ...(settings && { settings }),
-      // All jobs of a round are made before the first of them runs, so this does not depend on the workers.
-      ...(races.size > 0 && { settings: { ...settings, provenRaces: [...races].sort() } }),
       ...(options.checkDeterminism
         ? { twice: 'after another' }
         : index === 0 && !options.runsOnce && { twice: 'at once' }),
@@ -198,7 +227,7 @@ export async function sweep(loaded: Loaded, options: SweepOptions): Promise<Swee
     scenario: loaded.name,
     file: loaded.file,
     outcomes,
-    ...judgeSweep(loaded.scenario, outcomes, options.isPart),
+    ...judgeSweep(scenario, outcomes, { isPart: options.isPart }),
     ...(options.coverage && { coverage: combinedCoverage(kept.flatMap(({ coverage }) => coverage ?? [])) }),
     nondeterministic: kept.flatMap(({ outcome: { seed }, difference }) =>
       difference === undefined ? [] : [{ seed, ...difference }],
@@ -220,7 +249,7 @@ function withPlaces(outcome: Outcome, { locate }: Loaded): Outcome {
 /** The first seed that fails: a pinned one, or one within the bound of the scenario's `expect`. Undefined if there is none. */
 export async function findFailingSeed(loaded: Loaded, options: PoolOption = {}): Promise<string | undefined> {
   const [first, ...reserve] = seedsToFailure(loaded.scenario);
-  const { outcomes } = await sweep(loaded, { ...options, seeds: [first!], reserve });
+  const { outcomes } = await sweep(loaded, { ...options, seeds: [first!], reserve, triesTimings: true });
   return outcomes.find(({ verdict }) => verdict === 'failed')?.seed;
 }
 
@@ -264,6 +293,8 @@ export async function runOne(
 const abortedRunsMax = 2;
 
 interface ShrinkFailureOptions extends PoolOption {
+  /** The violation to shrink. Default: the first. */
+  readonly focus?: Violation | undefined;
   readonly budget?: Partial<ShrinkBudget>;
   readonly onProgress?: (progress: ShrinkProgress) => void;
   /** Ends the search; the smallest failure so far is its result. */
@@ -296,14 +327,14 @@ export async function shrinkFailure(
 }
 
 async function shrinkSeed(loaded: Loaded, seed: string, options: ShrinkFailureOptions): Promise<JobResult> {
-  const { signal, budget = {} } = options;
+  const { signal, focus, budget = {} } = options;
   const progress = new SharedShrinkProgress();
   const stop = () => progress.stop();
   signal?.addEventListener('abort', stop, { once: true });
   if (signal?.aborted) stop();
   const timer = setInterval(() => options.onProgress?.(progress.read()), 100);
   const abortedRuns: number[] = [];
-  const job = { seed, shrink: { budget, memory: progress.memory, abortedRuns } };
+  const job = { seed, shrink: { budget, focus, memory: progress.memory, abortedRuns } };
   try {
     for (;;) {
       const result = await runOne(loaded, job, options);

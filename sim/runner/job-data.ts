@@ -1,6 +1,6 @@
 /** What the pool and its workers exchange. */
 
-import type { Difference, Outcome, RunSettings, Scenario } from '../index.ts';
+import type { Difference, Outcome, RunSettings, Scenario, Violation } from '../index.ts';
 import type { Servers } from '../load/server-facts.ts';
 import type { Coverage } from '../search/coverage.ts';
 import type { ShrinkBudget } from '../search/shrink/budget.ts';
@@ -38,6 +38,8 @@ export interface Job {
   /** Shrink the failure of this seed. */
   readonly shrink?: {
     readonly budget: Partial<ShrinkBudget>;
+    /** The violation to shrink. Default: the first. */
+    readonly focus?: Violation | undefined;
     /** The memory of a `SharedShrinkProgress`. */
     readonly memory: SharedArrayBuffer;
     /** The numbers of the runs to leave out, because they hung in an earlier search. */

@@ -1,10 +1,9 @@
 /** Combines the results of several sweeps of the same scenarios into one. */
 
 import {
+  byImportance,
   bySize,
-  formatTitle,
   type JsonReport,
-  kindOf,
   type Origin,
   type ReportedFinding,
   type Result,
@@ -12,10 +11,12 @@ import {
   storedSweeps,
 } from '../../reports/index.ts';
 import { judgeSweep, type Nondeterminism, type Outcome, type Sweep, type SweepReason } from '../index.ts';
-import { incidentOf } from '../run/settings/incidents.ts';
+import type { Baseline } from '../load/baseline.ts';
 import { combinedCoverage } from '../search/coverage.ts';
+import { withoutAvoided } from '../search/seed.ts';
 import { seedsOf } from '../search/seeds.ts';
 import { SpillFile } from './spill-file.ts';
+import { areAllAccepted, identify, isSameFinding, withSeedsOf } from './triage.ts';
 
 /** Two reports that cannot be merged, because they describe different things. */
 export class MergeConflict extends Error {
@@ -56,9 +57,12 @@ export class Merger {
     }
   }
 
-  /** Sorted by name. */
-  results(): Result[] {
-    return inOrder(this.#sweeps).map((sweep) => sweep.result());
+  /**
+   * Sorted by name.
+   * @param baseline accepts findings, in addition to those that the reports call accepted
+   */
+  results(baseline?: Baseline): Result[] {
+    return inOrder(this.#sweeps).map((sweep) => sweep.result(baseline));
   }
 }
 
@@ -66,7 +70,7 @@ class MergedSweep {
   readonly #from: string;
   readonly #first: StoredSweep['sweep'];
   readonly #outcomes = new Map<string, Outcome>();
-  /** The smallest failure of each kind, by title, race and incident. */
+  /** By seed and cause. */
   readonly #findings = new Map<string, ReportedFinding>();
   readonly #nondeterministic = new Map<string, Nondeterminism>();
   /** The partial sweeps, keyed by the seeds that were asked for, so that a report that is added twice counts once. */
@@ -87,9 +91,7 @@ class MergedSweep {
     for (const difference of sweep.nondeterministic) this.#nondeterministic.set(difference.seed, difference);
     for (const outcome of outcomes) this.#note(outcome);
     for (const finding of findings) {
-      const kind = kindOf(origin.value, finding);
-      const title = kind === undefined ? 'no violation' : formatTitle(kind);
-      const key = `${title} ${finding.outcome.race} ${finding.shrunk === undefined ? incidentOf(finding.outcome) : ''}`;
+      const key = JSON.stringify([finding.outcome.seed, finding.cause?.name]);
       const other = this.#findings.get(key);
       if (other === undefined || bySize(finding, other) < 0) this.#findings.set(key, finding);
     }
@@ -106,48 +108,65 @@ class MergedSweep {
     }
   }
 
-  result(): Result {
+  result(baseline: Baseline | undefined): Result {
     const sweeps = inOrder(this.#parts);
     const { scenario: name, file, origin: first } = sweeps[0]!;
     const { value: scenario, ...origin } = first!;
     const asked = distinct(sweeps.flatMap((sweep) => sweep.origin!.asked));
     const choices = distinct(asked.map(({ seeds }) => seeds));
     const expected = new Set(choices.flatMap((seeds) => seedsOf(seeds, scenario)));
-    // Adds the seeds of branches, which no command has asked for.
+    for (const seed of this.#outcomes.keys())
+      if (!this.#outcomes.has(withoutAvoided(seed))) expected.delete(withoutAvoided(seed));
+    // Adds the seeds of branches and those that avoid races, which no command has asked for.
     for (const seed of [...this.#outcomes.keys()].filter((seed) => !expected.has(seed)).sort())
       expected.add(seed);
     // In the order in which a single machine would have run them.
     const outcomes = [...expected].flatMap((seed) => this.#outcomes.get(seed) ?? []);
     const coverages = sweeps.flatMap(({ coverage }) => coverage ?? []);
     const stopped = sweeps.find((sweep) => sweep.stopped !== undefined)?.stopped;
+    const findings = distinctFindings(
+      inOrder(this.#findings).map((finding) => ({
+        ...finding,
+        ...identify({ file, scenario }, finding, baseline),
+      })),
+    ).sort(byImportance);
+    const facts = {
+      areTolerated: areAllAccepted(scenario, findings),
+      isInterrupted: stopped === 'interrupt' && outcomes.length < expected.size,
+    };
     return {
       sweep: {
         scenario: name,
         file,
         outcomes,
-        ...withReasons(judgeSweep(scenario, outcomes), missingShards(asked)),
+        ...withReasons(judgeSweep(scenario, outcomes, facts), missingShards(asked)),
         ...(coverages.length > 0 && { coverage: combinedCoverage(coverages) }),
       },
       scenario,
       wallMs: sweeps.reduce((sum, { wallMs }) => sum + wallMs, 0),
       seedsAsked: expected.size,
       ...(stopped && outcomes.length < expected.size && { stopped }),
-      findings: this.#shownFindings(),
+      findings,
       nondeterministic: [...this.#nondeterministic.values()].sort(bySeed),
       origin: { ...origin, asked },
     };
   }
+}
 
-  /** The findings to report. A failure that was not shrunk adds nothing if another failure of the same check, race and incident was. */
-  #shownFindings(): ReportedFinding[] {
-    const causeOf = ({ outcome }: ReportedFinding) =>
-      `${outcome.violations[0]?.check} ${outcome.race} ${incidentOf(outcome)}`;
-    const all = [...this.#findings.values()];
-    const shrunk = new Set(all.filter((finding) => finding.shrunk !== undefined).map(causeOf));
-    return all
-      .filter((finding) => finding.shrunk !== undefined || !shrunk.has(causeOf(finding)))
-      .sort(bySize);
+/** The smallest failure of each bug. One that was not shrunk adds nothing to a shrunk one with the same symptom. */
+function distinctFindings(all: readonly ReportedFinding[]): ReportedFinding[] {
+  const kept: ReportedFinding[] = [];
+  for (const finding of all.toSorted(bySize)) {
+    const standsFor = ({ shrunk, cause, accepted }: ReportedFinding) =>
+      shrunk !== undefined &&
+      finding.shrunk === undefined &&
+      cause?.name === finding.cause?.name &&
+      !accepted;
+    const at = kept.findIndex((other) => isSameFinding(other, finding) || standsFor(other));
+    if (at < 0) kept.push(finding);
+    else kept[at] = withSeedsOf(kept[at]!, finding);
   }
+  return kept;
 }
 
 const bySeed = (left: { readonly seed: string }, right: { readonly seed: string }): number =>

@@ -14,6 +14,7 @@ import type { Heartbeat } from '../kernel/heartbeat.ts';
 import { runGuarded } from '../load/guarded.ts';
 import type { Loaded } from '../load/load.ts';
 import type { RealTime } from '../load/real-time.ts';
+import { focusedOn } from '../run/causes.ts';
 import { runsProcesses } from '../scenario/machines/spec.ts';
 import { isComparedSerially } from '../scenario/serial.ts';
 import { collectingReplies } from '../services/replies.ts';
@@ -72,12 +73,12 @@ export async function performJob(job: Job, program: Program, heartbeat?: Heartbe
 }
 
 async function shrinkJob(
-  { budget, memory, abortedRuns }: NonNullable<Job['shrink']>,
+  { budget, focus, memory, abortedRuns }: NonNullable<Job['shrink']>,
   { scenario, catalogue, driver }: Program,
   runs: JobRuns,
 ): Promise<JobResult> {
   const progress = new SharedShrinkProgress(memory);
-  const { outcome } = await runs.recorded();
+  const outcome = focusedOn((await runs.recorded()).outcome, focus);
   const shrunk = await (driver === undefined ? shrink : shrinkAroundBody)(
     scenario,
     outcome,

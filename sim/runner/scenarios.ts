@@ -4,20 +4,17 @@ import { counted, type ReportedFinding, type Result } from '../../reports/index.
 import { judgeSweep, type Nondeterminism, type Outcome, type SeedRequest } from '../index.ts';
 import { expectsFailure, type Loaded } from '../load/load.ts';
 import { hasLostService } from '../run/reason.ts';
+import { withoutAvoided } from '../search/seed.ts';
 import { seedsToFailure } from '../search/seeds.ts';
+import { hasTimings, timingSeeds } from '../search/timings.ts';
 import { errorAsData } from '../threads/job.ts';
 import { abortedOutcome } from './aborted.ts';
 import { Allocation } from './allocation.ts';
 import { endsSweep, runFully, type SweepOptions, type SweepResult, sweep } from './engine.ts';
 import { explore } from './explore.ts';
-import {
-  type ExamineListener,
-  type ExamineOptions,
-  examineFailures,
-  isUnexpected,
-  isWorthShrinking,
-} from './findings.ts';
+import { type ExamineListener, isUnexpected, isWorthShrinking } from './findings.ts';
 import { callingThread } from './perform.ts';
+import { areAllAccepted, looksTolerated, type TriageOptions, triage } from './triage.ts';
 import { tryWorkload } from './trial.ts';
 
 /** A scenario with its seeds. */
@@ -32,7 +29,7 @@ export interface Target {
 
 /** What all scenarios of a command or test have in common. */
 export interface Plan
-  extends ExamineOptions,
+  extends TriageOptions,
     Pick<
       SweepOptions,
       'jobs' | 'bail' | 'budgetMs' | 'checkDeterminism' | 'runsOnce' | 'coverage' | 'around'
@@ -82,7 +79,13 @@ export async function* runScenarios(
   const timed = { ...plan, budgetMs };
   const takesTurns = budgetMs !== undefined && targets.length > 1 && !coverage && changesMax === undefined;
   for await (const swept of takesTurns ? await inTurns(targets, timed, budgetMs) : inOrder(targets, timed)) {
-    yield { loaded: swept.loaded, result: await examined(swept, plan) };
+    const target = targets.find(({ loaded }) => loaded === swept.loaded)!;
+    const result = await examined(swept, plan);
+    // Shrinking may show that the failure at which a sweep has stopped is an accepted one. That must not leave the other seeds untried.
+    const isFalseStop =
+      result.stopped === 'bail' && swept.sweep.verdict === 'failed' && result.sweep.verdict !== 'failed';
+    const whole = isFalseStop && (await sweepScenario(target, { ...timed, bail: false }, undefined));
+    yield { loaded: swept.loaded, result: whole ? await examined(whole, plan) : result };
   }
 }
 
@@ -136,7 +139,9 @@ async function inTurns(targets: readonly Target[], plan: Plan, budgetMs: number)
   const swept = await Promise.all(
     targets.map(async (target) => {
       const result = await sweepScenario(target, shared, progress);
-      const hasFailed = result.sweep.verdict === 'failed' && !result.sweep.expected;
+      const hasFailed =
+        !result.sweep.expected &&
+        result.sweep.outcomes.some((outcome) => !looksTolerated(target.loaded, outcome, plan.baseline));
       if (failure.signal.aborted && !hasFailed) return [];
       if (plan.bail && hasFailed) failure.abort();
       return [{ ...result, wallMs: allocation.spentMs(target.loaded) }];
@@ -154,13 +159,17 @@ async function sweepScenario(
   const { name, file, scenario, hash, programHash, modules } = loaded;
   const { bail, budgetMs, changesMax, signal, listener, deadline } = plan;
   const startMs = performance.now();
+  const isTolerated = (outcome: Outcome) => looksTolerated(loaded, outcome, plan.baseline);
   const options = {
     ...plan,
+    isTolerated,
+    goesOn: scenario.expect.verdict === 'passed',
+    triesTimings: asked === undefined ? hasDefaultSeeds || seeds.length > 1 : asked.seeds.kind !== 'one',
     ...(deadline && { signal: AbortSignal.any([deadline.endOfSweeps, signal ?? deadline.endOfSweeps]) }),
     isPart: asked?.shard !== undefined,
     onOutcome(outcome: Outcome) {
       progress?.note(outcome);
-      if (isUnexpected(scenario, outcome)) listener?.failed?.(loaded, outcome);
+      if (isUnexpected(scenario, outcome) && !isTolerated(outcome)) listener?.failed?.(loaded, outcome);
       if (outcome.verdict === 'failed' && isWorthShrinking(loaded, outcome, plan.shrink))
         deadline?.reserveFor(loaded);
     },
@@ -188,11 +197,18 @@ async function sweepScenario(
     return { scenario: name, file, outcomes, ...judgeSweep(scenario, outcomes), nondeterministic: [] };
   });
   const { outcomes, explored: { next } = {} } = result;
+  // A regression test has only passed after all of its timings.
+  const needsTimings =
+    options.triesTimings && hasTimings(scenario) && outcomes[0] !== undefined && result.verdict !== 'failed';
+  const due = needsTimings ? [...seeds, ...timingSeeds(scenario, outcomes[0]!)] : seeds;
+  const tried = new Set(outcomes.map(({ seed }) => withoutAvoided(seed)));
   const seedsAsked =
     changesMax === undefined
-      ? new Set([...seeds, ...outcomes.map(({ seed }) => seed)]).size
+      ? outcomes.length + due.filter((seed) => !tried.has(withoutAvoided(seed))).length
       : outcomes.length + (next === undefined ? 0 : next.runs - next.done);
-  const hasBailed = outcomes.some((outcome) => (bail ? endsSweep(outcome) : hasLostService(outcome.reasons)));
+  const hasBailed = outcomes.some((outcome) =>
+    bail ? endsSweep(outcome, isTolerated) : hasLostService(outcome.reasons),
+  );
   const stopped = hasBailed ? 'bail' : signal?.aborted ? 'interrupt' : 'budget';
   return {
     loaded,
@@ -208,12 +224,19 @@ async function sweepScenario(
 }
 
 async function examined({ loaded, sweep, ...figures }: Swept, plan: Plan): Promise<Result> {
-  const findings = await examineFailures(loaded, sweep.outcomes, plan);
+  const findings = await triage(loaded, sweep.outcomes, plan);
+  const facts = {
+    isPart: figures.origin?.asked[0]?.shard !== undefined,
+    areTolerated: areAllAccepted(loaded.scenario, findings),
+    isInterrupted: figures.stopped === 'interrupt',
+  };
+  const judged =
+    (facts.areTolerated || facts.isInterrupted) && judgeSweep(loaded.scenario, sweep.outcomes, facts);
   const [first, ...others] = sweep.outcomes;
   const isMissing = plan.isRecorded && findings.length === 0 && first !== undefined && !plan.signal?.aborted;
   const outcomes = isMissing ? [await runFully(loaded, first.seed, plan), ...others] : sweep.outcomes;
   return {
-    sweep: { ...sweep, outcomes },
+    sweep: { ...sweep, ...judged, outcomes },
     scenario: loaded.scenario,
     ...figures,
     findings,

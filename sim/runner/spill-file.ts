@@ -14,6 +14,7 @@ const inFile: ReadonlySet<string> = new Set<keyof Outcome>([
   'figures',
   'exposed',
   'observed',
+  'raceCoverage',
 ]);
 /** The fields whose values are often the same in many runs. */
 const shared: ReadonlySet<string> = new Set<keyof Outcome>([

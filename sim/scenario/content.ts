@@ -92,6 +92,8 @@ export interface ConfiguredWorkload<Client = unknown> extends Workload<Client> {
   setUp?(context: WorkloadContext<Client>, host: Host<never>): Promise<SetUpFailure | undefined>;
   /** Looks for mistakes in the scenario that only the system's answers show. It is called once before a sweep, on the first client. */
   tryOut?(context: WorkloadContext<Client>, host: Host<never>): Promise<SetUpFailure | undefined>;
+  /** What the program calls the operation with this id, without any values: `POST /orders/{order}`. */
+  routeOf?(context: WorkloadContext<Client>, id: string): string | undefined;
   /** Default: what `run/drivers/serial-support.ts` derives from the operations `get` and `read`. */
   readonly serial?: SerialSupport<Client>;
 }
@@ -159,6 +161,8 @@ export interface WorkloadContext<Client = unknown> {
   shared?<T>(create: () => T): T;
   /** In a simulation: says how this client reads back at the end of the run. Both `program` and `performer` should call it. */
   offerReader?(host: Host<never>, reader: Reader): void;
+  /** In a simulation: whether clients must not give up the attempts of such operations on purpose. */
+  avoidsDisturbing?(f: string): boolean;
   /** The options of the workload. */
   readonly options: OptionValues;
   /** Creates a client of the kind that the workload needs. */

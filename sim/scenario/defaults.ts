@@ -4,13 +4,16 @@ import type { NemesisKind } from '../world/spec.ts';
 import type { Catalogue } from './catalogue.ts';
 import { nemesis as nemesisSection } from './faults/nemesis.ts';
 import { hasQuorum, isMaelstromNode, type Machines, shortForm, soleProtocol } from './machines/spec.ts';
+import { nothingRequired } from './regression.ts';
 import type { Scenario } from './scenario.ts';
 import type { Sections } from './schema.ts';
 import { isComparedSerially } from './serial.ts';
 import { type DataMap, isMap } from './source.ts';
 
 /** Turns the short form into an entry of `machines`, and fills in what suits the entries. */
-export function withDefaults(given: Sections, written: DataMap, catalogue: Catalogue): Sections {
+export function withDefaults(parsed: Sections, written: DataMap, catalogue: Catalogue): Sections {
+  const given =
+    'regression' in written && !('atLeast' in written) ? { ...parsed, atLeast: nothingRequired } : parsed;
   const machines = given.protocol === undefined ? given.machines : shortForm(given.protocol);
   if (machines === undefined) return given;
   const { protocol } = soleProtocol(machines) ?? {};

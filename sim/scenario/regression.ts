@@ -2,8 +2,8 @@
 
 import type { Catalogue } from './catalogue.ts';
 import { withExistingHosts } from './hosts-named.ts';
-import type { Scenario } from './index.ts';
 import { systemOf } from './machines/system.ts';
+import type { Scenario } from './scenario.ts';
 
 /** A saved failure only has to say whether it still happens, however little it does. */
 export const nothingRequired: Scenario['atLeast'] = { operations: 0, overlapping: [0, 1], faults: 0 };

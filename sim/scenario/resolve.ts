@@ -97,7 +97,7 @@ class Resolver {
     const { schema, name, about, machines, duration, recovery, network, clocks, disk } = this.#sections;
     const { faults, nemesis, seeds, expect, limits, ties, atLeast, core, buggify, without, spares } =
       this.#sections;
-    const { regression, invariants, readBack, temporary } = this.#sections;
+    const { regression, invariants, readBack, temporary, warnings } = this.#sections;
     if (schema === undefined || name === undefined || about === undefined || machines === undefined)
       return undefined;
     if (nodes === undefined || options === undefined || workload === undefined || checks === undefined)
@@ -133,6 +133,7 @@ class Resolver {
       ...(invariants && { invariants }),
       seeds,
       expect,
+      ...(warnings && { warnings }),
       limits,
       ties,
       atLeast,

@@ -60,6 +60,8 @@ export interface Scenario {
   /** Seeds that run first, before any others. */
   readonly seeds: readonly string[];
   readonly expect: Expectation;
+  /** Whether a harmless race fails a sweep. Default: `pass`. */
+  readonly warnings?: 'pass' | 'fail';
   readonly limits: Limits;
   /** The order of events at the same virtual time: random, or as they were scheduled. */
   readonly ties: 'random' | 'fifo';
@@ -156,6 +158,8 @@ export interface ScriptedOperation {
   /** It does not wait for the previous operation of its client. */
   readonly overlaps?: boolean;
   readonly interrupt?: Interruption;
+  /** It waits until the operations of earlier rounds have ended. Only a seed sets this. */
+  readonly round?: number;
 }
 
 export interface CheckSpec {

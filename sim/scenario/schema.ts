@@ -354,6 +354,11 @@ export const scenarioFile = map({
       'Seeds that run first, before any others. A change of the program or of skerry may make them other runs.',
     ),
   expect: expectation.prefault('passed'),
+  warnings: nameOf('setting', ['pass', 'fail'])
+    .optional()
+    .describe(
+      'Whether a sweep fails if it only finds harmless races, in which nothing but the status of an unconditional PUT or DELETE differs. Default: `pass`.',
+    ),
   limits: limits.prefault({}).describe('A run ends when it exceeds one of these limits.'),
   ties: nameOf('order', ['random', 'fifo'])
     .prefault('random')
@@ -362,7 +367,7 @@ export const scenarioFile = map({
   regression: text(100)
     .optional()
     .describe(
-      'The check that was violated when a shrunk failure was written to this file. It passes as soon as no check is violated, even if its faults and operations no longer have an effect.',
+      'The check that was violated when a shrunk failure was written to this file. A sweep then also runs its operations and faults with other timings, and passes if none of them violates a check.',
     ),
 });
 

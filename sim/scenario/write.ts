@@ -105,6 +105,7 @@ function writeSections(scenario: Scenario, catalogue: Catalogue): WrittenScenari
     ...(scenario.invariants && { invariants: scenario.invariants }),
     seeds: [...scenario.seeds],
     expect,
+    ...(scenario.warnings && { warnings: scenario.warnings }),
     limits,
     ties,
     atLeast: { ...scenario.atLeast, overlapping: formatOdds(scenario.atLeast.overlapping) },

@@ -8,6 +8,7 @@ import type { Scenario } from '../scenario/index.ts';
 import { observeCoveragePoints } from './branching.ts';
 import { parseSeed } from './seed.ts';
 import { observeAlternatives } from './strategies/fault-free.ts';
+import { retimed, timing } from './timings.ts';
 
 /** The observers by name. Settings refer to them by name, because a function cannot be sent to a worker. */
 const observers = { alternatives: observeAlternatives, 'coverage-points': observeCoveragePoints };
@@ -34,5 +35,8 @@ export async function simulate(
   { observe, ...options }: RunOptions = {},
 ): Promise<Outcome> {
   const observer = observe && { observer: observers[observe] };
-  return runScenario(scenario, parseSeed(seed), catalogue, pump, Object.assign(options, observer));
+  const parsed = parseSeed(seed);
+  const [played, chosen] =
+    parsed.strategy === timing ? retimed(scenario, parsed, catalogue) : [scenario, parsed];
+  return runScenario(played, chosen, catalogue, pump, Object.assign(options, observer));
 }

@@ -82,6 +82,10 @@ export interface Medians {
 /** Why a sweep is inconclusive, or does not have the expected verdict. */
 export type SweepReason =
   | { readonly type: 'no-seeds' }
+  /** A signal has stopped the sweep. */
+  | { readonly type: 'interrupted' }
+  /** With `model: self`: no two operations that change something have overlapped in any run. */
+  | { readonly type: 'never-collided' }
   /** The sweep ran in shards, and the results of the listed ones are missing. Shards count from 1. */
   | { readonly type: 'missing-shards'; readonly shards: readonly number[]; readonly of: number }
   /** Too many runs are inconclusive. `aborted-seeds`: some runs were aborted; one is enough. */

@@ -1,5 +1,6 @@
 /** Combines the runs of a scenario into one verdict. */
 
+import type { Violation } from '../check/index.ts';
 import type { Outcome } from '../run/outcome.ts';
 import { hasLostService } from '../run/reason.ts';
 import type { Scenario } from '../scenario/index.ts';
@@ -13,25 +14,50 @@ import { unproven } from './unproven.ts';
 /** The number of seeds of a default run. It is enough to expect that everything rare has happened at least once. */
 const rareSeedsMin = 20;
 
+/** Whether a violation is reported without failing its sweep. */
+export const isWarning = (
+  { warnings }: Pick<Scenario, 'warnings'>,
+  { cause }: Pick<Violation, 'cause'>,
+): boolean => cause?.severity === 'warning' && warnings !== 'fail';
+
+export const hasOnlyWarnings = (scenario: Scenario, { violations }: Outcome): boolean =>
+  violations.every((violation) => isWarning(scenario, violation));
+
+interface SweepFacts {
+  /** Whether other machines run the rest of the seeds: what all of them together must show is then not required. */
+  readonly isPart?: boolean | undefined;
+  /** Whether all findings are accepted or warnings, so that no run counts as failed. */
+  readonly areTolerated?: boolean;
+  readonly isInterrupted?: boolean;
+}
+
 /**
- * A sweep has failed if any run has. Otherwise it is inconclusive if a run was aborted, if too many runs are
+ * A sweep has failed if any run has, with more than warnings. Otherwise it is inconclusive if a run was aborted, if too many runs are
  * inconclusive, if together they do not show that the system works (see `unproven`), or if the median run did less than the scenario
  * requires. See `busyRunsMin` for exceptions. With as many seeds as a default run has, it is also inconclusive if a
  * coverage point was never true or a kind of fault never had an effect. Otherwise it has passed.
- * @param isPart whether other machines run the rest of the seeds: what all of them together must show is then not required
  */
 export function judgeSweep(
   scenario: Scenario,
   outcomes: readonly Outcome[],
-  isPart = false,
+  { isPart = false, areTolerated = false, isInterrupted = false }: SweepFacts = {},
 ): Pick<Sweep, 'verdict' | 'expected' | 'reasons' | 'medians' | 'availability' | 'sometimes' | 'metrics'> {
   const medians = mediansOf(outcomes);
   const availability = combinedAvailability(outcomes);
   const sometimes = countSometimes(outcomes);
-  const failed = outcomes.filter(({ verdict }) => verdict === 'failed');
+  const ended = outcomes.filter(
+    (outcome) => outcome.verdict === 'failed' && !hasOnlyWarnings(scenario, outcome),
+  );
+  const failed = areTolerated ? [] : ended;
   const aborted = abortedReasons(outcomes);
+  if (isInterrupted && failed.length === 0) aborted.push({ type: 'interrupted' });
   const isDecided = failed.length + aborted.length > 0 || isPart;
-  const inconclusive = isDecided ? aborted : inconclusiveReasons(scenario, outcomes, medians, sometimes);
+  // Runs that end at an accepted finding have no chance to show much.
+  const inconclusive = isDecided
+    ? aborted
+    : inconclusiveReasons(scenario, outcomes, medians, sometimes).filter(
+        ({ type }) => type === 'inconclusive-seeds' || 2 * ended.length <= outcomes.length,
+      );
   const verdict = failed.length > 0 ? 'failed' : inconclusive.length > 0 ? 'inconclusive' : 'passed';
   const isStillMissing = isPart && verdict === 'passed';
   const unexpected = isStillMissing ? [] : unexpectedReasons(scenario, failed, verdict);

@@ -5,11 +5,12 @@ import type { SweepReason } from './sweep-result.ts';
 
 /**
  * Why the runs do not show that the system works: nothing happened, a kind of operation never succeeded or not after the faults, or
- * nothing that was written was read back. Scripts, regressions and scenarios that require no operations need not show that.
+ * nothing that was written was read back, or no writes collided. Scripts and scenarios that require no operations need not show that.
  */
 export function unproven(scenario: Scenario, outcomes: readonly Outcome[]): SweepReason[] {
   const { workload, regression, atLeast } = scenario;
-  if (workload.script !== undefined || regression !== undefined || atLeast.operations === 0) return [];
+  if (regression !== undefined) return outdated(scenario, outcomes);
+  if (workload.script !== undefined || atLeast.operations === 0) return [];
   const kinds = new Map<string, KindCounts>();
   const readsBack = new Set<boolean | undefined>();
   let isIdle = true;
@@ -21,7 +22,33 @@ export function unproven(scenario: Scenario, outcomes: readonly Outcome[]): Swee
   if (isIdle) return [{ type: 'nothing-happened' }];
   const unsuccessful = [...kinds].flatMap(([f, counts]) => withoutSuccess(f, counts));
   if (unsuccessful.length > 0) return unsuccessful;
-  return readsBack.has(false) && !readsBack.has(true) ? [{ type: 'never-read' }] : [];
+  if (readsBack.has(false) && !readsBack.has(true)) return [{ type: 'never-read' }];
+  const coverages = outcomes.flatMap(({ raceCoverage }) => raceCoverage ?? []);
+  // A single seed may have been spent on crashes.
+  const tried = coverages.flatMap(({ pairs, crashPoints }) => [
+    pairs,
+    outcomes.length === 1 ? crashPoints : {},
+  ]);
+  const hasCollided = tried.some((some) => Object.values(some).includes(true));
+  return coverages.length === 0 || hasCollided ? [] : [{ type: 'never-collided' }];
+}
+
+/** A regression test for a race tests nothing once one of its requests can no longer succeed, as when the route was renamed. */
+function outdated(
+  { workload: { script = [] }, faults }: Scenario,
+  outcomes: readonly Outcome[],
+): SweepReason[] {
+  if (faults.length > 0 || outcomes.length < 2) return [];
+  const racing = script.filter(({ interrupt }) => interrupt?.by === 'others').map(({ f }) => f);
+  return [...new Set(racing)].flatMap((f) => {
+    const counts = outcomes.flatMap(({ exercised }) => exercised?.kinds[f] ?? []);
+    return counts.length === 0
+      ? []
+      : withoutSuccess(
+          f,
+          counts.reduce((all, added) => sum(added, all)),
+        );
+  });
 }
 
 const sum = (added: KindCounts, other: KindCounts | undefined): KindCounts =>

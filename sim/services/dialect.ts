@@ -31,6 +31,8 @@ export interface Dialect {
   decoder(listener: StatementListener): Decoder;
   /** A statement that makes each sequence skip this many numbers. Absent if the service has no sequences. */
   advanceSequences?(count: number): string;
+  /** The server's processes that hold or await the lock for which one of them waits. Absent if the service has no locks. */
+  blockersOf?(query: (text: string) => unknown, processId: number): number[];
   /** Everything that the service stores, as plain data that is equal for equal contents. */
   contents(query: (text: string, parameters?: readonly unknown[]) => unknown): Record<string, unknown>;
 }
@@ -115,6 +117,8 @@ export interface SentStatement {
 }
 
 export interface SessionState {
+  /** What the server calls the connection. */
+  readonly processId?: number | undefined;
   readonly isInTransaction: boolean;
   /** Whether the client has asked for notifications, for which it must keep the connection. */
   readonly isListening: boolean;

@@ -3,7 +3,7 @@
 import type { Host, Timer } from '../../protocols/host.ts';
 import { refuse } from '../guards/unsupported.ts';
 import type { ServiceSpec } from '../scenario/machines/spec.ts';
-import type { KeptConnection } from '../world/accesses.ts';
+import type { KeptConnection, ServedConnection } from '../world/accesses.ts';
 import type { SimulatedDisk } from '../world/host-disk.ts';
 import type { Machine } from '../world/machine.ts';
 import type { ProcessHost } from '../world/process-host.ts';
@@ -14,7 +14,7 @@ import type { ServiceProgram, World } from '../world/world.ts';
 import { acceptClient, dial, serviceTimeUs, type Wiring } from './connections.ts';
 import { type Dialect, QueryError } from './dialect.ts';
 import { type Instance, type Server, type ServerEnvironment, ServiceError, ServiceLimit } from './engine.ts';
-import { keptAmong, traceUnanswered } from './open-connections.ts';
+import { keptAmong, servedAmong } from './open-connections.ts';
 import { ServiceSession } from './session.ts';
 
 /** Everything that is the same in all runs. */
@@ -78,7 +78,6 @@ class ServiceMachine implements Service {
     this.#plan = plan;
     this.#machine = machine;
     this.#world = world;
-    world.cleanUps.push(() => traceUnanswered(this.#observers, machine.id, world));
   }
 
   get isAvailable(): boolean {
@@ -172,6 +171,17 @@ class ServiceMachine implements Service {
 
   keptConnections(): KeptConnection[] {
     return keptAmong(this.#observers, this.#machine.id, this.#world);
+  }
+
+  connections(): ServedConnection[] {
+    return servedAmong(this.#observers, this.#world, (processId) => {
+      try {
+        return this.#plan.dialect.blockersOf?.((text) => this.queryNow(text), processId) ?? [];
+      } catch (error) {
+        if (error instanceof QueryError) return [];
+        throw error;
+      }
+    });
   }
 
   ended(): void {

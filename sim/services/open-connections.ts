@@ -1,11 +1,8 @@
 /** What the connections to a service show at the end of a run: which ones requests have kept, and on which they still wait. */
-import type { KeptConnection } from '../world/accesses.ts';
+import type { KeptConnection, ServedConnection } from '../world/accesses.ts';
 import type { World } from '../world/world.ts';
 import { shownText } from './dialect.ts';
 import type { ConnectionObserver } from './observer.ts';
-
-/** A statement that was sent more recently is merely under way. */
-const overdueUs = 1_000_000;
 
 export function keptAmong(observers: readonly ConnectionObserver[], service: string, world: World) {
   return observers.flatMap(({ socket, client, last, session }): KeptConnection[] => {
@@ -25,34 +22,38 @@ export function keptAmong(observers: readonly ConnectionObserver[], service: str
   });
 }
 
-/** Traces the statements for whose results requests still wait. The server may never have seen them, or their connection. */
-export function traceUnanswered(
+/** @param blockersOf asks the server which of its processes one of them waits for */
+export function servedAmong(
   observers: readonly ConnectionObserver[],
-  service: string,
   world: World,
-): void {
-  const { dialled, taskAnsweredUs } = world.accesses;
-  const byNotes = new Map(observers.map((observer) => [observer.socket.peerNotes, observer]));
-  for (const { host, socket, lastWrite } of dialled) {
-    if (socket.isBroken || world.names[socket.to] !== service || lastWrite === undefined) continue;
-    const observer = byNotes.get(socket.notes);
-    const sent = observer?.unanswered();
-    if (sent === undefined && lastWrite.isAnswered) continue;
-    const origin = sent?.effect.origin ?? lastWrite.origin;
-    const isOpen = origin.task.operation !== undefined && !taskAnsweredUs.has(origin.task);
-    if (!isOpen || world.nowUs - lastWrite.atUs < overdueUs) continue;
-    const { text = shownText(origin.sql ?? '(connection)'), parameters } = sent?.statement ?? {};
-    world.traceStatement(service, {
-      client: host,
-      ...(observer && { connection: observer.number }),
-      stage: 'wait',
-      text,
-      ...(parameters && { parameters }),
-      reads: [],
-      writes: [],
-      task: origin.task,
-      callers: origin.callers?.(),
-      unanswered: { sinceUs: lastWrite.atUs, isForgotten: socket.isForgotten },
-    });
-  }
+  blockersOf: (processId: number) => readonly number[],
+): ServedConnection[] {
+  const served = observers.map((observer): ServedConnection => {
+    const { socket, client, number, last, session } = observer;
+    const { borrower } = socket.peerNotes;
+    return {
+      number,
+      client,
+      notes: socket.peerNotes,
+      task: borrower ?? last?.effect.origin.task ?? world.accesses.background,
+      isBorrowed: borrower !== undefined && !socket.isBroken,
+      isAbandoned: socket.isForgotten,
+      unanswered() {
+        const sent = observer.unanswered();
+        return sent && { origin: sent.effect.origin, statement: sent.statement };
+      },
+      blockers() {
+        const reached = new Set(session.processId === undefined ? [] : blockersOf(session.processId));
+        const holders: ServedConnection[] = [];
+        for (const id of reached) {
+          const ahead = blockersOf(id);
+          for (const other of ahead) reached.add(other);
+          const holder = served[observers.findLastIndex((other) => other.session.processId === id)];
+          if (ahead.length === 0 && holder !== undefined) holders.push(holder);
+        }
+        return holders;
+      },
+    };
+  });
+  return served;
 }

@@ -3,8 +3,12 @@
 import { availableParallelism } from 'node:os';
 import {
   causeLines,
+  causeText,
   differenceText,
+  type FailureGroup,
+  groupFailures,
   isGood,
+  isNew,
   type ReportedFinding,
   type Result,
   reasonText,
@@ -21,12 +25,14 @@ import {
   testHostId,
   type Violation,
 } from '../index.ts';
+import { Baseline } from '../load/baseline.ts';
 import { ModuleError } from '../loader/module-error.ts';
 import { runFully } from '../runner/engine.ts';
 import { isUnexpected, seedCommand } from '../runner/findings.ts';
 import { callingThread } from '../runner/perform.ts';
 import { type Plan, runScenarios } from '../runner/scenarios.ts';
 import { shellWord } from '../runner/shell.ts';
+import { looksTolerated } from '../runner/triage.ts';
 import { withWorkerPool } from '../runner/worker-pool.ts';
 import { identifyTest, showTrace, type TestLocation, testCommand } from './commands.ts';
 import { warnOfSharedVariables } from './imported-protocol.ts';
@@ -64,8 +70,10 @@ export interface CheckResult extends Sweep {
   readonly nondeterministic: readonly Nondeterminism[];
   /** The names of the checks. */
   readonly checks: readonly string[];
-  /** The first seed that is to blame, with the paths of its failure file and its page if it violated a check. Absent if `ok`. */
+  /** The worst finding, or else the first seed that is to blame, with the paths of its failure file and its page if it violated a check. Absent if `ok`. */
   readonly failure?: Finding & Pick<ReportedFinding, 'file' | 'page'>;
+  /** Each distinct bug, the worst first, including warnings and the findings that `skerry-baseline.yaml` accepts. */
+  readonly findings: readonly FailureGroup[];
   /** The explanation for people: the message of `assertHolds`. Empty if `ok`. */
   readonly text: string;
   /** Commands that repeat the failure. Empty if `ok`. */
@@ -103,7 +111,9 @@ export async function runTest(
   const again = (seed: string, saved?: string): string =>
     (saved && kind.repeat?.(saved)) ?? (isFixed ? whole : `SKERRY_SEED=${shellWord(seed)} ${whole}`);
   const warnings: string[] = [];
+  const baseline = loaded.isInMemory ? undefined : await Baseline.load().catch(asScenarioError);
   const result = await sweepSeeds({ ...input, loaded }, seeds, options, {
+    baseline,
     ...(options.signal && { signal: options.signal }),
     ...(loaded.isInMemory && {
       describeTest: (finding, saved) => ({
@@ -120,12 +130,19 @@ export async function runTest(
     showTrace(name, await runFully(loaded, seeds[0]!, { pool: callingThread }));
 
   const { sweep, findings, nondeterministic } = result;
-  const failing = sweep.outcomes.filter((outcome) => isUnexpected(scenario, outcome));
+  const fresh = findings.filter((finding) => isNew(scenario, finding));
+  const isToBlame = (outcome: Outcome) =>
+    !looksTolerated(loaded, outcome, baseline) ||
+    fresh.some((finding) => finding.outcome.seed === outcome.seed);
+  const failing = sweep.outcomes.filter(
+    (outcome) => sweep.verdict === 'failed' && isUnexpected(scenario, outcome) && isToBlame(outcome),
+  );
   const common = {
     ...sweep,
     file: file ?? location.file ?? name,
     ok: isGood(statusOf(result)),
     failing: failing.map(({ seed }) => seed),
+    findings: groupFailures([result]),
     nondeterministic,
     checks: scenario.checks.map((check) => check.name),
   };
@@ -139,7 +156,7 @@ export async function runTest(
     what: 'the whole test',
     command: range === undefined ? whole : `SKERRY_SEEDS=${range} ${whole}`,
   };
-  const blamed = findBlamed(result, failing);
+  const blamed = findBlamed(result, [...fresh.map(({ outcome }) => outcome), ...failing]);
   if (blamed === undefined) {
     return {
       ...common,
@@ -182,7 +199,10 @@ export async function runTest(
     finding: failure,
     seeds: isFixed ? 1 : seeds.length,
     commands,
-    warnings,
+    warnings: [
+      ...warnings,
+      ...fresh.slice(1).map(({ cause, replay }) => `also found: ${causeText(cause!)} (${replay})`),
+    ],
     isStated: violation !== undefined && kind.isStated?.(violation) === true,
     ...(nondeterminismSource?.host === testHostId && { instead: insteadInBody }),
   });
@@ -209,12 +229,14 @@ function sweepSeeds(
       shrink: { what: options.shrink === false ? 'nothing' : 'unexpected', budget: shrinkBudget },
       skipsExpected: true,
     });
-    const { value } = await results.next().catch((error) => {
-      throw error instanceof ModuleError ? new ScenarioError(error.problems) : error;
-    });
+    const { value } = await results.next().catch(asScenarioError);
     options.signal?.throwIfAborted();
     return value.result;
   });
+}
+
+function asScenarioError(error: unknown): never {
+  throw error instanceof ModuleError ? new ScenarioError(error.problems) : error;
 }
 
 function countWorkers({ loaded, file }: Input, { jobs }: TestOptions): number {

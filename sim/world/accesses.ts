@@ -67,6 +67,31 @@ export interface KeptConnection {
   readonly statement: { readonly text: string; readonly kind: string } | undefined;
 }
 
+/** A connection to a service, as its server sees it at the end of a run. */
+export interface ServedConnection {
+  readonly number: number;
+  /** The machine at the other end, and (below) the notes of that end. */
+  readonly client: HostId;
+  readonly notes: SocketNotes;
+  /** Who has borrowed it from its pool, or else has used it last. */
+  readonly task: Task;
+  readonly isBorrowed: boolean;
+  /** Whether the other machine no longer knows of it. */
+  readonly isAbandoned: boolean;
+  /** The first statement whose result the client lacks. */
+  unanswered(): { readonly origin: AccessOrigin; readonly statement: { readonly text: string } } | undefined;
+  /** Asks the server which connections hold the locks that it waits for, directly or behind others. */
+  blockers(): ServedConnection[];
+}
+
+/** A request that a program has not answered yet. */
+interface OpenRequest {
+  readonly host: HostId;
+  readonly sinceUs: number;
+  /** The connection on which it has come. */
+  readonly socket: NotedSocket | undefined;
+}
+
 /** A connection that a program has opened. */
 export interface Dialled {
   readonly host: HostId;
@@ -138,8 +163,10 @@ export class Accesses {
   readonly taskAnsweredUs = new WeakMap<Task, number>();
   /** The task of all that no request has caused. */
   readonly background: Task = { name: 'background' };
-  /** Only in recorded runs. */
   readonly dialled: Dialled[] = [];
+  readonly open = new Map<Task, OpenRequest>();
+  /** Who waits for a connection of a pool, by the pool's entry. */
+  readonly queued = new Map<object, AccessOrigin>();
   readonly #listeners: AccessListener[] = [];
 
   subscribe(listener: AccessListener): void {

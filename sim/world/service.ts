@@ -1,5 +1,5 @@
 /** A machine whose program is a database server that lives outside the simulator. `sim/services` implements it. */
-import type { KeptConnection } from './accesses.ts';
+import type { KeptConnection, ServedConnection } from './accesses.ts';
 import type { Storage } from './spec.ts';
 
 /**
@@ -34,6 +34,8 @@ export interface Service {
   advanceSequences(count: number): Promise<void>;
   /** Empty unless requests are followed. */
   keptConnections(): KeptConnection[];
+  /** Likewise. */
+  connections(): ServedConnection[];
   /** The program of the machine has ended. */
   ended(): void;
   /** @returns how many unsynced changes were lost */

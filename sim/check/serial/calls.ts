@@ -29,6 +29,10 @@ export interface Copy {
 export interface OperationTraits extends AcceptedDesign {
   /** Identifies it in its run, and in the log of accesses. */
   readonly id?: string;
+  /** What the program calls it, without any values: `POST /orders/{order}`. Default: its function. */
+  readonly route?: string | undefined;
+  /** Set if it replaces or removes something without any condition, and its answer has brought the client no credentials. */
+  readonly idempotence?: 'replaces' | 'removes' | undefined;
   /** It is not meant to change anything. */
   readonly isRead: boolean;
   /** Later operations use a part of its answer. */
@@ -73,6 +77,8 @@ export interface ConcurrentRun {
   readonly calls: readonly Call[];
   /** The reads of the final state, after everything has settled. */
   readonly finalReads: readonly Call[];
+  /** The contents of databases and files, as further reads. They only decide whether a race is harmless; without them, none is. */
+  readonly storedData?: readonly Call[] | undefined;
   readonly consistency: Consistency;
   readonly faults: readonly FaultPeriod[];
   /** Whether anything but the `faults` made the run harder, such as a network that duplicates messages. */
@@ -97,6 +103,8 @@ export interface ConcurrentRun {
 /** Whether the system has turned an operation down. Without a classification, that is a condition which did not hold. */
 export const isRefusal = ({ answer, output }: Pick<Operation, 'answer' | 'output'>): boolean =>
   answer === undefined ? output === false : answer.kind !== 'success';
+
+export const routeOf = ({ route, operation }: Call): string => route ?? `"${operation.f}"`;
 
 export const isUnknown = ({ operation, wasRepeated = false }: Call): boolean =>
   operation.type === 'info' || (wasRepeated && isRefusal(operation));

@@ -1,4 +1,5 @@
 /** Compares the answers of one run with those of another, up to a renaming of ids. */
+import type { DifferingPart } from '../evidence.ts';
 import type { Operation } from '../history.ts';
 import type { OperationTraits } from './calls.ts';
 import { areIds, type FieldPath, type Fields, isMap, keyOf, leavesOf } from './fields.ts';
@@ -44,6 +45,8 @@ export interface Mismatch {
   readonly path: FieldPath;
   readonly observed: unknown;
   readonly serial: unknown;
+  /** The innermost elements of lists that it is about. */
+  readonly elements?: DifferingPart;
 }
 
 /** A mismatch, which does not count if it has an excuse. */
@@ -204,7 +207,12 @@ export class Comparison {
       ? { excused: [], left: observed, right: serial }
       : paired(observed, serial, compare);
     // One mismatch for each element without a partner, so that a search can tell when it comes closer.
-    if (!isSameLength) return Array.from({ length: Math.max(left.length, right.length) }, () => whole);
+    const field = outer.path.slice(1);
+    if (!isSameLength)
+      return Array.from({ length: Math.max(left.length, right.length) }, (_, at) => ({
+        elements: { field, observed: left[at], serial: right[at] },
+        ...whole,
+      }));
     const isAtEnd =
       left.length === 1 && observed.slice(-2).includes(left[0]) && serial.slice(-2).includes(right[0]);
     if (isAtEnd && this.#rules.pageSizes?.get(keyOf(outer.path)) === observed.length)
@@ -215,8 +223,8 @@ export class Comparison {
       const fewest = all.reduce((best, next) =>
         mismatchesIn(next).length < mismatchesIn(best).length ? next : best,
       );
-      free.splice(all.indexOf(fewest), 1);
-      return fewest;
+      const elements = { field, observed: element, serial: free.splice(all.indexOf(fewest), 1)[0] };
+      return fewest.map((difference) => ({ elements, ...difference }));
     });
     return [...closest, ...excused, { excuse: 'order', ...whole }];
   }

@@ -65,3 +65,7 @@ export function momentUsOf(footprint: Footprint, others: Footprint): number | un
     footprint.findLast(({ writes }) => intersect(writes, changed));
   return last?.atUs;
 }
+
+/** The same operation has other keys and files for other things. `cache/user:7` becomes `cache/user`, and a file its folder. */
+export const kindOfData = (name: string): string =>
+  name.replace(/(?<=\/.*)(:.*|\/[^/]*)$/, '').replace(/(?<=\/.*)[\da-f-]*\d[\da-f-]*/g, '#');

@@ -5,6 +5,7 @@ import { type Call, type ConcurrentRun, finishesLater, isRefusal, withSources } 
 import { Comparison, type Mismatch, type SerialAnswer } from './comparison.ts';
 import { disagreementText, type SerialFit } from './explain.ts';
 import { keyOf, leavesOf, scalarsIn } from './fields.ts';
+import { differsInStatusOnly, pathOf } from './harmless.ts';
 import { type Demand, type Obligation, Obligations } from './obligations.ts';
 import { distinctOmissions, type Omission } from './omissions.ts';
 import type { Order, OrderAttempt } from './orders.ts';
@@ -24,11 +25,11 @@ import { hasTime, lookRandom, lookVolatile, numberedOf } from './shapes.ts';
  */
 export type SerialVariant = 'usual' | 'hurried' | 'late' | 'shifted' | 'slow' | 'renumbered' | 'probing';
 
-/** Performs the calls one at a time on a new system, and then the final reads unless told not to. Returns the answers to all of them. */
+/** Performs the calls one at a time on a new system, and then the final reads. Returns the answers to all of them. */
 export type RunSerially = (
   calls: readonly Call[],
   variant: SerialVariant,
-  skipsFinalReads?: boolean,
+  finalReads: readonly Call[],
 ) => Promise<readonly SerialAnswer[]>;
 
 /** A pass has the `omissions` on which it rests. */
@@ -68,6 +69,8 @@ export class Experiments {
   /** The first unstable field that may hold data. Such a field cannot be compared, and must not be left out either. */
   #disagreement: Disagreement | undefined;
   #isCalibrated = false;
+  /** The `pathOf` the operations whose status may differ. */
+  readonly #harmless = new Set<string>();
 
   constructor(run: ConcurrentRun, runSerially: RunSerially) {
     this.run = run;
@@ -112,6 +115,14 @@ export class Experiments {
     };
   }
 
+  /** From now on, lets operations like this one differ in their status only. Returns false if they already may. */
+  tolerate(call: Call): boolean {
+    if (this.#harmless.has(pathOf(call))) return false;
+    this.#harmless.add(pathOf(call));
+    this.lessons += 1;
+    return true;
+  }
+
   /** @param length how many answers are needed. Default: all, and those to the final reads */
   async attempt(order: Order, variant: SerialVariant = 'usual', length?: number): Promise<Attempt> {
     const attempt = { order, fit: this.#fit(order, await this.#answers(order, variant, length)) };
@@ -137,8 +148,13 @@ export class Experiments {
       // The answer from which an id comes may not have been compared, as that to a retry is not.
       for (const [index, { from, value }] of (call.copies ?? []).entries())
         if (!this.#waivedReads.has(from)) comparison.pair(value, answer.copies?.[index]?.value);
-      const isMet = demands === 'success' && answer.type === 'ok' && !isRefusal(answer);
-      const mismatches = isMet ? [] : this.#compare(comparison, call, operation, answer);
+      const isHarmless =
+        this.#harmless.size > 0 &&
+        this.#harmless.has(pathOf(call)) &&
+        differsInStatusOnly(call, answer, this.run.calls);
+      const isMet = isRefusal(answer) ? isHarmless : demands === 'success' && answer.type === 'ok';
+      const serial = isHarmless ? { ...answer, answer: operation.answer! } : answer;
+      const mismatches = isMet ? [] : this.#compare(comparison, call, operation, serial);
       const copied = (call.copies ?? []).flatMap(({ from, path, value }, index) =>
         this.#waivedReads.has(from) ? comparison.copies(path, value, answer.copies?.[index]?.value) : [],
       );
@@ -283,10 +299,10 @@ export class Experiments {
   /** Whether a field even differs between runs in which no write comes before it, as a duration does. It then holds no data of clients. */
   async #variesByItself({ call, mismatch }: Disagreement): Promise<boolean> {
     const alone = Array<Call>(call.isRead ? 3 : 1).fill(call);
-    const usual = await this.#runSerially(alone, 'usual', true);
+    const usual = await this.#runSerially(alone, 'usual', []);
     const demanded = alone.map((source): Demand => ({ source, demands: 'answer' }));
     for (const variant of ['shifted', 'slow', 'hurried'] as const) {
-      const differences = this.#differences(demanded, usual, await this.#runSerially(alone, variant, true));
+      const differences = this.#differences(demanded, usual, await this.#runSerially(alone, variant, []));
       if (
         differences.some(
           (other) => other.mismatch.kind === 'value' && keyOf(other.mismatch.path) === keyOf(mismatch.path),
@@ -329,7 +345,7 @@ export class Experiments {
       reads,
     );
     // Only reads that were repeated all along can show that a number is never replaced.
-    const probe = this.#performed(probing, await this.#runSerially(probing, 'probing')).filter(
+    const probe = this.#performed(probing, await this.#runSerially(probing, 'probing', [])).filter(
       ({ call }) => !call.isRead || reads.includes(call),
     );
     const all = [...calls, ...finalReads];
@@ -359,7 +375,7 @@ export class Experiments {
       const isEarlier = ({ operation }: Call) => (operation.return ?? operation.call) < call;
       withReads.splice(withReads.findLastIndex(isEarlier) + 1, 0, source);
     }
-    const all = await this.#runSerially(withReads, 'usual');
+    const all = await this.#runSerially(withReads, 'usual', this.run.finalReads);
     const others = all.filter((_, at) => at >= withReads.length || calls.includes(withReads[at]!));
     const usual = await this.#answers(order, 'usual');
     if (this.#differences(this.#demandsOf(order), usual, others).length === 0) return false;
@@ -391,8 +407,8 @@ export class Experiments {
   #answers(order: Order, variant: SerialVariant, length = Number.POSITIVE_INFINITY) {
     const calls = this.callsOf(order);
     return order.length <= shortOrderMax || length > order.length
-      ? this.#runSerially(calls, variant)
-      : this.#runSerially(calls.slice(0, length), variant, true);
+      ? this.#runSerially(calls, variant, this.run.finalReads)
+      : this.#runSerially(calls.slice(0, length), variant, []);
   }
 
   #performed(calls: readonly Call[], answers: readonly SerialAnswer[]): Performed[] {

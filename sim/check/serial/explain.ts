@@ -1,8 +1,11 @@
 /** Says what no serial run explains, in the words of the workload. */
-import type { SerialEvidence, SerialRow } from '../evidence.ts';
+
+import type { Conflict, DifferingPart, SerialEvidence, SerialRow } from '../evidence.ts';
 import { shownByOperations, type Violation } from '../verdict.ts';
-import { type Call, overlaps, wasCrashed } from './calls.ts';
+import { type Call, overlaps, routeOf, wasCrashed } from './calls.ts';
 import type { Mismatch, SerialAnswer } from './comparison.ts';
+import { readBy } from './conflicts.ts';
+import { diagnose } from './diagnosis.ts';
 import type { FieldPath } from './fields.ts';
 import type { Obligation } from './obligations.ts';
 import type { Omission } from './omissions.ts';
@@ -33,11 +36,13 @@ interface Explained {
   readonly calls: readonly Call[];
   readonly finalReads: readonly Call[];
   readonly endUs: number;
+  /** The group that has most likely caused the wrong answer. */
+  readonly suspect: readonly Call[] | undefined;
 }
 
 /** @param closest the order that explains the most */
 export function violationOf(
-  { calls, finalReads, endUs }: Explained,
+  { calls, finalReads, endUs, suspect }: Explained,
   obligations: readonly Obligation[],
   { order, fit }: OrderAttempt<SerialFit>,
   orders: number,
@@ -59,6 +64,7 @@ export function violationOf(
     };
   };
   const shown = calls.filter(({ operation }) => isFinal || operation.call <= wrong.call.operation.return!);
+  const { cause, conflicts = [], culprits = [] } = (suspect && diagnose(suspect, wrong.call)) ?? {};
   const evidence: SerialEvidence = {
     type: 'serial',
     rows: shown.map(rowOf),
@@ -66,6 +72,10 @@ export function violationOf(
     wrongPlace: wrong.at,
     field: wrong.mismatches[0]!.path.slice(1),
     orders,
+    conflicts,
+    spansMachines: spansMachines(conflicts, wrong.call),
+    differences: differencesIn(wrong.mismatches),
+    culprits: culprits.map(({ operation }) => operation.call),
   };
   const suspects = shown.filter((call) => call === wrong.call || isSuspect(call, shown));
   return {
@@ -76,7 +86,22 @@ export function violationOf(
     // The final state is part of the evidence, so the run cannot end earlier.
     atUs: endUs,
     evidence,
+    cause: cause ?? { name: `wrong answer to ${routeOf(wrong.call)}`, severity: 'data' },
   };
+}
+
+function spansMachines(conflicts: readonly Conflict[], wrong: Call): boolean {
+  const names = [...conflicts.flatMap(({ writes }) => writes), ...readBy(wrong.footprint?.slice(-1))];
+  return new Set(names.map((name) => name.split('/')[0])).size > 1;
+}
+
+const differencesMax = 4;
+
+function differencesIn(mismatches: readonly Mismatch[]): DifferingPart[] {
+  const parts = mismatches
+    .filter(({ kind }) => kind === 'value' || kind === 'length')
+    .map(({ elements, path, observed, serial }) => elements ?? { field: path.slice(1), observed, serial });
+  return [...new Set(parts)].slice(0, differencesMax);
 }
 
 const withoutRequest = ({ request: _, copies: __, ...answer }: SerialAnswer) => answer;
@@ -95,10 +120,26 @@ const isSuspect = (call: Call, all: readonly Call[]): boolean =>
 export const titleOf = ({ operation: { title, f, key, value } }: Call): string =>
   title ?? [f, ...[key, value].flatMap((part) => JSON.stringify(part) ?? [])].join(' ');
 
-const nameOf = ({ operation: { client, f } }: Call): string => `${client}'s "${f}"`;
+/** A request with a longer title is named by its route. */
+const titleLengthMax = 60;
+
+function nameOf(call: Call): string {
+  const { route, operation } = call;
+  if (route === undefined) return `${operation.client}'s "${operation.f}"`;
+  return titleOf(call).length > titleLengthMax ? route : titleOf(call);
+}
+
+/** `two POST /bookings`, `POST /bookings and DELETE /bookings/3`. */
+function requestsText(calls: readonly Call[]): string {
+  const [names, routes] = [nameOf, routeOf].map((name) => [...new Set(calls.map(name))]);
+  const count = ['', '', 'two ', 'three '][calls.length] ?? `${calls.length} `;
+  if (routes!.length === 1) return count + (names!.length === 1 ? names : routes)![0];
+  return calls.length === 2 ? names!.join(' and ') : `${count}requests`;
+}
 
 /** `c1's and c2's "book"`. */
 function namesOf(calls: readonly Call[]): string {
+  if (calls.every(({ route }) => route !== undefined)) return requestsText(calls);
   const kinds = new Set(calls.map(({ operation }) => operation.f));
   const clients = new Set(calls.map(({ operation }) => `${operation.client}'s`));
   const kind = kinds.size === 1 ? ` "${[...kinds][0]}"` : '';
@@ -130,7 +171,7 @@ function writeText({ call, mismatches }: Wrong, writes: readonly Call[], all: re
   const isOwnTwin = others.length === 1 && nameOf(others[0]!) === nameOf(call);
   const when =
     others.length > 0
-      ? `during ${isOwnTwin ? `another "${call.operation.f}" of the same client` : namesOf(others)}, `
+      ? `during ${isOwnTwin ? `another ${routeOf(call)}` : namesOf(others)}, `
       : causeText(
           writes.filter((write) => write !== call),
           all,
@@ -144,7 +185,10 @@ function readText({ call, mismatches }: Wrong, writes: readonly Call[], all: rea
   const [got, gets] = [sideText(mismatch, 'observed') + errorText(call), sideText(mismatch, 'serial')];
   const unknown = writes.filter(({ operation }) => operation.type === 'info');
   const either = unknown.length === 0 ? '' : `; no outcome of ${namesOf(unknown)} explains that`;
-  return `${causeText(writes, all)}${titleOf(call)} returned ${got}; one at a time, it returns ${gets}${either}`;
+  // What is seen by looking into a machine has no time.
+  const [past, present] =
+    call.operation.title && call.operation.callUs === undefined ? ['had', 'has'] : ['returned', 'returns'];
+  return `${causeText(writes, all)}${titleOf(call)} ${past} ${got}; one at a time, it ${present} ${gets}${either}`;
 }
 
 /** The failed access behind a server error: ` (SQLSTATE 40P01: deadlock detected)`. */

@@ -11,6 +11,7 @@ import { changedBy, hasCycle } from './conflicts.ts';
 import type { Attempt, Experiments, SerialVerdict } from './experiments.ts';
 import { titleOf, violationOf } from './explain.ts';
 import { keyOf, scalarsIn } from './fields.ts';
+import { differsInStatusOnly } from './harmless.ts';
 import { isOpaque, mayDependOn } from './obligations.ts';
 import { findOrder, likeliestOrder, type Order } from './orders.ts';
 
@@ -22,21 +23,16 @@ export interface Excerpt {
   /** They come one at a time, except that those of the suspect overlap as they did. */
   readonly calls: readonly Call[];
   readonly suspect: Group;
-  /** Is equal for suspects with the same operations and answers, after which the same field is wrong in the same way. */
-  readonly signature: string;
   /** Decides the latencies, from 1. */
   readonly seed: number;
 }
 
 export interface CutOuts {
-  /** Runs an excerpt, and tries all of its orders. Undefined unless it fails. */
+  /** Runs an excerpt without the faults of its run, and tries all of its orders. Undefined unless it fails. */
   violationOf(excerpt: Excerpt): Promise<Violation | undefined>;
-  /** The signatures of the excerpts that have failed in other runs, and need not be run again. */
-  readonly proven: readonly string[];
+  /** Whether the run had faults that no excerpt repeats, so that one which passes does not clear its group. */
+  readonly lacksFaults?: boolean;
 }
-
-/** `race` names the operations that have collided in a failure. */
-export type LongRunVerdict = SerialVerdict & { readonly race?: string };
 
 /** How often the proposal is repaired, how many groups are suspected of one wrong answer, and how many orders each of them gets. */
 const [repairsMax, suspectsMax, groupOrdersMax] = [40, 8, 6];
@@ -98,6 +94,31 @@ function byFirstNumber(group: Group): Order | undefined {
   return [...group.keys()].sort((left, right) => numbers[left]! - numbers[right]!);
 }
 
+/** The groups that may have caused the wrong answer, the likeliest first, and at most two of each kind. */
+export function suspectsOf({ order, fit }: Attempt, groups: readonly Group[]): Group[] {
+  const { call: wrong, at, mismatches } = fit.wrong!;
+  const scoreOf = (group: Group) =>
+    24 * Number(group.includes(wrong)) +
+    12 * Number(hasSentBoth(group, mismatches[0]!)) +
+    8 * Number(group.some((call) => mayDependOn(wrong, call))) +
+    4 * Number(looksWrong(group)) +
+    Number(group.some(isUnknown)) +
+    2 * Number(group.some((call) => areRelated(call, wrong)));
+  const earlier = groups.filter(
+    ([first]) => at >= order.length || first!.operation.call <= wrong.operation.call,
+  );
+  // Clients read back after a collision, so a read that is wrong has most often found the damage of the last one.
+  const last = at < order.length ? earlier.at(-1) : undefined;
+  const ranked = earlier
+    .map((group) => ({ group, kind: kindOf(group), score: scoreOf(group) + 5 * Number(group === last) }))
+    .reverse()
+    .sort((left, right) => right.score - left.score);
+  return ranked
+    .filter(({ kind }, place) => ranked.slice(0, place).filter((other) => other.kind === kind).length < 2)
+    .slice(0, suspectsMax)
+    .map(({ group }) => group);
+}
+
 export class LongRun {
   readonly #experiments: Experiments;
   readonly #cutOuts: CutOuts;
@@ -108,6 +129,8 @@ export class LongRun {
   readonly #repaired: string[] = [];
   /** How many orders were tried for the present wrong answer. */
   #orders = 1;
+  /** The harmless races so far, by their names. The two runs still have the same state after them. */
+  readonly #warnings = new Map<string, Violation>();
 
   constructor(experiments: Experiments, cutOuts: CutOuts) {
     this.#experiments = experiments;
@@ -115,7 +138,25 @@ export class LongRun {
     this.#suspects = suspectsIn(experiments.run.calls);
   }
 
-  async verdict(): Promise<LongRunVerdict> {
+  async verdict(): Promise<SerialVerdict> {
+    const verdict = await this.#judge();
+    if (verdict.verdict === 'inconclusive' || this.#warnings.size === 0) return verdict;
+    const violations = verdict.verdict === 'failed' ? verdict.violations : [];
+    return { ...verdict, ...failed(...violations, ...this.#warnings.values()) };
+  }
+
+  /** For a short run that has failed: the same failure, with the group that causes it by itself. Undefined if none does. */
+  async isolate(attempt: Attempt): Promise<SerialVerdict | undefined> {
+    const isRepeatable = (group: Group) =>
+      group.length > 1 || group.some((call) => call.wasRepeated || wasCrashed(call));
+    for (const suspect of suspectsOf(attempt, this.#suspects).filter(isRepeatable)) {
+      const result = await this.#confirm(attempt, suspect);
+      if (result !== undefined && 'verdict' in result) return result;
+    }
+    return undefined;
+  }
+
+  async #judge(): Promise<SerialVerdict> {
     let attempt = await this.#propose();
     for (let repairs = 0; attempt.fit.wrong !== undefined; repairs += 1) {
       const next = repairs < repairsMax ? await this.#explain(attempt) : undefined;
@@ -146,10 +187,10 @@ export class LongRun {
   }
 
   /** Finds out why an answer is wrong, the cheapest explanations first. Returns an attempt that gets further, or the verdict. */
-  async #explain(attempt: Attempt): Promise<Attempt | LongRunVerdict | undefined> {
+  async #explain(attempt: Attempt): Promise<Attempt | SerialVerdict | undefined> {
     const experiments = this.#experiments;
     const { lessons } = experiments;
-    const suspects = this.#suspectsOf(attempt);
+    const suspects = suspectsOf(attempt, this.#suspects);
     const repeats = this.#repaired.filter((field) => field === fieldOf(attempt)).length;
     const steps = [
       () => repeats === 0 && experiments.findRandomFields(attempt),
@@ -175,35 +216,7 @@ export class LongRun {
     return undefined;
   }
 
-  /** The groups that may have caused the wrong answer, the likeliest first, and at most two of each kind. */
-  #suspectsOf({ order, fit }: Attempt): Group[] {
-    const { call: wrong, at, mismatches } = fit.wrong!;
-    const scoreOf = (group: Group) =>
-      24 * Number(group.includes(wrong)) +
-      12 * Number(hasSentBoth(group, mismatches[0]!)) +
-      8 * Number(group.some((call) => mayDependOn(wrong, call))) +
-      4 * Number(looksWrong(group)) +
-      Number(group.some(isUnknown)) +
-      2 * Number(group.some((call) => areRelated(call, wrong)));
-    const earlier = this.#suspects.filter(
-      ([first]) => at >= order.length || first!.operation.call <= wrong.operation.call,
-    );
-    // Clients read back after a collision, so a read that is wrong has most often found the damage of the last one.
-    const last = at < order.length ? earlier.at(-1) : undefined;
-    const ranked = earlier
-      .map((group) => ({ group, kind: kindOf(group), score: scoreOf(group) + 5 * Number(group === last) }))
-      .reverse()
-      .sort((left, right) => right.score - left.score);
-    return ranked
-      .filter(({ kind }, place) => ranked.slice(0, place).filter((other) => other.kind === kind).length < 2)
-      .slice(0, suspectsMax)
-      .map(({ group }) => group);
-  }
-
-  async #examine(
-    attempt: Attempt,
-    suspects: readonly Group[],
-  ): Promise<Attempt | LongRunVerdict | undefined> {
+  async #examine(attempt: Attempt, suspects: readonly Group[]): Promise<Attempt | SerialVerdict | undefined> {
     for (const suspect of suspects) {
       const result = (await this.#reorder(attempt, suspect)) ?? (await this.#confirm(attempt, suspect));
       if (result !== undefined) return result;
@@ -212,7 +225,7 @@ export class LongRun {
   }
 
   /** A serial run cannot keep the exact times for long. Cut-outs are short enough to do so, and have the last word. */
-  async #allowForTiming(attempt: Attempt, suspects: readonly Group[]): Promise<Attempt | LongRunVerdict> {
+  async #allowForTiming(attempt: Attempt, suspects: readonly Group[]): Promise<Attempt | SerialVerdict> {
     const experiments = this.#experiments;
     for (const suspect of suspects.filter(looksWrong)) {
       const failure = await this.#confirm(attempt, suspect);
@@ -287,17 +300,20 @@ export class LongRun {
     return others.toSpliced(at, 0, ...places.map((place) => members[place]!));
   }
 
-  async #confirm(attempt: Attempt, suspect: Group): Promise<LongRunVerdict | undefined> {
+  async #confirm(attempt: Attempt, suspect: Group): Promise<Attempt | SerialVerdict | undefined> {
     for (const calls of this.#cleared.has(suspect) ? [] : this.#excerptsOf(attempt, suspect)) {
-      const failure = await this.#cutOut(attempt, { calls, suspect, seed: 1 });
-      if (failure !== undefined) return failure;
+      const result = await this.#cutOut(attempt, { calls, suspect, seed: 1 });
+      if (result !== undefined) return result;
     }
     this.#cleared.add(suspect);
     return undefined;
   }
 
   /** Latencies may decide whether a race shows, above all one in memory, so the same operations get further tries. */
-  async #confirmByChance(attempt: Attempt, suspect: Group | undefined): Promise<LongRunVerdict | undefined> {
+  async #confirmByChance(
+    attempt: Attempt,
+    suspect: Group | undefined,
+  ): Promise<Attempt | SerialVerdict | undefined> {
     if (suspect === undefined || !looksWrong(suspect) || suspect.some(wasCrashed)) return undefined;
     const excerpts = this.#excerptsOf(attempt, suspect);
     for (let seed = 2; seed <= seedsMax; seed += 1) {
@@ -307,29 +323,39 @@ export class LongRun {
     return undefined;
   }
 
-  /** The failure of the whole run, if an excerpt fails. */
-  async #cutOut(attempt: Attempt, excerpt: Omit<Excerpt, 'signature'>): Promise<LongRunVerdict | undefined> {
-    const { run, obligations } = this.#experiments;
+  /** The failure of the whole run if an excerpt fails, or an attempt that gets further if its race is harmless. */
+  async #cutOut(attempt: Attempt, whole: Excerpt): Promise<Attempt | SerialVerdict | undefined> {
+    const experiments = this.#experiments;
+    const { run, obligations } = experiments;
     const { call: wrong, answer } = attempt.fit.wrong!;
-    const operations = excerpt.suspect.map(({ operation }) => operation);
-    const answers = operations.map(({ f, answer }) => `${f} ${answer?.label}`).sort();
-    const signature = JSON.stringify([
-      answers,
-      looksWrong(excerpt.suspect),
-      fieldOf(attempt),
-      answer.answer?.label,
-    ]);
-    const isProven = this.#cutOuts.proven.includes(signature);
-    const proof = isProven ? undefined : await this.#cutOuts.violationOf({ signature, ...excerpt });
-    if (proof === undefined && !isProven) return undefined;
-    const calls = withSources([...excerpt.suspect, wrong], run.calls);
-    const violation = violationOf({ ...run, calls }, obligations, attempt, this.#orders);
+    const [proof, suspect] = await this.#prove(whole);
+    if (proof === undefined) return undefined;
+    const calls = withSources([...suspect, wrong], run.calls);
+    const seen = violationOf({ ...run, calls, suspect }, obligations, attempt, this.#orders);
     // The wrong answer may have had another cause, such as timing. Then only the excerpt says what the race is.
-    const { message } = proof === undefined || symptomOf(proof) === symptomOf(violation) ? violation : proof;
-    return {
-      ...failed({ ...violation, message }),
-      race: raceOf(excerpt.suspect),
-    };
+    const { message } = symptomOf(proof) === symptomOf(seen) ? seen : proof;
+    const violation = { ...seen, message, cause: proof.cause! };
+    if (violation.cause.severity !== 'warning') return failed(violation);
+    if (!whole.suspect.includes(wrong) || !differsInStatusOnly(wrong, answer, run.calls)) return undefined;
+    if (!this.#warnings.has(violation.cause.name)) this.#warnings.set(violation.cause.name, violation);
+    return experiments.tolerate(wrong) ? experiments.refit(attempt) : undefined;
+  }
+
+  /** Runs an excerpt. One of three operations is mostly a bystander, which must not become part of the name of the bug. */
+  async #prove(excerpt: Excerpt): Promise<[Violation | undefined, Group]> {
+    const proof = await this.#cutOuts.violationOf(excerpt);
+    for (const bystander of proof !== undefined && excerpt.suspect.length === 3 ? excerpt.suspect : []) {
+      const [calls, suspect] = [excerpt.calls, excerpt.suspect].map((all) =>
+        all.filter((call) => call !== bystander),
+      );
+      // The third may have to come first, as the write that the other two then compete for.
+      const before = calls!.toSpliced(calls!.indexOf(suspect![0]!), 0, bystander);
+      for (const others of bystander.isRead ? [calls!] : [calls!, before]) {
+        const smaller = await this.#cutOuts.violationOf({ ...excerpt, calls: others, suspect: suspect! });
+        if (smaller?.cause?.severity === proof!.cause!.severity) return [smaller, suspect!];
+      }
+    }
+    return [proof, excerpt.suspect];
   }
 
   /** A group with only what it refers to, then with the latest writes and those to the same things, and then with all earlier writes. */
@@ -349,13 +375,6 @@ export class LongRun {
       .map((past) => withSources([...past, ...suspect, wrong], all))
       .filter((calls, at, excerpts) => calls.length !== excerpts[at - 1]?.length);
   }
-}
-
-/** Next to two writes, a read is a bystander. */
-function raceOf(group: Group): string {
-  const writes = group.filter(({ isRead }) => !isRead);
-  const names = (writes.length > 1 ? writes : group).map(({ operation }) => operation.f);
-  return JSON.stringify([[...new Set(names)].sort(), group.some(wasCrashed)]);
 }
 
 /** The wrong field of a violation, and the kind of answer that the serial run has given. */

@@ -3,8 +3,8 @@
  * respects real time, gives the same answers and ends in the same observable state (Burckhardt, Dern, Musuvathi and Tan, *Line-Up: A
  * Complete and Automatic Linearizability Checker*, PLDI 2010, §2).
  */
-import { failed, inconclusive } from '../verdict.ts';
-import { type ConcurrentRun, followsFault } from './calls.ts';
+import { failed, inconclusive, type Violation } from '../verdict.ts';
+import { type ConcurrentRun, followsFault, routeOf } from './calls.ts';
 import {
   type Attempt,
   disagreeing,
@@ -15,7 +15,8 @@ import {
   type SerialVerdict,
 } from './experiments.ts';
 import { titleOf, violationOf } from './explain.ts';
-import { type CutOuts, LongRun, type LongRunVerdict, suspectsIn } from './long-runs.ts';
+import { differsInStatusOnly } from './harmless.ts';
+import { type CutOuts, LongRun, suspectsIn, suspectsOf } from './long-runs.ts';
 import { findOrder } from './orders.ts';
 
 /** Looking for sequences takes serial runs, too, so this many orders are tried first. */
@@ -32,17 +33,70 @@ export async function serialEquivalence(
   runSerially: RunSerially,
   ordersMax: number,
   cutOuts?: CutOuts,
-): Promise<LongRunVerdict> {
+): Promise<SerialVerdict> {
   const experiments = new Experiments(run, runSerially);
-  if (cutOuts !== undefined && suspectsIn(run.calls).length > shortRunSuspectsMax)
+  if (cutOuts !== undefined && !cutOuts.lacksFaults && suspectsIn(run.calls).length > shortRunSuspectsMax)
     return new LongRun(experiments, cutOuts).verdict();
+  const strict = await judgeShortRun(experiments, ordersMax);
+  if ('verdict' in strict) return strict;
+
+  const mayBeHarmless = strict.attempts.some(({ fit }) =>
+    differsInStatusOnly(fit.wrong!.call, fit.wrong!.answer, run.calls),
+  );
+  if (!mayBeHarmless || run.storedData === undefined) return failureOf(strict, experiments, cutOuts);
+  const lenient = new Experiments(
+    { ...run, finalReads: [...run.finalReads, ...run.storedData] },
+    runSerially,
+  );
+  for (const call of run.calls) lenient.tolerate(call);
+  const rest = await judgeShortRun(lenient, ordersMax);
+  if (!('verdict' in rest)) return failureOf(rest, lenient, cutOuts);
+  if (rest.verdict !== 'passed') return failureOf(strict, experiments, cutOuts);
+  return { ...rest, ...failed(warningOf(strict, experiments)) };
+}
+
+/** All orders of a run, none of which fits. */
+interface Refutation {
+  readonly attempts: readonly Attempt[];
+}
+
+async function judgeShortRun(
+  experiments: Experiments,
+  ordersMax: number,
+): Promise<SerialVerdict | Refutation> {
   const quick = await search(experiments, Math.min(quickOrders, ordersMax));
   if (quick.result === 'found') return experiments.accept(quick);
   await findSequences(experiments, quick.attempts);
   for (;;) {
-    const verdict = await tryAllOrders(experiments, ordersMax);
-    if (verdict !== undefined) return verdict;
+    const result = await tryAllOrders(experiments, ordersMax);
+    if (result !== undefined) return result;
   }
+}
+
+async function failureOf(
+  { attempts }: Refutation,
+  experiments: Experiments,
+  cutOuts?: CutOuts,
+): Promise<SerialVerdict> {
+  const closest = closestOf(attempts);
+  const isolated = cutOuts && (await new LongRun(experiments, cutOuts).isolate(closest));
+  return isolated ?? failed(violationIn(closest, experiments, attempts.length));
+}
+
+function violationIn(attempt: Attempt, { run, obligations }: Experiments, orders: number): Violation {
+  const [suspect] = suspectsOf(attempt, suspectsIn(run.calls));
+  return violationOf({ ...run, suspect }, obligations, attempt, orders);
+}
+
+function warningOf({ attempts }: Refutation, experiments: Experiments): Violation {
+  const closest = closestOf(
+    attempts.filter(({ fit }) =>
+      differsInStatusOnly(fit.wrong!.call, fit.wrong!.answer, experiments.run.calls),
+    ),
+  );
+  const name = `harmless race condition in ${routeOf(closest.fit.wrong!.call)}`;
+  const cause = { name, severity: 'warning', kind: 'race condition' } as const;
+  return { ...violationIn(closest, experiments, attempts.length), cause };
 }
 
 const search = (experiments: Experiments, ordersMax: number, variant?: SerialVariant) =>
@@ -53,7 +107,10 @@ const search = (experiments: Experiments, ordersMax: number, variant?: SerialVar
   );
 
 /** Undefined if something was learnt on the way, so that the orders deserve another try. */
-async function tryAllOrders(experiments: Experiments, ordersMax: number): Promise<SerialVerdict | undefined> {
+async function tryAllOrders(
+  experiments: Experiments,
+  ordersMax: number,
+): Promise<SerialVerdict | Refutation | undefined> {
   const { run, lessons } = experiments;
   const all = await search(experiments, ordersMax);
   if (all.result === 'found') return experiments.accept(all);
@@ -89,7 +146,7 @@ async function tryAllOrders(experiments: Experiments, ordersMax: number): Promis
   if (answer.type !== 'ok' && answer.answer?.label === undefined)
     return inconclusive(`when operations come one at a time, ${titleOf(call)} gets no answer`);
   if (isSerial(run)) return disagreeing({ call, mismatch: mismatches[0]! });
-  return failed(violationOf(run, experiments.obligations, closest, all.attempts.length));
+  return all;
 }
 
 /** Performs the experiments of `roles.ts`, as long as there are orders whose first wrong answer has a wrong value. */

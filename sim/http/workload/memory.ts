@@ -40,7 +40,7 @@ export interface Identity {
 }
 
 /** What has become of an operation. */
-export interface Note extends Pick<OperationTraits, 'uses' | 'copies'> {
+export interface Note extends Pick<OperationTraits, 'uses' | 'copies' | 'route' | 'idempotence'> {
   readonly label: string;
   readonly f?: string;
   readonly url: string;

@@ -9,7 +9,7 @@ import type { Invocation, Reply, Session } from '../../scenario/session.ts';
 import { drawHangUpMs, type Sender, sendWithRetries } from '../client/exchange.ts';
 import { bodyText, type Outgoing, type Received } from '../messages.ts';
 import { fill, type Template } from '../requests/fill.ts';
-import { isReadRequest } from '../requests/graphql.ts';
+import { isGraphQl, isReadRequest } from '../requests/graphql.ts';
 import type { RequestPlan, RequestTemplate } from '../requests/plan.ts';
 import { find } from '../responses/captures.ts';
 import { modelReply, wholeReply } from '../responses/replies.ts';
@@ -166,7 +166,19 @@ export class User {
     const [jar, copies] = [memory.jarAfter(identity, cookiesFrom), memory.copiesIn(bindings)];
     const uses = [...jar.sources, ...copies.map(({ from }) => from)];
     const { f } = invocation;
-    const note: Note = { label, f, url: outgoing.url, isRead, accepted, jar, uses, copies };
+    const [route, idempotence] = [routeOf(request, outgoing), idempotenceOf(outgoing)];
+    const note: Note = {
+      label,
+      f,
+      route,
+      idempotence,
+      url: outgoing.url,
+      isRead,
+      accepted,
+      jar,
+      uses,
+      copies,
+    };
 
     const isWhole = this.#recordsResponses || described.request !== undefined;
     const recorded = isWhole
@@ -220,8 +232,9 @@ export class User {
     return { label, bindings: { ...chosen, ...captured }, response, reply };
   }
 
-  #describeNew({ retries, isRead, variables }: RequestTemplate): Described {
-    const hangUpMs = retries > 0 && !isRead ? drawHangUpMs(this.host) : undefined;
+  #describeNew({ name, retries, isRead, variables }: RequestTemplate): Described {
+    const hangUpMs =
+      retries > 0 && !isRead && !this.#context.avoidsDisturbing?.(name) ? drawHangUpMs(this.host) : undefined;
     return {
       label: `${this.host.id}.${this.#identity.operations}`,
       ...credentialsOf(this.#identity, variables),
@@ -297,4 +310,19 @@ function identityOf(outgoing: Outgoing): Readonly<Record<string, string>> {
     bodyHash: String(hashText(bodyText(outgoing) ?? body.toString())),
   };
   return { method, url: pathname + search, ...bodyHash };
+}
+
+/** `POST /orders/{order}`. Where one path serves all operations, as with GraphQL and JSON-RPC, the name of the request is added. */
+function routeOf({ name, method, url, path }: RequestTemplate, outgoing: Outgoing): string {
+  // The requests of a function are named after their routes already.
+  if (path[1] === 'run') return name;
+  const body = bodyText(outgoing);
+  const isShared = isGraphQl({ url: outgoing.url, body }) || body?.includes('"jsonrpc"') === true;
+  return `${method} ${url.replace(/^https?:\/\/[^/]*|\?.*/g, '') || '/'}${isShared ? ` (${name})` : ''}`;
+}
+
+/** See RFC 9110, §9.2.2 and §13.1. */
+function idempotenceOf({ method, headers }: Outgoing): Note['idempotence'] {
+  if (Object.keys(headers).some((name) => /^if-/i.test(name))) return undefined;
+  return method === 'PUT' ? 'replaces' : method === 'DELETE' ? 'removes' : undefined;
 }

@@ -8,6 +8,7 @@ import type { WorkloadSpec } from '../../scenario/scenario.ts';
 import { isComparedSerially } from '../../scenario/serial.ts';
 import { think } from '../../scenario/think.ts';
 import { patientAnswers } from '../checks.ts';
+import type { Received } from '../messages.ts';
 import { requestIssues } from '../requests/issues.ts';
 import { type RequestSettings, requestKeys } from '../requests/notation.ts';
 import { planRequests, type RequestPlan } from '../requests/plan.ts';
@@ -76,9 +77,20 @@ function configure(
     },
     traitsOf(context, { value }) {
       const id = (value as Described).label!;
-      const { isRead, isUsed, wasRepeated, uses, copies, accepted } =
+      const { isRead, isUsed, wasRepeated, uses, copies, accepted, route, idempotence, response } =
         context.shared!(createMemory).notes.get(id)!;
-      return { id, isRead, isUsed, wasRepeated, uses, copies, ...accepted };
+      const isPlain = response !== undefined && !bringsCredentials(response);
+      return {
+        id,
+        route,
+        isRead,
+        isUsed,
+        wasRepeated,
+        uses,
+        copies,
+        ...(isPlain && { idempotence }),
+        ...accepted,
+      };
     },
     finalReads: (context, history) =>
       [...listedReads(context, plan), ...repeatedReads(history, context.shared!(createMemory))].map(
@@ -110,9 +122,16 @@ function configure(
       const user = userOn(context, host);
       return (invocation, gate) => user.repeat(invocation, gate);
     },
+    routeOf: (context, id) => context.shared!(createMemory).notes.get(id)?.route,
     serial,
   };
 }
+
+/** Whether the headers of a response have a token, or a cookie that is not merely cleared. */
+const bringsCredentials = ({ headers }: Received): boolean =>
+  [...headers].some(([name, value]) =>
+    name === 'set-cookie' ? /^[^=]*=[^;]/.test(value) : /token|authorization|session|api-key/.test(name),
+  );
 
 /** The first client waits for the programs and sends `setup`. Then each client sends `login`. */
 async function setUp(user: User, plan: RequestPlan, functions: WorkloadFunctions | undefined) {

@@ -221,7 +221,7 @@ export abstract class StreamHandle extends LoopHandle {
     }
     this.#asker =
       task === run.accesses.background && batch === undefined ? loop.tasks.background : { task, batch };
-    if (!isNeeded || !run.isTraced) return;
+    if (!isNeeded && task.operation === undefined) return;
     if (this.#dialled === undefined) {
       this.#dialled = { host: host.id, socket };
       run.accesses.dialled.push(this.#dialled);

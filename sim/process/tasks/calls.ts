@@ -41,7 +41,10 @@ export function followRequest(
   tasks.enter({ task });
   // The body arrives in the async context of the connection, and body parsers go on from there.
   Object.defineProperty(request, 'emit', hidden(tasks.bind(request.emit)));
+  if (operation !== undefined && accesses.isFollowing)
+    accesses.open.set(task, { host: host.id, sinceUs: host.run.nowUs, socket: socketBelow(request.socket) });
   response.once('prefinish', () => {
+    accesses.open.delete(task);
     if (operation === undefined || !accesses.isFollowing) return;
     accesses.answeredUs.set(operation, host.run.nowUs);
     accesses.taskAnsweredUs.set(task, host.run.nowUs);

@@ -82,6 +82,7 @@ export class Drivers {
 
   /** Notes who has borrowed each connection. The wire does not show that. */
   #noteLoans(prototype: Untyped): void {
+    const { queued } = this.#tasks;
     const note = (client: Untyped, borrower?: Task) => {
       const socket = socketBelow(client?.connection?.stream ?? {});
       if (socket !== undefined) socket.notes.borrower = borrower;
@@ -91,13 +92,16 @@ export class Drivers {
       const result = connect.apply(pool, args);
       const waiting = pool._pendingQueue?.at(-1);
       if (waiting !== undefined) this.#remember(waiting);
+      if (this.#origins.has(waiting)) queued.set(waiting, this.#origins.get(waiting)!);
       return result;
     });
     wrap(prototype, 'newClient', (open, pool, args) => {
+      queued.delete(args[0]);
       this.#remember(args[0]);
       return this.#tasks.bind(open, this.#origins.get(args[0])).apply(pool, args);
     });
     wrap(prototype, '_acquireClient', (acquire, pool, args) => {
+      queued.delete(args[1]);
       note(args[0], pool._release && this.#origins.get(args[1])?.task);
       return acquire.apply(pool, args);
     });

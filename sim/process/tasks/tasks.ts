@@ -23,6 +23,11 @@ export class Tasks {
     this.background = { task: run.accesses.background };
   }
 
+  /** Who waits for a connection of a pool. */
+  get queued(): Map<object, AccessOrigin> {
+    return this.#run.accesses.queued;
+  }
+
   get areFollowed(): boolean {
     return this.#run.accesses.isFollowing || this.#run.isTraced;
   }

@@ -6,6 +6,7 @@ import { alarm } from '../../world/host.ts';
 import type { Incarnation } from '../../world/incarnation.ts';
 import type { DriverContext } from '../driver.ts';
 import { Interruptions } from './interruptions.ts';
+import { disturbanceKey } from './rounds/avoided.ts';
 
 export const slowSetUp: SetUpFailure = {
   path: ['duration'],
@@ -107,6 +108,7 @@ export class Clients {
         const { incarnation } = world.machine(id);
         if (incarnation !== undefined) this.readers.set(incarnation, reader);
       },
+      avoidsDisturbing: (f) => this.run.seed.avoided.includes(disturbanceKey(f)),
       fresh: () => {
         values += 1;
         return values;

@@ -6,15 +6,18 @@ import {
   followsFault,
   isThrottled,
   isUnknown,
+  mayHaveHarmlessRace,
   type Omission,
   type Operation,
   serialEquivalenceCheck,
   wasCrashed,
 } from '../../check/index.ts';
 import { conditions } from '../../scenario/conditions.ts';
+import type { ScriptedInvocation } from '../../scenario/content.ts';
 import type { Scenario } from '../../scenario/index.ts';
 import { withoutSelected } from '../../scenario/json-path.ts';
 import { withoutMachineFaults } from '../../scenario/machines/spec.ts';
+import type { Access } from '../../world/accesses.ts';
 import { epochUs } from '../../world/clock.ts';
 import type { World } from '../../world/world.ts';
 import { createFaultTimeline } from '../availability.ts';
@@ -25,6 +28,8 @@ import { serialSupportOf } from './serial-support.ts';
 
 /** The name of the operation that stands for what a machine exposes as `effects`. */
 const effectsName = 'effects';
+/** The same for the contents of a database or a disk. */
+const storedDataName = 'stored data';
 
 const readsMax = 60;
 /** How long a system may need to answer again after faults. Circuit breakers stay open for up to half a minute. */
@@ -97,6 +102,7 @@ export async function readFinalState(clients: Clients): Promise<ConcurrentRun> {
         footprint: [{ reads: [operation.client!, `${operation.client}/*`], writes: [], atUs }],
       })),
     ],
+    storedData: mayHaveHarmlessRace(calls) ? storedDataOf(world, calls) : undefined,
     faults,
     consistency,
     ...(ignore.length > 0 && { comparedPart: (f, output) => withoutSelected(f, output, ignore) }),
@@ -161,18 +167,50 @@ function callsOf(clients: Clients, faults: ConcurrentRun['faults']): Call[] {
 }
 
 /** The calls that a mock has recorded, as the output of an operation. Undefined for other machines. */
-export function effectsOf(world: World, machine: string): Operation | undefined {
+function effectsOf(world: World, machine: string): Operation | undefined {
   const { effects } = (world.machine(machine).state() ?? {}) as { readonly effects?: unknown };
   if (!Array.isArray(effects)) return undefined;
-  const output = JSON.parse(toJson(effects));
-  return {
-    process: 0,
-    client: machine,
-    f: effectsName,
-    title: `the record of calls to ${machine}`,
-    type: 'ok',
-    output,
-    call: 0,
-    return: 0,
-  };
+  return observation(machine, effectsName, `the record of calls to ${machine}`, effects);
 }
+
+/** The contents of the databases and disks to which operations have written. Undefined if one of them cannot be read. */
+function storedDataOf(world: World, calls: readonly Call[]): Call[] | undefined {
+  const owners = calls
+    .flatMap(({ footprint = [] }) => footprint as readonly Access[])
+    .flatMap(({ host, writes }) =>
+      writes.map((name) => (name.startsWith('shared/') ? host : name.split('/')[0])),
+    );
+  const all = world.machines.filter(({ id }) => owners.includes(id)).map(({ id }) => contentsOf(world, id));
+  return all.includes(undefined)
+    ? undefined
+    : all.map((operation) => ({ operation: operation!, isRead: true }));
+}
+
+function contentsOf(world: World, machine: string): Operation | undefined {
+  const { service, files } = world.machine(machine);
+  const textOf = (name: string) => new TextDecoder().decode(files.read(name, 0, files.size(name)));
+  try {
+    const contents = service?.contents() ?? {
+      files: files.list('').map((name) => ({ name, text: textOf(name) })),
+    };
+    return observation(machine, storedDataName, `the data in ${machine}`, contents);
+  } catch {
+    // The database is down, or a table is locked.
+    return undefined;
+  }
+}
+
+/** Repeats a final read that looks into a machine instead of asking it. */
+export const lookInto = (world: World, { client, f }: ScriptedInvocation): Operation | undefined =>
+  (f === effectsName ? effectsOf : contentsOf)(world, client);
+
+const observation = (client: string, f: string, title: string, data: unknown): Operation => ({
+  process: 0,
+  client,
+  f,
+  title,
+  type: 'ok',
+  output: JSON.parse(toJson(data)!),
+  call: 0,
+  return: 0,
+});

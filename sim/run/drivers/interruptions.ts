@@ -7,10 +7,12 @@ import type { World } from '../../world/world.ts';
 /** The label of the kills. Scripts leave them out, because their operations bring them about again. */
 export const interruptionLabel = 'interruption';
 
-/** A result is let go when the others have done nothing for this long. They may be waiting for one of its locks. */
-const quietUs = 30_000;
-/** An operation is held for at most this long in all, which is less than programs usually allow for one statement. */
-const heldUsMax = 200_000;
+/**
+ * A result is let go when the others have done nothing for `quietUs`, because they may be waiting for one of its locks. An operation is
+ * held for at most `heldUsMax` in all, which is less than programs usually allow for one statement.
+ */
+const usualLimits = { quietUs: 30_000, heldUsMax: 200_000 };
+const patientLimits = { quietUs: 300_000, heldUsMax: 450_000 };
 const restartUs = 20_000;
 
 /** A crash after a read leaves what one after the write before it does. */
@@ -34,6 +36,7 @@ export class Interruptions {
   readonly #running = new Map<string, Running>();
   /** The functions that let the held results go. */
   readonly #held = new Set<() => void>();
+  #limits = usualLimits;
   #progressUs = 0;
   /** What tasks in the background have read. */
   readonly #polled = new Set<string>();
@@ -48,6 +51,11 @@ export class Interruptions {
       if (operation === undefined) this.#accessedInBackground(access, result);
       else this.#accessed(operation, access, result);
     });
+  }
+
+  /** Holds results for longer, so that even an operation which pauses on its way can overtake. */
+  bePatient(): void {
+    this.#limits = patientLimits;
   }
 
   /** The accesses of an operation so far. */
@@ -121,6 +129,7 @@ export class Interruptions {
 
   #hold(running: Running, result: PendingResult): void {
     const world = this.#world;
+    const { quietUs, heldUsMax } = this.#limits;
     world.at(world.nowUs, running.reach);
     const letGo = running.heldUs < heldUsMax ? result.hold?.() : undefined;
     if (letGo === undefined) return;

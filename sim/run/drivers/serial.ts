@@ -7,7 +7,7 @@ import type { ScriptedInvocation } from '../../scenario/content.ts';
 import type { Scenario } from '../../scenario/index.ts';
 import type { Driver } from '../driver.ts';
 import { Clients, slowSetUp } from './clients.ts';
-import { effectsOf } from './final-state.ts';
+import { lookInto } from './final-state.ts';
 import { InTurn } from './in-turn.ts';
 import { serialSupportOf } from './serial-support.ts';
 
@@ -128,7 +128,7 @@ export const serialDriver = (plan: SerialPlan, answers: SerialAnswer[]): Driver 
               (attempt.type === 'fail' || (insists && isThrottled(attempt))) &&
               world.nowUs < startUs + refusedUsMax,
           )
-        : await clients.on('c1', () => effectsOf(world, invocation.client), startUs);
+        : await clients.on('c1', () => lookInto(world, invocation), startUs);
       const { type = 'fail', answer, output, request } = operation ?? {};
       const { copies = [] } = isClient && operation ? traitsOf(clients.context, operation) : {};
       answers.push({

@@ -72,6 +72,7 @@ export function driveClients(
       if (byOperation.size === 0 || !isComparedSerially(clients.run.scenario.workload)) return undefined;
       return byOperation.get(serialSupportOf(clients.run.workload).traitsOf(clients.context, operation).id!);
     },
+    routeOf: (id) => clients.run.workload.routeOf?.(clients.context, id),
     report: () => ({
       setUpFailure: clients.setUpFailure,
       readBack: readBack.record,

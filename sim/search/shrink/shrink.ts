@@ -6,6 +6,7 @@
 
 import type { Violation } from '../../check/index.ts';
 import type { ChoicesOptions, Tape } from '../../kernel/choices.ts';
+import { causeOf, focusedOn } from '../../run/causes.ts';
 import { type CutOut, withCutOut } from '../../run/cut-out.ts';
 import { planRounds } from '../../run/drivers/rounds/plan.ts';
 import type { Outcome } from '../../run/outcome.ts';
@@ -140,6 +141,7 @@ class Search {
   readonly #before: Size;
   readonly #check: string;
   readonly #kind: string;
+  readonly #cutOut: CutOut | undefined;
   /** Whether the check judges rates, and (below) whether it belongs to the recovery phase. */
   readonly #needsLoad: boolean;
   readonly #isLiveness: boolean;
@@ -176,8 +178,11 @@ class Search {
     this.#isLiveness = kind === 'eventually' || kind === 'finally';
     this.#outcome = outcome;
     this.#check = check;
-    this.#kind = kindOf(outcome.violations[0]);
-    this.#trial = trial;
+    const violation = outcome.violations[0]!;
+    const cutOut = outcome.cutOuts?.[causeOf(violation).name];
+    this.#cutOut = cutOut;
+    this.#kind = kindOf(violation, cutOut !== undefined);
+    this.#trial = async (...run) => focusedOn(await trial(...run), violation);
     this.#options = options;
     this.#spending = new Spending(
       { ...shrinkBudgetDefault, ...options.budget },
@@ -188,23 +193,19 @@ class Search {
     this.#before = sizeOf(toScript(scenario, outcome, scriptsOperations), outcome);
     this.#scripted = (settings) => {
       const whole = toScript(scenario, outcome, scriptsOperations, settings);
-      return asRegression(
-        outcome.cutOut ? withCutOut(whole, outcome.cutOut) : whole,
-        check,
-        options.catalogue,
-      );
+      return asRegression(cutOut ? withCutOut(whole, cutOut) : whole, check, options.catalogue);
     };
     this.#best = this.#scripted(this.#settings);
     this.#quietUs = quietUsOf(this.#best);
     const { base } = parseSeed(outcome.seed);
     const { aim = 'faults' } = planRounds(scenario, base) ?? {};
-    this.#seed = outcome.cutOut?.seed ?? (aim === 'faults' ? outcome.seed : base);
+    this.#seed = cutOut?.seed ?? (aim === 'faults' ? outcome.seed : base);
     this.#context = { violatedUs: 0, system: systemOf(scenario, options.catalogue) };
   }
 
   async run(): Promise<Shrunk | undefined> {
     // The first run does not depend on the budget: it shows whether the script is the same run. A cut-out has shown that.
-    const first = this.#outcome.cutOut ? this.#outcome : await this.#attempt(this.#best, this.#seed);
+    const first = this.#cutOut ? this.#outcome : await this.#attempt(this.#best, this.#seed);
     if (!this.#isSame(first)) return undefined;
     this.#accept(this.#best, this.#seed, first);
     // Without random faults, the strategies in the seed hardly matter any more.
@@ -214,7 +215,7 @@ class Search {
     if (this.#isLiveness || this.#needsLoad)
       this.#needsFaults = await this.#passesWithoutFaults(this.#best, this.#seed);
     // The original seed comes first, because its run is the one that was seen.
-    const { cutOut } = this.#outcome;
+    const cutOut = this.#cutOut;
     this.#part = cutOut === undefined ? 0.25 : 1;
     await minimal(this.#settings, (settings) => this.#breaks(this.#scripted(settings)));
     await (cutOut === undefined ? this.#removeEntries() : this.#trim(cutOut));
@@ -389,7 +390,7 @@ class Search {
 
   #isSame(outcome: Outcome | undefined): outcome is Outcome {
     const violation = outcome?.violations[0];
-    return violation?.check === this.#check && kindOf(violation) === this.#kind;
+    return violation?.check === this.#check && kindOf(violation, this.#cutOut !== undefined) === this.#kind;
   }
 
   #accept(scenario: Scenario, seed: string, { violations: [violation], virtualUs }: Outcome): void {
@@ -426,7 +427,7 @@ class Search {
 
   /** Whether every attempt needs further runs for its verdict. Such failures are small from the start. */
   get #isCostly(): boolean {
-    return this.#outcome.serialRuns !== undefined;
+    return this.#outcome.violations[0]!.evidence?.type === 'serial';
   }
 
   get #isOver(): boolean {
@@ -456,10 +457,17 @@ const sum = (counts: Readonly<Record<string, number>>): number =>
 /**
  * The kind of a violation. Shrinking keeps it, because a violation of another kind would have another cause, even if
  * the check is the same.
+ * @param isProven whether a race has failed by itself. Otherwise its name is a guess, which a smaller run may correct.
  */
-function kindOf({ evidence, about }: Pick<Violation, 'evidence' | 'about'> = { about: {} }): string {
+function kindOf({ evidence, about, cause }: Violation, isProven: boolean): string {
+  const name = evidence?.type === 'serial' && !isProven ? undefined : cause?.name;
   const isShownBy = [about.operations, about.hosts, about.ids].map((some) => (some?.length ?? 0) > 0);
-  return JSON.stringify([isShownBy, evidence?.type === 'error' ? evidence : evidence?.type]);
+  return JSON.stringify([
+    name,
+    cause?.severity,
+    isShownBy,
+    evidence?.type === 'error' ? evidence : evidence?.type,
+  ]);
 }
 
 /** By function: the time from the last scripted operation to the end. */

@@ -1,4 +1,5 @@
 import type { Strategy } from '../../run/strategy.ts';
+import { timing } from '../timings.ts';
 import { events } from './events/events.ts';
 import { faultFree } from './fault-free.ts';
 import { firsts } from './firsts.ts';
@@ -20,4 +21,5 @@ export const strategies: readonly Strategy[] = [
   overlaps,
   quorums,
   faultFree,
+  timing,
 ];

@@ -37,6 +37,7 @@ export class PostgresDecoder implements Decoder {
   readonly #replies = new Framer();
   #hasStarted = false;
   #isLoggedIn = false;
+  #processId: number | undefined;
   #isInTransaction = false;
   #isListening = false;
   /** Requests for encryption that have not been refused yet. */
@@ -63,7 +64,12 @@ export class PostgresDecoder implements Decoder {
   get session(): SessionState {
     const first = this.#running();
     const running = first && { statement: first.sent.shown, effect: first.effect };
-    return { isInTransaction: this.#isInTransaction, isListening: this.#isListening, running };
+    return {
+      processId: this.#processId,
+      isInTransaction: this.#isInTransaction,
+      isListening: this.#isListening,
+      running,
+    };
   }
 
   fromClient(bytes: Uint8Array): void {
@@ -136,6 +142,7 @@ export class PostgresDecoder implements Decoder {
     const [first] = this.#pending;
     if (type === '1' && first?.type === 'parse') this.#pending.shift();
     else if (type === 'E') this.#failed(fields.error());
+    else if (type === 'K') this.#processId = fields.integer(4);
     else if (type === 'Z') this.#ready(fields.rest().toString() !== 'I');
     else if (first !== undefined && 'CsI'.includes(type)) {
       const tag = type === 'C' ? fields.text() : '';

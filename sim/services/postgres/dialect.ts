@@ -53,6 +53,11 @@ export const postgres: Dialect = {
     select format('%I.%I', schemaname, sequencename) as id, nextval(format('%I.%I', schemaname, sequencename)) as next
     from pg_sequences where increment_by > 0 and max_value - ${2 * count} > coalesce(last_value, start_value) order by 1) as sequences`,
 
+  blockersOf: (query, processId) =>
+    (query(`select unnest(pg_blocking_pids(${processId})) as id`) as { id: unknown }[]).map(({ id }) =>
+      Number(id),
+    ),
+
   contents(query) {
     const rowsOf = (table: string) =>
       (query(`select to_jsonb(t.*) as row from only ${table} t order by 1`) as { row: object }[]).map(

@@ -26,7 +26,7 @@ export async function playCollisions(rounds: Rounds): Promise<void> {
       stepsMax,
     });
   });
-  const interleavings = new Interleavings(profiles, random);
+  const interleavings = new Interleavings(profiles, random, rounds.clients.run.seed.avoided);
   const hadStreak = new Set<Profile>();
   while (!rounds.areOver) {
     const isRandom = random.below(randomRounds) === randomRounds - 1;

@@ -23,6 +23,7 @@ export async function playCrashes(rounds: Rounds): Promise<void> {
   await rounds.introduceActions((round, part) => round.playAlone(part));
   while (!rounds.areOver) {
     const open = profiles.usable
+      .filter(({ f }) => !clients.context.avoidsDisturbing!(f))
       .flatMap((profile) => crashPointsOf(rounds, profile))
       .filter(({ key }) => !tried.has(key));
     if (open.length === 0) return;

@@ -6,6 +6,7 @@
 import { intersect, readBy } from '../../../check/index.ts';
 import type { RandomStream } from '../../../kernel/choices.ts';
 import type { Access } from '../../../world/accesses.ts';
+import { avoidsCollision } from './avoided.ts';
 import type { Profile, Profiles } from './profiles.ts';
 
 export interface Interleaving {
@@ -27,11 +28,13 @@ const triesMax = 36;
 export class Interleavings {
   readonly #profiles: Profiles;
   readonly #random: RandomStream;
+  readonly #avoided: readonly string[];
   readonly #tries = new Map<string, number>();
   #candidates: readonly Candidate[] = [];
   #version = 0;
 
-  constructor(profiles: Profiles, random: RandomStream) {
+  constructor(profiles: Profiles, random: RandomStream, avoided: readonly string[]) {
+    this.#avoided = avoided;
     this.#profiles = profiles;
     this.#random = random;
   }
@@ -41,7 +44,12 @@ export class Interleavings {
     const profiles = this.#profiles;
     if (this.#version !== profiles.version) {
       const all = [...profiles.byName.values()].filter(({ action }) => action.weight > 0);
-      this.#candidates = all.flatMap((first) => all.flatMap((second) => candidatesOf(first, second)));
+      this.#candidates = all
+        .flatMap((first) => all.flatMap((second) => candidatesOf(first, second)))
+        .filter(
+          ({ first, second, after }) =>
+            !avoidsCollision(this.#avoided, first.f, second.f, after === undefined),
+        );
       this.#version = profiles.version;
     }
     const rankOf = ({ key, rarity }: Candidate) => rarity * (1 + (this.#tries.get(key) ?? 0));

@@ -1,5 +1,5 @@
 /** What a run has learnt about each kind of operation: what it reads and writes, and what must come before it for it to succeed. */
-import { changedBy, intersect, readBy } from '../../../check/index.ts';
+import { changedBy, intersect, kindOfData, readBy } from '../../../check/index.ts';
 import type { RandomStream } from '../../../kernel/choices.ts';
 import type { ClientAction, VariableValues } from '../../../scenario/rounds.ts';
 import type { Access } from '../../../world/accesses.ts';
@@ -23,10 +23,6 @@ export interface Profile {
 
 /** An operation that has had no success in so many rounds has used up its data. */
 const refusalsMax = 6;
-
-/** The same operation has other keys and files for other things. `cache/user:7` becomes `cache/user`, and a file its folder. */
-export const kindOfData = (name: string): string =>
-  name.replace(/(?<=\/.*)(:.*|\/[^/]*)$/, '').replace(/(?<=\/.*)[\da-f-]*\d[\da-f-]*/g, '#');
 
 export class Profiles {
   readonly byName = new Map<string, Profile>();

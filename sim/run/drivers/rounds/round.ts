@@ -1,12 +1,20 @@
 /** One round: some clients prepare data, two or three collide, and one reads back what they have left. */
 import type { HostId } from '../../../../protocols/host.ts';
-import { changedBy, hasCycle, type Interruption, intersect, readBy } from '../../../check/index.ts';
+import {
+  changedBy,
+  hasCycle,
+  type Interruption,
+  intersect,
+  kindOfData,
+  readBy,
+} from '../../../check/index.ts';
 import type { RandomStream } from '../../../kernel/choices.ts';
 import type { SerialSupport } from '../../../scenario/content.ts';
 import type { ClientAction, NextOperation, Turn, TurnCue, VariableValues } from '../../../scenario/rounds.ts';
 import type { Clients } from '../clients.ts';
 import { Actor, type Played } from './actor.ts';
-import { kindOfData, type Profiles } from './profiles.ts';
+import { avoidsCollision } from './avoided.ts';
+import type { Profiles } from './profiles.ts';
 
 /** What the rounds of a run share. */
 export interface RoundContext {
@@ -93,7 +101,7 @@ export class Round {
     for (let steps = 0; steps < stepsMax; ) {
       const next = await Promise.all(actors.map((actor) => actor.next()));
       const waiting = actors.filter((_, index) => next[index] !== undefined);
-      if (waiting.length < 2) break;
+      if (waiting.length < 2 || this.#isAvoided(next, after === undefined)) break;
       const before = this.played.length;
       await (after === undefined ? this.#takeTurns(waiting, next) : this.#overtake(waiting, after));
       this.collided.push(...this.played.slice(before));
@@ -140,6 +148,14 @@ export class Round {
       await clients.sleep(pauseUs);
       await this.playAlone({ client: subjects[0]!.client, action, only: f, given });
     }
+  }
+
+  #isAvoided(operations: readonly (NextOperation | undefined)[], takeTurns: boolean): boolean {
+    const { avoided } = this.#context.clients.run.seed;
+    const names = operations.flatMap((operation) => operation?.f ?? []);
+    return names.some((first, at) =>
+      names.slice(at + 1).some((second) => avoidsCollision(avoided, first, second, takeTurns)),
+    );
   }
 
   async #begin({ client, f: _, ...cue }: Part): Promise<Actor> {

@@ -3,7 +3,7 @@
  * of one round overlap (after Claessen et al., *Finding Race Conditions in Erlang with QuickCheck and PULSE*, ICFP 2009, §3).
  */
 import type { HostId } from '../../../../protocols/host.ts';
-import { changedBy, intersect, readBy } from '../../../check/index.ts';
+import { changedBy, intersect, kindOfData, readBy } from '../../../check/index.ts';
 import type { RandomStream } from '../../../kernel/choices.ts';
 import type { SerialSupport } from '../../../scenario/content.ts';
 import { clientIds } from '../../../scenario/hosts.ts';
@@ -12,7 +12,7 @@ import { alarm } from '../../../world/host.ts';
 import type { Clients } from '../clients.ts';
 import { serialSupportOf } from '../serial-support.ts';
 import type { RoundsPlan } from './plan.ts';
-import { kindOfData, Profiles } from './profiles.ts';
+import { Profiles } from './profiles.ts';
 import { type Part, Round, type RoundContext } from './round.ts';
 
 /** A write without an answer may be anywhere in an order, and more load says nothing about a system that has stopped answering. */

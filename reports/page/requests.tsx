@@ -1,0 +1,185 @@
+/** A `RequestTable` for the page: the requests side by side, next to the code that has sent their statements. */
+import type { ConflictMark, RequestRow, RequestTable } from '../requests.ts';
+import { capitalized, seconds } from './text.tsx';
+
+type Props = { readonly table: RequestTable };
+
+export function RequestsView({ table }: Props) {
+  return (
+    <>
+      <Advice table={table} />
+      <section aria-label="The run">
+        <h2>The requests</h2>
+        <p class="faint">
+          Time runs downwards.{' '}
+          {table.marks.length > 0 && 'The numbered statements cause the failure; their code follows below.'}
+        </p>
+        <Timeline table={table} />
+      </section>
+      <Code marks={table.marks} />
+      <Serial table={table} />
+    </>
+  );
+}
+
+function Advice({ table: { advice } }: Props) {
+  if (advice === undefined) return null;
+  const { pattern, about, fix, link } = advice;
+  return (
+    <section class="verdict" aria-label="The pattern">
+      <dl>
+        <div class="seen">
+          <dt>Pattern</dt>
+          <dd>
+            <b>{capitalized(pattern)}.</b> {about}
+          </dd>
+        </div>
+        <div>
+          <dt>Usual fix</dt>
+          <dd>
+            {fix} {link !== undefined && <a href={link}>See examples</a>}
+          </dd>
+        </div>
+      </dl>
+    </section>
+  );
+}
+
+function Timeline({ table: { columns, rows } }: Props) {
+  const first = rows.findIndex(({ column }) => column !== undefined);
+  const rowOf = (row: RequestRow, key: number) => (
+    <tr key={key}>
+      <td>
+        <time>{seconds(row.atUs)}</time>
+      </td>
+      {row.column === undefined ? (
+        <td colSpan={Math.max(1, columns.length)} class="across">
+          <Cell row={row} />
+        </td>
+      ) : (
+        columns.map(({ name }, at) => <td key={name}>{at === row.column && <Cell row={row} />}</td>)
+      )}
+    </tr>
+  );
+  return (
+    // biome-ignore lint/a11y/noNoninteractiveTabindex: on a narrow screen it scrolls, which must be possible with the keyboard.
+    <div class="requests" tabIndex={0}>
+      <table style={{ minWidth: `${5 + 13 * columns.length}rem` }}>
+        <tbody>
+          {rows.slice(0, Math.max(0, first)).map(rowOf)}
+          <tr>
+            <td />
+            {columns.map(({ name, title, path }) => (
+              <th key={name} scope="col">
+                <span class="initial">{name}</span> <code>{title}</code>
+                <small>{path}</small>
+              </th>
+            ))}
+          </tr>
+          {rows.slice(Math.max(0, first)).map(rowOf)}
+        </tbody>
+      </table>
+    </div>
+  );
+}
+
+function Cell({ row: { kind, text, outcome, where, mark, isWrong } }: { readonly row: RequestRow }) {
+  return (
+    <div class={`cell is-${kind}${mark ? ' is-marked' : ''}${isWrong ? ' is-wrong' : ''}`}>
+      {where !== undefined && <small title={where}>{where.replace(/.*\//, '')}</small>}
+      {mark !== undefined && <span class="number">{mark}</span>}
+      <code>{text}</code>
+      {outcome && <samp>{outcome}</samp>}
+      {isWrong && <em> No serial order gives this.</em>}
+    </div>
+  );
+}
+
+/** One listing for each file, with the notes below their lines. */
+function Code({ marks }: { readonly marks: readonly ConflictMark[] }) {
+  const fileOf = ({ where }: ConflictMark) => where?.replace(/:\d+$/, '');
+  const noteOf = (mark: ConflictMark) => (
+    <p class="remark">
+      <span class="number">{marks.indexOf(mark) + 1}</span> {mark.note}
+      {mark.source === undefined && mark.where !== undefined && ` (${mark.where})`}
+    </p>
+  );
+  const listed = marks.filter(({ source }) => source !== undefined);
+  if (marks.length === 0) return null;
+  return (
+    <section aria-label="The code">
+      <h2>The code</h2>
+      {[...new Set(listed.map(fileOf))].map((file) => {
+        const inFile = listed.filter((mark) => fileOf(mark) === file);
+        const lines = new Map(
+          inFile.flatMap(({ source }) =>
+            source!.lines.map((text, at) => [source!.firstLine + at, text] as const),
+          ),
+        );
+        return (
+          <figure key={file} class="listing">
+            <figcaption>{file}</figcaption>
+            {[...lines.keys()]
+              .sort((left, right) => left - right)
+              .map((number, at) => {
+                const here = inFile.filter(({ line }) => line === number);
+                return (
+                  <div
+                    key={number}
+                    class={`${here.length > 0 ? 'is-marked' : ''} ${at > 0 && !lines.has(number - 1) ? 'after-gap' : ''}`}
+                  >
+                    <span class="faint">{number}</span>
+                    <code>{lines.get(number)}</code>
+                    {here.map(noteOf)}
+                  </div>
+                );
+              })}
+          </figure>
+        );
+      })}
+      {marks.filter((mark) => !listed.includes(mark)).map(noteOf)}
+    </section>
+  );
+}
+
+function Serial({ table: { serial, differences } }: Props) {
+  if (serial.length === 0) return null;
+  return (
+    <section aria-label="One at a time">
+      <h2>One at a time</h2>
+      <p class="faint">
+        The same program got the same requests one after the other. No order gives the result above; this one
+        comes closest.
+      </p>
+      <ol class="in-turn">
+        {serial.map(({ request, answer, differs }, at) => (
+          <li key={at}>
+            <code>{answer === '' ? request : `${request} → ${answer}`}</code>
+            {differs && <em> This differs.</em>}
+          </li>
+        ))}
+      </ol>
+      {differences.length > 0 && (
+        <table class="differences">
+          <thead>
+            <tr>
+              <th scope="col">Expected, as one at a time</th>
+              <th scope="col">Received in this run</th>
+            </tr>
+          </thead>
+          <tbody>
+            {differences.map(({ field, observed, serial: expected }, at) => (
+              <tr key={at}>
+                {[expected, observed].map((value, side) => (
+                  <td key={side}>
+                    <code>{field === '' ? value : `${field}: ${value}`}</code>
+                  </td>
+                ))}
+              </tr>
+            ))}
+          </tbody>
+        </table>
+      )}
+    </section>
+  );
+}

@@ -1,0 +1,132 @@
+/** The usual mistakes behind races and hangs, and their usual fixes. `docs/guides/fixes.md` has a section for each. */
+import type { HangEvidence, Pattern } from '../../sim/index.ts';
+import { counted } from '../numbers.ts';
+
+/** Where the data is that requests compete for. */
+export type DataStore = 'sql' | 'redis' | 'file' | 'memory';
+
+interface Remedy {
+  readonly about: string;
+  readonly fix: string;
+  readonly elsewhere?: Partial<Record<DataStore, string>>;
+}
+
+const inMemory =
+  'No statements conflict, so look at state in memory: read and change it without an await in between, or hold a mutex. Copies of a program do not share their memory or their mutexes.';
+const onFiles =
+  'Hold a lock from the read to the write. To create a file only once, open it with the flag "wx".';
+
+export const remedies: Readonly<Record<Pattern, Remedy>> = {
+  'check-then-act': {
+    about: 'A request checks something and then acts on it, but another request changes it in between.',
+    fix: 'Let the database decide: use a unique constraint with ON CONFLICT, or put the condition into the WHERE of the write and check its row count. Or lock the row (for an insert, its parent) with SELECT … FOR UPDATE in a transaction.',
+    elsewhere: {
+      redis:
+        'Check and change in one command (SET … NX, GETDEL, or INCR and then look at its result), or in a Lua script.',
+      file: onFiles,
+      memory: inMemory,
+    },
+  },
+  'lost update': {
+    about:
+      'A request writes a value that it has computed from an earlier read, and so overwrites what another request wrote in between.',
+    fix: 'Compute the value in the statement (SET n = n + 1) and write only the columns that change. Or read with SELECT … FOR UPDATE in a transaction, or check a version column.',
+    elsewhere: {
+      redis:
+        'Use a command that changes the value in place (INCRBY, HSET, RPUSH), a Lua script, or WATCH with MULTI.',
+      file: onFiles,
+      memory: inMemory,
+    },
+  },
+  'write skew': {
+    about:
+      'Two requests check the same rule and then change different rows, so neither has to wait for the other.',
+    fix: 'In a transaction, lock all rows that the rule is about, or their parent, with SELECT … FOR UPDATE. Or use SERIALIZABLE and retry.',
+  },
+  'missing transaction': {
+    about: 'A request makes several writes that belong together, but each takes effect by itself.',
+    fix: 'Make all of them in one transaction, on one connection.',
+    elsewhere: {
+      redis: 'Send all of them in one MULTI, or in a Lua script.',
+      file: 'Write a new file, sync it, and rename it over the old one.',
+      memory: 'Store all that a request changes in one step, before it is answered.',
+    },
+  },
+  deadlock: {
+    about: 'Each of two transactions holds a lock that the other needs, so the database aborts one of them.',
+    fix: 'Take the locks in the same order everywhere, for example sorted by id, or retry the transaction after SQLSTATE 40P01.',
+  },
+  'serialization failure': {
+    about:
+      'The database has aborted a transaction to keep the data right, and the program has passed that on as a server error.',
+    fix: 'Retry the whole transaction after SQLSTATE 40001.',
+  },
+  'stale cache': {
+    about: 'A request puts an old value into the cache after another request has invalidated it.',
+    fix: 'Invalidate after the commit, not before it. Against a slow reader, store a version with the value and never replace a newer one.',
+  },
+  'dual write': {
+    about: 'A request changes two systems one after the other, and can be cut off in between.',
+    fix: 'Commit the intent together with the data (a transactional outbox), and let a worker repeat the other write with an idempotency key.',
+  },
+  'unsafe retry': {
+    about:
+      'A client repeats a request whose response it has not seen, and the second attempt does not account for the first.',
+    fix: 'Store an idempotency key under a unique constraint, in the same transaction as the effect, and answer repetitions from it.',
+  },
+  'connection leak': {
+    about:
+      'On one path through its handler, a request neither ends its transaction nor returns its connection.',
+    fix: 'Roll back and release the connection in a finally block, so that early returns and errors do so, too.',
+  },
+  'lock that is never released': {
+    about: 'One connection keeps a lock, and every statement that needs it waits for ever.',
+    fix: 'Commit, roll back or unlock on every path, and send all statements of a transaction on its own connection. Set lock_timeout as a safety net.',
+  },
+  'abandoned transaction': {
+    about:
+      'A program has lost its connection in the middle of a transaction, and the database keeps the locks until it notices.',
+    fix: 'Set idle_in_transaction_session_timeout or tcp_keepalives_idle in the database.',
+  },
+  'half-open connection': {
+    about:
+      'The other machine went away without closing the connection, so neither a reply nor an error will ever come.',
+    fix: 'Set a timeout or a TCP keep-alive in the client: query_timeout for pg, commandTimeout for ioredis, AbortSignal.timeout for fetch.',
+  },
+  'missing timeout': {
+    about: 'A request waits for another machine without any limit.',
+    fix: 'Give the call a timeout, and answer with an error when it expires.',
+  },
+  'exhausted pool': {
+    about: 'All connections of the pool are borrowed, and none comes back.',
+    fix: 'Release each connection in a finally block, and never ask the pool for a second one while holding the first. Set connectionTimeoutMillis as a safety net.',
+  },
+  'missing response': {
+    about: 'The request waits for nothing outside its own process.',
+    fix: 'Look for a path through its handler that sends no response, or for a promise, a mutex or a queue that is never released.',
+  },
+};
+
+/** `POST /orders waits on db#2 for a lock that POST /refunds still holds on db#1, after its response`. */
+export function hangText({ waitsFor, host, peer, request, connection, holders }: HangEvidence): string {
+  const place = connection === undefined ? `a connection to ${peer}` : `connection ${peer}#${connection}`;
+  const [holder] = holders;
+  const isSelf = holder?.operation === request.operation;
+  const other =
+    holder?.operation === undefined
+      ? 'work in the background'
+      : `${holder.route === request.route ? 'an earlier ' : ''}${holder.route}`;
+  const although = holder?.isAbandoned
+    ? ', which its program has lost'
+    : holder?.hasAnswered
+      ? ', although it has been answered'
+      : '';
+  const awaited = {
+    lock: `on ${place} for a lock that ${isSelf ? 'the same request' : other} holds on ${peer}#${holder?.connection}${although}`,
+    'half-open': `for a reply on ${place}, which ${peer} has forgotten`,
+    reply: `for a reply on ${place}`,
+    pool: `for a free connection in the pool of ${host}; ${[...new Set(holders.map(({ route }) => route))].join(' and ') || 'the program'} keeps ${counted(holders.length, 'connection')}`,
+    program: `within ${host}, with no statement or call under way`,
+  }[waitsFor];
+  return `${request.route} waits for ever ${awaited}`;
+}

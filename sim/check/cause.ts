@@ -1,0 +1,55 @@
+/** What tells one bug from another, and how much it matters. */
+
+/**
+ * From the worst to the mildest.
+ * - `data`: wrong or lost data, or an effect that happens twice.
+ * - `error`: an error, a hang or a crash.
+ * - `warning`: a race that changes nothing but a status.
+ */
+export const severities = ['data', 'error', 'warning'] as const;
+
+export type Severity = (typeof severities)[number];
+
+/** The failure models that a bug may need. Lost and late messages, partitions and pauses stand in for each other, and do not count. */
+export const faultClasses = [
+  'crash',
+  'power loss',
+  'disk fault',
+  'wrong clock',
+  'membership change',
+  'byzantine fault',
+] as const;
+
+export type FaultClass = (typeof faultClasses)[number];
+
+/** The identity of a bug. It contains no seed, time, client, value or line number, so it stays the same when those change. */
+export interface Cause {
+  /** Such as `race condition in POST /bookings on db/booking`. Baselines refer to it; no code looks inside. */
+  readonly name: string;
+  readonly severity: Severity;
+  /** The usual term, if there is a better one than the name of the check. */
+  readonly kind?:
+    | 'race condition'
+    | 'deadlock'
+    | 'partial write'
+    | 'unsafe retry'
+    | 'hang'
+    | 'connection leak';
+  /**
+   * The faults of the run, if the name only says which guarantee was violated. Such bugs are told apart by the faults that remain
+   * after shrinking.
+   */
+  readonly faults?: readonly FaultClass[];
+}
+
+export const bySeverity = (left: Pick<Cause, 'severity'>, right: Pick<Cause, 'severity'>): number =>
+  severities.indexOf(left.severity) - severities.indexOf(right.severity);
+
+type Identity = Pick<Cause, 'name' | 'faults'>;
+
+/** Whether a run that was not shrunk may show a given bug: it has the same symptom, and all the faults that the bug needs. */
+export const mayShow = (seen: Identity, { name, faults = [] }: Identity): boolean =>
+  seen.name === name && faults.every((fault) => seen.faults?.includes(fault));
+
+export const isSameCause = (left: Identity, right: Identity): boolean =>
+  mayShow(left, right) && mayShow(right, left);

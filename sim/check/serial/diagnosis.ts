@@ -1,0 +1,162 @@
+/**
+ * Says which operation is to blame for a group that no order explains. That is usually one which has acted on something that another
+ * had changed in the meantime, so a handler that lacks a lock is one bug, however many other operations can get in its way.
+ */
+import type { Cause } from '../cause.ts';
+import type { Conflict } from '../evidence.ts';
+import { type Call, isUnknown, routeOf, wasCrashed } from './calls.ts';
+import { changedBy, type Footprint, intersect, kindOfData, readBy } from './conflicts.ts';
+
+export interface Diagnosis {
+  readonly cause: Cause;
+  /** The accesses that conflict. Empty if the log shows none, as when the data is in a program's memory. */
+  readonly conflicts: readonly Conflict[];
+  /** The one to blame first. */
+  readonly culprits: readonly Call[];
+}
+
+type Access = Footprint[number];
+
+/** The SQLSTATE of a deadlock. */
+const deadlockCode = '40P01';
+
+const listed = (names: readonly string[]): string => [...new Set(names)].sort().join(' and ');
+
+const marked = ({ id }: Call, accesses: Footprint, role: Conflict['role']): Conflict[] =>
+  accesses.map(({ atUs, reads, writes }) => ({ operation: id!, atUs, reads, writes, role }));
+
+const writesOf = ({ footprint = [] }: Call): Footprint => footprint.filter(({ writes }) => writes.length > 0);
+
+/**
+ * @param group overlapping operations, or a single one that was disturbed
+ * @param wrong the operation whose answer is wrong. It may come later.
+ */
+export function diagnose(group: readonly Call[], wrong: Call): Diagnosis {
+  const isError = wrong.operation.answer?.kind === 'error';
+  const cutOff = group.find(
+    (call) => wasCrashed(call) || (isUnknown(call) && !call.isRead && call !== wrong),
+  );
+  const disturbed = group.find(({ wasRepeated }) => wasRepeated) ?? cutOff;
+  const isDeadlock = group.some(({ footprint }) =>
+    footprint?.some(({ error }) => error?.code === deadlockCode),
+  );
+  if (isDeadlock && isError) return deadlockOf(group);
+  if (disturbed === undefined || (isError && group.length > 1))
+    return raceOf(group, isError ? wrong : undefined);
+  const kind = disturbed.wasRepeated ? 'unsafe retry' : 'partial write';
+  const committed = writesOf(disturbed).filter(({ committedUs }) => committedUs !== undefined);
+  return {
+    cause: { name: `${kind} in ${routeOf(disturbed)}`, severity: 'data', kind },
+    conflicts: marked(disturbed, committed, 'committed'),
+    culprits: [disturbed],
+  };
+}
+
+function deadlockOf(group: readonly Call[]): Diagnosis {
+  const writers = group.filter(({ isRead }) => !isRead);
+  const culprits = writers.length > 1 ? writers : group;
+  const name = `deadlock in ${listed(culprits.map(routeOf))}`;
+  return { cause: { name, severity: 'error', kind: 'deadlock' }, conflicts: [], culprits };
+}
+
+/** @param broken the operation that has ended in a server error, if that is what is wrong */
+function raceOf(group: readonly Call[], broken: Call | undefined): Diagnosis {
+  const causeOf = (subject: string): Cause => ({
+    name: `race condition in ${subject}${broken ? ', with a server error' : ''}`,
+    severity: broken ? 'error' : 'data',
+    kind: 'race condition',
+  });
+  const all = group.flatMap((call) =>
+    group.flatMap((rival) => (rival === call ? [] : (staleReadOf(call, rival, call === broken) ?? []))),
+  );
+  const early = group.flatMap((call) => earlyWriteOf(call, group) ?? []);
+  const found = early[0] ?? all.find(({ call }) => call === broken) ?? all.toSorted(byLastAccess).at(-1);
+  if (found !== undefined) {
+    const { call, rival, names, conflicts } = found;
+    const cause = causeOf(`${routeOf(call)} on ${listed(names.map(kindOfData))}`);
+    return { cause, conflicts, culprits: [call, rival] };
+  }
+  // Next to two writes, a read is a bystander.
+  const writers = group.filter(({ isRead }) => !isRead);
+  const culprits = writers.length > 1 ? writers : group;
+  const conflicts = culprits.flatMap((call) => {
+    const others = culprits.flatMap((other) => (other === call ? [] : (other.footprint ?? [])));
+    const touched = [...readBy(others), ...changedBy(others)];
+    return marked(
+      call,
+      writesOf(call).filter(({ writes }) => intersect(writes, touched)),
+      'write',
+    );
+  });
+  return { cause: causeOf(listed(culprits.map(routeOf))), conflicts, culprits };
+}
+
+interface Interference {
+  readonly call: Call;
+  readonly rival: Call;
+  /** The tables, keys or files at stake. */
+  readonly names: readonly string[];
+  readonly conflicts: readonly Conflict[];
+}
+
+const byLastAccess = (left: Interference, right: Interference): number =>
+  left.call.footprint!.at(-1)!.atUs - right.call.footprint!.at(-1)!.atUs;
+
+/** Undefined unless the operation has read something, the rival has then changed it, and the operation has gone on to write. */
+function staleReadOf(call: Call, rival: Call, hasBrokenDown: boolean): Interference | undefined {
+  const { footprint = [] } = call;
+  const attempts = writesOf(call).filter(({ committedUs, error }) => (committedUs ?? error) !== undefined);
+  // A write that has found nothing left to change may still be what the answer rests on.
+  const acts = attempts.length > 0 ? attempts : hasBrokenDown ? footprint.slice(-1) : writesOf(call);
+  const endUsOf = ({ atUs, committedUs = atUs }: Access) => committedUs;
+  const endUs = Math.max(...acts.map(endUsOf));
+  const outdates = ({ writes, committedUs = -1 }: Access, read: Access) =>
+    read.atUs <= committedUs && committedUs <= endUs && intersect(writes, read.reads);
+  const plainReads = footprint.filter(({ writes }) => writes.length === 0);
+  const stale = plainReads.filter(
+    (read) =>
+      acts.some((act) => act !== read && act.atUs >= read.atUs) &&
+      writesOf(rival).some((write) => outdates(write, read)),
+  );
+  if (stale.length === 0) return undefined;
+  const changes = writesOf(rival).filter((write) => stale.some((read) => outdates(write, read)));
+  const contested = readBy(stale).filter((name) => intersect([name], changedBy(changes)));
+  // What the operation reads and then writes does not depend on where the rival has got in.
+  const rewritten = plainReads.flatMap(({ reads, atUs }) =>
+    reads.filter((name) => writesOf(call).some((write) => write.atUs >= atUs && write.writes.includes(name))),
+  );
+  const later = acts.filter(({ atUs }) => atUs >= stale[0]!.atUs);
+  const onContested = later.filter(({ writes }) => intersect(writes, contested));
+  return {
+    call,
+    rival,
+    names: intersect(rewritten, contested) ? rewritten : contested,
+    conflicts: [
+      ...marked(call, stale, 'stale read'),
+      ...marked(rival, changes, 'change'),
+      ...marked(call, onContested.length > 0 ? onContested : later.slice(0, 1), 'stale write'),
+    ],
+  };
+}
+
+/** Undefined unless a read has undone a write that became visible before the commit that it belongs to, as when a cache is cleared too early. */
+function earlyWriteOf(call: Call, group: readonly Call[]): Interference | undefined {
+  const writes = writesOf(call);
+  for (const rival of group.filter(({ isRead }) => isRead && !call.isRead)) {
+    const refill = writesOf(rival).at(-1);
+    const clearing = refill && writes.findLast((write) => intersect(write.writes, refill.writes));
+    const pending = writes.filter(
+      ({ writes: names, committedUs = -1 }) =>
+        clearing !== undefined && committedUs > clearing.atUs && intersect(names, readBy(rival.footprint)),
+    );
+    if (pending.length === 0) continue;
+    const stale = rival.footprint!.filter(({ reads }) => intersect(reads, changedBy(pending)));
+    const conflicts = [
+      ...marked(call, [clearing!], 'early write'),
+      ...marked(rival, stale, 'stale read'),
+      ...marked(rival, [refill!], 'stale write'),
+    ];
+    return { call, rival, names: clearing!.writes, conflicts };
+  }
+  return undefined;
+}

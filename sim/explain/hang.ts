@@ -1,0 +1,60 @@
+/** The steps that explain a hang or a leak: the request that waits, the one that holds what it waits for, and the faults. */
+import type { HangEvidence, LeakEvidence } from '../check/index.ts';
+import { labelOf } from '../run/attribution.ts';
+import type { RunRecord } from '../run/outcome.ts';
+import type { TraceEventOf } from '../world/events.ts';
+import type { Candidate, StatementRole } from './candidates.ts';
+import { eventStep, operationStep, staysInRace } from './race.ts';
+import { lockingAmong } from './statements.ts';
+
+type Statement = TraceEventOf<'statement'>;
+
+/** So many of the last statements of each request are shown, besides those that are marked. */
+const statementsMax = 6;
+
+/** @param usual the steps that were chosen as for any violation. Their faults stay. */
+export function hangSteps(
+  evidence: HangEvidence | LeakEvidence,
+  { trace, history }: RunRecord,
+  usual: readonly Candidate[],
+): Candidate[] {
+  const sent = trace.filter((event) => event.type === 'statement');
+  const [waiter, holder] =
+    evidence.type === 'hang' ? [evidence.request, evidence.holders[0]] : [undefined, evidence];
+  const waiting = sent.filter(({ task }) => waiter !== undefined && task.operation === waiter.operation);
+  const holding = sent.filter(
+    ({ task, connection, unanswered }) =>
+      holder !== undefined &&
+      task.operation === holder.operation &&
+      !unanswered &&
+      (!('connection' in holder) || connection === holder.connection),
+  );
+  const hung = waiting.findLast(({ unanswered }) => unanswered);
+  // The trace has a statement that waits for a lock twice: when it begins to, and at the end.
+  const begun = waiting.findLast(
+    (event) =>
+      event !== hung &&
+      event.stage === 'wait' &&
+      event.atUs >= (hung?.unanswered?.sinceUs ?? Number.POSITIVE_INFINITY),
+  );
+  const isLock = evidence.type === 'hang' && evidence.waitsFor === 'lock';
+  const roles = new Map<Statement | undefined, StatementRole>([
+    isLock ? [lockingAmong(holding, begun), 'takes the lock'] : [holding.at(-1), 'keeps the connection'],
+    [hung, 'waits'],
+  ]);
+  const shown = [holding, waiting.filter((event) => event !== begun)].flatMap((all) =>
+    all.filter((event, at) => roles.has(event) || at >= all.length - statementsMax),
+  );
+  const operations = history.filter((operation) =>
+    [waiter, holder].some(
+      (request) => request?.operation !== undefined && request.operation === labelOf(operation),
+    ),
+  );
+  return [
+    ...usual.filter(staysInRace),
+    ...[...new Set(shown)].map((event) =>
+      eventStep({ ...event, atUs: event.unanswered?.sinceUs ?? event.atUs }, roles.get(event)),
+    ),
+    ...operations.map((operation) => operationStep(operation, trace.length)),
+  ];
+}

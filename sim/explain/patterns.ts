@@ -1,0 +1,106 @@
+/** Names the mistake behind a violation, from the statements that conflict. The name only selects advice; it never decides a verdict. */
+import { intersect, type SerialEvidence, type Violation } from '../check/index.ts';
+import type { TraceEventOf } from '../world/events.ts';
+import type { CounterexampleStep, StatementRole } from './candidates.ts';
+
+export type Pattern =
+  | 'check-then-act'
+  | 'lost update'
+  | 'write skew'
+  | 'missing transaction'
+  | 'deadlock'
+  | 'serialization failure'
+  | 'stale cache'
+  | 'dual write'
+  | 'unsafe retry'
+  | 'connection leak'
+  | 'lock that is never released'
+  | 'abandoned transaction'
+  | 'half-open connection'
+  | 'missing timeout'
+  | 'exhausted pool'
+  | 'missing response';
+
+type Statement = TraceEventOf<'statement'>;
+type StatementsIn = (role?: StatementRole) => Statement[];
+
+const ofWaits = {
+  lock: 'lock that is never released',
+  'half-open': 'half-open connection',
+  reply: 'missing timeout',
+  pool: 'exhausted pool',
+  program: 'missing response',
+} as const;
+
+/** Undefined if the violation is not about requests, or fits no pattern. */
+export function patternOf(
+  { evidence, cause }: Violation,
+  steps: readonly CounterexampleStep[],
+): Pattern | undefined {
+  if (evidence?.type === 'leak') return 'connection leak';
+  if (evidence?.type === 'hang')
+    return evidence.waitsFor === 'lock' && evidence.holders[0]?.isAbandoned
+      ? 'abandoned transaction'
+      : ofWaits[evidence.waitsFor];
+  if (evidence?.type !== 'serial') return undefined;
+  const statementsIn: StatementsIn = (role) =>
+    steps.flatMap((step) =>
+      step.type === 'event' && step.event.type === 'statement' && (role ?? step.role) === step.role
+        ? step.event
+        : [],
+    );
+  switch (cause?.kind) {
+    case 'deadlock':
+    case 'unsafe retry':
+      return cause.kind;
+    case 'partial write':
+      return evidence.spansMachines ? 'dual write' : 'missing transaction';
+    case 'race condition':
+      return ofRace(evidence, statementsIn);
+    default:
+      return undefined;
+  }
+}
+
+function ofRace({ differences }: SerialEvidence, statementsIn: StatementsIn): Pattern | undefined {
+  if (statementsIn().some(({ isError, result }) => isError && result?.includes(' 40001:')))
+    return 'serialization failure';
+  const [reads, changes, writes] = [
+    statementsIn('stale read'),
+    statementsIn('change'),
+    statementsIn('stale write'),
+  ];
+  // One at a time, a request would have been refused, or would have found that the thing exists.
+  const isDecision = differences.every(({ serial }) => serial === undefined);
+  if (writes.length === 0) {
+    if (statementsIn('write').length > 2 && !isDecision) return 'missing transaction';
+    return isDecision ? 'check-then-act' : statementsIn().length === 0 ? 'lost update' : undefined;
+  }
+  const copiesElsewhere = writes.every(
+    (write) => write.reads.length === 0 && reads.some(({ host }) => host !== write.host),
+  );
+  if (statementsIn('early write').length > 0 || (copiesElsewhere && !isDecision)) return 'stale cache';
+  if (writes.every(({ text, reads }) => /^insert\b/i.test(text) && reads.length === 0))
+    return 'check-then-act';
+  const sharesRow = writes.some((write) => changes.some((change) => mayShareRow(write, change)));
+  if (!sharesRow)
+    return writes.every((write) => conditionOf(write) !== undefined) ? 'write skew' : 'check-then-act';
+  return isDecision ? 'check-then-act' : 'lost update';
+}
+
+/** Two statements are only taken to write different rows of a table if their conditions differ in nothing but their values. */
+function mayShareRow(left: Statement, right: Statement): boolean {
+  const [first, second] = [conditionOf(left), conditionOf(right)];
+  return (
+    intersect(left.writes, right.writes) && (first?.text !== second?.text || first?.values === second?.values)
+  );
+}
+
+function conditionOf({ text, parameters = [] }: Statement) {
+  const condition = /^(?:update|delete)\b.*\bwhere\b(.*)/i.exec(text)?.[1];
+  if (condition === undefined) return undefined;
+  return {
+    text: condition,
+    values: condition.replace(/\$(\d+)/g, (_, number) => parameters[number - 1] ?? ''),
+  };
+}

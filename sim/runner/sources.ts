@@ -1,0 +1,48 @@
+/** Reads the lines of the user's code that a counterexample points to, so that reports can show them. */
+import { existsSync, readFileSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
+import type { ReportedFinding, SourceExcerpt } from '../../reports/index.ts';
+import type { Finding } from '../index.ts';
+import { packageRoot } from '../installation.ts';
+import { near } from '../loader/module-error.ts';
+
+/** So many lines are kept before and after the one that is meant. */
+const context = 3;
+/** A longer line is from a bundle. */
+const lengthMax = 300;
+const guide = 'docs/guides/fixes.md';
+
+export function sourcesOf({ counterexample }: Finding): Pick<ReportedFinding, 'sources' | 'guide'> {
+  const places = (counterexample?.steps ?? []).flatMap((step) =>
+    step.type === 'event' && step.event.type === 'statement' ? (step.event.where ?? []) : [],
+  );
+  const excerpts = [...new Set(places)].flatMap((place) => {
+    const excerpt = excerptAt(place);
+    return excerpt === undefined ? [] : [[place, excerpt]];
+  });
+  const installed = `node_modules/skerry/${guide}`;
+  return {
+    ...(excerpts.length > 0 && { sources: Object.fromEntries(excerpts) }),
+    ...(counterexample?.pattern && {
+      guide: existsSync(installed) ? installed : near(fileURLToPath(new URL(guide, packageRoot))),
+    }),
+  };
+}
+
+/** @param place `api.ts:12` */
+function excerptAt(place: string): SourceExcerpt | undefined {
+  const [, file = '', line] = /^(.*):(\d+)$/.exec(place) ?? [];
+  try {
+    const firstLine = Math.max(1, Number(line) - context);
+    const lines = readFileSync(file, 'utf8')
+      .split(/\r?\n/)
+      .slice(firstLine - 1, Number(line) + context);
+    return {
+      firstLine,
+      lines: lines.map((text) => (text.length > lengthMax ? `${text.slice(0, lengthMax)}…` : text)),
+    };
+  } catch {
+    // The code was generated, or is only on a simulated disk.
+    return undefined;
+  }
+}
