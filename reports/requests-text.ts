@@ -90,12 +90,12 @@ function comparison({ serial, differences }: RequestTable, style: Style): string
 }
 
 function markLines(marks: readonly ConflictMark[], { palette, columns = columnsDefault }: Style): string[] {
-  return marks.flatMap(({ note, where, source, line }, at) => {
+  return marks.flatMap(({ note, where, caller, source, line }, at) => {
     const code =
       marks.findIndex((other) => other.where === where) === at &&
       source?.lines[line - source.firstLine]?.trim();
     return [
-      `  ${palette.doubt(`[${at + 1}]`)} ${note}${where === undefined ? '' : `: ${palette.command(where)}`}`,
+      `  ${palette.doubt(`[${at + 1}]`)} ${note}${where === undefined ? '' : `: ${palette.command(where)}`}${code && caller ? palette.faint(`, called from ${caller}`) : ''}`,
       ...(code
         ? [palette.faint(`      ${code.length > columns - 6 ? `${code.slice(0, columns - 7)}…` : code}`)]
         : []),

@@ -64,6 +64,8 @@ export interface RequestRow {
 export interface ConflictMark {
   readonly note: string;
   readonly where: string | undefined;
+  /** The line that has called the function with that line. */
+  readonly caller: string | undefined;
   readonly source: SourceExcerpt | undefined;
   /** The line that `where` names. */
   readonly line: number;
@@ -79,6 +81,7 @@ const notes: Readonly<Record<StatementRole, string>> = {
   'early write': 'does this before its own change is committed',
   write: 'changes data that the other request uses',
   committed: 'makes this change for good',
+  failed: 'fails to make this change',
   'takes the lock': 'takes a lock',
   'keeps the connection': 'sends this last, and then keeps the connection',
   waits: 'waits here',
@@ -92,8 +95,33 @@ const roleOf = (step: CounterexampleStep) => (step.type === 'event' ? step.role 
 const distinct = <T>(values: readonly T[]): T[] => [...new Set(values)];
 
 /** The lines of the user's code whose statements conflict: `api.ts:12`. */
-export const conflictingLines = ({ counterexample }: Explainable): string[] =>
-  distinct((counterexample?.steps ?? []).filter(roleOf).flatMap((step) => statementOf(step)?.where ?? []));
+export const conflictingLines = ({ counterexample, sources }: Explainable): string[] =>
+  distinct(
+    (counterexample?.steps ?? []).filter(roleOf).flatMap((step) => lineOf(statementOf(step)!, sources) ?? []),
+  );
+
+/** The line that has sent a statement. A caller whose code spells it out is better than a helper that only passes it on. */
+function lineOf(
+  { where, callers = [], text }: Statement,
+  sources: Explainable['sources'] = {},
+): string | undefined {
+  const spellsItOut = (place = '') => {
+    const { lines = [], firstLine = 0 } = sources[place] ?? {};
+    return lines
+      .slice(Number(place.replace(/.*:/, '')) - firstLine)
+      .join(' ')
+      .replace(/\s+/g, ' ')
+      .includes(text.slice(0, 30));
+  };
+  return [where, ...callers].find(spellsItOut) ?? where;
+}
+
+/** Tokens, hashes and UUIDs are recognisable by their beginning. */
+const withShortTokens = (text: string): string =>
+  text.replace(
+    /\b(?=(?:[a-z_-]*\d){3})[\w-]{32,}(?:\.[\w-]{20,})*/gi,
+    (token) => `${token.slice(0, 8)}…${token.slice(-4)}`,
+  );
 
 /** Undefined if the counterexample is about messages between machines rather than about requests. */
 export function requestTable({ counterexample, sources = {}, guide }: Explainable): RequestTable | undefined {
@@ -126,7 +154,7 @@ export function requestTable({ counterexample, sources = {}, guide }: Explainabl
 
   // A statement in a loop gets one mark.
   const markOf = (step: CounterexampleStep) =>
-    JSON.stringify([ownerOf(step), roleOf(step), statementOf(step)?.where]);
+    JSON.stringify([ownerOf(step), roleOf(step), lineOf(statementOf(step)!, sources)]);
   const marked = [...new Map(told.filter(roleOf).map((step) => [markOf(step), step]))];
   const written = marked.map(([, step]) => statementOf(step)!).filter(({ writes }) => writes.length > 0);
   const wrong = serial?.rows.find(({ place }) => place === serial.wrongPlace)?.operation;
@@ -136,7 +164,7 @@ export function requestTable({ counterexample, sources = {}, guide }: Explainabl
       const isWrong = step.type === 'operation' && (step.isFinalRead || step.operation.call === wrong?.call);
       return step.type === 'operation' && column >= 0
         ? { atUs, column, kind: 'response', text: responseText(step.operation), isWrong }
-        : { atUs, kind: 'other', text: stepText(step, false), isWrong };
+        : { atUs, kind: 'other', text: withShortTokens(stepText(step, false)), isWrong };
     }
     const brief = briefly(statement, written);
     const isElsewhere = told.some(
@@ -145,21 +173,26 @@ export function requestTable({ counterexample, sources = {}, guide }: Explainabl
         placeText(statementOf(other) ?? statement) !== placeText(statement),
     );
     const mark = marked.findIndex(([key]) => key === markOf(step)) + 1;
-    const text = `${isElsewhere ? `${placeText(statement)}: ` : ''}${queryText(brief)}`;
+    const text = `${isElsewhere ? `${placeText(statement)}: ` : ''}${withShortTokens(queryText(brief))}`;
     return {
       atUs,
       column,
       kind: 'statement',
       text,
-      outcome: outcomeText(brief),
-      where: statement.where,
+      outcome: withShortTokens(outcomeText(brief)),
+      // These mostly come from a helper, whose line says nothing.
+      where: /^(begin|commit|rollback|start transaction)\b/i.test(statement.text)
+        ? undefined
+        : lineOf(statement, sources),
       ...(mark > 0 && { mark }),
     };
   });
   const marks = marked.map(([, step]): ConflictMark => {
-    const { where } = statementOf(step)!;
+    const { callers = [] } = statementOf(step)!;
+    const where = lineOf(statementOf(step)!, sources);
+    const caller = callers[callers.indexOf(where!) + 1];
     const note = `${columns[owners.indexOf(ownerOf(step)!)]!.name} ${notes[roleOf(step)!]}`;
-    return { note, where, source: sources[where ?? ''], line: Number(where?.replace(/.*:/, '')) };
+    return { note, where, caller, source: sources[where ?? ''], line: Number(where?.replace(/.*:/, '')) };
   });
   const nameOf = (operation: Operation) =>
     columns[owners.indexOf(ownerOf({ type: 'operation', atUs: 0, operation })!)]?.name;
@@ -192,13 +225,13 @@ function columnOf(steps: readonly CounterexampleStep[], index: number): RequestC
   ];
   return {
     name: String.fromCharCode(65 + (index % 26)),
-    title: operation === undefined ? first!.task.name : invocationText(operation),
+    title: operation === undefined ? first!.task.name : withShortTokens(invocationText(operation)),
     path: hops.flatMap((names) => (names.length === 0 ? [] : distinct(names).join(', '))).join(' → '),
   };
 }
 
 function responseText(operation: Operation): string {
-  const answer = answerText(operation);
+  const answer = withShortTokens(answerText(operation));
   if (answer !== '') return `responds ${answer}`;
   return { ok: 'succeeds', fail: 'is refused', info: 'its client gets no response' }[operation.type];
 }
@@ -238,7 +271,7 @@ function serialRows(
         ? answerText(hasBody ? serial : { answer: serial.answer })
         : 'no answer';
     const who = row === finalRead ? 'in the end' : (nameOf(operation) ?? operation.client);
-    return { request: `${who}: ${invocationText(operation)}`, answer, differs };
+    return { request: `${who}: ${withShortTokens(invocationText(operation))}`, answer, differs };
   });
 }
 

@@ -289,8 +289,8 @@ const advice = (result: Result, style: Style): string[] =>
 /** How many seeds failed by which check, if not all of them are shown. */
 function others({ sweep, findings }: Result, style: Style): string[] {
   const seeds = sweep.outcomes.filter(({ verdict }) => verdict === 'failed').map(({ seed }) => seed);
-  // With several findings, their list says how many seeds each has.
-  if (seeds.length <= 1 || findings.length > 1) return [];
+  // The list of findings says how many seeds each has. Other seeds of a race or a hang would show the same.
+  if (seeds.length <= 1 || findings.length > 1 || findings[0]?.cause?.kind !== undefined) return [];
   const parts = [...countViolations(sweep.outcomes)].map(([check, count]) => `${spoken(check)}×${count}`);
   const text = `${counted(seeds.length, 'seed')} failed (${parts.join(', ')}): ${formatSeeds(seeds)}`;
   return [indented(text, style, style.palette.faint)];

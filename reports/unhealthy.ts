@@ -15,7 +15,9 @@ export function unhealthyLines(outcome: Outcome | undefined, style: Style): stri
     const text = `${host} ${fateOf(program)}${output.length === 0 ? ', and printed nothing' : '. Its output ends with:'}`;
     // The violation says the rest.
     const isTold =
-      ['no-uncaught-error', 'assertions'].includes(outcome!.violations[0]?.check ?? '') &&
+      ['no-uncaught-error', 'assertions', 'requests-answered'].includes(
+        outcome!.violations[0]?.check ?? '',
+      ) &&
       (output.length === 0 || program.exitStatus === undefined);
     if (!told.has(key) && !isTold) told.set(key, [indented(text, style), ...output]);
   }

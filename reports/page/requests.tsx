@@ -102,6 +102,7 @@ function Code({ marks }: { readonly marks: readonly ConflictMark[] }) {
     <p class="remark">
       <span class="number">{marks.indexOf(mark) + 1}</span> {mark.note}
       {mark.source === undefined && mark.where !== undefined && ` (${mark.where})`}
+      {mark.caller !== undefined && <span class="faint"> (called from {mark.caller})</span>}
     </p>
   );
   const listed = marks.filter(({ source }) => source !== undefined);

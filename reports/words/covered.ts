@@ -52,6 +52,9 @@ export function coveredLines({ sweep: { outcomes }, scenario, findings, replay }
     `${pairs.share} collided (${grouped(collisions)} ${collisions === 1 ? 'collision' : 'collisions'} in all)`,
     crashes.tried > 0 && `${crashes.share} were tried`,
   ];
+  const cutShort = outcomes.filter(
+    ({ verdict, notCompared, toAvoid }) => verdict === 'failed' && !notCompared && !toAvoid,
+  ).length;
   const left = [
     requests.missing && `the requests ${requests.missing}`,
     pairs.missing && `the pairs ${pairs.missing}`,
@@ -60,6 +63,7 @@ export function coveredLines({ sweep: { outcomes }, scenario, findings, replay }
       : crashes.missing && `crashes after the writes ${crashes.missing}`,
     findings.some(({ accepted, cause }) => accepted && cause?.severity !== 'warning') &&
       'further bugs in the very collisions that have an accepted finding',
+    cutShort > 0 && `the rest of ${counted(cutShort, 'run')} that ended at an accepted finding`,
     'routes that the scenario does not request',
   ];
   return [

@@ -61,22 +61,26 @@ export const remedies: Readonly<Record<Pattern, Remedy>> = {
       'The database has aborted a transaction to keep the data right, and the program has passed that on as a server error.',
     fix: 'Retry the whole transaction after SQLSTATE 40001.',
   },
+  'job taken twice': {
+    about: 'Two workers see the same work before either has marked it as its own.',
+    fix: 'Claim a job and read it in one step: SELECT … FOR UPDATE SKIP LOCKED in a transaction, or an UPDATE with RETURNING that checks the status.',
+    elsewhere: { redis: 'Claim a job and read it in one command, such as LMOVE or XREADGROUP.' },
+  },
   'stale cache': {
     about: 'A request puts an old value into the cache after another request has invalidated it.',
     fix: 'Invalidate after the commit, not before it. Against a slow reader, store a version with the value and never replace a newer one.',
   },
   'dual write': {
-    about: 'A request changes two systems one after the other, and can be cut off in between.',
+    about: 'A request changes two systems one after the other, and the second change can fail or be cut off.',
     fix: 'Commit the intent together with the data (a transactional outbox), and let a worker repeat the other write with an idempotency key.',
   },
   'unsafe retry': {
-    about:
-      'A client repeats a request whose response it has not seen, and the second attempt does not account for the first.',
-    fix: 'Store an idempotency key under a unique constraint, in the same transaction as the effect, and answer repetitions from it.',
+    about: 'A client or a webhook repeats a request, and the second attempt does not account for the first.',
+    fix: 'Store an idempotency key, or the id of the event, under a unique constraint, in the same transaction as the effect, and answer repetitions from it.',
   },
   'connection leak': {
     about:
-      'On one path through its handler, a request neither ends its transaction nor returns its connection.',
+      'On one path through its handler, a request leaves its transaction open or does not return its connection.',
     fix: 'Roll back and release the connection in a finally block, so that early returns and errors do so, too.',
   },
   'lock that is never released': {
@@ -91,7 +95,7 @@ export const remedies: Readonly<Record<Pattern, Remedy>> = {
   'half-open connection': {
     about:
       'The other machine went away without closing the connection, so neither a reply nor an error will ever come.',
-    fix: 'Set a timeout or a TCP keep-alive in the client: query_timeout for pg, commandTimeout for ioredis, AbortSignal.timeout for fetch.',
+    fix: 'Set a timeout or a TCP keep-alive in the client: query_timeout and connectionTimeoutMillis for pg, commandTimeout for ioredis, AbortSignal.timeout for fetch.',
   },
   'missing timeout': {
     about: 'A request waits for another machine without any limit.',

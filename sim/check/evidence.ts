@@ -96,8 +96,8 @@ export interface DifferingPart {
 
 /** An access of an operation that has a part in a violation. */
 export interface Conflict {
-  /** The id of the operation. */
-  readonly operation: string;
+  /** The id of the operation. Absent for work in the background. */
+  readonly operation?: string | undefined;
   readonly atUs: number;
   readonly reads: readonly string[];
   readonly writes: readonly string[];
@@ -105,9 +105,9 @@ export interface Conflict {
    * - `stale read`, `change`, `stale write`: one operation reads, another changes that, and the first acts on what it has read.
    * - `early write`: others can see it before the commit that it belongs to.
    * - `write`: it changes something that another operation uses at the same time.
-   * - `committed`: it has taken effect, although its operation was cut off or repeated.
+   * - `committed`: it has taken effect, although its operation was cut off or repeated. `failed`: it has not.
    */
-  readonly role: 'stale read' | 'change' | 'stale write' | 'early write' | 'write' | 'committed';
+  readonly role: 'stale read' | 'change' | 'stale write' | 'early write' | 'write' | 'committed' | 'failed';
 }
 
 /** The evidence of `requests-answered`: the wait that most likely has caused all others. */

@@ -2,7 +2,7 @@
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { causeText, counted, type Result, statusOf } from '../../reports/index.ts';
+import { causeText, counted, type Result, statusOf, violationText } from '../../reports/index.ts';
 import { asRegression, type Scenario, type Violation } from '../index.ts';
 import { Baseline } from '../load/baseline.ts';
 import { isFailureFile } from '../load/failure-file.ts';
@@ -103,7 +103,7 @@ async function writeRegression(given: ParsedArgs, context: CommandContext): Prom
   const regression: Scenario = {
     ...asRegression(shrunk?.scenario ?? loaded.scenario, violation.check, loaded.catalogue),
     name: title,
-    about: `Found as seed ${seed} of ${loaded.name}: ${violation.message}`.slice(0, 1000),
+    about: `Found as seed ${seed} of ${loaded.name}. ${violationText(violation)}`.slice(0, 1000),
     seeds: [shrunk?.seed ?? seed],
     ...(causeOf(violation).severity === 'warning' && { warnings: 'fail' }),
   };

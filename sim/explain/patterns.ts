@@ -10,6 +10,7 @@ export type Pattern =
   | 'missing transaction'
   | 'deadlock'
   | 'serialization failure'
+  | 'job taken twice'
   | 'stale cache'
   | 'dual write'
   | 'unsafe retry'
@@ -76,6 +77,7 @@ function ofRace({ differences }: SerialEvidence, statementsIn: StatementsIn): Pa
     if (statementsIn('write').length > 2 && !isDecision) return 'missing transaction';
     return isDecision ? 'check-then-act' : statementsIn().length === 0 ? 'lost update' : undefined;
   }
+  if (writes.every(({ task }) => task.name === 'background')) return 'job taken twice';
   const copiesElsewhere = writes.every(
     (write) => write.reads.length === 0 && reads.some(({ host }) => host !== write.host),
   );

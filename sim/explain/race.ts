@@ -51,7 +51,15 @@ export function raceSteps(
     }),
   );
   const isDuring = (event: TraceEvent) => periods.some((period) => contains(period, event));
-  const during = sent.filter(isDuring);
+  const jobsUs = conflicts.flatMap(({ operation, atUs }) => (operation === undefined ? atUs : []));
+  const ofWorkers = inside
+    .filter((event) => event.type === 'statement')
+    .filter(
+      (event) =>
+        event.task.operation === undefined &&
+        contains({ fromUs: Math.min(...jobsUs), toUs: Math.max(...jobsUs) }, event),
+    );
+  const during = jobsUs.length > 0 ? ofWorkers : sent.filter(isDuring);
   const roles = cause?.kind === 'deadlock' ? rolesInDeadlock(during) : rolesOf(conflicts, during);
   const statements =
     roles.size > 0

@@ -65,7 +65,7 @@ export interface Run extends DriverContext {
 
 /** Every machine is about to boot, and no fault is scheduled yet. */
 export function buildRun(written: Scenario, seed: Seed, catalogue: Catalogue, options: BuildOptions): Run {
-  const plan = options.driver === undefined ? planRounds(written, seed.base) : undefined;
+  const plan = options.driver === undefined ? planRounds(written, seed) : undefined;
   const given = plan?.scenario ?? written;
   const { record, replay, driver = plan ? roundsDriver(plan) : driverOf(given), watchTrace } = options;
   const choices = createChoices(seed, { record: record === 'full', ...(replay && { replay }) });

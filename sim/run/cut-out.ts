@@ -8,6 +8,7 @@ import {
   withSources,
 } from '../check/index.ts';
 import type { Scenario, ScriptedOperation } from '../scenario/index.ts';
+import { withoutMachineFaults } from '../scenario/machines/spec.ts';
 
 /** A part of a run that can be run by itself. */
 export interface CutOut {
@@ -79,6 +80,7 @@ export const withCutOut = (
 ): Scenario => ({
   ...scenario,
   durationUs,
+  machines: withoutMachineFaults(scenario.machines),
   faults: [],
   workload: { ...scenario.workload, script },
 });

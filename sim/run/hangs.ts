@@ -1,6 +1,12 @@
 /** Finds out what the requests that hang at the end of a run are waiting for, and who has it. */
 import type { HangEvidence, Holder, LeakEvidence, Violation } from '../check/index.ts';
-import type { AccessOrigin, Dialled, ServedConnection, Task } from '../world/accesses.ts';
+import {
+  type AccessOrigin,
+  type Dialled,
+  guessRoute,
+  type ServedConnection,
+  type Task,
+} from '../world/accesses.ts';
 import type { StatementFacts } from '../world/events.ts';
 import type { Run } from './build.ts';
 
@@ -101,10 +107,8 @@ export function explainedLeak(
   };
 }
 
-/** A request that no workload knows is named by its path, without ids. */
-const routeOf = ({ name, operation }: Task, { driving }: Run): string =>
-  (operation && driving.routeOf?.(operation)) ??
-  name.replace(/\?.*/, '').replace(/(?<=\/)[^/]*\d[^/]*/g, '*');
+const routeOf = (task: Task, { driving }: Run): string =>
+  (task.operation && driving.routeOf?.(task.operation)) ?? guessRoute(task);
 
 function holderOf({ task, number, isAbandoned }: ServedConnection, run: Run): Holder {
   const hasAnswered = run.world.accesses.taskAnsweredUs.has(task);

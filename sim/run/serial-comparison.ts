@@ -18,7 +18,7 @@ import { entriesOf } from '../scenario/machines/spec.ts';
 import type { Run } from './build.ts';
 import { type CutOut, cutOut, withCutOut } from './cut-out.ts';
 import type { Driver } from './driver.ts';
-import { collisionKey, disturbanceKey } from './drivers/rounds/avoided.ts';
+import { collisionKey, copiesKey, disturbanceKey } from './drivers/rounds/avoided.ts';
 import { scriptDriver } from './drivers/script.ts';
 import { planSerially, serialDriver } from './drivers/serial.ts';
 import type { Outcome } from './outcome.ts';
@@ -71,7 +71,7 @@ export async function comparedSerially(
         calls,
         { ...concurrent, finalReads },
         variant,
-        spareWorkersIn(run, concurrent),
+        [...spareWorkersIn(run, concurrent).values()].flat(),
       );
       const serialSeed =
         variant === 'hurried' || variant === 'late' ? seed.base : variant === 'shifted' ? variant : 'usual';
@@ -134,7 +134,12 @@ export async function comparedSerially(
       ...(omissions && { notCompared: omissions }),
     };
     if (verdict.verdict === 'failed') {
-      const toAvoid = run.driver.isScripted ? undefined : keys.get(violations[0]!.cause!.name);
+      const [{ cause, evidence }] = violations as [Violation];
+      const isOfWorkers = cause!.kind !== undefined && (evidence as SerialEvidence).culprits.length === 0;
+      const [worker] = isOfWorkers && scenario.faults.length === 0 ? spareWorkersIn(run, whole).keys() : [];
+      const toAvoid = run.driver.isScripted
+        ? undefined
+        : (keys.get(cause!.name) ?? (worker && copiesKey(worker)));
       const all = [...outcome.violations, ...violations];
       return {
         ...measured,
@@ -180,12 +185,18 @@ function keyToAvoid(culprits: readonly Call[]): string {
     : collisionKey(held.operation.f, rival.operation.f);
 }
 
-/** If there was work in the background: all copies but the first of each program that listens on no port. */
-function spareWorkersIn({ scenario, system, world }: Run, { background = [] }: ConcurrentRun): string[] {
-  if (background.length === 0) return [];
+/** If there was work in the background: all copies but the first of each program that listens on no port, by its name. */
+function spareWorkersIn(
+  { scenario, system, world }: Run,
+  { background = [] }: ConcurrentRun,
+): Map<string, string[]> {
+  if (background.length === 0) return new Map();
   const { servers } = hostsOf(system, scenario);
-  return entriesOf(scenario.machines, 'program').flatMap(([name]) => {
-    const copies = servers.filter(({ role }) => role === system.roles[name]).map(({ id }) => id);
-    return copies.some((id) => [...world.machine(id).listened].length > 0) ? [] : copies.slice(1);
-  });
+  return new Map(
+    entriesOf(scenario.machines, 'program').flatMap(([name]) => {
+      const copies = servers.filter(({ role }) => role === system.roles[name]).map(({ id }) => id);
+      const listens = copies.some((id) => [...world.machine(id).listened].length > 0);
+      return listens || copies.length < 2 ? [] : [[name, copies.slice(1)]];
+    }),
+  );
 }

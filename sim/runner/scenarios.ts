@@ -168,7 +168,9 @@ async function sweepScenario(
     ...(deadline && { signal: AbortSignal.any([deadline.endOfSweeps, signal ?? deadline.endOfSweeps]) }),
     isPart: asked?.shard !== undefined,
     onOutcome(outcome: Outcome) {
-      progress?.note(outcome);
+      progress?.note(
+        outcome.verdict === 'failed' && isTolerated(outcome) ? { ...outcome, verdict: 'passed' } : outcome,
+      );
       if (isUnexpected(scenario, outcome) && !isTolerated(outcome)) listener?.failed?.(loaded, outcome);
       if (outcome.verdict === 'failed' && isWorthShrinking(loaded, outcome, plan.shrink))
         deadline?.reserveFor(loaded);

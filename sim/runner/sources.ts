@@ -10,11 +10,14 @@ import { near } from '../loader/module-error.ts';
 const context = 3;
 /** A longer line is from a bundle. */
 const lengthMax = 300;
+const callersMax = 3;
 const guide = 'docs/guides/fixes.md';
 
 export function sourcesOf({ counterexample }: Finding): Pick<ReportedFinding, 'sources' | 'guide'> {
   const places = (counterexample?.steps ?? []).flatMap((step) =>
-    step.type === 'event' && step.event.type === 'statement' ? (step.event.where ?? []) : [],
+    step.type === 'event' && step.event.type === 'statement'
+      ? [step.event.where ?? [], step.event.callers?.slice(0, callersMax) ?? []].flat()
+      : [],
   );
   const excerpts = [...new Set(places)].flatMap((place) => {
     const excerpt = excerptAt(place);

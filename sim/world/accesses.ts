@@ -9,6 +9,10 @@ export interface Task {
   readonly operation?: string | undefined;
 }
 
+/** The name of a task without its query, and without the parts of its path that look like ids. */
+export const guessRoute = ({ name }: Task): string =>
+  name.replace(/\?.*/, '').replace(/(?<=\/)(?!v\d+\/)[^/]*\d[^/]*/g, '*');
+
 /** Who has asked for something. */
 export interface AccessOrigin {
   readonly task: Task;

@@ -42,7 +42,7 @@ beforeAll(async () => {
 
 const kept = join('scenarios', 'regressions', 'invented.yaml');
 
-test('keep shrinks a failure; later reports know it', slow, async () => {
+test('keep shrinks a failure, and reports take it and its test for one finding', slow, async () => {
   expect(await skerry('keep', failure, 'invented')).toMatchObject({ code: 0, out: `${kept}\n` });
   expect(await skerry('keep', failure, 'invented')).toMatchObject({ code: 64 });
   const { report } = await reported('run', 'scenarios', '--seeds', '3', '--reporter', 'json:all.json');
@@ -50,7 +50,8 @@ test('keep shrinks a failure; later reports know it', slow, async () => {
     { expected: false, seeds: 1, medians: { operations: 1 } },
     { expected: false, seeds: 3 },
   ]);
-  expect(report.groups.map(({ known }) => known)).toEqual([kept]);
+  expect(report.groups.map(({ scenarios }) => scenarios)).toEqual([['regressions/invented', 'store']]);
+  expect(readFileSync(join(folder, kept), 'utf8').split('\n').length).toBeLessThan(25);
   const merged = await reported('merge', 'all.json', '--reporter', 'html:all.html');
   expect(merged).toMatchObject({ code: 1, report: { groups: report.groups } });
 });
@@ -59,7 +60,7 @@ test(
   'bisect takes a regression test that no commit contains, even one that expects to fail',
   slow,
   async () => {
-    write(kept, readFileSync(join(folder, kept), 'utf8').replace('verdict: passed', 'verdict: failed'));
+    write(kept, `${readFileSync(join(folder, kept), 'utf8')}expect: failed\n`);
     const { code, out } = await skerry('analyze', 'bisect', kept, '--good', 'v1', '--seeds', '1');
     expect({ code, out }).toEqual({ code: 0, out: expect.stringContaining(culprit.slice(0, 7)) });
   },

@@ -151,7 +151,7 @@ describe('the life of a bug', slow, () => {
     expect(await signal('run', 'store.yaml', '--seed', '1')).toBe(green);
     for (const words of commands()) expect(await signal(...words), words.join(' ')).toBe(green);
     expect(await reports()).toEqual([false, false, false]);
-    expect((await skerry('replay', failure)).out).toContain('no longer fails');
+    expect((await skerry('replay', failure)).out).toMatch(/ fixed: .* other timings/);
   });
 
   test('it can still be kept after the fix', async () => {
@@ -175,14 +175,17 @@ describe('the life of a bug', slow, () => {
     expect(await signal('run', copy)).toBe(red);
   });
 
-  test('a failure is known only while its regression test still fails', async () => {
-    const known = async () => (await reported('run', 'store.yaml', '--seed', '2')).report.groups;
-    const [before] = await known();
-    expect(before).toMatchObject({ known: kept, title: 'store.mjs violates linearizable with kill' });
-    write('store.mjs', store("(await disk.size('store')) < 40"));
-    const [after] = await known();
-    expect(after).toMatchObject({ title: before!.title });
-    expect(after).not.toHaveProperty('known');
+  test('a server that merely starts later has not fixed it', async () => {
+    write('store.mjs', store('await host.clock.sleep(900), false'));
+    expect(await signal('run', kept)).toBe(red);
+  });
+
+  test('once it is accepted, its scenario passes with other seeds, and its replay still fails', async () => {
+    const accepted = await skerry('keep', failure, '--accept', 'it is only a cache');
+    expect(accepted).toMatchObject({ code: 0, out: 'accepted: linearizable, after a crash\n' });
+    expect(await signal('run', 'store.yaml', '--seed', '2')).toBe(green);
+    expect(await signal('replay', failure)).toBe(red);
+    rmSync(join(folder, 'skerry-baseline.yaml'));
   });
 });
 

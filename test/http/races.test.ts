@@ -91,19 +91,26 @@ test('the overlapping requests of a script take turns, even if it only gives the
 test('one start of a service carries many collisions, and takes longer than its duration for them', async () => {
   const [outcome] = (await sweepOf(scenarioOf({ requests: orders, rounds: 80 }), 1)).outcomes;
   expect(outcome).toMatchObject({ verdict: 'passed', processes: 1 });
-  expect(outcome!.collisions).toBeGreaterThan(40);
+  expect(outcome!.raceCoverage!.collisions).toBeGreaterThan(40);
   expect(outcome!.serialRuns).toBeLessThan(4);
   expect(outcome!.virtualUs).toBeGreaterThan(15_000_000);
 });
 
-test('later seeds count a proven race without proving it again, with any number of workers', async () => {
-  const scenario = scenarioOf({ requests: { open: 'GET /confirm' } }, true);
-  const proofsWith = async (jobs: number) =>
-    (await check(scenario, { seeds: 6, shrink: false, bail: false, jobs })).outcomes.map(
-      ({ verdict, cutOut }) => `${verdict} ${cutOut !== undefined}`,
+test('later seeds avoid a proven race, with any number of workers, and replay by themselves', async () => {
+  const scenario = scenarioOf({ requests: { open: 'GET /confirm' }, rounds: 3 }, true);
+  const runsWith = async (options: object) =>
+    (await check(scenario, { shrink: false, bail: false, ...options })).outcomes.map(
+      ({ seed, verdict, fingerprint }) => ({ seed, verdict, fingerprint }),
     );
-  const expected = [...Array(4).fill('failed true'), 'failed false', 'failed false'];
-  expect([await proofsWith(0), await proofsWith(2)]).toEqual([expected, expected]);
+  const runs = await runsWith({ seeds: 3, jobs: 0 });
+  expect(runs.map(({ verdict }) => verdict)).toEqual(['failed', 'failed', 'passed', 'passed', 'passed']);
+  expect(await runsWith({ seeds: 3, jobs: 2 })).toEqual(runs);
+  expect(await runsWith({ seed: runs[2]!.seed })).toEqual([runs[2]]);
+});
+
+test('a service whose writes never overlap is inconclusive', async () => {
+  const { reasons } = await sweepOf(scenarioOf({ requests: { count: 'GET /state/count' } }), 2);
+  expect(reasons).toEqual([{ type: 'never-collided' }]);
 });
 
 test('a function may send a request while it waits for another', async () => {

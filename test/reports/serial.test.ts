@@ -72,7 +72,7 @@ test('says who collided, with their statements side by side and the serial order
     record,
     virtualUs: 20_000,
   } as unknown as Outcome)!;
-  const lines = counterexampleLines(counterexample, violations[0], { ...plainStyle, columns: 90 });
+  const lines = counterexampleLines({ counterexample }, violations[0], { ...plainStyle, columns: 90 });
   expect([violationText(violations[0]!), ...lines].join('\n')).toMatchInlineSnapshot(`
     "serial equivalence: c1's and c2's "book" both got 201; one at a time, the second gets 409
               c1's "book", api on db#1               │ c2's "book", api on db#2

@@ -1,15 +1,13 @@
 /** Which failures of a sweep are examined. */
 import { beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
-import type { ReportedFinding } from '../../reports/index.ts';
-import { overviewLines } from '../../reports/overview.ts';
-import { plainStyle } from '../../reports/style.ts';
-import { judgeSweep, type Outcome } from '../../sim/index.ts';
+import type { FaultClass, Outcome } from '../../sim/index.ts';
+import { Baseline } from '../../sim/load/baseline.ts';
 import { incidentPath } from '../../sim/run/settings/incidents.ts';
 import { Deadline } from '../../sim/runner/deadline.ts';
 import { sweep } from '../../sim/runner/engine.ts';
-import { examineFailures } from '../../sim/runner/findings.ts';
 import { callingThread } from '../../sim/runner/perform.ts';
 import { runScenarios } from '../../sim/runner/scenarios.ts';
+import { triage } from '../../sim/runner/triage.ts';
 import { loadInput } from '../../sim/testing/input.ts';
 
 /** Every seed loses the write. */
@@ -41,34 +39,49 @@ beforeAll(async () => {
   expect(outcomes.filter(({ verdict }) => verdict !== 'failed')).toEqual([]);
 });
 
+const accepting = (faults: FaultClass[], program = 'zoo/no-sync') =>
+  new Baseline('/skerry-baseline.yaml', [
+    { finding: 'linearizable', faults, reason: 'old', program, scenario: '' },
+  ]);
+
 /** The findings, and the seeds that were shrunk to get them. */
-async function examine(isKnown: (seed: string) => boolean, failures = outcomes) {
+async function examine(
+  baseline?: Baseline,
+  failures = outcomes,
+  what: 'unexpected' | 'nothing' = 'unexpected',
+) {
   const shrunk: string[] = [];
-  const findings = await examineFailures(loaded, failures, {
+  const shrinking = (_: unknown, seed: string) => ({ show() {}, stop: () => void shrunk.push(seed) });
+  const options = {
     pool: callingThread,
-    shrink: { what: 'unexpected', budget: { runs: 20 } },
-    findKnown: async (_, finding) => {
-      if (finding.shrunk !== undefined) shrunk.push(finding.outcome.seed);
-      return isKnown(finding.outcome.seed) ? { known: 'regressions/lost.yaml' } : {};
-    },
-  });
-  return { findings, shrunk, reported: findings.map(({ outcome }) => outcome.seed) };
+    shrink: { what, budget: { runs: 20 } },
+    baseline,
+    listener: { shrinking },
+  };
+  const findings = await triage(loaded, failures, options);
+  return {
+    findings,
+    shrunk,
+    reported: findings.map(({ outcome, accepted }) => (accepted ? 'accepted' : outcome.seed)),
+  };
 }
 
 test('a new failure stands for all others of its check', async () => {
-  expect(await examine(() => false)).toMatchObject({ shrunk: ['1'], reported: ['1'] });
+  expect(await examine()).toMatchObject({ shrunk: ['1'], reported: ['1'], findings: [{ seeds: 12 }] });
 });
 
-test('each incident has a failure of its own, unless most seeds fail', async () => {
+test('without shrinking, each incident has a failure of its own, unless most seeds fail', async () => {
   const failures = ['an outage', 'an outage', 'a crash loop'].map((incident, index) => ({
     ...outcomes[index]!,
+    // So that it is not repeated without its incident.
+    isAborted: true as const,
     drawn: { [incidentPath]: incident },
   }));
   const passes = outcomes
     .slice(3)
     .map((outcome): Outcome => ({ ...outcome, verdict: 'passed', violations: [] }));
-  expect((await examine(() => false, [...failures, ...passes])).reported).toEqual(['1', '3']);
-  expect((await examine(() => false, failures)).reported).toEqual(['1']);
+  expect((await examine(undefined, [...failures, ...passes], 'nothing')).reported).toEqual(['1', '3']);
+  expect((await examine(undefined, failures, 'nothing')).reported).toEqual(['1']);
 });
 
 describe('with a deadline', () => {
@@ -95,47 +108,44 @@ describe('with a deadline', () => {
   });
 });
 
-describe('after a known failure', () => {
-  test('other seeds are shrunk until one is new, and both are reported', async () => {
-    expect(await examine((seed) => seed !== '3')).toMatchObject({
-      shrunk: ['1', '2', '3'],
-      reported: ['1', '3'],
-    });
+describe('with an accepted finding', () => {
+  const baseline = accepting(['crash', 'power loss']);
+
+  test('eight more runs are shrunk, and the rest is counted as unexamined', async () => {
+    const { shrunk, findings } = await examine(baseline);
+    expect(shrunk).toHaveLength(9);
+    expect(findings).toMatchObject([{ accepted: { reason: 'old' }, seeds: 12, unexamined: 3 }]);
   });
 
-  test('at most eight more are shrunk', async () => {
-    const { shrunk, reported } = await examine(() => true);
-    expect({ shrunk: shrunk.length, reported }).toEqual({ shrunk: 9, reported: ['1'] });
+  test('a run that lacks one of its faults comes first', async () => {
+    const last = outcomes.at(-1)!;
+    const violations = last.violations.map((violation) => ({
+      ...violation,
+      cause: { ...violation.cause!, faults: [] },
+    }));
+    expect((await examine(baseline, outcomes.with(-1, { ...last, violations }))).shrunk.slice(0, 2)).toEqual([
+      '1',
+      '12',
+    ]);
   });
 
-  test('runs that lack one of its faults come first', async () => {
-    const failures = outcomes.map((outcome) =>
-      outcome.seed === '12' ? { ...outcome, faults: {} } : outcome,
-    );
-    expect(await examine((seed) => seed !== '12', failures)).toMatchObject({ shrunk: ['1', '12'] });
+  test('a failure that needs other faults, or is of another program, is new', async () => {
+    expect((await examine(accepting(['crash']))).reported).toEqual(['1']);
+    expect((await examine(accepting(['crash', 'power loss'], 'raft'))).reported).toEqual(['1']);
   });
 });
 
-test('groups of one check do not each claim all of its seeds', async () => {
-  const { name, file, scenario } = loaded;
-  const first = (await examine(() => false)).findings[0]!;
-  const other = { ...first, shrunk: { ...first.shrunk!, scenario: { ...scenario, faults: [] } } };
-  const counts = (findings: readonly ReportedFinding[]) =>
-    overviewLines(
-      [
-        {
-          sweep: { scenario: name, file, outcomes, ...judgeSweep(scenario, outcomes) },
-          scenario,
-          findings,
-          wallMs: 0,
-          seedsAsked: 12,
-          nondeterministic: [],
-        },
-      ],
-      plainStyle,
-    )
-      .join('\n')
-      .match(/(up to )?12 seeds/g);
-  expect(counts([first])).toEqual(['12 seeds']);
-  expect(counts([first, other])).toEqual(['up to 12 seeds', 'up to 12 seeds']);
+test('a sweep that is interrupted before any seed has failed is inconclusive', async () => {
+  const interrupt = new AbortController();
+  const correct = { ...loaded, scenario: { ...loaded.scenario, faults: [] } };
+  const results = runScenarios([{ loaded: correct, seeds: ['1', '2'] }], {
+    pool: callingThread,
+    shrink: { what: 'nothing', budget: {} },
+    signal: interrupt.signal,
+    listener: { sweeping: () => ({ note: () => interrupt.abort(), expect() {}, stop() {} }) },
+  });
+  expect((await results.next()).value.result.sweep).toMatchObject({
+    verdict: 'inconclusive',
+    reasons: [{ type: 'interrupted' }],
+  });
 });

@@ -27,7 +27,7 @@ async function reportOf(asked: SeedRequest, change: Partial<Result['origin']> = 
       scenario: name,
       file,
       outcomes: ofScenario,
-      ...judgeSweep(scenario, ofScenario, asked.shard !== undefined),
+      ...judgeSweep(scenario, ofScenario, { isPart: asked.shard !== undefined }),
     },
     scenario,
     wallMs: 1,

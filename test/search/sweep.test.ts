@@ -64,10 +64,20 @@ test('a part of a sweep need not show what all parts together must', () => {
     sometimes: { 'leader-replaced': false },
     operations: { ...held(1)[0]!.operations, ok: 0 },
   });
-  expect(judgeSweep(known, never, true)).toMatchObject({ verdict: 'passed', expected: true, reasons: [] });
-  expect(judgeSweep(scenario, [], true)).toMatchObject({ verdict: 'passed', expected: true });
-  expect(judgeSweep(scenario, [broken(1, 'x')], true)).toMatchObject({ verdict: 'failed', expected: false });
-  expect(judgeSweep(known, [broken(1, 'x')], true)).toMatchObject({ verdict: 'failed', expected: false });
+  expect(judgeSweep(known, never, { isPart: true })).toMatchObject({
+    verdict: 'passed',
+    expected: true,
+    reasons: [],
+  });
+  expect(judgeSweep(scenario, [], { isPart: true })).toMatchObject({ verdict: 'passed', expected: true });
+  expect(judgeSweep(scenario, [broken(1, 'x')], { isPart: true })).toMatchObject({
+    verdict: 'failed',
+    expected: false,
+  });
+  expect(judgeSweep(known, [broken(1, 'x')], { isPart: true })).toMatchObject({
+    verdict: 'failed',
+    expected: false,
+  });
 });
 
 test('a sweep has passed if all runs have', () => {

@@ -87,6 +87,10 @@ export interface ConcurrentRun {
   readonly isUnreliable?: boolean;
   /** The changes that belong to no operation, such as those of a queue's worker. */
   readonly background?: Footprint;
+  /** The requests that no operation has caused directly, such as webhooks. */
+  readonly callbacks?: readonly Pick<Call, 'route' | 'footprint'>[];
+  /** The accesses that belong to no request at all, for each machine that has made some. */
+  readonly workers?: readonly Footprint[];
   /** How long work in the background may take. Default: any time. */
   readonly settleUs?: number;
   /** The part of an output that is compared. Default: all of it. */

@@ -4,7 +4,7 @@
  */
 import type { Cause } from '../cause.ts';
 import type { Conflict } from '../evidence.ts';
-import { type Call, isUnknown, routeOf, wasCrashed } from './calls.ts';
+import { type Call, type ConcurrentRun, isUnknown, routeOf, wasCrashed } from './calls.ts';
 import { changedBy, type Footprint, intersect, kindOfData, readBy } from './conflicts.ts';
 
 export interface Diagnosis {
@@ -15,6 +15,8 @@ export interface Diagnosis {
   readonly culprits: readonly Call[];
 }
 
+export type Surroundings = Pick<ConcurrentRun, 'calls' | 'workers' | 'callbacks' | 'faults'>;
+
 type Access = Footprint[number];
 
 /** The SQLSTATE of a deadlock. */
@@ -22,16 +24,120 @@ const deadlockCode = '40P01';
 
 const listed = (names: readonly string[]): string => [...new Set(names)].sort().join(' and ');
 
+/** Without the ids in keys, and without the numbers by which the copies of a program differ. */
+const dataNames = (names: readonly string[]): string =>
+  listed(names.map((name) => kindOfData(name).replace(/^([^/]*?)\d+\//, '$1/')));
+
 const marked = ({ id }: Call, accesses: Footprint, role: Conflict['role']): Conflict[] =>
-  accesses.map(({ atUs, reads, writes }) => ({ operation: id!, atUs, reads, writes, role }));
+  accesses.map(({ atUs, reads, writes }) => ({ operation: id, atUs, reads, writes, role }));
 
 const writesOf = ({ footprint = [] }: Call): Footprint => footprint.filter(({ writes }) => writes.length > 0);
 
 /**
- * @param group overlapping operations, or a single one that was disturbed
+ * @param group overlapping operations, or a single one that was disturbed; empty if the run has neither
  * @param wrong the operation whose answer is wrong. It may come later.
  */
-export function diagnose(group: readonly Call[], wrong: Call): Diagnosis {
+export function diagnose(
+  group: readonly Call[],
+  wrong: Call,
+  { calls, workers = [], callbacks = [], faults }: Surroundings,
+): Diagnosis {
+  const diagnosis = group.length === 0 ? undefined : blameWithin(group, wrong);
+  const isClear =
+    diagnosis?.cause.kind !== 'race condition' || diagnosis.conflicts.some(({ role }) => role !== 'write');
+  if (diagnosis !== undefined && (isClear || !wrong.isRead)) return diagnosis;
+  const cause = { name: `wrong answer to ${routeOf(wrong)}`, severity: 'data' } as const;
+  return (
+    blameFailedWrite(calls, wrong) ??
+    blameCallbacks(callbacks, wrong, faults.length > 0) ??
+    blameWorkers(workers, wrong) ??
+    diagnosis ?? { cause, conflicts: [], culprits: [] }
+  );
+}
+
+/** Undefined unless an operation has succeeded although its last attempt to write what the wrong answer shows has failed. */
+function blameFailedWrite(calls: readonly Call[], wrong: Call): Diagnosis | undefined {
+  const lastWriteOf = (call: Call) =>
+    writesOf(call).findLast(({ writes }) => intersect(writes, readBy(wrong.footprint)));
+  const culprit = calls.find(
+    (call) => call.operation.answer?.kind === 'success' && lastWriteOf(call)?.error !== undefined,
+  );
+  return culprit && disturbanceOf(culprit);
+}
+
+function disturbanceOf(call: Call): Diagnosis {
+  const kind = call.wasRepeated ? 'unsafe retry' : 'partial write';
+  const committed = writesOf(call).filter(({ committedUs }) => committedUs !== undefined);
+  const failed = writesOf(call).filter(
+    ({ error, committedUs }) => error !== undefined && committedUs === undefined,
+  );
+  return {
+    cause: { name: `${kind} in ${routeOf(call)}`, severity: 'data', kind },
+    conflicts: [...marked(call, committed, 'committed'), ...marked(call, failed, 'failed')],
+    culprits: [call],
+  };
+}
+
+/** Undefined unless the wrong answer shows what several callbacks have changed, and they were disturbed or have got in each other's way. */
+function blameCallbacks(
+  callbacks: NonNullable<Surroundings['callbacks']>,
+  wrong: Call,
+  wereDisturbed: boolean,
+): Diagnosis | undefined {
+  const calls = callbacks
+    .filter(({ footprint }) => intersect(readBy(wrong.footprint), changedBy(footprint)))
+    .map((callback): Call => ({ ...wrong, id: undefined, ...callback }));
+  if (calls.length < 2) return undefined;
+  const [race] = calls.flatMap((call) =>
+    calls.flatMap((rival) => (rival !== call && staleReadOf(call, rival, false)) || []),
+  );
+  if (!wereDisturbed) return race && { ...raceOf([race.call, race.rival], undefined), culprits: [] };
+  const cause = {
+    name: `repeated or late ${routeOf(calls.at(-1)!)}`,
+    severity: 'data',
+    kind: 'unsafe retry',
+  } as const;
+  const conflicts =
+    race?.conflicts ?? calls.slice(-2).flatMap((call) => marked(call, writesOf(call), 'committed'));
+  return { cause, conflicts, culprits: [] };
+}
+
+/** Undefined unless two programs have got in each other's way in the background, and the wrong answer shows what they have changed. */
+function blameWorkers(workers: readonly Footprint[], wrong: Call): Diagnosis | undefined {
+  if (!intersect(readBy(wrong.footprint), changedBy(workers.flat()))) return undefined;
+  const jobs = workers.map((footprint) =>
+    jobsIn(footprint).map((job): Call => ({ ...wrong, id: undefined, footprint: job })),
+  );
+  const [first] = jobs
+    .flatMap((calls, at) =>
+      calls.flatMap((call) =>
+        jobs
+          .toSpliced(at, 1)
+          .flat()
+          .flatMap((rival) => staleReadOf(call, rival, false) ?? []),
+      ),
+    )
+    .sort(byLastAccess);
+  if (first === undefined) return undefined;
+  const name = `race condition between background workers on ${dataNames(first.names)}`;
+  return {
+    cause: { name, severity: 'data', kind: 'race condition' },
+    conflicts: first.conflicts,
+    culprits: [],
+  };
+}
+
+/** Splits the work of a program into jobs: each is its last look at the data, and the writes that follow. */
+function jobsIn(footprint: Footprint): Footprint[] {
+  const starts = footprint.flatMap(({ reads, writes }, at) =>
+    reads.length > 0 && writes.length === 0 ? at : [],
+  );
+  return starts
+    .map((start, at) => footprint.slice(start, starts[at + 1]))
+    .filter((job) => changedBy(job).length > 0);
+}
+
+function blameWithin(group: readonly Call[], wrong: Call): Diagnosis {
   const isError = wrong.operation.answer?.kind === 'error';
   const cutOff = group.find(
     (call) => wasCrashed(call) || (isUnknown(call) && !call.isRead && call !== wrong),
@@ -43,13 +149,7 @@ export function diagnose(group: readonly Call[], wrong: Call): Diagnosis {
   if (isDeadlock && isError) return deadlockOf(group);
   if (disturbed === undefined || (isError && group.length > 1))
     return raceOf(group, isError ? wrong : undefined);
-  const kind = disturbed.wasRepeated ? 'unsafe retry' : 'partial write';
-  const committed = writesOf(disturbed).filter(({ committedUs }) => committedUs !== undefined);
-  return {
-    cause: { name: `${kind} in ${routeOf(disturbed)}`, severity: 'data', kind },
-    conflicts: marked(disturbed, committed, 'committed'),
-    culprits: [disturbed],
-  };
+  return disturbanceOf(disturbed);
 }
 
 function deadlockOf(group: readonly Call[]): Diagnosis {
@@ -73,7 +173,7 @@ function raceOf(group: readonly Call[], broken: Call | undefined): Diagnosis {
   const found = early[0] ?? all.find(({ call }) => call === broken) ?? all.toSorted(byLastAccess).at(-1);
   if (found !== undefined) {
     const { call, rival, names, conflicts } = found;
-    const cause = causeOf(`${routeOf(call)} on ${listed(names.map(kindOfData))}`);
+    const cause = causeOf(`${routeOf(call)} on ${dataNames(names)}`);
     return { cause, conflicts, culprits: [call, rival] };
   }
   // Next to two writes, a read is a bystander.
@@ -98,6 +198,13 @@ interface Interference {
   readonly names: readonly string[];
   readonly conflicts: readonly Conflict[];
 }
+
+/** Of several writes to one table, such as an update and an insert, the later kinds are mostly about other rows. */
+const likeTheFirst = (accesses: Footprint): Footprint =>
+  accesses.filter(
+    ({ reads, writes }) =>
+      accesses.find((first) => intersect(first.writes, writes))!.reads.length === reads.length,
+  );
 
 const byLastAccess = (left: Interference, right: Interference): number =>
   left.call.footprint!.at(-1)!.atUs - right.call.footprint!.at(-1)!.atUs;
@@ -133,8 +240,8 @@ function staleReadOf(call: Call, rival: Call, hasBrokenDown: boolean): Interfere
     names: intersect(rewritten, contested) ? rewritten : contested,
     conflicts: [
       ...marked(call, stale, 'stale read'),
-      ...marked(rival, changes, 'change'),
-      ...marked(call, onContested.length > 0 ? onContested : later.slice(0, 1), 'stale write'),
+      ...marked(rival, likeTheFirst(changes), 'change'),
+      ...marked(call, onContested.length > 0 ? likeTheFirst(onContested) : later.slice(0, 1), 'stale write'),
     ],
   };
 }

@@ -5,7 +5,7 @@ import { shownByOperations, type Violation } from '../verdict.ts';
 import { type Call, overlaps, routeOf, wasCrashed } from './calls.ts';
 import type { Mismatch, SerialAnswer } from './comparison.ts';
 import { readBy } from './conflicts.ts';
-import { diagnose } from './diagnosis.ts';
+import { type Diagnosis, diagnose, type Surroundings } from './diagnosis.ts';
 import type { FieldPath } from './fields.ts';
 import type { Obligation } from './obligations.ts';
 import type { Omission } from './omissions.ts';
@@ -31,7 +31,7 @@ interface Wrong {
   readonly mismatches: readonly Mismatch[];
 }
 
-interface Explained {
+interface Explained extends Surroundings {
   /** Those that the explanation may mention. */
   readonly calls: readonly Call[];
   readonly finalReads: readonly Call[];
@@ -42,7 +42,7 @@ interface Explained {
 
 /** @param closest the order that explains the most */
 export function violationOf(
-  { calls, finalReads, endUs, suspect }: Explained,
+  { calls, finalReads, endUs, suspect = [], ...surroundings }: Explained,
   obligations: readonly Obligation[],
   { order, fit }: OrderAttempt<SerialFit>,
   orders: number,
@@ -64,7 +64,8 @@ export function violationOf(
     };
   };
   const shown = calls.filter(({ operation }) => isFinal || operation.call <= wrong.call.operation.return!);
-  const { cause, conflicts = [], culprits = [] } = (suspect && diagnose(suspect, wrong.call)) ?? {};
+  const { cause, conflicts, culprits } = diagnose(suspect, wrong.call, { calls, ...surroundings });
+  const occasion = occasionText({ cause, conflicts, culprits });
   const evidence: SerialEvidence = {
     type: 'serial',
     rows: shown.map(rowOf),
@@ -80,14 +81,32 @@ export function violationOf(
   const suspects = shown.filter((call) => call === wrong.call || isSuspect(call, shown));
   return {
     check: serialEquivalenceCheck,
-    message: (isFinal || isPlainRead(wrong.call, shown) ? readText : writeText)(wrong, writes, shown),
+    message:
+      occasion !== undefined && wrong.call.isRead
+        ? `after ${occasion}, ${readText(wrong, [], [])}`
+        : (isFinal || isPlainRead(wrong.call, shown) ? readText : writeText)(wrong, writes, shown),
     about: shownByOperations((suspects.length > 0 ? suspects : shown).map(({ operation }) => operation))
       .about,
     // The final state is part of the evidence, so the run cannot end earlier.
     atUs: endUs,
     evidence,
-    cause: cause ?? { name: `wrong answer to ${routeOf(wrong.call)}`, severity: 'data' },
+    cause,
   };
+}
+
+/** What has led to the violation, if the history of the clients does not show it. */
+function occasionText({ cause, conflicts, culprits: [culprit] }: Diagnosis): string | undefined {
+  if (culprit !== undefined) {
+    const hasIgnoredFailure =
+      culprit.operation.type === 'ok' &&
+      !culprit.wasRepeated &&
+      conflicts.some(({ role }) => role === 'failed');
+    return hasIgnoredFailure
+      ? `${nameOf(culprit)} succeeded although one of its writes had failed`
+      : undefined;
+  }
+  if (conflicts.length === 0) return undefined;
+  return cause.kind === 'unsafe retry' ? `a ${cause.name}` : 'two background tasks ran at the same time';
 }
 
 function spansMachines(conflicts: readonly Conflict[], wrong: Call): boolean {
@@ -184,7 +203,9 @@ function readText({ call, mismatches }: Wrong, writes: readonly Call[], all: rea
   const mismatch = mismatches[0]!;
   const [got, gets] = [sideText(mismatch, 'observed') + errorText(call), sideText(mismatch, 'serial')];
   const unknown = writes.filter(({ operation }) => operation.type === 'info');
-  const either = unknown.length === 0 ? '' : `; no outcome of ${namesOf(unknown)} explains that`;
+  const either = unknown.every((write) => wasCrashed(write) && write.route !== undefined)
+    ? ''
+    : `; no outcome of ${namesOf(unknown)} explains that`;
   // What is seen by looking into a machine has no time.
   const [past, present] =
     call.operation.title && call.operation.callUs === undefined ? ['had', 'has'] : ['returned', 'returns'];

@@ -38,9 +38,7 @@ export function differsInStatusOnly(call: Call, { answer }: SerialAnswer, all: r
 
 /** Whether an output has a new token, or data of something that the request has not named, such as the head of a queue. */
 function handsOutSomething({ operation }: Call, all: readonly Call[]): boolean {
-  const named = new Set(
-    operation.title?.split(/[\s/?&=]/).concat(operation.request?.url?.split(/[/?&=]/) ?? []),
-  );
+  const named = new Set(Object.values(operation.request ?? {}).flatMap((text) => text.split(/[/?&=]/)));
   const earlier = all.filter(
     (other) => (other.operation.return ?? Number.POSITIVE_INFINITY) < operation.call,
   );

@@ -1,4 +1,6 @@
 /** What can be seen of a system after everything has settled: the answers to reads, and the calls that machines have recorded. */
+
+import { addTo } from '../../check/collections.ts';
 import {
   answerOf,
   type Call,
@@ -17,7 +19,7 @@ import type { ScriptedInvocation } from '../../scenario/content.ts';
 import type { Scenario } from '../../scenario/index.ts';
 import { withoutSelected } from '../../scenario/json-path.ts';
 import { withoutMachineFaults } from '../../scenario/machines/spec.ts';
-import type { Access } from '../../world/accesses.ts';
+import { type Access, guessRoute, type Task } from '../../world/accesses.ts';
 import { epochUs } from '../../world/clock.ts';
 import type { World } from '../../world/world.ts';
 import { createFaultTimeline } from '../availability.ts';
@@ -93,6 +95,7 @@ export async function readFinalState(clients: Clients): Promise<ConcurrentRun> {
     background: world.accesses.log.filter(
       ({ task, committedUs = -1 }) => task.operation === undefined && committedUs >= firstUs,
     ),
+    ...unaskedWork(world, firstUs),
     settleUs: scenario.recoveryUs,
     finalReads: [
       ...finalReads,
@@ -118,6 +121,20 @@ export async function readFinalState(clients: Clients): Promise<ConcurrentRun> {
     isUnreliable: world.order !== undefined || isUnreliable(scenario),
     endUs: world.nowUs,
     ...(!hasWrongClocks && { clockRange }),
+  };
+}
+
+function unaskedWork({ accesses }: World, fromUs: number): Pick<ConcurrentRun, 'workers' | 'callbacks'> {
+  const [workers, callbacks] = [new Map<string, Access[]>(), new Map<Task, Access[]>()];
+  for (const access of accesses.log.filter(
+    ({ task, atUs }) => task.operation === undefined && atUs >= fromUs,
+  )) {
+    if (access.task === accesses.background) addTo(workers, access.host, access);
+    else addTo(callbacks, access.task, access);
+  }
+  return {
+    workers: [...workers.values()],
+    callbacks: [...callbacks].map(([task, footprint]) => ({ route: guessRoute(task), footprint })),
   };
 }
 

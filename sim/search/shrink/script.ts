@@ -25,7 +25,7 @@ export function toScript(
 ): Scenario {
   const { record } = outcome;
   if (record === undefined) throw new TypeError('only a recorded run can be written as a script');
-  const played = planRounds(scenario, parseSeed(outcome.seed).base)?.scenario ?? scenario;
+  const played = planRounds(scenario, parseSeed(outcome.seed))?.scenario ?? scenario;
   const { nemesis: _, shortRunEvents: __, killsOutsideCore: ___, ...rest } = withSettings(played, settings);
   const { workload } = rest;
   const { readBack } = record;

@@ -198,7 +198,7 @@ class Search {
     this.#best = this.#scripted(this.#settings);
     this.#quietUs = quietUsOf(this.#best);
     const { base } = parseSeed(outcome.seed);
-    const { aim = 'faults' } = planRounds(scenario, base) ?? {};
+    const { aim = 'faults' } = planRounds(scenario, parseSeed(outcome.seed)) ?? {};
     this.#seed = cutOut?.seed ?? (aim === 'faults' ? outcome.seed : base);
     this.#context = { violatedUs: 0, system: systemOf(scenario, options.catalogue) };
   }
@@ -425,9 +425,9 @@ class Search {
     }
   }
 
-  /** Whether every attempt needs further runs for its verdict. Such failures are small from the start. */
+  /** Whether every attempt needs further runs or a long wait for its verdict. Such failures are explained by a few requests anyway. */
   get #isCostly(): boolean {
-    return this.#outcome.violations[0]!.evidence?.type === 'serial';
+    return ['serial', 'hang', 'leak'].includes(this.#outcome.violations[0]!.evidence?.type ?? '');
   }
 
   get #isOver(): boolean {

@@ -140,7 +140,7 @@ test('a run that was serial itself shows no race', async () => {
 
 test('a system that needs time to settle is inconclusive', async () => {
   const lagging: RunSerially = async (calls, variant) =>
-    (await boxOffice(calls, variant)).map((answer) =>
+    (await boxOffice(calls, variant, [])).map((answer) =>
       variant === 'hurried' && answer.output !== undefined ? { ...answer, output: 0 } : answer,
     );
   expect(await verdictOf('book 1-4 201, book 2-3 201', 1, {}, lagging)).toBe('inconclusive');
@@ -212,7 +212,7 @@ test('a number that a client has read during a write, and has sent on, must be t
 
 describe('a long run', () => {
   /** Ten pairs of requests for one seat each. `statusesOf` says what the first and the second to return have got. */
-  async function judged(statusesOf: (pair: number) => string, failsAlone: boolean, proven: string[] = []) {
+  async function judged(statusesOf: (pair: number) => string, failsAlone: boolean) {
     const calls = Array.from({ length: 10 }, (_, pair) =>
       statusesOf(pair)
         .split(' ')
@@ -235,18 +235,15 @@ describe('a long run', () => {
       hasHarshConditions: false,
       endUs: 99,
     } as const;
-    const signatures: string[] = [];
-    const violationOf = async ({ calls: part, signature }: Excerpt) => {
+    const violationOf = async ({ calls: part }: Excerpt) => {
       cutOuts.push(part.map(seatOf));
-      signatures.push(signature);
       const alone = await serialEquivalence({ ...run, calls: part }, system, 50);
       return failsAlone && alone.verdict === 'failed' ? alone.violations[0] : undefined;
     };
     return {
-      ...(await serialEquivalence(run, system, 50, { proven, violationOf })),
+      ...(await serialEquivalence(run, system, 50, { violationOf })),
       ...counts,
       cutOuts,
-      signatures,
     };
   }
   const racy = (pair: number) => (pair === 7 ? '201 201' : '201 409');
@@ -263,10 +260,9 @@ describe('a long run', () => {
     });
   });
 
-  test('fails if the guilty round fails by itself, or has done so in another run', async () => {
+  test('fails if the guilty round fails by itself', async () => {
     const first = await judged(racy, true);
     expect(first).toMatchObject({ verdict: 'failed', cutOuts: [[7, 7]] });
-    expect(await judged(racy, true, first.signatures)).toMatchObject({ verdict: 'failed', cutOuts: [] });
   });
 
   test('neither passes nor fails if no round does', async () => {

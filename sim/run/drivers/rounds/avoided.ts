@@ -23,3 +23,6 @@ export const avoidsCollision = (
   avoided.length > 0 &&
   (avoided.includes(collisionKey(first, second)) ||
     (takeTurns && avoided.includes(collisionKey(second, first))));
+
+/** For running more than one copy of a program. */
+export const copiesKey = (program: string): string => keyOf('copies', 'of', program);

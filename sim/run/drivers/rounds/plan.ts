@@ -5,6 +5,8 @@ import { entriesOf, withoutMachineFaults } from '../../../scenario/machines/spec
 import { isComparedSerially, roundsDefaults } from '../../../scenario/serial.ts';
 import { allowsFault } from '../../../world/faults/permissions.ts';
 import type { NemesisSpec } from '../../../world/spec.ts';
+import type { Seed } from '../../strategy.ts';
+import { copiesKey } from './avoided.ts';
 
 export interface RoundsPlan {
   /**
@@ -24,13 +26,18 @@ export interface RoundsPlan {
   readonly nemesis: NemesisSpec | undefined;
 }
 
-/**
- * Undefined unless the clients of the scenario act in rounds.
- * @param seed without its strategy
- */
-export function planRounds(scenario: Scenario, seed: string): RoundsPlan | undefined {
-  const { workload, nemesis } = scenario;
+/** Undefined unless the clients of the scenario act in rounds. */
+export function planRounds(
+  written: Scenario,
+  { base: seed, avoided }: Pick<Seed, 'base' | 'avoided'>,
+): RoundsPlan | undefined {
+  const { workload, nemesis, nodes } = written;
   if (!isComparedSerially(workload) || workload.script !== undefined) return undefined;
+  const single = Object.keys(nodes).filter((name) => avoided.includes(copiesKey(name)));
+  const scenario =
+    single.length === 0
+      ? written
+      : { ...written, nodes: { ...nodes, ...Object.fromEntries(single.map((name) => [name, 1])) } };
   const number = /^[1-9]\d{0,14}$/.test(seed) ? Number(seed) - 1 : hashText(seed) >>> 0;
   const aims = aimsOf(scenario);
   const aim = aims[number % aims.length]!;

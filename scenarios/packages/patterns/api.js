@@ -1,0 +1,102 @@
+// One route for each pattern of docs/guides/fixes.md. With FIXED=1 they have the fixes of that guide.
+import { createServer } from 'node:http';
+import { setTimeout as sleep } from 'node:timers/promises';
+import pg from 'pg';
+
+const { FIXED, DRIFT } = process.env;
+const pool = new pg.Pool({ host: 'db', user: 'postgres', max: 2 }).on('error', () => {});
+const rowsOf = async (text, values, client = pool) => (await client.query(text, values)).rows;
+
+async function inTransaction(work) {
+  const client = await pool.connect();
+  try {
+    await client.query('begin');
+    const result = await work(client);
+    await client.query('commit');
+    return result;
+  } catch (error) {
+    await client.query('rollback');
+    throw error;
+  } finally {
+    client.release();
+  }
+}
+
+const add = (client, id, amount) =>
+  client.query('update account set balance = balance + $2 where id = $1', [id, amount]);
+
+const routes = {
+  async withdraw(id) {
+    if (FIXED) {
+      const { rowCount } = await pool.query(
+        'update account set balance = balance - 80 where id = $1 and balance >= 80',
+        [id],
+      );
+      return rowCount === 1 ? 200 : 409;
+    }
+    const [{ balance }] = await rowsOf('select balance from account where id = $1', [id]);
+    if (balance < 80) return 409;
+    await add(pool, id, -80);
+  },
+  async book(seat) {
+    if ((await rowsOf('select from booking where seat = $1', [seat])).length > 0) return 409;
+    const { rowCount } = await pool.query(
+      `insert into booking values ($1) ${FIXED ? 'on conflict do nothing' : ''}`,
+      [seat],
+    );
+    return rowCount === 1 ? 201 : 409;
+  },
+  async deposit(id) {
+    if (FIXED) return void (await add(pool, id, 5));
+    const [{ balance }] = await rowsOf('select balance from account where id = $1', [id]);
+    await pool.query('update account set balance = $2 where id = $1', [id, balance + 5]);
+  },
+  async bonus(id) {
+    await add(pool, id, 1);
+  },
+  leave: (id) =>
+    inTransaction(async (client) => {
+      const onCall = await rowsOf(
+        `select id from doctor where on_call order by id ${FIXED ? 'for update' : ''}`,
+        [],
+        client,
+      );
+      if (onCall.length < 2) return 409;
+      await client.query('update doctor set on_call = false where id = $1', [id]);
+    }),
+  transfer: (id) =>
+    inTransaction(async (client) => {
+      if (FIXED) await client.query('select id from account order by id for update');
+      await add(client, id, -1);
+      await add(client, 3 - id, 1);
+    }),
+  move(id) {
+    const both = (client) => add(client, id, -1).then(async () => void (await add(client, 3 - id, 1)));
+    return FIXED ? inTransaction(both) : both(pool);
+  },
+  async notes(id) {
+    if ((await rowsOf('select from note where id = $1', [id])).length === 0) return 404;
+    await pool.query('delete from note where id = $1', [id]);
+  },
+  // No route reads the refunds.
+  async orders(id) {
+    return (await routes.notes(id)) ?? void (await pool.query('insert into refund values ($1)', [id]));
+  },
+  async freeze(id) {
+    const client = await pool.connect();
+    await client.query('begin');
+    await client.query('select from account where id = $1 for update', [id]);
+  },
+  nested: () => inTransaction(async () => void (await pool.query('select 2'))),
+  silent: () => new Promise(() => {}),
+};
+
+createServer(async ({ method, url }, response) => {
+  if (method === 'GET')
+    return response.end(JSON.stringify(await rowsOf('select * from account order by id')));
+  // Changes that have nothing to do with any of the bugs.
+  if (DRIFT) await pool.query('insert into refund select 0 where false');
+  if (DRIFT) await sleep(100);
+  const [, name, id] = url.split('/');
+  response.writeHead((await routes[name](Number(id)).catch(() => 500)) ?? 200).end();
+}).listen(80);

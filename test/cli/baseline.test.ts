@@ -1,0 +1,97 @@
+/** A team adopts skerry: it lists the findings of its service, accepts them, and hears only of new ones. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { beforeAll, expect, test } from 'vitest';
+import { workplace } from './skerry.ts';
+
+const { folder, write, skerry, reported } = workplace();
+const read = (path: string) => readFileSync(join(folder, path), 'utf8');
+
+/** Each path can be used up once. Those in `racy` wait between the check and the write. */
+const writeService = (racy: readonly string[], heading = '') =>
+  write(
+    'api.mjs',
+    `${heading}import { existsSync, promises, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+createServer(async ({ method, url }, response) => {
+  const isUsed = ${JSON.stringify(racy)}.includes(url) ? await promises.readFile('/tmp' + url).catch(() => false) : existsSync('/tmp' + url);
+  if (isUsed) return response.writeHead(method === 'DELETE' ? 404 : 409).end();
+  writeFileSync('/tmp' + url, 'used');
+  response.end();
+}).listen(80);`,
+  );
+
+const standings = ({ groups }: { groups: readonly { state: string; title: string }[] }) =>
+  groups.map(({ state, title }) => `${state} ${/\/\w+/.exec(title)}`);
+const run = (...words: string[]) => reported('run', '--seeds', '2', ...words);
+
+beforeAll(() => {
+  writeService(['/draft', '/seat', '/coupon']);
+  const requests = '{ draft: DELETE /draft, seat: POST /seat, coupon: POST /coupon, gift: POST /gift }';
+  write(
+    'skerry.yaml',
+    `schema: 1\nname: shop\nmachines: { api: ./api.mjs }\nworkload: { model: self, rounds: 5, target: 'http://api', requests: ${requests} }`,
+  );
+});
+
+test('each race is one finding, the harmless one last, in all reporters', async () => {
+  const { code, report } = await run(
+    ...['json', 'github', 'junit', 'markdown'].flatMap((name) => ['--reporter', `${name}:out.${name}`]),
+  );
+  expect(code).toBe(1);
+  expect(standings(report).toSorted()).toEqual(['new /coupon', 'new /seat', 'warning /draft']);
+  expect(standings(report).at(-1)).toBe('warning /draft');
+  const annotations = read('out.github').match(/^::\w+ file=api.mjs,line=\d+/gm);
+  expect(new Set(annotations)).toEqual(
+    new Set(
+      ['error', 'warning'].flatMap((level) => [4, 6].map((line) => `::${level} file=api.mjs,line=${line}`)),
+    ),
+  );
+  expect(read('out.junit').match(/<(failure|skipped)/g)).toEqual(['<failure', '<failure', '<skipped']);
+  expect(read('out.markdown')).toContain('| warning | harmless race condition in DELETE /draft |');
+});
+
+test('once they are accepted, other seeds pass, also in shards and after lines have moved', async () => {
+  expect(await skerry('keep', 'out.json', '--accept', 'they are old')).toMatchObject({ code: 0 });
+  writeService(['/draft', '/seat', '/coupon'], '\n\n');
+  for (const shard of [1, 2])
+    expect(
+      await skerry('run', '--seeds', '3..4', '--shard', `${shard}/2`, '--reporter', `json:${shard}.json`),
+    ).toMatchObject({ code: 0 });
+  const { code, out } = await skerry('merge', '1.json', '2.json');
+  expect({ code, accepted: out.match(/reason: they are old/g)?.length }).toEqual({ code: 0, accepted: 3 });
+  expect(out).toMatch(/covered: 4 of 4 requests worked, \d+ of \d+ conflicting pairs collided/);
+});
+
+test('a fourth race fails, and --bail goes on until it', async () => {
+  writeService(['/draft', '/seat', '/coupon', '/gift']);
+  const { code, report } = await run('--bail');
+  expect({ code, fresh: standings(report).filter((text) => !text.startsWith('accepted')) }).toEqual({
+    code: 1,
+    fresh: ['new /gift'],
+  });
+});
+
+test('an accepted finding that no longer occurs is pointed out', async () => {
+  writeService(['/draft', '/coupon']);
+  const { code, out } = await skerry('run', '.', '--seeds', '1');
+  expect({ code, absent: out.match(/POST \S+(?=.* no longer occurs)/g) }).toEqual({
+    code: 0,
+    absent: ['POST /seat'],
+  });
+});
+
+test('a warning only fails if the scenario says so', async () => {
+  write('skerry-baseline.yaml', '# Nothing is accepted.\n');
+  writeService(['/draft']);
+  expect(await run('--bail')).toMatchObject({ code: 0, report: { sweeps: [{ seeds: 2 }] } });
+  expect(await run('--bail', '--set', 'warnings=fail')).toMatchObject({ code: 1 });
+});
+
+test('a mistake in the baseline is reported with its line', async () => {
+  write('skerry-baseline.yaml', 'accepted:\n  - finding: x\n    raeson: y\n');
+  expect(await skerry('run')).toMatchObject({
+    code: 64,
+    error: expect.stringContaining('skerry-baseline.yaml:3'),
+  });
+});

@@ -1,0 +1,144 @@
+/** How the findings in a service with Postgres are named, explained and kept. */
+import { describe, expect, test } from 'vitest';
+import { check, type ScenarioValue } from '../../sim/main.ts';
+import { hasServers, withoutServers } from '../services/servers.ts';
+import { hasPackages, inPackages, withoutPackages } from './installed.ts';
+
+/** Each request is sent by a client of its own: `POST /withdraw/1`, with any further keys of its operation. */
+function scenarioOf(lines: readonly (string | [string, object])[], env = {}, more = {}): ScenarioValue {
+  const operations = lines.map((line, at) => {
+    const [request, keys] = typeof line === 'string' ? [line, {}] : line;
+    const [method, f, id] = request.split(/[ /]+/);
+    return {
+      route: `${method} /${f}/{id}`,
+      client: `c${at + 1}`,
+      at: '1s',
+      f,
+      value: { id: Number(id) },
+      ...keys,
+    };
+  });
+  return {
+    machines: {
+      db: { service: 'postgres', init: inPackages('patterns/schema.sql') },
+      api: { run: inPackages('patterns/api.js'), env },
+    },
+    duration: '3s',
+    workload: {
+      model: 'self',
+      target: 'http://api',
+      variables: { id: [1, 2] },
+      requests: {
+        list: 'GET /accounts',
+        ...Object.fromEntries(operations.map(({ f, route }) => [f, route])),
+      },
+      script: operations.map(({ route: _, ...operation }) => operation),
+    },
+    ...more,
+  } as ScenarioValue;
+}
+
+const once = (scenario: ScenarioValue) => check(scenario, { seed: '1', shrink: false, twice: false });
+const twice = (request: string) => [request, request];
+const killed: [string, object] = ['POST /move/1', { interrupt: { by: 'kill', after: 1 } }];
+const overtaken: Parameters<typeof scenarioOf>[0] = [
+  ['POST /deposit/1', { interrupt: { by: 'others', after: 1 } }],
+  ['POST /bonus/1', { at: '1001ms' }],
+];
+
+describe.runIf(hasPackages && hasServers)(`findings (${withoutPackages}; ${withoutServers})`, () => {
+  test.each([
+    [
+      'check-then-act',
+      twice('POST /withdraw/1'),
+      'race condition in POST /withdraw/{id} on db/account',
+      /\[1\] \w reads .*api\.js:\d+\n.*select balance/,
+    ],
+    [
+      'check-then-act',
+      twice('POST /book/1'),
+      'race condition in POST /book/{id} on db/booking, with a server error',
+      /SQLSTATE 23505/,
+    ],
+    [
+      'lost update',
+      twice('POST /deposit/1'),
+      'race condition in POST /deposit/{id} on db/account',
+      /expected { id: 1, balance: 110 }\s+received { id: 1, balance: 105 }/,
+    ],
+    [
+      'write skew',
+      ['POST /leave/1', 'POST /leave/2'],
+      'race condition in POST /leave/{id} on db/doctor',
+      /two POST \/leave\/{id} both got 200/,
+    ],
+    [
+      'deadlock',
+      ['POST /transfer/1', 'POST /transfer/2'],
+      'deadlock in POST /transfer/{id}',
+      /takes a lock.*takes a lock.*waits here.*waits here/s,
+    ],
+    ['missing transaction', [killed], 'partial write in POST /move/{id}', /makes this change for good/],
+  ])(
+    '%s in %j is named and explained, and its usual fix passes',
+    async (pattern, requests, title, explanation) => {
+      const { findings, text } = await once(scenarioOf(requests));
+      expect(findings).toMatchObject([{ title, state: 'new' }]);
+      expect(text).toContain(`Pattern: ${pattern}.`);
+      expect(text).toMatch(explanation);
+      expect(text).not.toContain('ignore');
+      expect((await once(scenarioOf(requests, { FIXED: '1' }))).failing).toEqual([]);
+    },
+  );
+
+  test('a race has the same name whichever request gets in the way', async () => {
+    const { findings } = await once(scenarioOf(overtaken));
+    expect(findings).toMatchObject([{ title: 'race condition in POST /deposit/{id} on db/account' }]);
+  });
+
+  test('two deletions that both succeed are a warning, unless they store something twice that no request reads', async () => {
+    expect(await once(scenarioOf(twice('DELETE /notes/1')))).toMatchObject({
+      ok: true,
+      findings: [{ state: 'warning' }],
+    });
+    const { findings, text } = await once(scenarioOf(twice('DELETE /orders/1')));
+    expect(findings).toMatchObject([{ state: 'new', severity: 'data' }]);
+    expect(text).toContain('received refund: { note: 1 }');
+  });
+
+  test.each<[string, Parameters<typeof scenarioOf>[0], RegExp]>([
+    [
+      'on a lock that POST /freeze/{id} holds',
+      ['POST /freeze/1', ['POST /bonus/1', { at: '2s' }]],
+      /waits for ever on connection db#2 for a lock that .* holds on db#1, although it has been answered.*A takes a lock.*for update.*B waits here/s,
+    ],
+    [
+      'on the pool of api, which POST /nested/{id} has emptied',
+      twice('POST /nested/1'),
+      /keeps 2 connections.*select 2 … never returns/s,
+    ],
+    ['of POST /silent/{id} within api', twice('POST /silent/1'), /Pattern: missing response/],
+  ])('a hang %s', async (name, requests, explanation) => {
+    const { findings, text } = await once(
+      scenarioOf(requests, {}, { checks: ['serial-equivalence', { 'requests-answered': { grace: '1s' } }] }),
+    );
+    expect(findings).toMatchObject([{ title: `hang ${name}`, severity: 'error' }]);
+    expect(text).toMatch(explanation);
+  });
+
+  test('a hang does not hide a race of the same run, which comes first', async () => {
+    const { findings } = await once(
+      scenarioOf([...twice('POST /deposit/1'), ['POST /silent/1', { at: '2s', client: 'c2' }]]),
+    );
+    expect(findings.map(({ severity }) => severity)).toEqual(['data', 'error']);
+  });
+
+  test.each([
+    ['a race', overtaken],
+    ['a partial write', [killed]],
+  ])('the regression test of %s still fails after a statement and a pause are added', async (_, requests) => {
+    const kept = scenarioOf(requests, { DRIFT: '1' }, { regression: 'serial-equivalence' });
+    const { failing } = await check(kept, { seeds: 2, twice: false });
+    expect(failing).toEqual([expect.stringContaining('+timing')]);
+  });
+});
