@@ -1,6 +1,9 @@
 /** The global variables and built-in modules of a simulated process, as far as they differ from Node's. */
+
 import type Module from 'node:module';
 import type { ProcessHost } from '../world/process-host.ts';
+import { addChildren } from './children/children.ts';
+import { Commands } from './children/commands.ts';
 import { addFiles } from './files/fs.ts';
 import { createNodeHostModule } from './node-host.ts';
 import type { Project } from './project.ts';
@@ -36,6 +39,8 @@ export function createGlobals(
   const { loop, library } = runtime;
   addFiles(runtime, host, project);
   const web = addWeb({ host, loop, library });
+  const commands = new Commands({}, () => {});
+  addChildren({ host, loop, library }, commands);
   const fs = (): object => runtime.library.require('fs');
   const modules: Readonly<Record<string, () => unknown>> = {
     ...web.modules,

@@ -1,5 +1,7 @@
 /** The binding `pipe_wrap`: Unix sockets. Each has an empty file, which stays behind if its process is killed. */
+
 import { unsupported } from '../../guards/unsupported.ts';
+import type { StreamSocket } from '../../world/sockets/api.ts';
 import { nodeInternals } from '../node-library.ts';
 import { StreamHandle } from './stream-handle.ts';
 import { type SocketProcess, statusOf, UvRequest, type UvStatus } from './system.ts';
@@ -10,7 +12,7 @@ const pathBytesMax = 108;
 /** A name in the abstract namespace of Linux has no file. */
 const isAbstract = (path: string): boolean => path.startsWith('\0');
 
-class PipeHandle extends StreamHandle {
+export class PipeHandle extends StreamHandle {
   readonly #isServer: boolean;
   /** The path that the socket is bound to, and its name in the world. */
   #bound: { readonly path: string; readonly key: string } | undefined;
@@ -26,6 +28,20 @@ class PipeHandle extends StreamHandle {
       'a net.Socket for a standard stream',
       'use process.stdin, process.stdout or process.stderr',
     );
+  }
+
+  /**
+   * Makes this handle one end of a pipe to a child. It can be written to at once; `accept` gets the other end in a later turn.
+   * @param name no other pipe of the machine may have it
+   */
+  pair(name: string, accept: (end: StreamSocket) => void): void {
+    const { sockets } = this.system.host;
+    const at = { path: `pipe ${name}` };
+    const listener = sockets.listen(at, (end) => {
+      accept(end);
+      listener.close();
+    });
+    this.attach(sockets.connect(at));
   }
 
   bind(path: string): UvStatus {

@@ -16,8 +16,6 @@ export interface AllowListEntry {
   readonly isAvoided?: true;
 }
 
-const asMachine = 'run the other program as a machine of its own, and talk to it over the network';
-
 const webStreams = `ReadableStream ReadableStreamDefaultReader ReadableStreamBYOBReader ReadableStreamBYOBRequest
   ReadableByteStreamController ReadableStreamDefaultController TransformStream TransformStreamDefaultController WritableStream
   WritableStreamDefaultWriter WritableStreamDefaultController ByteLengthQueuingStrategy CountQueuingStrategy TextEncoderStream
@@ -128,9 +126,7 @@ export const modules: Readonly<Record<string, AllowListEntry>> = {
     pure: 'Buffer SlowBuffer transcode isUtf8 isAscii isLatin1 btoa atob Blob File resolveObjectURL',
   },
   child_process: {
-    simulated: 'exec',
-    refused: '_forkChild ChildProcess execFile execFileSync execSync fork spawn spawnSync',
-    instead: asMachine,
+    simulated: '_forkChild ChildProcess exec execFile execFileSync execSync fork spawn spawnSync',
   },
   cluster: {
     simulated: 'workers settings setupPrimary setupMaster _events _maxListeners',

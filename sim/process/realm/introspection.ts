@@ -5,12 +5,9 @@ import { pathToFileURL } from 'node:url';
 import { format } from 'node:util';
 import v8 from 'node:v8';
 import { always } from '../../../protocols/assert.ts';
-import { unsupported } from '../../guards/unsupported.ts';
 import type { CommonJs } from '../../loader/commonjs.ts';
 import { commonJsNames } from '../../loader/sources.ts';
 import { type NodeLibrary, nodeInternals, type Untyped } from '../node-library.ts';
-import { kernel } from '../system/os.ts';
-import { modules } from './allow-list.ts';
 import type { Intrinsics } from './intrinsics.ts';
 
 interface Parts {
@@ -21,14 +18,6 @@ interface Parts {
 }
 
 const nothing = (): undefined => undefined;
-
-/** Clients such as Stripe's ask `uname -a` for their user agent. Every other command is refused. */
-const execOf = (process: Untyped) =>
-  function exec(command: string, done: unknown): void {
-    if (command !== 'uname -a' || typeof done !== 'function')
-      unsupported('child_process.exec', modules.child_process!.instead!);
-    process.nextTick(done, null, `${kernel.type} ${kernel.release} ${kernel.machine}\n`, '');
-  };
 
 /** Returns the modules that are no copies of Node's, by name. */
 export function addIntrospection({
@@ -62,7 +51,6 @@ export function addIntrospection({
   return {
     assert: asserting('assert'),
     'assert/strict': asserting('assert/strict'),
-    child_process: () => ({ exec: execOf(process) }),
     cluster: primaryWithoutWorkers,
     domain: () => ({ active: null, _stack: [] }),
     inspector,
