@@ -82,7 +82,7 @@ export const derive = (real: object, overrides: object): Untyped =>
 
 /** A class whose constructor has its first arguments already. Unlike a bound function, it has the `prototype` of the class. */
 export const bindClass = (Class: Untyped, ...args: unknown[]): unknown =>
-  Object.assign(Class.bind(undefined, ...args), { prototype: Class.prototype });
+  Object.defineProperty(Class.bind(undefined, ...args), 'prototype', { value: Class.prototype });
 
 /**
  * Factories of modules or bindings, by name. `below` returns the module as it would be without this part: from an

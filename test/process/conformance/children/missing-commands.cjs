@@ -2,7 +2,7 @@ const { exec, execFile, execSync, spawn, spawnSync } = require('node:child_proce
 const { promisify } = require('node:util');
 
 const { error, status, stdout } = spawnSync('no-such-command', ['a']);
-console.log(error.message, error.spawnargs, status, stdout);
+console.log(error.message, error.spawnargs, status, !stdout);
 console.log(execSync('no-such-command 2>/dev/null || true; false && other; true', { encoding: 'utf8' }));
 
 async function main() {
