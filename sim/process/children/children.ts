@@ -26,10 +26,11 @@ export function addChildren(system: SocketProcess, commands: Commands): void {
       ? { error: child, status: null, signal: null, output: null, pid: 0 }
       : { signal: null, ...child };
   }
+  const getEnvPairs = () => Object.entries(system.library.process.env).map((pair) => pair.join('='));
   system.library.add({
     copies: /^(internal\/)?child_process$/,
     bindings: {
-      process_wrap: () => ({ Process: bindClass(ProcessHandle, system, launcherOf) }),
+      process_wrap: () => ({ Process: bindClass(ProcessHandle, system, launcherOf), getEnvPairs }),
       spawn_sync: () => ({ spawn }),
     },
   });
