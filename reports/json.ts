@@ -149,6 +149,7 @@ function jsonResult(scenario: string, outcome: Outcome, expected: boolean): Json
       'exercised',
       'collisions',
       'notCompared',
+      'absences',
       'availability',
       'messages',
       'syncs',

@@ -20,6 +20,7 @@ import {
 import { necessityLines, shrunkLine } from './shrunk.ts';
 import { indented, type Reporter, type Style, spoken, wrapped } from './style.ts';
 import { unhealthyLines } from './unhealthy.ts';
+import { absenceLines } from './words/absences.ts';
 import { gapText, isLong } from './words/availability.ts';
 import { causeLines, differenceText } from './words/difference.ts';
 import { engineLimits } from './words/engines.ts';
@@ -45,6 +46,7 @@ export function resultText(result: Result, style: Style): string {
     texts[statusOf(result)](result, result.replay === undefined ? style : { ...style, isExplained: true }),
     statusOf(result) === 'failed' ? '' : replayLine(result, style),
     ...(result.sweep.verdict === 'failed' ? [] : notCompared(result, style)),
+    ...absenceLines(outcomes).map((text) => indented(text, style, style.palette.faint)),
     ...engineLimits(result.scenario).map((text) => indented(text, style, style.palette.faint)),
     ...(explored === undefined ? [] : [indented(exploredText(explored), style)]),
     ...(coverage === undefined ? [] : coverageLines(coverage, style)),

@@ -42,6 +42,7 @@ export { alternativesOf, faultFreeSeed } from './search/strategies/fault-free.ts
 export { judgeSweep } from './search/sweep.ts';
 export type * from './search/sweep-result.ts';
 export type { Variant } from './search/variants.ts';
+export type { Absence } from './world/absences.ts';
 export { epochUs } from './world/clock.ts';
 export type { FaultFacts, TraceEvent, TraceEventOf } from './world/events.ts';
 export type { OperatorView } from './world/membership.ts';

@@ -22,7 +22,7 @@ export function onRefusal(next: typeof listener): void {
 
 /**
  * Ends the run as unsupported, even if the program catches the error that is thrown here.
- * @param capability what the program wanted, by the name that it used: `child_process.spawn`
+ * @param capability what the program wanted, by the name that it used: `inspector.open`
  * @param instead the way round, as an instruction: `run the other program as a machine of its own`
  */
 export function unsupported(capability: string, instead: string): never {

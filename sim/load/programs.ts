@@ -19,7 +19,7 @@ export async function loadVersions(name: string, spec: ProgramSpec, folder: stri
 }
 
 export async function loadRole(name: string, spec: ProgramSpec, folder: string) {
-  const { start, module } = await loadOnTestedNode(spec.run, folder);
+  const { start, module } = await loadOnTestedNode(spec.run, folder, spec);
   const program = () => (host: Host<never>) =>
     void start(host as ProcessHost, { argv: spec.args, env: spec.env, ...endingOf(spec) });
   const role: Role = {

@@ -38,8 +38,8 @@ process.exit();
 let trouble: Promise<string | undefined> | undefined;
 
 /** Like `loadProgram`. If this version of Node fails the self-test, every run of the program is unsupported. */
-export async function loadOnTestedNode(path: string, from: string): Promise<LoadedProgram> {
-  const loaded = await loadProgram(path, from);
+export async function loadOnTestedNode(...args: Parameters<typeof loadProgram>): Promise<LoadedProgram> {
+  const loaded = await loadProgram(...args);
   // Without a place for the program and its result, there is no test.
   trouble ??= testOnce().catch(() => undefined);
   const found = await trouble;

@@ -126,7 +126,7 @@ export function createCommonJs(environment: ModuleEnvironment, esModules: EsModu
       _isMain?: boolean,
       options?: { paths?: string[] },
     ): string {
-      if (isBuiltin(specifier)) return specifier;
+      if (isBuiltin(specifier) && sources.resolver.replacementOf(specifier) === undefined) return specifier;
       const from = parent?.filename ?? '/[eval]';
       const real = isAbsolute(specifier) ? environment.fileOf(specifier) : specifier;
       const folders = options?.paths?.map((path) => environment.fileOf(path)) ?? [

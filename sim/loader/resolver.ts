@@ -32,6 +32,8 @@ export const foldersFrom = (folder: string): string[] =>
 
 /** Remembers every answer, so that all runs see the same files. */
 export class Resolver {
+  /** The real files that take the place of others: by specifier, without `node:`, or by real file. To be filled before the first use. */
+  readonly replacements = new Map<string, string>();
   readonly #known = { require: new Map<string, Resolution>(), import: new Map<string, Resolution>() };
   readonly #manifests = new Map<string, Manifest | undefined>();
   readonly #tsconfigs = new Map<string, Tsconfig | undefined>();
@@ -41,10 +43,15 @@ export class Resolver {
     const key = `${folder}\0${specifier}`;
     let found = this.#known[way].get(key);
     if (found === undefined) {
-      found = unguarded(() => this.#find(specifier, folder, way));
+      found = this.replacementOf(specifier) ?? unguarded(() => this.#find(specifier, folder, way));
+      if (typeof found === 'string') found = this.replacementOf(found) ?? found;
       this.#known[way].set(key, found);
     }
     return found;
+  }
+
+  replacementOf(specifier: string): string | undefined {
+    return this.replacements.get(specifier.replace(/^node:/, ''));
   }
 
   /** The package to which the files of a folder belong. */

@@ -29,6 +29,7 @@ const calls = /\b(require|import)\s*\(\s*(['"`])([^'"`\n$]+)\2\s*[,)]/g;
 /**
  * @param entry a real absolute path
  * @param isOutside whether a file is no part of the program
+ * @param mocks files that belong to the program, although perhaps only its packages import them
  * @throws ModuleError a file that it imports is missing or has a syntax error
  */
 export function survey(
@@ -36,9 +37,10 @@ export function survey(
   sources: SourceFiles,
   graph: ModuleGraph,
   isOutside: (file: string) => boolean,
+  mocks: readonly string[] = [],
 ): Survey {
-  const files = new Set([entry]);
-  const needed = new Set([entry]);
+  const files = new Set([entry, ...mocks]);
+  const needed = new Set(files);
   const packages = new Set<string>();
   const outside = new Set<string>();
   const projectSources: SourceFile[] = [];

@@ -5,10 +5,12 @@ import type { ProcessHost } from '../world/process-host.ts';
 import { addChildren } from './children/children.ts';
 import { Commands } from './children/commands.ts';
 import { addFiles } from './files/fs.ts';
+import { noteMissingCommand } from './missing.ts';
 import { createNodeHostModule } from './node-host.ts';
 import type { Project } from './project.ts';
 import { Realm } from './realm/realm.ts';
 import { createRuntime } from './runtime.ts';
+import { createNodeSqlite } from './sqlite/node-sqlite.ts';
 import type { ProcessOptions } from './system/supervision.ts';
 import type { Thread } from './system/thread.ts';
 import type { WorkerStart } from './threads/workers.ts';
@@ -39,17 +41,18 @@ export function createGlobals(
   const { loop, library } = runtime;
   addFiles(runtime, host, project);
   const web = addWeb({ host, loop, library });
-  const commands = new Commands({}, () => {});
+  const commands = new Commands(project.commands, (name) => noteMissingCommand({ host, loop }, name));
   addChildren({ host, loop, library }, commands);
   const fs = (): object => runtime.library.require('fs');
   const modules: Readonly<Record<string, () => unknown>> = {
     ...web.modules,
     ...runtime.modules,
     'skerry/node': () => createNodeHostModule(host, loop),
+    sqlite: () => createNodeSqlite({ host, loop, library }),
     fs,
     'fs/promises': () => (fs() as { promises: object }).promises,
   };
   const globals = Object.defineProperties(runtime.globals, Object.getOwnPropertyDescriptors(web.globals));
-  const realm: Realm = new Realm(project, { runtime, modules, globals, adapt: runtime.adapt });
+  const realm: Realm = new Realm(project, { host, runtime, modules, globals, adapt: runtime.adapt });
   return { realm, runtime };
 }

@@ -1,9 +1,11 @@
 /** Runs ordinary Node programs on simulated hosts. */
+
 import { resolve } from 'node:path';
 import { isSkerry, type LoadedModule, realFile } from '../loader/modules.ts';
 import { survey } from '../loader/survey.ts';
 import type { ProcessHost } from '../world/process-host.ts';
 import { createGlobals } from './globals.ts';
+import { addMocks, type ProgramMocks } from './mocks.ts';
 import { Project } from './project.ts';
 import type { ProcessOptions } from './system/supervision.ts';
 
@@ -20,12 +22,17 @@ export interface LoadedProgram {
  * @param path relative to the folder `from`
  * @throws ModuleError a file is missing or has a syntax error
  */
-export async function loadProgram(path: string, from: string): Promise<LoadedProgram> {
+export async function loadProgram(
+  path: string,
+  from: string,
+  mocks: ProgramMocks = {},
+): Promise<LoadedProgram> {
   const file = resolve(from, path);
   const entry = await realFile(file);
   const project = new Project(entry, from);
+  const replacements = await addMocks(project, mocks, from);
   const { sources, graph } = project;
-  const { hash, modules } = survey(entry, sources, graph, isSkerry);
+  const { hash, modules } = survey(entry, sources, graph, isSkerry, replacements);
   const start: StartProcess = (host, options) => {
     const argv = [project.pathOf(entry), ...options.argv];
     const { realm, runtime } = createGlobals(host, project, { ...options, argv });

@@ -2,6 +2,7 @@
  * The project of a program: the folder of its package.json, from which `npm start` would run it. The program sees this folder as
  * `/`, with its files, and all its packages in `/node_modules`. What the program changes is changed on the simulated disk only.
  */
+
 import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { dirname, join, relative, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -10,6 +11,7 @@ import { packageRoot, resolveOwn } from '../installation.ts';
 import { ModuleGraph } from '../loader/graph.ts';
 import { foldersFrom } from '../loader/resolver.ts';
 import { SourceFiles } from '../loader/sources.ts';
+import type { CommandOutput } from './children/commands.ts';
 
 /** The content of a file, or the names in a folder. */
 export type ProjectContent = Uint8Array | readonly string[];
@@ -45,6 +47,10 @@ function installerOf(program: string, from: string): string | undefined {
 export class Project {
   readonly sources = new SourceFiles();
   readonly graph = new ModuleGraph(this.sources, (file) => file === nodeHostFile());
+  /** The outputs that the scenario gives to commands. */
+  readonly commands: Record<string, CommandOutput> = {};
+  /** The imports that have turned out to fail if an addon looks absent. See `Addons`. */
+  readonly neededAddons = new Set<string>();
   readonly #root: string;
   /** The folder of the package that the program belongs to. */
   readonly #package: string;

@@ -105,6 +105,7 @@ export function buildRun(written: Scenario, seed: Seed, catalogue: Catalogue, op
   );
   const world: World = World.build(worldSpec(scenario), machines, choices, observer, membership);
   world.accesses.isFollowing = world.isTraced || needsAccesses(scenario);
+  world.absences.trustsTasks = needsAccesses(scenario);
   checks.watchMessages(world);
   const faults = new Faults(world, new Set(scenario.without));
   // V8 creates a function in the old generation if it is assigned to a property right away, and there it would keep the whole run alive.

@@ -19,6 +19,8 @@ const check = 'invariants';
 const settleUsMax = 60_000_000;
 const settleStepUs = 1_000_000;
 const rowsShown = 3;
+/** Without Postgres, a query goes to the SQLite databases of all programs. */
+const anyProgram = '*';
 
 /**
  * The codes of errors that may pass: the server is down or starting, the data is locked, or a program has yet to create its
@@ -48,6 +50,7 @@ export class DataInvariants {
   readonly #world: World;
   readonly #all: readonly Watched[];
   #settledByUs: number | undefined;
+  #sqliteVersion = 0;
 
   constructor(scenario: Scenario, catalogue: Catalogue, world: World) {
     this.#scenario = scenario;
@@ -66,10 +69,16 @@ export class DataInvariants {
   /** To be called after each turn of a machine. Returns the violation of an invariant that must always hold. */
   observe(machine: Machine): Violation | undefined {
     if (this.#all.length === 0 || machine.incarnation?.alive !== true) return undefined;
-    if (!(machine.service?.isAvailable ?? this.#recordsCalls(machine.id))) return undefined;
+    const hasSqliteChanged = this.#sqliteVersion !== this.#world.sqlite.version;
+    this.#sqliteVersion = this.#world.sqlite.version;
+    if (!hasSqliteChanged && !(machine.service?.isAvailable ?? this.#recordsCalls(machine.id)))
+      return undefined;
     for (const watched of this.#all) {
       const { when, sql } = watched.spec;
-      if (when !== 'always' || (sql !== undefined && this.#serviceOf(watched.spec) !== machine.id)) continue;
+      const name = this.#serviceOf(watched.spec);
+      const mayDiffer =
+        sql === undefined || (this.#meansSqlite(name) ? hasSqliteChanged : name === machine.id);
+      if (when !== 'always' || !mayDiffer) continue;
       this.#evaluate(watched);
       if (watched.violation !== undefined) return watched.violation;
     }
@@ -146,9 +155,13 @@ export class DataInvariants {
     return {
       query: <Result>(name: string, text: string, parameters?: readonly unknown[]) => {
         const service = world.machines.find(({ id }) => id === name)?.service;
-        if (service === undefined) return refuse(`there is no service "${name}"`, true);
-        hosts.add(name);
+        if (service === undefined && !this.#meansSqlite(name))
+          return refuse(`there is no service "${name}"`, true);
+        for (const host of service ? [name] : world.sqlite.all.flatMap((database) => [...database.hosts]))
+          hosts.add(host);
         try {
+          if (service === undefined)
+            return world.sqlite.queryNow(name === anyProgram ? undefined : name, text, parameters) as Result;
           return service.queryNow(text, parameters) as Result;
         } catch (error) {
           const { code = '', message } = error as Error & { readonly code?: string };
@@ -175,7 +188,11 @@ export class DataInvariants {
   }
 
   #serviceOf({ service }: InvariantSpec): string {
-    return service ?? postgresPrimaries(this.#scenario.machines)[0]!;
+    return service ?? postgresPrimaries(this.#scenario.machines)[0] ?? anyProgram;
+  }
+
+  #meansSqlite(name: string): boolean {
+    return name === anyProgram || this.#scenario.machines[name.replace(/\d+$/, '')]?.kind === 'program';
   }
 
   #recordsCalls(id: string): boolean {

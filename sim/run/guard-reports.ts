@@ -1,4 +1,5 @@
 /** Receives what the guards around a run notice. A run ends at the first use of something that the simulator does not control. */
+import type { Encounter } from '../world/absences.ts';
 import type { World } from '../world/world.ts';
 import type { NondeterminismSource, Unsupported } from './outcome.ts';
 
@@ -30,6 +31,11 @@ export function watchGuards(world: World, hooks: GuardHooks): GuardReports {
     reports.unsupported ??= { ...refusal, ...place() };
     world.loop.stop();
   });
+  const blame = ({ refusal, host }: Encounter) => {
+    reports.unsupported ??= { ...refusal!, host, atUs: world.nowUs };
+    world.loop.stop();
+  };
+  world.absences.onFailure = blame;
   hooks.watchConsole?.((text) => world.print(text));
   return reports;
 }

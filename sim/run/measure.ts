@@ -21,6 +21,7 @@ export type Measurements = Omit<
 /** To be called when the run has been judged. */
 export function describeRun(run: Run, measurements: Measurements): Description {
   const { world, scenario, recording } = run;
+  const absences = world.absences.list();
   const { readBack } = run.driving.report();
   return {
     fingerprint: world.fingerprint.hex(),
@@ -30,6 +31,7 @@ export function describeRun(run: Run, measurements: Measurements): Description {
     sometimes: Object.assign(run.checks.sometimes(), run.assertions.sometimes),
     ...measurements,
     ...unhealthyIn(run),
+    ...(absences.length > 0 && { absences }),
     ...(world.hasPrinted && { hasPrinted: true }),
     ...(recording && {
       record: recording.finish(world, run.faults, {

@@ -4,6 +4,7 @@ import type { HostId, Sketch } from '../../protocols/host.ts';
 import type { Availability, ClientGap, History, Interruption, Omission, Violation } from '../check/index.ts';
 import type { Tape } from '../kernel/choices.ts';
 import type { ReadBackKind, Scenario } from '../scenario/scenario.ts';
+import type { Absence } from '../world/absences.ts';
 import type { DamageTotals } from '../world/damage-ledger.ts';
 import type { FaultFacts, ScriptedFault, TraceEvent } from '../world/events.ts';
 import type { ListeningPlace } from '../world/process-host.ts';
@@ -77,6 +78,8 @@ export interface Outcome {
   readonly nondeterminismSource?: NondeterminismSource;
   /** What a program needed and skerry does not simulate. The run ended there, and is inconclusive. */
   readonly unsupported?: Unsupported;
+  /** What programs have had to do without. Absent if there is nothing. */
+  readonly absences?: readonly Absence[];
   /** The programs that died, or that served nobody. Absent if there are none. */
   readonly unhealthy?: readonly UnhealthyProgram[];
   /** What `RunSettings.observe` asked for, as plain data. A search reads it to choose further seeds. */
@@ -243,7 +246,7 @@ export interface NondeterminismSource {
 
 /** A capability that a program needs and skerry does not simulate. It says nothing about the program's correctness. */
 export interface Unsupported {
-  /** By the name that the program used: `child_process.spawn`. */
+  /** By the name that the program used: `inspector.open`. */
   readonly capability: string;
   /** The way round. */
   readonly instead: string;

@@ -13,7 +13,11 @@ const invariant = map({
   sql: text(10_000)
     .optional()
     .describe('A query that returns the rows which break the invariant, or a single boolean.'),
-  service: text(100).optional().describe('The Postgres service that gets the query. Default: the only one.'),
+  service: text(100)
+    .optional()
+    .describe(
+      'The Postgres service that gets the query, or the program whose SQLite does. Default: the only Postgres, or else SQLite.',
+    ),
   run: text(1_000)
     .optional()
     .describe('In place of `sql`, a function: `./invariants.ts#stockAddsUp`, or the default export.'),
@@ -64,10 +68,11 @@ export function invariantIssues(
   catalogue: Catalogue,
 ): Issue[] {
   const hasData = Object.values(machines).some(
-    (spec) => spec.kind === 'service' || machineKindOf(spec, catalogue).recordsCalls,
+    (spec) =>
+      spec.kind === 'service' || spec.kind === 'program' || machineKindOf(spec, catalogue).recordsCalls,
   );
-  const known = entriesOf(machines, 'service').flatMap(([name, { service }]) =>
-    service === 'postgres' ? [name] : [],
+  const known = Object.entries(machines).flatMap(([name, spec]) =>
+    spec.kind === 'program' || (spec.kind === 'service' && spec.service === 'postgres') ? [name] : [],
   );
   const primaries = postgresPrimaries(machines);
   return Object.entries(all).flatMap(([name, { sql, service }]): Issue[] => {
@@ -75,10 +80,11 @@ export function invariantIssues(
     const missing = (message: string, hint: string): Issue[] => [{ path, code: 'missing', message, hint }];
     if (!hasData) return missing('there is no service to query', 'add db: { service: postgres } to machines');
     if (sql === undefined) return [];
-    if (known.length === 0) return missing('sql needs Postgres', 'write a function: ./invariants.ts');
+    if (known.length === 0)
+      return missing('sql needs Postgres or SQLite', 'write a function: ./invariants.ts');
     if (service !== undefined)
       return known.includes(service) ? [] : [unknownName('service', service, known, [...path, 'service'])];
-    return primaries.length === 1
+    return primaries.length <= 1
       ? []
       : missing('there are several databases', `write { service: ${primaries[0]}, sql: … }`);
   });

@@ -71,6 +71,10 @@ class SimulatedHost<W extends Wire> implements Host<W>, Omit<ProcessHost, keyof 
     return this.#incarnation.ended;
   }
 
+  get output(): ProcessHost['output'] {
+    return this.#incarnation.machine.output;
+  }
+
   get diskName(): string {
     return this.#incarnation.machine.sharesDisk ? 'shared' : this.id;
   }

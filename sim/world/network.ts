@@ -48,7 +48,8 @@ export class Network {
   readonly #ports = new Map<number, Ports>();
   /** Packets that were held right in front of their machine. No other fault stands in their way. */
   readonly #released = new Set<Packet>();
-  readonly #publishers = new Map<number, ReadonlySet<number>>();
+  /** The machines that others reach at each port of localhost. */
+  readonly publishers = new Map<number, ReadonlySet<number>>();
 
   constructor(spec: NetworkSpec, context: NetworkContext) {
     this.#context = context;
@@ -68,7 +69,7 @@ export class Network {
     const context: PortsContext = {
       path: this.#segments,
       aliases: this.aliases,
-      publishers: this.#publishers,
+      publishers: this.publishers,
       kind: this.#kind('udp/data'),
       transmit: (packet) => this.#transmitAlone(packet),
       portsOn: (other) => this.#ports.get(other),

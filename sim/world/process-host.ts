@@ -1,12 +1,14 @@
 /** What a simulated operating system process needs besides a `Host`: it ends by itself, and has sockets and an output. */
 
 import type { Host } from '../../protocols/host.ts';
+import type { Absences } from './absences.ts';
 import type { Accesses } from './accesses.ts';
 import type { Disturbances } from './disturbances.ts';
 import type { StatementFacts } from './events.ts';
 import type { SetUp } from './set-up.ts';
 import type { ShutdownPolicy } from './shutdown.ts';
 import type { Sockets } from './sockets/api.ts';
+import type { SqliteDatabases } from './sqlite-databases.ts';
 import type { Ready } from './stall-order.ts';
 
 /** What the machines of a run share. */
@@ -16,6 +18,8 @@ export interface SharedRunState {
   readonly setUp: SetUp;
   readonly disturbances: Disturbances;
   readonly accesses: Accesses;
+  readonly absences: Absences;
+  readonly sqlite: SqliteDatabases;
   /** Virtual time since the start of the run. */
   readonly nowUs: number;
   /** Whether someone looks at the trace. The run must be the same either way. */
@@ -56,6 +60,7 @@ export interface ProcessHost extends Host<never> {
   afterWork(ms: number, task: () => void): void;
   /** Draws the order in which a thread handles what has arrived while it was blocked. */
   orderAfterStall<T extends Ready>(ready: T[]): T[];
+  readonly output: ProgramOutput;
   /** Adds a line to the output of the machine. */
   print(stream: OutputStream, line: string): void;
 }

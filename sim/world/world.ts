@@ -2,12 +2,14 @@
  * A world: machines with their programs, the network between them, and the event loop that drives them. Everything that
  * happens in it follows from its specification, the programs and the seed.
  */
+
 import { type AnyProgram, type HostId, isDiskError } from '../../protocols/host.ts';
 import { MessageFreezer } from '../../protocols/message.ts';
 import type { Choices } from '../kernel/choices.ts';
 import type { EventHandle, EventQueue } from '../kernel/event-queue.ts';
 import { Fingerprint } from '../kernel/fingerprint.ts';
 import { type EventHandler, type Limits, Loop, type Pump, type Stop } from '../kernel/loop.ts';
+import { Absences } from './absences.ts';
 import { Accesses } from './accesses.ts';
 import { Buggify } from './buggify.ts';
 import type { PendingCall } from './call.ts';
@@ -35,6 +37,7 @@ import type { Packet, Waiter } from './packet.ts';
 import type { Service } from './service.ts';
 import { SetUp } from './set-up.ts';
 import type { BuggifySpec, ClockSpec, DiskSpec, NetworkSpec } from './spec.ts';
+import { SqliteDatabases } from './sqlite-databases.ts';
 import { TimeService } from './time-service.ts';
 import type { NetworkContext } from './wire.ts';
 
@@ -64,8 +67,8 @@ export interface WorldMachine {
 
 /** The program of a service. Its machine boots at time 0. */
 export type ServiceProgram = AnyProgram & {
-  /** Called once, when the world is built. */
-  attach(machine: Machine, world: World): Service;
+  /** Called once, when the world is built. A mock has nothing to query, and returns undefined. */
+  attach(machine: Machine, world: World): Service | undefined;
 };
 
 /** Callbacks of the code that runs a world. */
@@ -134,6 +137,8 @@ export class World implements WorldContext, NetworkContext, EventHandler {
   readonly setUp = new SetUp();
   readonly disturbances = new Disturbances(() => this.nowUs);
   readonly accesses = new Accesses();
+  readonly absences = new Absences();
+  readonly sqlite = new SqliteDatabases();
   readonly freezer = new MessageFreezer();
   readonly handlerSites: HandlerSites;
   readonly names: readonly HostId[];
@@ -211,9 +216,10 @@ export class World implements WorldContext, NetworkContext, EventHandler {
     this.clientMachines = inRole('client');
     for (const machine of this.machines) {
       this.#setClock(machine, spec.clocks);
-      machine.service = (machines[machine.index]!.program as Partial<ServiceProgram>).attach?.(machine, this);
+      const program = machines[machine.index]!.program as Partial<ServiceProgram>;
+      machine.service = program.attach?.(machine, this);
       // A service is ready at once, before anything can reach it.
-      const bootUs = machine.service === undefined ? choices.below(bootUsMax, `${machine.id} boot`) : 0;
+      const bootUs = program.attach === undefined ? choices.below(bootUsMax, `${machine.id} boot`) : 0;
       machine.schedule(bootUs, eventKind.boot, undefined);
     }
   }
@@ -263,6 +269,7 @@ export class World implements WorldContext, NetworkContext, EventHandler {
   /** Ends the servers of services. The world cannot run afterwards. */
   release(): void {
     for (const { service } of this.machines) service?.release();
+    for (const database of this.sqlite.all) database.release();
   }
 
   /** Whether someone looks at the trace. The run must be the same either way. */

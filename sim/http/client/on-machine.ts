@@ -1,6 +1,8 @@
 /** Reaches the programs of machines from machines that run none, such as the clients of a test. */
+
 import type http from 'node:http';
 import type net from 'node:net';
+import type tls from 'node:tls';
 import type { Host } from '../../../protocols/host.ts';
 import { EventLoop } from '../../process/loop/event-loop.ts';
 import { derive, NodeLibrary } from '../../process/node-library.ts';
@@ -19,9 +21,13 @@ function libraryOn(host: Host<never>): NodeLibrary {
 }
 
 /** For skerry's own servers, which need no process. */
-export function modulesOn(host: Host<never>): { readonly http: typeof http; readonly net: typeof net } {
+export function modulesOn(host: Host<never>): {
+  readonly http: typeof http;
+  readonly net: typeof net;
+  tls(): typeof tls;
+} {
   const library = libraryOn(host);
-  return { http: library.require('http'), net: library.require('net') };
+  return { http: library.require('http'), net: library.require('net'), tls: () => library.require('tls') };
 }
 
 export function clientOn(host: Host<never>) {

@@ -1,14 +1,24 @@
-/** A mock of an outside HTTP API. It records the calls that take effect, and is as unreliable as the scenario says. */
+/** A mock of an outside HTTP API or mail server. It records the calls that take effect, and is as unreliable as the scenario says. */
 
+import { constants } from 'node:crypto';
 import type http from 'node:http';
-import { callReporter } from '../../process/tasks/calls.ts';
+import type { Socket } from 'node:net';
+import querystring from 'node:querystring';
+import type { SecureContext } from 'node:tls';
+import { unguarded } from '../../guards/guards.ts';
+import { mailPorts } from '../../process/missing.ts';
+import { callOn, callReporter, socketBelow } from '../../process/tasks/calls.ts';
+import { reportAccess } from '../../process/tasks/report.ts';
+import { mockCredentials } from '../../process/web/mock-certificate.ts';
 import type { RecordedCall } from '../../scenario/content.ts';
 import type { ProcessHost } from '../../world/process-host.ts';
+import type { ServiceProgram } from '../../world/world.ts';
 import { modulesOn } from '../client/on-machine.ts';
 import { fillJson, fillText } from '../template.ts';
 import type { MockFault, MockSpec, Route } from './notation.ts';
-import { findRoute, parseBody } from './routes.ts';
-import { answer, type Http, serve, statusOf } from './serving.ts';
+import { findRoute, generalPath, parseBody } from './routes.ts';
+import { answer, serve, statusOf } from './serving.ts';
+import { type Mail, SmtpSession } from './smtp.ts';
 
 /** What outlasts a restart of its machine. */
 interface Records {
@@ -22,29 +32,127 @@ interface Records {
 const timeoutMs = 30_000;
 const webhooks = { usualMs: 10, lateMsMax: 3000, timeoutMs: 2000, retryMs: 1000, attempts: 60 };
 
+/** Programs often send mail after their response, so a request for a message waits a little. */
+const mailbox = { pollMs: 20, polls: 25 };
+export const mailConnectionEvent = 'accepts a connection for mail';
+const tlsPorts = [443, 465, 8443];
+
+const acceptsMail = ({ host, smtp }: MockSpec): boolean => host !== undefined || smtp !== undefined;
+
 /** The program of one machine in one run. */
 export function mockProgram(spec: MockSpec) {
   const records: Records = { effects: [], responses: new Map() };
-  return (host: ProcessHost) => new Mock(host, spec, records).start();
+  const program = (host: ProcessHost) => new Mock(host, spec, records).start();
+  const attach: ServiceProgram['attach'] = ({ id, index }, { network }) => {
+    if (spec.host !== undefined) network.aliases.set(spec.host, id);
+    if (spec.smtp !== undefined) network.publishers.set(spec.smtp, new Set([index]));
+    return undefined;
+  };
+  return acceptsMail(spec) ? Object.assign(program, { attach }) : program;
 }
 
 class Mock {
   readonly #host: ProcessHost;
   readonly #spec: MockSpec;
   readonly #records: Records;
-  readonly #http: Http;
+  readonly #modules: ReturnType<typeof modulesOn>;
+  #secureContext: SecureContext | undefined;
 
   constructor(host: ProcessHost, spec: MockSpec, records: Records) {
     this.#host = host;
     this.#spec = spec;
     this.#records = records;
-    this.#http = modulesOn(host).http;
+    this.#modules = modulesOn(host);
   }
 
   start(): void {
     const { effects } = this.#records;
     this.#host.expose(() => ({ effects }));
-    serve(this.#http, (...exchange) => this.#handle(...exchange)).listen(this.#spec.port, '0.0.0.0');
+    const { port, host, smtp } = this.#spec;
+    const { http, net } = this.#modules;
+    const web = serve(http, (...exchange) => this.#handle(...exchange));
+    const usualPorts = host === undefined ? [] : [443, ...mailPorts];
+    for (const at of new Set([port, smtp ?? port, ...usualPorts])) {
+      const isWeb = at === port || at === 443;
+      const isSecure = tlsPorts.includes(at);
+      const accept = (plain: Socket) => {
+        const socket = isSecure ? this.#secure(plain) : plain;
+        if (isWeb) web.emit('connection', socket);
+        else this.#acceptMail(socket);
+      };
+      (isWeb && !isSecure ? web : net.createServer(accept)).listen(at, '0.0.0.0');
+    }
+  }
+
+  #secure(socket: Socket): Socket {
+    const tls = this.#modules.tls();
+    const names = [this.#host.id, 'localhost', this.#spec.host ?? []].flat();
+    // A resumed session would lack the certificate by which programs recognise a mock.
+    const secureOptions = constants.SSL_OP_NO_TICKET;
+    this.#secureContext ??= tls.createSecureContext({
+      ...unguarded(() => mockCredentials(names)),
+      secureOptions,
+    });
+    return new tls.TLSSocket(
+      socket.on('error', () => {}),
+      { isServer: true, secureContext: this.#secureContext },
+    );
+  }
+
+  #acceptMail(socket: Socket): void {
+    this.#host.log(mailConnectionEvent);
+    new SmtpSession({ receive: this.#receive.bind(this), secure: this.#secure.bind(this) }, socket);
+  }
+
+  #receive(mail: Mail, socket: Socket): string | undefined {
+    const host = this.#host;
+    const path = mail.to.join(', ');
+    const hasChanged = !this.#strikes('error');
+    const isSilent = hasChanged && this.#strikes('timeout');
+    const reply = isSilent ? undefined : hasChanged ? '250 OK' : '451 Try again later';
+    if (hasChanged) this.#records.effects.push({ method: 'SMTP', path, body: mail });
+    if (isSilent || !hasChanged) host.run.disturbances.begin(0);
+    const below = socketBelow(socket)!;
+    const access = {
+      origin: below.peerNotes.writes.at(-1)?.origin ?? { task: host.run.accesses.background },
+      host: host.sockets.nameOf(below.remote.address)!,
+      text: `mail to ${path}: ${mail.subject}`,
+      result: reply ?? 'no response',
+    };
+    reportAccess(host, { ...access, reads: [host.id], writes: [host.id], hasChanged }, below.resultAt());
+    return reply;
+  }
+
+  /** The latest message to an address. */
+  async #mailTo(address: string): Promise<unknown> {
+    const isWanted = ({ method, path }: RecordedCall) =>
+      method === 'SMTP' && path.toLowerCase().split(', ').includes(address.toLowerCase());
+    const { effects } = this.#records;
+    for (let poll = 0; poll < mailbox.polls && !effects.some(isWanted); poll += 1)
+      await this.#host.clock.sleep(mailbox.pollMs);
+    return effects.findLast(isWanted)?.body;
+  }
+
+  /** The status and the body for a request that no route matches. */
+  async #withoutRoute({ method, url = '', socket }: http.IncomingMessage): Promise<[number, unknown]> {
+    const { id, run } = this.#host;
+    const sender = callOn(socket)?.sender;
+    const address = /^\/messages\/([^?]+)/.exec(url)?.[1];
+    if (method === 'GET' && address !== undefined && sender === undefined) {
+      const mail = await this.#mailTo(querystring.unescape(address));
+      return mail === undefined ? [404, { error: 'there is no message to this address' }] : [200, mail];
+    }
+    if (this.#spec.host === undefined || sender === undefined) return [404, this.#noRoute(method, url)];
+    const path = generalPath(url.split('?')[0]!);
+    const name = `${method} ${this.#spec.host}${path}`;
+    const instead = `add it to the routes of ${id}: "${method} ${path}": { json: … }`;
+    const refusal = { capability: `the answer to ${name}`, instead };
+    run.absences.note({ kind: 'route', name, host: sender.host, refusal, task: sender.origin.task });
+    return [200, { id: 0 }];
+  }
+
+  #noRoute(method: string | undefined, url: string): object {
+    return { error: `${this.#host.id} has no route for ${method} ${url}` };
   }
 
   #handle(request: http.IncomingMessage, bytes: Buffer, response: http.ServerResponse) {
@@ -60,7 +168,9 @@ class Mock {
       answer(response, status, json);
     };
     const found = findRoute(this.#spec.routes, method, url.split('?')[0]!);
-    if (found === undefined) return respond(404, { error: `${host.id} has no route for ${method} ${url}` });
+    if (found === undefined && acceptsMail(this.#spec))
+      return void this.#withoutRoute(request).then((reply) => respond(...reply));
+    if (found === undefined) return respond(404, this.#noRoute(method, url));
     if (this.#strikes('error')) {
       disturbances.begin(0);
       return respond(503, { error: 'try again later' });
@@ -114,7 +224,7 @@ class Mock {
     await host.clock.sleep(webhooks.usualMs + delayMs);
     for (let attempt = 0; attempt < webhooks.attempts; attempt += 1) {
       host.log(`sends ${name}`);
-      const status = await statusOf(host, this.#http, url, webhooks.timeoutMs, event);
+      const status = await statusOf(host, this.#modules.http, url, webhooks.timeoutMs, event);
       if (status !== undefined && status < 300) return;
       await host.clock.sleep(webhooks.retryMs);
     }

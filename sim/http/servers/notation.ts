@@ -23,12 +23,16 @@ export interface BalancerSpec extends InfrastructureSpec {
   readonly failures: number;
 }
 
-/** What answers in place of an outside HTTP API. */
+/** What answers in place of an outside HTTP API or a mail server. */
 export interface MockSpec extends InfrastructureSpec {
   readonly kind: 'mock';
   /** By method and path: `POST /customers/{customer}/charges`. */
   readonly routes: Readonly<Record<string, Route>>;
   readonly port: number;
+  /** The name of the outside host for which it answers, in lower case. */
+  readonly host?: string;
+  /** A port on which it accepts mail, also as localhost. */
+  readonly smtp?: number;
   readonly faults: Readonly<Partial<Record<MockFault, Ratio>>>;
 }
 
@@ -112,21 +116,35 @@ function checkRoute(name: string, value: Route, context: Context): void {
   report(context, { ...details, hint }, [name]);
 }
 
+const hostName = text(253).transform(
+  whenValid((name, context) => {
+    if (/^([\w-]+\.)*[a-z][\w-]*$/i.test(name) && !/^localhost$/i.test(name)) return name.toLowerCase();
+    const message = `"${name}" is not the name of an outside host`;
+    const hint = 'write api.stripe.com, without a scheme, a port or a path';
+    return reject(context, { code: 'invalid-value', expected: ['host name'], message, hint });
+  }),
+);
+
 export const mockSchema = map({
   routes: z
     .record(z.string(), route)
     .transform(
       whenValid((routes, context) => {
-        if (Object.keys(routes).length === 0) {
-          const hint = 'write POST /charges: { status: 201 }';
-          return reject(context, { code: 'missing', message: 'there is no route', hint });
-        }
         for (const [name, value] of Object.entries(routes)) checkRoute(name, value, context);
         return routes;
       }),
     )
+    .optional()
     .describe('What a mock of an outside HTTP API answers, by method and path: `POST /charges`.'),
-  port: whole(1, 65_535).prefault(80).describe('The port on which it listens.'),
+  host: hostName
+    .optional()
+    .describe('The outside host for which it answers, over HTTP, HTTPS and SMTP: `api.stripe.com`.'),
+  smtp: whole(1, 65_535)
+    .optional()
+    .describe('A port on which it accepts mail. Programs also reach it there as `localhost`.'),
+  port: whole(1, 65_535)
+    .prefault(80)
+    .describe('The port on which it listens for HTTP. On 443 and 8443, it uses TLS.'),
   faults: map({
     error: odds.optional().describe('Probability that a call gets 503, and has no effect.'),
     timeout: odds.optional().describe('Probability that a call takes effect, but its response never comes.'),
@@ -135,7 +153,16 @@ export const mockSchema = map({
   })
     .prefault({ error: '10%', timeout: '10%', late: '25%', twice: '25%' })
     .describe('What goes wrong in the safety phase. With `{}`, nothing does.'),
-}).transform(whenValid((value): MockSpec => ({ kind: 'mock', ...value })));
+}).transform(
+  whenValid(({ routes = {}, ...value }, context): MockSpec => {
+    if (value.smtp === value.port)
+      return reject(context, { code: 'conflict', message: 'HTTP and SMTP need different ports' }, ['smtp']);
+    if (Object.keys(routes).length > 0 || value.host !== undefined || value.smtp !== undefined)
+      return { kind: 'mock', routes, ...value };
+    const hint = 'write POST /charges: { status: 201 }';
+    return reject(context, { code: 'missing', message: 'there is no route', hint }, ['routes']);
+  }),
+);
 
 /** Reports a name that belongs to no entry of these kinds. */
 function checkTarget(
@@ -167,7 +194,12 @@ export const mockKind: MachineKind<MockSpec> = {
     ...rest,
     faults: Object.fromEntries(Object.entries(faults).map(([fault, ratio]) => [fault, formatOdds(ratio)])),
   }),
-  checkEntry(name, { routes }, machines, context) {
+  checkEntry(name, { routes, host }, machines, context) {
+    const [rival] = Object.entries(machines).find(
+      ([other, spec]) => other === host || (spec.kind === 'mock' && spec.host === host),
+    )!;
+    if (host !== undefined && rival !== name)
+      report(context, { code: 'conflict', message: `${rival} already answers for ${host}` }, [name, 'host']);
     for (const [key, { webhook }] of Object.entries(routes)) {
       if (webhook === undefined) continue;
       // A webhook may go to one replica of an entry.

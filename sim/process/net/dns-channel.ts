@@ -2,7 +2,7 @@
  * The handle of a `dns.Resolver`. A DNS server outside the world knows the names and addresses of the machines, and nothing else. One
  * that is a program on a machine is really asked.
  */
-import type { ProcessHost } from '../../world/process-host.ts';
+import { noteUnknownName } from '../missing.ts';
 import { type DnsAnswer, type DnsRecord, type RecordType, recordTypes } from './dns-message.ts';
 import { askServers, type QuerySettings } from './dns-query.ts';
 import { canonical, isIPv6, type SocketProcess, statusOf, type UvRequest, type UvStatus } from './system.ts';
@@ -14,8 +14,10 @@ const queriesArePending = -1000;
 const timeoutsMs = { usual: 2000, min: 250, max: 5000 };
 
 /** The addresses of a name, starting with a random one if several machines have it. Undefined if a fault makes the lookup fail. */
-export function lookUp(host: ProcessHost, name: string): string[] | undefined {
+export function lookUp(system: SocketProcess, name: string): string[] | undefined {
+  const { host } = system;
   const addresses = host.sockets.addressesOf(name);
+  if (addresses.length === 0) noteUnknownName(system, name);
   if (addresses.includes('127.0.0.1')) return addresses;
   if (host.sockets.lookupFails() || host.buggify('DNS lookup fails')) return undefined;
   const first = addresses.length > 1 ? host.random.below(addresses.length, 'address') : 0;
@@ -77,7 +79,7 @@ export class DnsChannel {
   /** Asks for records of one type. Node calls this method under the names `queryA`, `queryAaaa` and so on. */
   query(request: UvRequest, name: string, type: RecordType): UvStatus {
     return this.#ask(request, [name, type], () => {
-      const addresses = lookUp(this.#system.host, name);
+      const addresses = lookUp(this.#system, name);
       if (addresses === undefined) return 'ESERVFAIL';
       if (addresses.length === 0) return 'ENOTFOUND';
       return addresses.map((address) => ({ address, ttl, type: isIPv6(address) ? 'AAAA' : 'A' }));

@@ -1,5 +1,4 @@
 /** The binding `cares_wrap`. The names of machines are the only ones, and they have only IPv4 addresses. */
-import type { ProcessHost } from '../../world/process-host.ts';
 import { derive, nodeInternals } from '../node-library.ts';
 import { DnsChannel, lookUp } from './dns-channel.ts';
 import { isIPv6, type SocketProcess, statusOf, UvRequest, type UvStatus } from './system.ts';
@@ -34,14 +33,14 @@ function answerLater(
 
 /** @param order a `DNS_ORDER_*`; in early versions of Node 20, false if IPv4 comes first */
 function addressInfo(
-  host: ProcessHost,
+  system: SocketProcess,
   name: string,
   family: number,
   hints: number,
   order: unknown,
 ): unknown[] {
   const { AI_V4MAPPED, DNS_ORDER_IPV6_FIRST } = nodeInternals().binding('cares_wrap');
-  const all = lookUp(host, name);
+  const all = lookUp(system, name);
   if (all === undefined) return [statusOf('EAI_AGAIN'), null];
   const [v4, v6] = [all.filter((address) => !isIPv6(address)), all.filter(isIPv6)];
   const mapped =
@@ -64,7 +63,9 @@ export function createResolverBinding(system: SocketProcess): object {
     GetNameInfoReqWrap: UvRequest,
     QueryReqWrap: UvRequest,
     getaddrinfo: (request: UvRequest, name: string, family: number, hints: number, order: unknown) =>
-      answerLater(system, 'GETADDRINFOREQWRAP', request, () => addressInfo(host, name, family, hints, order)),
+      answerLater(system, 'GETADDRINFOREQWRAP', request, () =>
+        addressInfo(system, name, family, hints, order),
+      ),
     getnameinfo: (request: UvRequest, address: string, port: number) =>
       answerLater(system, 'GETNAMEINFOREQWRAP', request, () => {
         const name = host.sockets.nameOf(address);

@@ -1,6 +1,8 @@
 /** What the handles of TCP and Unix sockets have in common: a stream of libuv on a socket of the world. */
+
 import type { AccessOrigin, Dialled } from '../../world/accesses.ts';
 import type { ListeningSocket, SocketErrorCode, StreamSocket } from '../../world/sockets/api.ts';
+import { noteRefusedConnection } from '../missing.ts';
 import { nodeInternals } from '../node-library.ts';
 import { attempt, LoopHandle, statusOf, UvRequest, type UvStatus } from './system.ts';
 
@@ -180,9 +182,11 @@ export abstract class StreamHandle extends LoopHandle {
 
   /** Node removes `oncomplete` when it gives up one address for the next. */
   protected whenConnected(type: string, request: UvRequest): (status: UvStatus) => void {
-    return this.system.loop.request(type, (status: UvStatus) =>
-      request.oncomplete?.(status, this, request, status === 0, status === 0),
-    );
+    return this.system.loop.request(type, (status: UvStatus) => {
+      if (status === statusOf('ECONNREFUSED') && this.socket)
+        noteRefusedConnection(this.system, this.socket.remote);
+      request.oncomplete?.(status, this, request, status === 0, status === 0);
+    });
   }
 
   protected attach(socket: StreamSocket): void {

@@ -1,18 +1,23 @@
 /**
- * Native addons could do anything to the real machine. Those that are known to only compute are loaded. All others look absent
- * to a package that can do without them, and are unsupported otherwise.
+ * Native addons could do anything to the real machine. Those that are known to only compute are loaded, and so is SQLite. Any other
+ * looks absent at first, so that a package which can do without it does. If the import fails instead, the run starts again, and the
+ * package gets a placeholder. The run is unsupported only when that is used.
  */
+
 import { createRequire } from 'node:module';
 import { basename, dirname, join } from 'node:path';
 import { unguarded } from '../../guards/guards.ts';
 import { framesOf, isOwnFrame, stackHere } from '../../guards/nondeterminism.ts';
+import { restartRun } from '../../guards/restart.ts';
 import { packageOf, type Refusal, refusalHere, refuse } from '../../guards/unsupported.ts';
-import { isInPackage } from '../../loader/resolver.ts';
 import { memoized } from '../crypto/memo.ts';
 import type { EventLoop } from '../loop/event-loop.ts';
+import type { SocketProcess } from '../net/system.ts';
 import type { Untyped } from '../node-library.ts';
 import type { Project } from '../project.ts';
+import { betterSqlite3 } from '../sqlite/better-sqlite3.ts';
 import { callAndWait } from './blocking-call.ts';
+import { placeholder } from './placeholder.ts';
 
 const load = (file: string): Untyped => unguarded(() => createRequire(file)(file));
 
@@ -74,34 +79,57 @@ const computing: Readonly<Record<string, (file: string, loop: EventLoop) => obje
 const optional =
   /^(bufferutil|utf-8-validate|fsevents|cpu-features|pg-native|libpq|snappy|kerberos|@msgpackr-extract\/.*)$/;
 
-const insteadOf = (name: string): string =>
-  /sqlite|libsql/.test(name)
-    ? 'use Postgres as a service of the scenario, or a SQLite in WebAssembly, such as sql.js'
-    : 'use a package in JavaScript or WebAssembly in its place, for example behind an environment variable';
+/** Functions that only tune an addon, and that programs call when they start. */
+const tuning: Readonly<Record<string, RegExp>> = { sharp: /^(cache|concurrency|simd|block)$/ };
+
+const refusalOf = (name: string): Refusal =>
+  refusalHere(
+    `the native addon ${name}`,
+    /sqlite|libsql/.test(name)
+      ? 'use better-sqlite3 or node:sqlite, or Postgres as a service of the scenario'
+      : `replace the package with a file of yours, in the entry of the machine: modules: { "${name}": ./mock.js }`,
+  );
+
+/** A module whose code is running. */
+interface Import {
+  readonly file: string;
+  /** The last addon that has looked absent during it, as a key of `Project.neededAddons`. */
+  missed?: string;
+  /** Set if it has used a placeholder. */
+  refusal?: Refusal;
+}
 
 /** The addons of one thread. */
 export class Addons {
   readonly #project: Project;
-  readonly #loop: EventLoop;
-  /** How many modules of packages are being loaded, one inside the other. */
-  #depth = 0;
-  /** The addon that the package which is being loaded did not get. */
-  #missing: Refusal | undefined;
+  readonly #system: SocketProcess;
+  /** One inside the other. */
+  readonly #imports: Import[] = [];
 
-  constructor(project: Project, loop: EventLoop) {
+  constructor(project: Project, system: SocketProcess) {
     this.#project = project;
-    this.#loop = loop;
+    this.#system = system;
   }
 
   /** @param file its real path */
   load(file: string): object {
-    const name = packageOf(file) ?? basename(file);
-    const known = computing[name];
-    if (known !== undefined) return known(file, this.#loop);
-    if (!optional.test(name) && !this.#project.isOptional(name)) {
-      const refusal = refusalHere(`the native addon ${name}`, insteadOf(name));
-      if (this.#depth === 0) refuse(refusal);
-      this.#missing ??= refusal;
+    const holder = packageOf(file) ?? basename(file);
+    if (holder === 'better-sqlite3') return betterSqlite3(file, this.#system);
+    const known = computing[holder];
+    if (known !== undefined) return known(file, this.#system.loop);
+    const chain = this.#imports.slice(this.#imports.findLastIndex(({ file }) => !packageOf(file)) + 1);
+    const packages = chain.map(({ file }) => packageOf(file)!);
+    // Binaries often come in a package for each platform, which nobody imports by name.
+    const name =
+      [holder, ...packages.toReversed()].find((name) => !/linux|darwin|win32/.test(name)) ?? holder;
+    if (!optional.test(holder)) {
+      const [outermost] = chain;
+      const key = `${outermost?.file} ${file}`;
+      const isNeeded = outermost === undefined || this.#project.neededAddons.has(key);
+      const isOptional = this.#project.isOptional(holder);
+      if (isNeeded && !isOptional) return this.#placeholder(name, packages);
+      if (outermost !== undefined && !isOptional) outermost.missed = key;
+      this.#note(name, [name, basename(file)]);
     }
     const error = new Error(`Cannot find module '${this.#project.pathOf(file)}'`);
     throw Object.assign(error, { code: 'MODULE_NOT_FOUND' });
@@ -109,19 +137,36 @@ export class Addons {
 
   /** Runs a module. If a package fails to load after it has missed an addon, it needs that addon. */
   loading<T>(file: string, run: () => T): T {
-    if (!isInPackage(file)) return run();
-    this.#depth += 1;
+    this.#imports.push({ file });
     let isLoaded = false;
     try {
       const result = run();
       isLoaded = true;
       return result;
     } finally {
-      this.#depth -= 1;
-      const missing = this.#missing;
-      if (this.#depth === 0) this.#missing = undefined;
-      if (this.#depth === 0 && !isLoaded && missing !== undefined) refuse(missing);
+      const { missed, refusal } = this.#imports.pop()!;
+      if (!isLoaded && missed !== undefined) restartRun(() => void this.#project.neededAddons.add(missed));
+      else if (!isLoaded && refusal !== undefined) refuse(refusal);
     }
+  }
+
+  /** @param importers the packages that may set the addon up while they are imported */
+  #placeholder(name: string, importers: readonly string[]): object {
+    this.#note(name, []);
+    return placeholder({
+      used: (member) => {
+        if (tuning[name]?.test(member)) return;
+        const current = this.#imports.at(-1);
+        if (current === undefined || !importers.includes(packageOf(current.file)!)) refuse(refusalOf(name));
+        current.refusal ??= refusalOf(name);
+      },
+      listed: () => this.#note(name, ['is not a function', 'is not a constructor']),
+    });
+  }
+
+  #note(name: string, signs: readonly string[]): void {
+    const { id, run } = this.#system.host;
+    run.absences.note({ kind: 'addon', name, host: id, refusal: refusalOf(name), signs });
   }
 
   /** What replaces the package `bindings`, which would look for an addon by the real paths in a stack trace. */

@@ -227,8 +227,8 @@ export const modules: Readonly<Record<string, AllowListEntry>> = {
   },
   sea: { pure: 'isSea', refused: 'getAsset getRawAsset getAssetAsBlob getAssetKeys' },
   sqlite: {
-    refused: 'Database DatabaseSync Statement StatementSync Session backup',
-    instead: 'use Postgres as a service of the scenario, or a SQLite in WebAssembly, such as sql.js',
+    simulated: 'Database DatabaseSync Statement StatementSync Session',
+    refused: 'backup',
     isAvoided: true,
   },
   stream: {

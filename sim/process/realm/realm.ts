@@ -8,6 +8,7 @@ import { constants, createContext } from 'node:vm';
 import type { ModuleEnvironment } from '../../loader/environment.ts';
 import { Loader } from '../../loader/loader.ts';
 import { names } from '../../loader/syntax.ts';
+import type { ProcessHost } from '../../world/process-host.ts';
 import type { Untyped } from '../node-library.ts';
 import { nodeHostFile, type Project } from '../project.ts';
 import type { Runtime } from '../runtime.ts';
@@ -23,6 +24,7 @@ import { createVm } from './vm.ts';
 
 /** What a thread simulates of Node. */
 export interface Simulated {
+  readonly host: ProcessHost;
   readonly runtime: Pick<Runtime, 'process' | 'loop' | 'library'>;
   /**
    * The factories of the simulated modules, by name without `node:`, and that of `skerry/node`. Each is called at most
@@ -125,7 +127,8 @@ export class Realm {
 
   #environment(): ModuleEnvironment {
     const project = this.#project;
-    const addons = new Addons(project, this.#simulated.runtime.loop);
+    const { host, runtime } = this.#simulated;
+    const addons = new Addons(project, { host, loop: runtime.loop, library: runtime.library });
     const { tasks } = this.#simulated.runtime.loop;
     const drivers = new Drivers(tasks);
     return {

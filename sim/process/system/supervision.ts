@@ -71,6 +71,8 @@ export class Supervision implements Ending {
   exited(status: number, decision: Error): void {
     const { restartMs, mayCrash } = this.#options;
     const isFailure = status !== 0 && restartMs === undefined && !mayCrash && !this.#isStopping;
+    const { id, run, output } = this.#host;
+    if (status !== 0 && !this.#isStopping) run.absences.gaveUp(id, [output.stdout, output.stderr]);
     decision.message += ', and nothing restarts it';
     this.#exit(status, isFailure ? decision : undefined);
   }
@@ -78,6 +80,7 @@ export class Supervision implements Ending {
   crashed(status: number, error: unknown): void {
     const { mayCrash = false } = this.#options;
     this.#isCrash = true;
+    this.#host.run.absences.crashed(this.#host.id, error);
     if (mayCrash) {
       const text = error instanceof Error ? `${error.name}: ${error.message}` : String(error);
       this.#host.print('stderr', `Uncaught ${text}`);

@@ -1,5 +1,7 @@
 /** Judges certificates by the clock of a simulated machine. OpenSSL judges everything else, but it reads the real clock. */
+
 import { X509Certificate } from 'node:crypto';
+import { mockSerialNumber } from './mock-certificate.ts';
 
 // Captured at load, because guards replace it during a run.
 const { parse } = Date;
@@ -20,6 +22,7 @@ const startMs = Date.UTC(2026, 0, 1);
 /** What `getPeerCertificate(true)` returns. The last of a chain may be its own issuer. */
 interface Certificate {
   readonly raw?: Uint8Array;
+  readonly serialNumber?: string;
   readonly valid_from: string;
   readonly valid_to: string;
   readonly issuerCertificate?: Certificate;
@@ -36,6 +39,7 @@ interface Evidence {
 
 /** Returns why the peer is not trusted at this time, if it is not. */
 export function judge({ peer, found, trusted, nowMs }: Evidence): Error | null | undefined {
+  if (peer?.serialNumber === mockSerialNumber) return null;
   const chain: Certificate[] = [];
   for (let link = peer; link?.raw !== undefined && !chain.includes(link); link = link.issuerCertificate)
     chain.push(link);

@@ -101,6 +101,7 @@ const driverWith = (task: (clients: Clients) => Promise<void>): Driver => ({
   isScripted: true,
   start(run) {
     run.world.accesses.isFollowing = false;
+    run.world.absences.trustsTasks = false;
     const clients = new Clients(run);
     return {
       boot: clients.afterSetUp(() => task(clients).then(() => run.world.loop.stop())),

@@ -17,6 +17,16 @@ const version = map({
   env: variables.optional().describe('The environment variables that are new or different.'),
 }).transform(whenValid(({ env, ...value }) => ({ ...value, ...(env && { env: asTexts(env) }) })));
 
+const output = map({
+  stdout: z.string().prefault('').describe('What it writes to its standard output.'),
+  stderr: z.string().prefault('').describe('What it writes to its standard error.'),
+  status: whole(0, 255).prefault(0).describe('Its exit status.'),
+});
+
+const printed = z
+  .union([z.string(), z.number()])
+  .transform((value) => ({ stdout: String(value).replace(/(?<=.)$/, '\n'), stderr: '', status: 0 }));
+
 export const programSchema = map({
   run: text(1_000).describe('The program, in JavaScript or TypeScript: `./api.ts`.'),
   count: whole(1, 100)
@@ -24,6 +34,16 @@ export const programSchema = map({
     .describe('How many machines run it. With `count: 2`, `api` becomes `api1` and `api2`.'),
   args: z.array(z.string()).prefault([]).describe('Its arguments, in `process.argv`.'),
   env: variables.prefault({}).describe('Its environment variables. It sees no others.'),
+  modules: z
+    .record(z.string(), text(1_000))
+    .optional()
+    .describe('Files that replace packages, built-in modules or other files: `{ sharp: ./mocks/sharp.js }`.'),
+  commands: z
+    .record(z.string(), z.union([printed, output]))
+    .optional()
+    .describe(
+      'What commands print, by their first words: `{ git rev-parse: abc123 }`. Others fail as on a machine that lacks them.',
+    ),
   disk: z
     .enum(['own', 'shared'])
     .prefault('own')

@@ -70,6 +70,14 @@ export function withPaths<Entry extends object>(entry: Entry, change: (path: str
   const next = typeof upgrade === 'string' ? { run: upgrade } : upgrade;
   if (typeof next === 'object' && next !== null)
     return { ...(withPaths(rest, change) as Entry), upgrade: withPaths(next, change) };
+  const { modules, ...others } = rest;
+  if (typeof modules === 'object' && modules !== null && !Array.isArray(modules)) {
+    const changed = Object.entries(modules).map(([name, path]) => [
+      /^[./]/.test(name) ? change(name).replace(/^(?![./])/, './') : name,
+      typeof path === 'string' ? change(path) : path,
+    ]);
+    return { ...(withPaths(others, change) as Entry), modules: Object.fromEntries(changed) };
+  }
   const { run, init, protocol } = rest;
   if (typeof run === 'string') return { ...entry, run: change(run) };
   if (init !== undefined) return { ...entry, init: initWithPaths(init, change) };

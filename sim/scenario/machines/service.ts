@@ -12,7 +12,6 @@ const unsupported: readonly (readonly [RegExp, string, string])[] = [
   [/^mysql/i, 'MySQL', 'its threads cannot be scheduled deterministically'],
   [/^maria/i, 'MariaDB', 'its threads cannot be scheduled deterministically'],
   [/^mongo/i, 'MongoDB', 'its threads cannot be scheduled deterministically'],
-  [/^sqlite/i, 'SQLite', 'it is native code inside the program, which uses the real disk'],
 ];
 
 const names = ['postgres', 'redis'] as const;
@@ -22,6 +21,14 @@ const kind = z
   .meta({ enum: names })
   .transform(
     whenValid((name, context) => {
+      if (/^sqlite/i.test(name)) {
+        const hint = 'remove this entry: better-sqlite3 and node:sqlite work without one';
+        return reject(context, {
+          code: 'unsupported',
+          message: 'SQLite is part of a program, not a service',
+          hint,
+        });
+      }
       const [, title, reason] = unsupported.find(([pattern]) => pattern.test(name)) ?? [];
       if (title === undefined) return name;
       const hint = 'the services are postgres and redis';

@@ -27,6 +27,12 @@ export interface ProgramSpec {
   readonly count: number;
   readonly args: readonly string[];
   readonly env: Readonly<Record<string, string>>;
+  /** The files that replace modules, by the name of a package or the path of a file. Paths are as the file writes them. */
+  readonly modules?: Readonly<Record<string, string>>;
+  /** What commands print and exit with, by their first words. */
+  readonly commands?: Readonly<
+    Record<string, { readonly stdout: string; readonly stderr: string; readonly status: number }>
+  >;
   /** Whether it uses one disk together with all other machines that say so. */
   readonly disk: 'own' | 'shared';
   /** A supervisor starts the program again this long after it ended by itself. */

@@ -1,9 +1,9 @@
 /** The folder in which the servers of this thread keep their files. It is removed when the thread ends, in whatever way. */
-import { execFileSync, spawn } from 'node:child_process';
-import { chmodSync, mkdtempSync, readdirSync, readFileSync, statfsSync, statSync } from 'node:fs';
-import type { Socket } from 'node:net';
+import { execFileSync } from 'node:child_process';
+import { chmodSync, readdirSync, readFileSync, statfsSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { createTemporaryFolder } from '../../loader/temporary-folder.ts';
 import { ServiceError } from '../engine.ts';
 
 /** The process id that the first process of every server sees. */
@@ -13,24 +13,12 @@ const memoryFolder = '/dev/shm';
 /** The least space that `/dev/shm` must have to be used. In containers, it often has only 64 MB. */
 const memoryBytesMin = 2 ** 30;
 
-/**
- * A script that removes the folder when its standard input ends, which happens when this thread ends. The second
- * attempt is for a server that was still writing.
- */
-const janitorScript = 'cat > /dev/null; rm -rf "$0" || { sleep 1; rm -rf "$0"; }';
-
 let folder: string | undefined;
 let account: { readonly uid?: number; readonly gid?: number } | undefined;
 
 export function temporaryFolder(): string {
   if (folder !== undefined) return folder;
-  const created = mkdtempSync(join(parentFolder(), prefix()));
-  const janitor = spawn('/bin/sh', ['-c', janitorScript, created], {
-    detached: true,
-    stdio: ['pipe', 'ignore', 'ignore'],
-  });
-  janitor.unref();
-  (janitor.stdin as Socket).unref();
+  const created = createTemporaryFolder(join(parentFolder(), prefix()));
   // The account of the servers must be able to pass through this folder.
   chmodSync(created, 0o711);
   folder = created;

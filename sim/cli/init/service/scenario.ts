@@ -1,4 +1,5 @@
 /** The text of the scenario for a service. */
+import { mockLines } from './mocks.ts';
 import { stringify } from 'yaml';
 import type { FullStep } from '../../../http/requests/notation.ts';
 import type { EnvironmentVariables, NodeCommand } from './commands.ts';
@@ -12,7 +13,7 @@ const portDefault = 3000;
 /** The text of the scenario. Without the result of a trial, it is a draft that can be loaded to run one. */
 export function scenarioText(
   project: ServiceProject,
-  { port = portDefault, findings }: Partial<TrialResult> = {},
+  { port = portDefault, findings, mocks = [] }: Partial<TrialResult> = {},
 ): string {
   const { attempts = [], setup = [], headers = {}, guessed = {} } = findings ?? {};
   const { openapi } = project;
@@ -27,6 +28,7 @@ export function scenarioText(
         ...programLines(project),
         ...project.databases.flatMap((database) => databaseLines(database, project.program.env)),
       ])),
+    ...mockLines(mocks),
     'workload:',
     ...indented([
       'model: self',

@@ -1,4 +1,6 @@
 /** `skerry init` for an existing service: reads the project, tries the service, and writes a scenario with what works. */
+import { parse } from 'yaml';
+import { tryWithMocks } from './mocks.ts';
 import { existsSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -29,7 +31,10 @@ export async function initService(start: NodeCommand, folder: string, terminal: 
   const file = join(folder, defaultScenario);
   const run = folder === '.' ? 'skerry run' : `skerry run ${shellWord(file)}`;
   const project = await loadDraft(await withCorrections(readProject(start), file), file, terminal);
-  const trial = await tryInWorker(project);
+  const trial = await tryWithMocks(Object.keys(parse(scenarioText(project)).machines), async (mocks) => {
+    await write(scenarioText(project, { mocks }));
+    return tryInWorker(project);
+  });
   await write(scenarioText(project, trial));
   for (const line of summaryOf(project, trial, palette)) print(line);
   print('');

@@ -1,5 +1,7 @@
 /** Tells the user what a trial has shown to work, and what they must fill in. */
 
+import { mockText } from './mocks.ts';
+import { absenceLines } from '../../../../reports/words/absences.ts';
 import { stripVTControlCharacters } from 'node:util';
 import type { Palette } from '../../../../reports/palette.ts';
 import { placeText } from '../../../../reports/unhealthy.ts';
@@ -34,7 +36,9 @@ export function summaryOf(project: ServiceProject, trial: TrialResult, palette: 
       ? project.databases.map((database) => `${good} ${databaseLine(database)}`)
       : [`${good} the machines of the draft are kept`]),
     `${trouble ? doubt : good} ${programName}: ${project.program.run} ${trouble ?? `listens on port ${trial.port}`}`,
+    ...(trial.mocks ?? []).map((mock) => `${good} ${mockText(mock)}`),
     ...attempts.map((attempt) => `${marks[attempt.role]} ${attemptLine(attempt)}`),
+    ...absenceLines([trial.outside ?? {}]).map((line) => palette.faint(`- ${line}`)),
     ...gaps.map((gap) => `${doubt} ${gap}`),
     ...(printed.length > 0 ? ['It printed:', ...printed.map((line) => palette.faint(`  ${line}`))] : []),
   ];

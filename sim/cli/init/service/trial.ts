@@ -1,5 +1,6 @@
 /** Runs a service once, simulated and without faults, to find its port and to try its requests. */
 
+import { type DraftMock, type OutsideCalls, watchOutsideCalls } from './mocks.ts';
 import { programClients } from '../../../../protocols/clients.ts';
 import { CookieJar } from '../../../http/client/cookies.ts';
 import { send } from '../../../http/client/exchange.ts';
@@ -26,6 +27,9 @@ export interface TrialPlan {
 }
 
 export interface TrialResult {
+  readonly outside?: OutsideCalls;
+  /** The mocks that were added for it. */
+  readonly mocks?: readonly DraftMock[];
   /** The port of the service; absent if it has not listened where other machines can reach it. */
   readonly port?: number;
   readonly findings?: DiscoveredWorkload;
@@ -54,10 +58,11 @@ const excludedMax = 5;
 export async function runTrial(loaded: Loaded, plan: TrialPlan, heartbeat: Heartbeat): Promise<TrialResult> {
   const excluded = new Map<string, string>();
   const candidates: TrialPlan['candidates'] = (columns) => ({ ...plan.candidates(columns), excluded });
+  const outside: OutsideCalls = { absences: [], inRequests: [], active: [] };
   for (;;) {
-    const { lastRequest, ...trial } = await tryOnce(loaded, { ...plan, candidates }, heartbeat);
+    const { lastRequest, ...trial } = await tryOnce(loaded, { ...plan, candidates }, heartbeat, outside);
     if (trial.unsupported === undefined || lastRequest === undefined || excluded.size === excludedMax)
-      return trial;
+      return { ...trial, outside };
     excluded.set(lastRequest, `it needs ${trial.unsupported.capability}, which is not simulated`);
   }
 }
@@ -66,6 +71,7 @@ async function tryOnce(
   { scenario, catalogue }: Loaded,
   plan: TrialPlan,
   heartbeat: Heartbeat,
+  outside: OutsideCalls,
 ): Promise<TrialResult & { readonly lastRequest?: string }> {
   // A run may start again, so these variables belong to its last attempt.
   let machine: Machine | undefined;
@@ -84,6 +90,7 @@ async function tryOnce(
     ...usual,
     start(run) {
       machine = run.world.machine(plan.program);
+      watchOutsideCalls(run.world, outside);
       return usual.start(run);
     },
   };

@@ -1,0 +1,23 @@
+/** What programs have had to do without, in words. */
+import type { Absence, Outcome } from '../../sim/index.ts';
+
+const headings: Readonly<Record<Absence['kind'], string>> = {
+  addon: 'native addons that were not loaded',
+  command: 'commands that were not found',
+  host: 'outside hosts that have no mock',
+  mail: 'ports of localhost that have no mail server',
+  route: 'calls that no route of a mock matches, and that were accepted but not recorded',
+  'power-loss': 'power loss and disk faults are not simulated for SQLite',
+};
+
+const namesMax = 8;
+
+/** One line for each kind. */
+export function absenceLines(outcomes: readonly Pick<Outcome, 'absences'>[]): string[] {
+  const all = outcomes.flatMap(({ absences = [] }) => absences);
+  return Object.entries(headings).flatMap(([kind, heading]) => {
+    const names = [...new Set(all.flatMap((absence) => (absence.kind === kind ? absence.name : [])))].sort();
+    const more = names.length > namesMax ? ` and ${names.length - namesMax} more` : '';
+    return names.length === 0 ? [] : `${heading}: ${names.slice(0, namesMax).join(', ')}${more}`;
+  });
+}

@@ -1,0 +1,23 @@
+/** Temporary folders that are removed when this thread ends, in whatever way. */
+import { spawn } from 'node:child_process';
+import { mkdtempSync } from 'node:fs';
+import type { Socket } from 'node:net';
+
+/**
+ * A script that removes the folder when its standard input ends, which happens when this thread ends. The second
+ * attempt is for a server that was still writing.
+ */
+const janitorScript = 'cat > /dev/null; rm -rf "$0" || { sleep 1; rm -rf "$0"; }';
+
+/** @param prefix an absolute path, to which random characters are added */
+export function createTemporaryFolder(prefix: string): string {
+  const folder = mkdtempSync(prefix);
+  const janitor = spawn('/bin/sh', ['-c', janitorScript, folder], {
+    detached: true,
+    stdio: ['pipe', 'ignore', 'ignore'],
+  });
+  // On a system without this shell, the folder stays.
+  janitor.on('error', () => {}).unref();
+  (janitor.stdin as Socket).unref();
+  return folder;
+}

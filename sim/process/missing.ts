@@ -1,0 +1,43 @@
+/** Notes the commands and servers that a program has not found, each with the line of a scenario that would supply it. */
+import { refusalHere } from '../guards/unsupported.ts';
+import type { ProcessHost } from '../world/process-host.ts';
+import type { Endpoint } from '../world/sockets/api.ts';
+import type { EventLoop } from './loop/event-loop.ts';
+
+interface Asker {
+  readonly host: ProcessHost;
+  readonly loop: EventLoop;
+}
+
+/** The ports of SMTP, and those of the mail catchers that developers run. */
+export const mailPorts: readonly number[] = [25, 465, 587, 1025, 2525];
+
+export function noteMissingCommand({ host, loop }: Asker, name: string): void {
+  const instead = `give it an output in the entry of the machine: commands: { ${name}: "…" }`;
+  const refusal = refusalHere(`the command ${name}`, instead);
+  const { task } = loop.tasks.current;
+  host.run.absences.note({ kind: 'command', name, host: host.id, refusal, signs: [name], task });
+}
+
+/** A name without a domain was meant for a machine, so it is a mistake in the scenario or the program. */
+export function noteUnknownName({ host, loop }: Asker, given: string): void {
+  const name = given.toLowerCase().replace(/\.$/, '');
+  if (!/^([\w-]+\.)+[a-z][\w-]*$/.test(name)) return;
+  const refusal = {
+    capability: `the outside host ${name}`,
+    instead: `point the program at a machine, or add a mock for HTTP and mail to the machines: outside: { host: ${name} }`,
+  };
+  const { task } = loop.tasks.current;
+  host.run.absences.note({ kind: 'host', name, host: host.id, refusal, signs: [name], task });
+}
+
+export function noteRefusedConnection({ host, loop }: Asker, { address, port }: Endpoint): void {
+  if (address !== '127.0.0.1' || !mailPorts.includes(port)) return;
+  const refusal = {
+    capability: `a mail server at localhost:${port}`,
+    instead: `add a mock to the machines: mail: { smtp: ${port} }`,
+  };
+  const signs = [`${address}:${port}`, `::1:${port}`];
+  const { task } = loop.tasks.current;
+  host.run.absences.note({ kind: 'mail', name: String(port), host: host.id, refusal, signs, task });
+}

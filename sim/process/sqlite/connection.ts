@@ -1,0 +1,146 @@
+/** A program's connection to the real SQLite. The objects of better-sqlite3 and `node:sqlite` have the same methods where it matters here. */
+import { unsupported } from '../../guards/unsupported.ts';
+import type { SocketProcess } from '../net/system.ts';
+import type { Untyped } from '../node-library.ts';
+import type { OpenConnection, PrivateDatabase } from './database.ts';
+import { type NativeConnection, override } from './native.ts';
+import { type Execution, SqliteReporter } from './reporter.ts';
+import { refuseInSqlite, refuseRealFiles, type SqlStatement, splitSql } from './sql.ts';
+
+interface ConnectionOptions {
+  /** How long the program wants to wait for a lock. SQLite would wait in real time, so its own limit must be 0. */
+  readonly busyTimeoutMs: number;
+  /** Called before the library is used. */
+  enter?(): void;
+}
+
+export class SqliteConnection implements OpenConnection {
+  readonly system: SocketProcess;
+  readonly native: NativeConnection;
+  readonly #database: PrivateDatabase;
+  readonly #options: ConnectionOptions;
+  readonly #reporter: SqliteReporter;
+  /** The latest iterator of each statement. One that is under way keeps the connection from closing. */
+  readonly #iterators = new Map<object, Iterator<unknown>>();
+  #busyTimeoutMs: number;
+
+  constructor(
+    system: SocketProcess,
+    database: PrivateDatabase,
+    native: NativeConnection,
+    options: ConnectionOptions,
+  ) {
+    this.system = system;
+    this.native = native;
+    this.#database = database;
+    this.#options = options;
+    this.#busyTimeoutMs = options.busyTimeoutMs;
+    this.#reporter = new SqliteReporter(system, native);
+    database.adapt(native, system);
+    database.connections.add(this);
+    void system.host.ended.then(() => this.close());
+  }
+
+  close(): void {
+    if (!this.#database.connections.delete(this)) return;
+    for (const iterator of this.#iterators.values()) {
+      try {
+        iterator.return?.();
+      } catch {
+        // Its statement has been used again or closed, which has ended it.
+      }
+    }
+    this.native.close();
+  }
+
+  /** Steps between the program and the library's object for this connection. */
+  intercept(handle: Untyped): void {
+    override(handle, 'exec', (exec, sql) => {
+      if (typeof sql !== 'string') return exec(sql);
+      for (const statement of splitSql(sql)) {
+        refuseRealFiles(statement);
+        this.#execute({ statement, method: 'exec', parameters: [] }, () => exec(statement.text));
+      }
+    });
+    override(handle, 'prepare', (prepare, sql, ...rest) => {
+      this.#enter();
+      const [statement] = typeof sql === 'string' ? splitSql(sql) : [];
+      if (statement === undefined) return prepare(sql, ...rest);
+      refuseRealFiles(statement);
+      try {
+        return this.#intercepted(prepare(sql, ...rest), statement);
+      } catch (error) {
+        return this.#fail({ statement, method: 'prepare', parameters: [] }, error as Error);
+      }
+    });
+    for (const method of ['close', Symbol.dispose]) {
+      override(handle, method, (close) => {
+        close();
+        this.#database.connections.delete(this);
+      });
+    }
+    for (const method of ['backup', 'loadExtension', 'createTagStore', 'setAuthorizer'])
+      override(handle, method, () => refuseInSqlite(`${method}()`));
+  }
+
+  #intercepted(prepared: object, statement: SqlStatement): object {
+    let bound: unknown[] | undefined;
+    override(prepared, 'bind', (bind, ...parameters) => {
+      bound = parameters;
+      return bind(...parameters);
+    });
+    for (const method of ['run', 'get', 'all', 'iterate']) {
+      override(prepared, method, (call, ...parameters) =>
+        this.#execute({ statement, method, parameters: bound ?? parameters }, () => {
+          const result = call(...parameters);
+          if (method === 'iterate') this.#iterators.set(prepared, result);
+          return result;
+        }),
+      );
+    }
+    return prepared;
+  }
+
+  #enter(): void {
+    // The code of a program that was killed runs on for a moment.
+    if (!this.system.loop.isRunning) throw new Error('the process has ended');
+    for (const other of this.#database.connections) if (!other.system.loop.isRunning) other.close();
+    this.#options.enter?.();
+  }
+
+  #execute(execution: Execution, call: () => unknown): unknown {
+    const { outline } = execution.statement;
+    this.#enter();
+    let result: Untyped;
+    try {
+      result = call();
+    } catch (error) {
+      this.#fail(execution, error as Error);
+    }
+    if (/^pragma .*busy_timeout\W* [=(]/.test(outline)) {
+      this.#busyTimeoutMs = Number(this.native.rows('pragma busy_timeout')[0]!.timeout);
+      this.native.exec('pragma busy_timeout = 0');
+    }
+    if (outline.includes('database_list'))
+      for (const row of [result].flat()) if (row?.file) row.file = this.#database.path;
+    if (!outline.startsWith('select')) this.system.host.run.sqlite.version += 1;
+    this.#reporter.report(execution, result);
+    return result;
+  }
+
+  #fail(execution: Execution, error: Error): never {
+    const isLockedByOthers =
+      error?.message === 'database is locked' &&
+      [...this.#database.connections].some(
+        ({ system, native }) => system.loop !== this.system.loop && native.isInTransaction,
+      );
+    if (isLockedByOthers && this.#busyTimeoutMs > 0) {
+      unsupported(
+        'a wait for a lock that another process holds in SQLite',
+        'use the database from one process, or finish each transaction without awaiting anything',
+      );
+    }
+    this.#reporter.report(execution, undefined, error);
+    throw error;
+  }
+}

@@ -1,0 +1,115 @@
+/** Reports the statements of one connection to SQLite as a service would: as accesses, and in the trace. */
+import type { Access } from '../../world/accesses.ts';
+import type { SocketProcess } from '../net/system.ts';
+import type { Untyped } from '../node-library.ts';
+import { changesSchema, type TablesUsed, tablesUsedBy } from './footprint.ts';
+import type { NativeConnection } from './native.ts';
+import type { SqlStatement } from './sql.ts';
+
+export interface Execution {
+  readonly statement: SqlStatement;
+  /** The method that the program has called, and (below) its arguments. */
+  readonly method: string;
+  readonly parameters: readonly unknown[];
+}
+
+const rowsShown = 3;
+
+export class SqliteReporter {
+  readonly #system: SocketProcess;
+  readonly #native: NativeConnection;
+  readonly #tables = new Map<string, TablesUsed>();
+  #totalChanges = 0n;
+  /** The changes of the open transaction, and the names of its savepoints. */
+  readonly #uncommitted: (Access | string)[] = [];
+
+  constructor(system: SocketProcess, native: NativeConnection) {
+    this.#system = system;
+    this.#native = native;
+  }
+
+  report(execution: Execution, result: unknown, failure?: NodeJS.ErrnoException): void {
+    const { host, loop } = this.#system;
+    const { run } = host;
+    if (!loop.tasks.areFollowed) return;
+    const { statement, parameters } = execution;
+    const { task, callers } = loop.tasks.here();
+    const { reads, writes } = this.#tablesOf(execution);
+    const changes = writes.length === 0 ? 0n : this.#newChanges();
+    const error = failure && { code: String(failure.code), message: failure.message };
+    const committed = this.#settle(statement, error !== undefined);
+    const isCommit = committed.length > 0 || undefined;
+    const access: Access = { task, host: host.id, reads, writes, atUs: run.nowUs, isCommit, error };
+    if (error === undefined && (changes > 0 || changesSchema(statement)))
+      (this.#native.isInTransaction ? this.#uncommitted : committed).push(access);
+    for (const change of committed) change.committedUs = run.nowUs;
+    if (run.isTraced) {
+      const count = writes.length > 0 && !changesSchema(statement) ? ` ${changes}` : '';
+      const tag = statement.outline.split(' ', 1)[0]!.toUpperCase() + count;
+      run.traceStatement(host.id, {
+        client: host.id,
+        stage: 'done',
+        text: statement.text.replace(/\s+/g, ' '),
+        ...(parameters.flat().length > 0 && { parameters: parameters.flat().map(valueText) }),
+        result: error ? `ERROR: ${error.message}` : (rowsText(execution, result) ?? tag),
+        ...(error && { isError: true }),
+        ...{ reads, writes, task, callers: callers?.() },
+      });
+    }
+    run.accesses.add(access, {});
+  }
+
+  #tablesOf({ statement, parameters }: Execution): TablesUsed {
+    if (changesSchema(statement)) this.#tables.clear();
+    if (!this.#tables.has(statement.text)) {
+      const { reads, writes } = tablesUsedBy(this.#native, statement, parameters);
+      const named = (table: string) => `${this.#system.host.diskName}/${table}`;
+      this.#tables.set(statement.text, { reads: reads.map(named), writes: writes.map(named) });
+    }
+    return this.#tables.get(statement.text)!;
+  }
+
+  #newChanges(): bigint {
+    const before = this.#totalChanges;
+    try {
+      this.#totalChanges = this.#native.rows('select total_changes() as count')[0]!.count;
+    } catch {
+      // The connection is busy or closed, so the statement has failed, too.
+    }
+    return this.#totalChanges - before;
+  }
+
+  /** Follows the transaction, and returns the earlier changes that this statement has committed. */
+  #settle({ outline }: SqlStatement, hasFailed: boolean): Access[] {
+    const uncommitted = this.#uncommitted;
+    const isRollback = outline.startsWith('rollback');
+    if (!this.#native.isInTransaction) {
+      const changes = uncommitted.splice(0).filter((entry) => typeof entry !== 'string');
+      return hasFailed || isRollback ? [] : changes;
+    }
+    const name = outline.slice(outline.lastIndexOf(' ')).replace(/\W/g, '');
+    const at = hasFailed ? -1 : uncommitted.lastIndexOf(name);
+    if (outline.startsWith('savepoint')) uncommitted.push(name);
+    else if (at >= 0 && isRollback) uncommitted.length = at + 1;
+    else if (at >= 0 && outline.startsWith('release')) uncommitted.splice(at, 1);
+    return [];
+  }
+}
+
+function rowsText({ method }: Execution, result: Untyped): string | undefined {
+  if (method !== 'get' && method !== 'all') return undefined;
+  const rows: unknown[] = method === 'all' ? result : result === undefined ? [] : [result];
+  const more = rows.length > rowsShown ? ` and ${rows.length - rowsShown} more` : '';
+  return rows.length === 0 ? 'no rows' : rows.slice(0, rowsShown).map(valueText).join(', ') + more;
+}
+
+const scalarText = (value: unknown): string =>
+  ArrayBuffer.isView(value) ? `${value.byteLength} bytes` : Object(value) === value ? '…' : String(value);
+
+function valueText(value: unknown): string {
+  if (typeof value !== 'object' || value === null || ArrayBuffer.isView(value)) return scalarText(value);
+  const label = (column: string) => (Array.isArray(value) ? '' : `${column}: `);
+  return `(${Object.entries(value)
+    .map(([column, field]) => label(column) + scalarText(field))
+    .join(', ')})`;
+}

@@ -1,0 +1,39 @@
+/** Splits SQL into statements, and refuses those that would reach the real disk. */
+import { unsupported } from '../../guards/unsupported.ts';
+
+export interface SqlStatement {
+  readonly text: string;
+  /** Its tokens in lower case, with one space between them and without comments. */
+  readonly outline: string;
+}
+
+const tokens = /--[^\n]*|\/\*.*?(?:\*\/|$)|'[^']*'|"[^"]*"|`[^`]*`|\[[^\]]*\]|[\w$]+|\S/gs;
+
+export function splitSql(sql: string): SqlStatement[] {
+  const statements: SqlStatement[] = [];
+  let [start, outline] = [0, ''];
+  const endAt = (end: number) => {
+    if (outline !== '') statements.push({ text: sql.slice(start, end).trim(), outline: outline.trim() });
+    [start, outline] = [end + 1, ''];
+  };
+  const isInTrigger = () => /^create (temp\w* )?trigger /.test(outline) && !outline.endsWith('; end ');
+  for (const { 0: token, index } of sql.matchAll(tokens)) {
+    if (token === ';' && !isInTrigger()) endAt(index);
+    else if (!/^(--|\/\*)/.test(token)) outline += `${token.toLowerCase()} `;
+  }
+  endAt(sql.length);
+  return statements;
+}
+
+export const refuseInSqlite = (what: string): never =>
+  unsupported(
+    `${what} in SQLite`,
+    'it would bypass the simulation, so do without it, for example behind an environment variable',
+  );
+
+export function refuseRealFiles({ outline }: SqlStatement): void {
+  if (/^attach (?!(database )?'' as )/.test(outline)) refuseInSqlite('ATTACH');
+  if (/^vacuum .*\binto /s.test(outline)) refuseInSqlite('VACUUM INTO');
+  if (/^(explain .*)?pragma .*_store_directory/s.test(outline))
+    refuseInSqlite('a folder for temporary files');
+}

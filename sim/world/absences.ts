@@ -1,0 +1,127 @@
+/**
+ * What programs have asked for and the simulation lacks. That alone does no harm: many programs probe for things that they can do
+ * without. But if a program fails because of an absence, the failure is not its own.
+ */
+import type { Task } from './accesses.ts';
+
+/** Something that a program has had to do without. */
+export interface Absence {
+  /**
+   * - `addon`: the package `name` has a native addon, which was not loaded
+   * - `command`: the machine lacks the command `name`
+   * - `host`: nothing answers for the outside host `name`
+   * - `mail`: no mail server listens on the port `name` of localhost
+   * - `route`: a mock has made up its answer to `name`, such as `POST api.stripe.com/v1/charges`
+   * - `power-loss`: the SQLite database at the path `name` never loses what was committed
+   */
+  readonly kind: 'addon' | 'command' | 'host' | 'mail' | 'route' | 'power-loss';
+  readonly name: string;
+}
+
+export interface Encounter extends Absence {
+  readonly host: string;
+  /** What the run reports if the program fails because of it. */
+  readonly refusal?: { readonly capability: string; readonly instead: string; readonly where?: string };
+  /** An error that contains one of these texts is about it. */
+  readonly signs?: readonly string[];
+  /** Who has run into it. Absent if that cannot make a request fail. */
+  readonly task?: Task;
+}
+
+interface OpenRequest {
+  readonly host: string;
+  readonly task: Task;
+  readonly encounters: Set<Encounter>;
+}
+
+export class Absences {
+  /** Called when a program has failed because of an absence. */
+  onFailure: ((encounter: Encounter) => void) | undefined;
+  /** Whether tasks say which request has run into an absence. If not, all open requests of the machine may have. */
+  trustsTasks = false;
+  /** The names of the absences that requests have run into. */
+  readonly inRequests = new Set<string>();
+  readonly #encounters = new Map<string, Encounter>();
+  readonly #open = new Set<OpenRequest>();
+  /** The pairs of a route and an absence in spite of which it has succeeded. */
+  readonly #tolerated = new Set<string>();
+
+  /** Each absence once. */
+  list(): Absence[] {
+    const all = [...this.#encounters.values()];
+    return [...new Map(all.map(({ kind, name }) => [`${kind} ${name}`, { kind, name }])).values()];
+  }
+
+  note(encounter: Encounter): void {
+    const { host, kind, name, task } = encounter;
+    this.#encounters.set(`${host} ${kind} ${name}`, encounter);
+    if (task === undefined) return;
+    for (const request of this.#open) {
+      if (request.host !== host || (this.trustsTasks && request.task !== task)) continue;
+      request.encounters.add(encounter);
+      this.inRequests.add(name);
+    }
+  }
+
+  /** Returns a function that takes the status of the response, or nothing if the caller has left. */
+  watchRequest(host: string, task: Task): (status?: number) => void {
+    const request: OpenRequest = { host, task, encounters: new Set() };
+    this.#open.add(request);
+    return (status) => {
+      if (!this.#open.delete(request)) return;
+      for (const encounter of request.encounters) {
+        const pair = `${task.name.replace(/\?.*|[^/]*\d[^/?]*/g, '')} ${encounter.name}`;
+        if (status !== undefined && status < 500) this.#tolerated.add(pair);
+        else if (!this.#tolerated.has(pair)) this.onFailure?.(encounter);
+      }
+    };
+  }
+
+  /** A program has ended with an error that it did not catch. */
+  crashed(host: string, error: unknown): void {
+    const encounters = this.#on(host);
+    if (encounters.length === 0) return;
+    const text = messagesOf(error).join('\n');
+    const cause = encounters.findLast(
+      (encounter) => isMentioned(encounter, text) || lacksOutput(encounter, error),
+    );
+    if (cause !== undefined) this.onFailure?.(cause);
+  }
+
+  /** A program has decided to exit with an error. Only its last words count, because it may have got over what it said before. */
+  gaveUp(host: string, streams: readonly (readonly string[])[]): void {
+    const text = streams.flatMap(lastMessageOf).join('\n');
+    const cause = this.#on(host).findLast((encounter) => isMentioned(encounter, text));
+    if (cause !== undefined) this.onFailure?.(cause);
+  }
+
+  #on(host: string): Encounter[] {
+    return [...this.#encounters.values()].filter((encounter) => encounter.host === host);
+  }
+}
+
+/** Stack traces and the fields of errors are indented. */
+const lastMessageOf = (lines: readonly string[]): string[] =>
+  lines.slice(lines.findLastIndex((line) => /^[^\s}]/.test(line)));
+
+const spaced = (text: string): string => ` ${text.toLowerCase().replace(/\W+/g, ' ').trim()} `;
+
+const isMentioned = ({ signs = [] }: Encounter, text: string): boolean =>
+  signs.some((sign) => spaced(text).includes(spaced(sign)));
+
+const causesMax = 4;
+
+function messagesOf(error: unknown, depth = 0): string[] {
+  if (typeof error === 'string') return [error];
+  if (typeof error !== 'object' || error === null || depth > causesMax) return [];
+  const { message, cause, errors } = error as Partial<AggregateError>;
+  return [message, cause, errors].flat().flatMap((part) => messagesOf(part, depth + 1));
+}
+
+/** Whether the lines right after a missing command have stumbled over its output, as `spawnSync(…).stdout.trim()` does. */
+function lacksOutput({ kind, refusal }: Encounter, error: unknown): boolean {
+  const [, file, line] = /([^/]+):(\d+):\d+$/.exec(refusal?.where ?? '') ?? [];
+  const [message = '', frame = ''] = String((error as Partial<Error> | null)?.stack).split('\n');
+  const isNear = [0, 1, 2].some((distance) => frame.includes(`${file}:${Number(line) + distance}:`));
+  return kind === 'command' && message.includes('Cannot read properties of') && isNear;
+}

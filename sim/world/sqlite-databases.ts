@@ -1,0 +1,44 @@
+/** The SQLite databases that programs have opened. `sim/process/sqlite` implements them. */
+
+export interface SqliteDatabase {
+  /** The machines that have opened it. */
+  readonly hosts: ReadonlySet<string>;
+  /**
+   * Runs a query on what is committed. Undefined if the database no longer exists.
+   * @throws Error SQLite refuses it
+   */
+  queryNow(text: string, parameters: readonly unknown[]): object[] | undefined;
+  /** The run is over. */
+  release(): void;
+}
+
+export class SqliteDatabases {
+  readonly all: SqliteDatabase[] = [];
+  /** Grows whenever something may have been committed. */
+  version = 0;
+
+  /**
+   * The rows from all databases that have the tables of a query.
+   * @param name a machine or its entry; undefined for all machines
+   * @throws Error with the code `UNAVAILABLE` if a later attempt may succeed
+   */
+  queryNow(name: string | undefined, text: string, parameters: readonly unknown[] = []): object[] {
+    const isMeant = (host: string) => [undefined, host, host.replace(/\d+$/, '')].includes(name);
+    let reason = `${name === undefined ? 'there is no Postgres service, and no program has opened an' : `${name} has opened no`} SQLite database`;
+    let rows: object[] | undefined;
+    for (const database of this.all.filter(({ hosts }) => [...hosts].some(isMeant))) {
+      try {
+        const found = database.queryNow(text, parameters);
+        if (found !== undefined) rows = [...(rows ?? []), ...found];
+      } catch (error) {
+        reason = (error as Error).message;
+        if (reason.includes('is locked')) throw unavailable(reason);
+        if (!/^no such (table|column)/.test(reason)) throw error;
+      }
+    }
+    if (rows === undefined) throw unavailable(reason);
+    return rows;
+  }
+}
+
+const unavailable = (reason: string): Error => Object.assign(new Error(reason), { code: 'UNAVAILABLE' });
