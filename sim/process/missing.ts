@@ -16,7 +16,14 @@ export function noteMissingCommand({ host, loop }: Asker, name: string): void {
   const instead = `give it an output in the entry of the machine: commands: { ${name}: "…" }`;
   const refusal = refusalHere(`the command ${name}`, instead);
   const { task } = loop.tasks.current;
-  host.run.absences.note({ kind: 'command', name, host: host.id, refusal, signs: [name], task });
+  // The name alone says too little, because commands are called `which`, `file` and `id`.
+  const signs = [
+    ...['ENOENT', 'not', 'is not', 'was not', 'is required', 'is missing', 'must be installed'].map(
+      (end) => `${name} ${end}`,
+    ),
+    ...['command failed', 'code 127', 'find', 'install', 'missing', 'run'].map((start) => `${start} ${name}`),
+  ];
+  host.run.absences.note({ kind: 'command', name, host: host.id, refusal, signs, task });
 }
 
 /** A name without a domain was meant for a machine, so it is a mistake in the scenario or the program. */

@@ -131,7 +131,10 @@ export class Project {
     const steps = above.exec(path)?.[1];
     if (steps !== undefined) return [join(this.#root, '../'.repeat(Number(steps)), path.replace(above, '.'))];
     const folders = /^\/node_modules(\/|$)/.test(path) ? foldersFrom(this.#root) : [this.#root];
-    return folders.map((folder) => join(folder, path));
+    // The nearest version of a package hides all files of the others.
+    const name = /^\/node_modules\/(@[^/]+\/)?[^@./][^/]*/.exec(path)?.[0];
+    const nearest = name && unguarded(() => folders.find((folder) => existsSync(join(folder, name))));
+    return (nearest ? [nearest] : folders).map((folder) => join(folder, path));
   }
 
   #read(path: string): ProjectContent | undefined {

@@ -16,6 +16,8 @@ export class SqliteDatabases {
   readonly all: SqliteDatabase[] = [];
   /** Grows whenever something may have been committed. */
   version = 0;
+  /** How many connections have been opened. */
+  connections = 0;
 
   /**
    * The rows from all databases that have the tables of a query.

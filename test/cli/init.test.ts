@@ -213,7 +213,7 @@ describe('skerry init', slow, () => {
       const { out, error } = await skerry('init');
       expect(out, error).toMatch(/openapi.yaml is not used. openapi.yaml:1: invalid/);
       expect(out).toContain('✓ store: Postgres, prepared by ../node_modules/knex/bin/cli.js');
-      expect(out).toContain('- POST /thumbnails is left out: it needs child_process.spawn');
+      expect(out).toContain('- POST /thumbnails is left out: it needs the command convert');
       expect(out).toContain('✓ POST /notes → 201');
       expect(out).toContain('Next: skerry run api/skerry.yaml --bail');
       expect(readFileSync(path('api/skerry.yaml'), 'utf8')).toContain('env: *env');

@@ -116,6 +116,6 @@ test('assertions of a program are checked', async () => {
 
 test('what is not simulated is reported with its line', async () => {
   const [outcome] = await outcomesOf('spawns.cjs', 'workload: { type: echo, clients: 1, rate: 5 }', 1);
-  expect(outcome?.unsupported?.capability).toBe('child_process.execSync');
+  expect(outcome?.unsupported?.capability).toBe('the command ls');
   expect(outcome?.unsupported?.where).toContain('spawns.cjs:4');
 });

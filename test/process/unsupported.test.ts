@@ -1,6 +1,4 @@
 /** What skerry cannot simulate is a result of its own, and programs that fail to start explain themselves. */
-import { existsSync } from 'node:fs';
-import { isBuiltin } from 'node:module';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { check, type ScenarioValue } from '../../sim/main.ts';
@@ -13,12 +11,12 @@ test('a refusal names the capability, the package and the way round, even if it 
   const { outcome, text } = await outcomeOf({
     'main.js': 'const run = require("@tools/runner"); setTimeout(() => { try { run(); } catch {} }, 10);',
     'node_modules/@tools/runner/index.js':
-      'const { spawn } = require("child_process");\nmodule.exports = () => spawn("ls");',
+      'const { open } = require("inspector");\nmodule.exports = () => open();',
   });
   expect(outcome).toMatchObject({
     verdict: 'inconclusive',
     violations: [],
-    unsupported: { capability: 'child_process.spawn', package: '@tools/runner', host: 'app' },
+    unsupported: { capability: 'inspector.open', package: '@tools/runner', host: 'app' },
   });
   expect(outcome.nondeterminismSource).toBeUndefined();
   for (const part of ['index.js:2', '@tools/runner', outcome.unsupported!.instead])
@@ -34,24 +32,12 @@ test('looking at what is refused, or extending it, is no use of it', async () =>
   expect(await printedBy(join(projectOf({ 'main.mjs': main }), 'main.mjs'))).toEqual(['function function']);
 });
 
-test('the only command is the one with which clients ask for the name of the system', async () => {
+test('clients can ask for the name of the system', async () => {
   const run = (command: string) => ({
     'main.js': `require('node:child_process').exec('${command}', (_, name) => console.log(name.trim()));`,
   });
   expect(await printedBy(join(projectOf(run('uname -a')), 'main.js'))).toEqual(['Linux 6.1.0 x86_64']);
-  expect((await outcomeOf(run('ls'))).outcome.unsupported?.capability).toBe('child_process.exec');
 });
-
-// Node 20 has no such module, so that there is nothing to test.
-if (isBuiltin('node:sqlite'))
-  test('node:sqlite does not reach the real disk', async () => {
-    const database = join(projectOf({}), 'notes.db');
-    const { outcome } = await outcomeOf({
-      'main.js': `new (require('node:sqlite').DatabaseSync)(${JSON.stringify(database)});`,
-    });
-    expect(outcome.unsupported?.capability).toBe('sqlite.DatabaseSync');
-    expect(existsSync(database)).toBe(false);
-  });
 
 describe('a native addon', () => {
   const native = {
@@ -72,10 +58,10 @@ describe('a native addon', () => {
   });
 
   test.each([
-    ['while it is loaded', `module.exports = ${load};`],
-    ['when it is first used', `module.exports = () => ${load};`],
-    ['through the package bindings', 'module.exports = () => require("bindings")("native.node");'],
-  ])('is unsupported if a package needs it %s', async (_, index) => {
+    ['while it is loaded', `const addon = ${load}; module.exports = () => addon.run();`],
+    ['when it is first used', `module.exports = () => ${load}.run();`],
+    ['through the package bindings', 'module.exports = () => require("bindings")("native.node").run();'],
+  ])('is unsupported when it is called, if a package asks for it %s', async (_, index) => {
     const { outcome } = await outcomeOf({
       ...native,
       'main.js': '(async () => require("native")())().catch(() => process.exit(1));',

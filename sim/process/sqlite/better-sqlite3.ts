@@ -18,10 +18,11 @@ function load(file: string): Untyped {
   const real = file.replace(/(?<=prebuilds.)linux-x64/, `${platform}-${arch}`);
   try {
     return unguarded(() => createRequire(real)(real));
-  } catch {
+  } catch (error) {
+    const [reason] = (error as Error).message.replace(/\s+/g, ' ').split('. ');
     return unsupported(
       'better-sqlite3 without a binary for this version of Node',
-      'run npm rebuild better-sqlite3',
+      `run npm rebuild better-sqlite3 (${reason})`,
     );
   }
 }

@@ -19,6 +19,7 @@ export class SqliteReporter {
   readonly #system: SocketProcess;
   readonly #native: NativeConnection;
   readonly #tables = new Map<string, TablesUsed>();
+  readonly #number: number;
   #totalChanges = 0n;
   /** The changes of the open transaction, and the names of its savepoints. */
   readonly #uncommitted: (Access | string)[] = [];
@@ -26,6 +27,7 @@ export class SqliteReporter {
   constructor(system: SocketProcess, native: NativeConnection) {
     this.#system = system;
     this.#native = native;
+    this.#number = ++system.host.run.sqlite.connections;
   }
 
   report(execution: Execution, result: unknown, failure?: NodeJS.ErrnoException): void {
@@ -48,6 +50,7 @@ export class SqliteReporter {
       const tag = statement.outline.split(' ', 1)[0]!.toUpperCase() + count;
       run.traceStatement(host.id, {
         client: host.id,
+        connection: this.#number,
         stage: 'done',
         text: statement.text.replace(/\s+/g, ' '),
         ...(parameters.flat().length > 0 && { parameters: parameters.flat().map(valueText) }),

@@ -32,7 +32,7 @@ export function watchOutsideCalls(world: World, calls: OutsideCalls): void {
 }
 
 /** Each call that is answered may lead to another one. */
-const roundsMax = 4;
+const roundsMax = 6;
 
 /**
  * Repeats a trial until it shows no further calls. A mock that is never reached is dropped again: its host speaks another protocol.
@@ -48,12 +48,13 @@ export async function tryWithMocks<Trial extends { readonly outside?: OutsideCal
     const trial = await attempt(mocks);
     const { outside } = trial;
     if (outside === undefined || round === roundsMax) return { ...trial, mocks };
-    const next = mocks.filter(({ name }) => outside.active.includes(name)).map((mock) => withRoutes(mock, outside));
+    let next = mocks.map((mock) => withRoutes(mock, outside));
     for (const absence of outside.absences) {
       if (!['host', 'mail'].includes(absence.kind) || tried.has(absence.name)) continue;
       tried.add(absence.name);
       next.push({ name: nameFor(absence, [...taken, ...next.map(({ name }) => name)]), absence, routes: [] });
     }
+    if (next.length === mocks.length) next = next.filter(({ name }) => outside.active.includes(name));
     if (JSON.stringify(next) === JSON.stringify(mocks)) return { ...trial, mocks };
     mocks = next;
   }

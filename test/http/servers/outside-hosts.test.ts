@@ -1,0 +1,102 @@
+/** Mocks that answer under the name of an outside host, and those that accept mail. */
+import { readFileSync, symlinkSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { parse } from 'yaml';
+import { assertBody } from '../../../sim/main.ts';
+import { workplace } from '../../cli/skerry.ts';
+import { hasPackages, inPackages, withoutPackages } from '../../packages/installed.ts';
+import { projectOf } from '../../process/projects.ts';
+import { problemOf, sweepOf } from './scenarios.ts';
+
+const { folder, write, start } = workplace();
+
+function programOf(code: string): string {
+  const project = projectOf({ 'main.mjs': code });
+  if (hasPackages) symlinkSync(inPackages('node_modules'), join(project, 'node_modules'));
+  return join(project, 'main.mjs');
+}
+
+test('a mock answers under its real name, also over TLS, and records only what its routes match', () => {
+  const app = programOf(`const init = { method: 'POST', headers: { connection: 'close' } };
+    for (const url of ['https://api.pay.com/charges', 'http://api.pay.com/charges', 'https://api.pay.com/metrics'])
+      console.log(await (await fetch(url, init)).text());`);
+  const pay = { host: 'api.pay.com', routes: { 'POST /charges': {} }, faults: {} };
+  return assertBody('outside', { machines: { app, pay }, seeds: 1 }, async (world) => {
+    await world.sleep('1s');
+    expect(world.machine('app').stdout).toEqual(['{"id":1}', '{"id":2}', '{"id":0}']);
+    expect(world.exposed('pay')!.effects).toHaveLength(2);
+  });
+});
+
+test.each([
+  [{ pay: { host: 'https://api.pay.com' } }, 'machines.pay.host'],
+  [{ pay: { host: 'pay.com' }, again: { host: 'pay.com' } }, 'machines.again.host'],
+])('%j is a mistake', async (machines, path) => {
+  expect(await problemOf({ machines })).toMatchObject({ path });
+});
+
+test('init writes mocks for the hosts that a service calls', { timeout: 120_000 }, async () => {
+  write(
+    'main.cjs',
+    `const app = { post: (_, handler) => require('http').createServer(handler).listen(80) };
+    fetch('https://in.metrics.io/batch', { method: 'POST' }).catch(() => {});
+    require('net').connect(9092, 'kafka.example.com').on('error', () => {});
+    require('net').connect(1025).on('error', () => {});
+    app.post('/orders', (_, res) => fetch('https://api.pay.com/v1/users/u17/charges', { method: 'POST' }).then(() => res.end()));`,
+  );
+  const { out, code } = await start(['init', 'main.cjs']).ended;
+  expect(code, out).toBe(0);
+  expect(parse(readFileSync(join(folder, 'skerry.yaml'), 'utf8')).machines).toEqual({
+    app: expect.anything(),
+    metrics: { host: 'in.metrics.io', faults: {} },
+    mail: { smtp: 1025, faults: {} },
+    pay: { host: 'api.pay.com', faults: {}, routes: { 'POST /v1/users/{id3}/charges': {} } },
+  });
+});
+
+describe.skipIf(!hasPackages)(`mail (${withoutPackages})`, () => {
+  const mail = { host: 'smtp.post.com', smtp: 1025, faults: {} };
+
+  test('arrives over TLS, after STARTTLS and at localhost, and is decoded', () => {
+    const text = `.Grüße https://shop/confirm?token=${'a'.repeat(90)}`;
+    const message = {
+      from: 'shop@a.com',
+      to: ['ann@b.com'],
+      subject: 'Grüße',
+      text,
+      html: '<b>日本語日本語</b>',
+    };
+    const app = programOf(`import mailer from 'nodemailer';
+      for (const url of ['smtps://a:b@smtp.post.com', 'smtp://a:b@smtp.post.com?requireTLS=true&authMethod=LOGIN', 'smtp://localhost:1025'])
+        await mailer.createTransport(url).sendMail(${JSON.stringify(message)});`);
+    return assertBody('mail', { machines: { app, mail }, seeds: 1 }, async (world) => {
+      await world.sleep('2s');
+      expect(world.exposed('mail')!.effects).toEqual(
+        Array(3).fill({ method: 'SMTP', path: 'ann@b.com', body: message }),
+      );
+    });
+  });
+
+  test('a client confirms its address with a token from a message, and a second welcome is a failure', async () => {
+    const api = programOf(`import mailer from 'nodemailer';
+      import { createServer } from 'node:http';
+      const transport = mailer.createTransport('smtp://localhost:1025?ignoreTLS=true');
+      const users = new Map();
+      createServer(async ({ url }, response) => {
+        const [, action, value] = decodeURIComponent(url).split('/');
+        const user = users.get(value), token = crypto.randomUUID();
+        if (action === 'users') users.set(token, { to: value }), transport.sendMail({ to: value, text: 'token=' + token });
+        else if (!user.isWelcome) await transport.sendMail({ to: user.to, text: 'Welcome' }), user.isWelcome = true;
+        response.end();
+      }).listen(80);`);
+    const login = [
+      'POST http://api/users/{client}@b.com',
+      { request: 'GET http://mail/messages/{client}@b.com', capture: { token: 'regex token=([\\w-]+)' } },
+    ];
+    const workload = { model: 'self', login, requests: { confirm: 'POST http://api/confirm/{token}' } };
+    const { verdict, text } = await sweepOf({ machines: { api, mail }, workload }, 5);
+    expect(verdict, text).toBe('failed');
+    expect(text).toContain('the record of calls to mail');
+  });
+});

@@ -1,0 +1,106 @@
+/** The real SQLite, on private files. */
+import { execFileSync } from 'node:child_process';
+import { readdirSync, readFileSync, symlinkSync } from 'node:fs';
+import { isBuiltin } from 'node:module';
+import { join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { splitSql } from '../../sim/process/sqlite/sql.ts';
+import { sweepOf } from '../http/servers/scenarios.ts';
+import { hasPackages, inPackages, withoutPackages } from '../packages/installed.ts';
+import { printedBy, printedByNode, projectOf, simulated } from './projects.ts';
+
+test('a semicolon in a text, a comment or a trigger ends no statement', () => {
+  const trigger = 'create trigger t after insert on a begin select case when 1 then 2 end; end';
+  const statements = [`select ';''' /* ; */`, trigger, 'end'];
+  expect(splitSql(`;${statements.join(';')}; -- ;`).map(({ text }) => text)).toEqual(statements);
+});
+
+// Node 20 has no such module, and cannot load the version of better-sqlite3 that comes with its binaries.
+if (isBuiltin('node:sqlite')) {
+  describe('node:sqlite', () => suite(`require('node:sqlite').DatabaseSync`));
+  describe.skipIf(!hasPackages)(`better-sqlite3 (${withoutPackages})`, () =>
+    suite(`require('better-sqlite3')`),
+  );
+}
+
+function suite(library: string): void {
+  function programOf(code: string): string {
+    const folder = projectOf({
+      'main.js': `const Database = ${library}, fs = require('fs');
+        let db = new Database(__dirname + '/app.db');
+        const show = (sql) => console.log(Object.values(db.prepare(sql).get()).join());
+        ${code}`,
+    });
+    if (hasPackages) symlinkSync(inPackages('node_modules'), join(folder, 'node_modules'));
+    return join(folder, 'main.js');
+  }
+
+  test('behaves as on real Node', async () => {
+    const program = programOf(`
+      db.exec("create table a (at unique); create index i on a (date(at)); insert into a values ('2020-02-03')");
+      show("select typeof(unixepoch()), julianday(at), strftime('%j', at, '+1 day'), date(null) from a");
+      try { db.prepare('insert into a values (?)').run('2020-02-03'); } catch (error) { console.log(error instanceof (Database.SqliteError ?? Error), error.code); }
+      for (const { at } of db.prepare('select * from a').iterate()) console.log(at);
+      try { new Database(__dirname); } catch ({ message }) { console.log(message); }
+      db.close();
+      fs.renameSync(__dirname + '/app.db', __dirname + '/old.db');
+      for (const name of ['/app.db', '/old.db']) db = new Database(__dirname + name), show('select count(*) from sqlite_master');
+      db.prepare('select * from a').iterate().next();`);
+    expect(await printedBy(program)).toEqual(await printedByNode(program));
+  });
+
+  test('starts from the file of the project, leaves it alone, and has the time and randomness of the run', async () => {
+    const program = programOf(`
+      db.exec('create table if not exists a (at default current_timestamp); insert into a default values');
+      show("select rowid, at, date('now', 'localtime'), hex(random()), hex(randomblob(4)) from a order by 1 desc");`);
+    execFileSync(process.execPath, ['--no-warnings', program]);
+    const files = () => [readdirSync(join(program, '..')), readFileSync(join(program, '../app.db'), 'hex')];
+    const before = files();
+    const { printed, outcome } = await simulated(program, 1, 2);
+    expect(printed[0]![0]).toMatch(/^2,2026-01-01 00:00:00,2026-01-01,/);
+    expect(printed[1]).not.toEqual(printed[0]);
+    expect(await printedBy(program)).toEqual(printed[0]);
+    expect(outcome.absences).toEqual([{ kind: 'power-loss', name: '/app.db' }]);
+    expect(files()).toEqual(before);
+  });
+
+  test.each([
+    `db.exec("select 1; /**/ATTACH'/a/b' as b")`,
+    `db.prepare('vacuum into ?')`,
+    `db.loadExtension('a')`,
+  ])('refuses %s', async (code) => {
+    expect((await simulated(programOf(code))).outcome.unsupported?.capability).toContain('in SQLite');
+  });
+
+  test('a wait for the lock of another process is unsupported, and no error of the program', async () => {
+    const run = programOf(
+      `db.exec('pragma busy_timeout = 60000; begin immediate'); setTimeout(() => {}, 500);`,
+    );
+    const { outcomes } = await sweepOf(
+      { machines: { api: { run, count: 2, disk: 'shared' } }, duration: '1s' },
+      1,
+    );
+    expect(outcomes[0]?.unsupported?.capability).toContain('lock');
+  });
+
+  test('a kill keeps what is committed and nothing else, which is also what invariants see', async () => {
+    const api = programOf(`db.exec(\`pragma journal_mode = wal; create table if not exists boots (n);
+      insert into boots values (1); begin; insert into boots values (100)\`); setInterval(() => {}, 500);`);
+    const invariants = { few: 'select sum(n) as total from boots having total > 2' };
+    const faults = ['1s', '2s'].map((at) => ({ at, kill: ['api'], for: '100ms' }));
+    const { outcomes, text } = await sweepOf({ machines: { api }, duration: '3s', faults, invariants }, 1);
+    expect(outcomes[0]?.violations[0]?.message, text).toContain('{"total":3}');
+  });
+
+  test('a race is found, and explained with its statements', async () => {
+    const api = programOf(`db.exec('create table likes (n); insert into likes values (0)');
+      require('http').createServer(async ({ method }, response) => {
+        const { n } = db.prepare('select n from likes').get();
+        await new Promise((resolve) => setTimeout(resolve, 5));
+        if (method === 'POST') db.prepare('update likes set n = ?').run(n + 1);
+        response.end(String(n));
+      }).listen(80);`);
+    const workload = { model: 'self', requests: { like: 'POST http://api/', read: 'GET http://api/' } };
+    expect((await sweepOf({ machines: { api }, workload }, 2)).text).toContain('update likes set n = ?');
+  });
+}
