@@ -35,7 +35,7 @@ export class SqliteConnection implements OpenConnection {
     this.#database = database;
     this.#options = options;
     this.#busyTimeoutMs = options.busyTimeoutMs;
-    this.#reporter = new SqliteReporter(system, native);
+    this.#reporter = new SqliteReporter(system, database, native);
     database.adapt(native, system);
     database.connections.add(this);
     void system.host.ended.then(() => this.close());

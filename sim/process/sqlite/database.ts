@@ -43,6 +43,7 @@ export class PrivateDatabase implements SqliteDatabase {
   #lastUser: SocketProcess;
   #original: NativeConnection | undefined;
   #adapted = 0;
+  #schemaVersion: bigint | undefined;
 
   constructor(system: SocketProcess, open: OpenNative, path?: string) {
     this.note = `skerry keeps SQLite database ${system.host.run.sqlite.all.push(this)} elsewhere.\n`;
@@ -73,6 +74,13 @@ export class PrivateDatabase implements SqliteDatabase {
     } catch {
       // This only saves real time. If the file is locked or damaged, the program learns that from its first statement.
     }
+  }
+
+  /** Whether the schema has changed since the last call. `CREATE TABLE IF NOT EXISTS` after a restart changes nothing. */
+  hasNewSchema(native: NativeConnection): boolean {
+    const before = this.#schemaVersion;
+    this.#schemaVersion = native.rows('pragma schema_version')[0]!.schema_version;
+    return this.#schemaVersion !== before;
   }
 
   queryNow(text: string, parameters: readonly unknown[]): object[] | undefined {

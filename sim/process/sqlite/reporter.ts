@@ -1,7 +1,9 @@
 /** Reports the statements of one connection to SQLite as a service would: as accesses, and in the trace. */
+
 import type { Access } from '../../world/accesses.ts';
 import type { SocketProcess } from '../net/system.ts';
 import type { Untyped } from '../node-library.ts';
+import type { PrivateDatabase } from './database.ts';
 import { changesSchema, type TablesUsed, tablesUsedBy } from './footprint.ts';
 import type { NativeConnection } from './native.ts';
 import type { SqlStatement } from './sql.ts';
@@ -17,6 +19,7 @@ const rowsShown = 3;
 
 export class SqliteReporter {
   readonly #system: SocketProcess;
+  readonly #database: PrivateDatabase;
   readonly #native: NativeConnection;
   readonly #tables = new Map<string, TablesUsed>();
   readonly #number: number;
@@ -24,7 +27,8 @@ export class SqliteReporter {
   /** The changes of the open transaction, and the names of its savepoints. */
   readonly #uncommitted: (Access | string)[] = [];
 
-  constructor(system: SocketProcess, native: NativeConnection) {
+  constructor(system: SocketProcess, database: PrivateDatabase, native: NativeConnection) {
+    this.#database = database;
     this.#system = system;
     this.#native = native;
     this.#number = ++system.host.run.sqlite.connections;
@@ -42,7 +46,10 @@ export class SqliteReporter {
     const committed = this.#settle(statement, error !== undefined);
     const isCommit = committed.length > 0 || undefined;
     const access: Access = { task, host: host.id, reads, writes, atUs: run.nowUs, isCommit, error };
-    if (error === undefined && (changes > 0 || changesSchema(statement)))
+    if (
+      error === undefined &&
+      (changesSchema(statement) ? this.#database.hasNewSchema(this.#native) : changes > 0)
+    )
       (this.#native.isInTransaction ? this.#uncommitted : committed).push(access);
     for (const change of committed) change.committedUs = run.nowUs;
     if (run.isTraced) {

@@ -1,10 +1,11 @@
 /** The text of the scenario for a service. */
-import { mockLines } from './mocks.ts';
+
 import { stringify } from 'yaml';
 import type { FullStep } from '../../../http/requests/notation.ts';
 import type { EnvironmentVariables, NodeCommand } from './commands.ts';
 import type { RequestAttempt } from './discovery.ts';
 import type { Database } from './environment.ts';
+import { mockLines } from './mocks.ts';
 import { programName, type ServiceProject } from './project.ts';
 import type { TrialResult } from './trial.ts';
 

@@ -1,9 +1,9 @@
 /** `skerry init` for an existing service: reads the project, tries the service, and writes a scenario with what works. */
-import { parse } from 'yaml';
-import { tryWithMocks } from './mocks.ts';
+
 import { existsSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { parse } from 'yaml';
 import { loadScenario } from '../../../load/load.ts';
 import { performWatched } from '../../../load/watched.ts';
 import { MissingPackageError } from '../../../loader/optional-packages.ts';
@@ -13,6 +13,7 @@ import { defaultScenario } from '../../targets.ts';
 import type { Terminal } from '../../terminal.ts';
 import { badScenarios, fileTrouble, UsageError } from '../../usage-error.ts';
 import { asRelative, type NodeCommand } from './commands.ts';
+import { tryWithMocks } from './mocks.ts';
 import { programName, readProject, type ServiceProject } from './project.ts';
 import { machinesOfDraft, scenarioText } from './scenario.ts';
 import { summaryOf } from './summary.ts';

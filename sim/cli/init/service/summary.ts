@@ -1,12 +1,12 @@
 /** Tells the user what a trial has shown to work, and what they must fill in. */
 
-import { mockText } from './mocks.ts';
-import { absenceLines } from '../../../../reports/words/absences.ts';
 import { stripVTControlCharacters } from 'node:util';
 import type { Palette } from '../../../../reports/palette.ts';
 import { placeText } from '../../../../reports/unhealthy.ts';
+import { absenceLines } from '../../../../reports/words/absences.ts';
 import type { RequestAttempt } from './discovery.ts';
 import type { Database } from './environment.ts';
+import { mockText } from './mocks.ts';
 import { programName, type ServiceProject } from './project.ts';
 import type { TrialResult } from './trial.ts';
 

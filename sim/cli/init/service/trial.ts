@@ -1,6 +1,5 @@
 /** Runs a service once, simulated and without faults, to find its port and to try its requests. */
 
-import { type DraftMock, type OutsideCalls, watchOutsideCalls } from './mocks.ts';
 import { programClients } from '../../../../protocols/clients.ts';
 import { CookieJar } from '../../../http/client/cookies.ts';
 import { send } from '../../../http/client/exchange.ts';
@@ -16,6 +15,7 @@ import type { Machine } from '../../../world/machine.ts';
 import type { ListeningPlace } from '../../../world/process-host.ts';
 import { type Candidates, type DiscoveredWorkload, Discovery } from './discovery.ts';
 import type { Column } from './guesses.ts';
+import { type DraftMock, type OutsideCalls, watchOutsideCalls } from './mocks.ts';
 
 export interface TrialPlan {
   /** The machines of the service and of its Postgres. */
