@@ -186,6 +186,7 @@ const layers: readonly Layer[] = [
       /^sim\/http\/servers\/(?!notation)/,
     ],
     mayImport: [
+      'letterparser',
       'sim/http',
       'sim/kernel',
       'sim/scenario',

@@ -63,15 +63,15 @@ export class Absences {
     }
   }
 
-  /** Returns a function that takes the status of the response, or nothing if the caller has left. */
-  watchRequest(host: string, task: Task): (status?: number) => void {
+  /** Returns a function to call when the request has ended, which has failed if the caller has left. */
+  watchRequest(host: string, task: Task): (hasFailed: boolean) => void {
     const request: OpenRequest = { host, task, encounters: new Set() };
     this.#open.add(request);
-    return (status) => {
+    return (hasFailed) => {
       if (!this.#open.delete(request)) return;
       for (const encounter of request.encounters) {
         const pair = `${task.name.replace(/\?.*|[^/]*\d[^/?]*/g, '')} ${encounter.name}`;
-        if (status !== undefined && status < 500) this.#tolerated.add(pair);
+        if (!hasFailed) this.#tolerated.add(pair);
         else if (!this.#tolerated.has(pair)) this.onFailure?.(encounter);
       }
     };
@@ -121,7 +121,8 @@ function messagesOf(error: unknown, depth = 0): string[] {
 /** Whether the lines right after a missing command have stumbled over its output, as `spawnSync(…).stdout.trim()` does. */
 function lacksOutput({ kind, refusal }: Encounter, error: unknown): boolean {
   const [, file, line] = /([^/]+):(\d+):\d+$/.exec(refusal?.where ?? '') ?? [];
-  const [message = '', frame = ''] = String((error as Partial<Error> | null)?.stack).split('\n');
+  const { name, stack } = (error ?? {}) as Partial<Error>;
+  const [, frame = ''] = String(stack).split('\n');
   const isNear = [0, 1, 2].some((distance) => frame.includes(`${file}:${Number(line) + distance}:`));
-  return kind === 'command' && message.includes('Cannot read properties of') && isNear;
+  return kind === 'command' && name === 'TypeError' && isNear;
 }

@@ -114,8 +114,13 @@ describe('about the calls to a mock', () => {
   });
 });
 
+test('a query is inconclusive if there is neither Postgres nor SQLite', async () => {
+  const scenario = { machines: { shop: fixture('shop.js') }, duration: '1s', invariants: { a: 'select 1' } };
+  expect((await sweepOf(scenario, 1)).outcomes[0]!.reasons).toMatchObject([{ check: 'invariants' }]);
+});
+
 test.each([
-  ['select 1', 'Postgres'],
+  [{ sql: 'select 1', service: 'payments' }, 'payments'],
   [{ when: 'always' }, 'sql or run'],
   [named('missing'), 'missing'],
 ])('the invariant %j is rejected', async (wrong, word) => {

@@ -153,16 +153,16 @@ export const mockSchema = map({
   })
     .prefault({ error: '10%', timeout: '10%', late: '25%', twice: '25%' })
     .describe('What goes wrong in the safety phase. With `{}`, nothing does.'),
-}).transform(
-  whenValid(({ routes = {}, ...value }, context): MockSpec => {
-    if (value.smtp === value.port)
-      return reject(context, { code: 'conflict', message: 'HTTP and SMTP need different ports' }, ['smtp']);
-    if (Object.keys(routes).length > 0 || value.host !== undefined || value.smtp !== undefined)
-      return { kind: 'mock', routes, ...value };
+})
+  .superRefine(({ routes = {}, host, smtp, port }, context) => {
+    if (smtp === port)
+      report(context, { code: 'conflict', message: 'HTTP and SMTP need different ports' }, ['smtp']);
+    // This also keeps an entry of another kind that has a mistake from being taken for a mock.
+    if (Object.keys(routes).length > 0 || host !== undefined || smtp !== undefined) return;
     const hint = 'write POST /charges: { status: 201 }';
-    return reject(context, { code: 'missing', message: 'there is no route', hint }, ['routes']);
-  }),
-);
+    report(context, { code: 'missing', message: 'there is no route', hint }, ['routes']);
+  })
+  .transform(whenValid(({ routes = {}, ...value }): MockSpec => ({ kind: 'mock', routes, ...value })));
 
 /** Reports a name that belongs to no entry of these kinds. */
 function checkTarget(

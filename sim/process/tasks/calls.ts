@@ -42,9 +42,9 @@ export function followRequest(
   // The body arrives in the async context of the connection, and body parsers go on from there.
   Object.defineProperty(request, 'emit', hidden(tasks.bind(request.emit)));
   const ended = host.run.absences.watchRequest(host.id, task);
-  response.once('close', () => ended());
+  response.once('close', () => ended(true));
   response.once('prefinish', () => {
-    ended(response.statusCode);
+    ended(response.statusCode >= 500);
     if (operation === undefined || !accesses.isFollowing) return;
     accesses.answeredUs.set(operation, host.run.nowUs);
     accesses.taskAnsweredUs.set(task, host.run.nowUs);

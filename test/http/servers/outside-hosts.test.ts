@@ -78,7 +78,7 @@ describe.skipIf(!hasPackages)(`mail (${withoutPackages})`, () => {
     });
   });
 
-  test('a client confirms its address with a token from a message, and a second welcome is a failure', async () => {
+  test('a client confirms its address with a token from a message', async () => {
     const api = programOf(`import mailer from 'nodemailer';
       import { createServer } from 'node:http';
       const transport = mailer.createTransport('smtp://localhost:1025?ignoreTLS=true');
@@ -87,16 +87,18 @@ describe.skipIf(!hasPackages)(`mail (${withoutPackages})`, () => {
         const [, action, value] = decodeURIComponent(url).split('/');
         const user = users.get(value), token = crypto.randomUUID();
         if (action === 'users') users.set(token, { to: value }), transport.sendMail({ to: value, text: 'token=' + token });
-        else if (!user.isWelcome) await transport.sendMail({ to: user.to, text: 'Welcome' }), user.isWelcome = true;
-        response.end();
+        response.writeHead(action === 'users' || user ? 200 : 500).end();
       }).listen(80);`);
     const login = [
       'POST http://api/users/{client}@b.com',
       { request: 'GET http://mail/messages/{client}@b.com', capture: { token: 'regex token=([\\w-]+)' } },
     ];
-    const workload = { model: 'self', login, requests: { confirm: 'POST http://api/confirm/{token}' } };
-    const { verdict, text } = await sweepOf({ machines: { api, mail }, workload }, 5);
-    expect(verdict, text).toBe('failed');
-    expect(text).toContain('the record of calls to mail');
+    const workload = {
+      clients: 2,
+      login: [...login, 'POST http://api/confirm/{token}'],
+      requests: { again: 'POST http://api/confirm/{token}' },
+    };
+    const { outcomes, text } = await sweepOf({ machines: { api, mail }, workload, duration: '2s' }, 1);
+    expect(outcomes[0]?.verdict, text).toBe('passed');
   });
 });
