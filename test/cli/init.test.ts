@@ -206,7 +206,7 @@ describe('skerry init', slow, () => {
         const app = { post: (path, handler) => (routes[path] = handler) };
         app.post('/users', (req) => req.body?.password ?? 403);
         app.post('/auth/signup', (req) => req.body?.password ?? 201);
-        app.post('/thumbnails', () => require('node:child_process').spawn('convert'));
+        app.post('/thumbnails', () => require('node:child_process').execSync('convert'));
         app.post('/notes', (req) => (req.headers.authorization === 'JWT t' ? 201 : 401));
         require('node:http').createServer((req, res) => res.writeHead(routes[req.url](req)).end('{"token":"t"}')).listen(80);`,
       });

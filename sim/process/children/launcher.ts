@@ -26,7 +26,7 @@ export interface RunningChild {
   kill(signal: number): void;
 }
 
-export interface FinishedChild {
+interface FinishedChild {
   readonly pid: number;
   readonly status: number;
   /** What it has written to each descriptor that is a pipe. */
