@@ -151,6 +151,7 @@ function jsonResult(scenario: string, outcome: Outcome, expected: boolean): Json
       'exercised',
       'raceCoverage',
       'notCompared',
+      'absences',
       'availability',
       'messages',
       'syncs',

@@ -22,6 +22,7 @@ import {
 import { necessityLines, shrunkLine } from './shrunk.ts';
 import { indented, type Reporter, type Style, spoken, wrapped } from './style.ts';
 import { unhealthyLines } from './unhealthy.ts';
+import { absenceLines } from './words/absences.ts';
 import { gapText, isLong } from './words/availability.ts';
 import { coveredLines } from './words/covered.ts';
 import { causeLines, differenceText } from './words/difference.ts';
@@ -53,6 +54,7 @@ export function resultText(result: Result, style: Style): string {
         )
       : []),
     ...(result.sweep.verdict === 'failed' ? [] : notCompared(result, style)),
+    ...absenceLines(outcomes).map((text) => indented(text, style, style.palette.faint)),
     ...engineLimits(result.scenario).map((text) => indented(text, style, style.palette.faint)),
     ...(explored === undefined ? [] : [indented(exploredText(explored), style)]),
     ...(coverage === undefined ? [] : coverageLines(coverage, style)),

@@ -206,14 +206,14 @@ describe('skerry init', slow, () => {
         const app = { post: (path, handler) => (routes[path] = handler) };
         app.post('/users', (req) => req.body?.password ?? 403);
         app.post('/auth/signup', (req) => req.body?.password ?? 201);
-        app.post('/thumbnails', () => require('node:child_process').spawn('convert'));
+        app.post('/thumbnails', () => require('node:child_process').execSync('convert'));
         app.post('/notes', (req) => (req.headers.authorization === 'JWT t' ? 201 : 401));
         require('node:http').createServer((req, res) => res.writeHead(routes[req.url](req)).end('{"token":"t"}')).listen(80);`,
       });
       const { out, error } = await skerry('init');
       expect(out, error).toMatch(/openapi.yaml is not used. openapi.yaml:1: invalid/);
       expect(out).toContain('✓ store: Postgres, prepared by ../node_modules/knex/bin/cli.js');
-      expect(out).toContain('- POST /thumbnails is left out: it needs child_process.spawn');
+      expect(out).toContain('- POST /thumbnails is left out: it needs the command convert');
       expect(out).toContain('✓ POST /notes → 201');
       expect(out).toContain('Next: skerry run api/skerry.yaml --bail');
       expect(readFileSync(path('api/skerry.yaml'), 'utf8')).toContain('env: *env');

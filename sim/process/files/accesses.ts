@@ -1,6 +1,6 @@
 /** Reports what a program does with files. */
 import { posix } from 'node:path';
-import type { PendingResult } from '../../world/accesses.ts';
+import type { AccessOrigin, PendingResult } from '../../world/accesses.ts';
 import type { ProcessHost } from '../../world/process-host.ts';
 import type { EventLoop } from '../loop/event-loop.ts';
 import { reportAccess } from '../tasks/report.ts';
@@ -20,7 +20,7 @@ export class FileAccesses implements StepObserver {
     this.#cwd = cwd;
   }
 
-  taken({ operation, call }: DiskStep, failure: unknown, result: PendingResult): void {
+  taken({ operation, call }: DiskStep, failure: unknown, result: PendingResult, origin?: AccessOrigin): void {
     const { tasks } = this.#loop;
     if (!tasks.areFollowed || tasks.isLoadingModule || operation === 'sync' || !this.#host.isRunning) return;
     const { syscall, path = call.openPath?.(), dest } = call;
@@ -31,7 +31,7 @@ export class FileAccesses implements StepObserver {
     const named = (file: string) => this.#host.diskName + file;
     const { code = '', message = '' } = (failure ?? {}) as NodeJS.ErrnoException;
     const access = {
-      origin: tasks.here(),
+      origin: origin ?? tasks.here(),
       host: this.#host.id,
       text: [syscall, ...paths].join(' '),
       reads: syscall === 'write' ? [] : paths.map(named),
@@ -40,6 +40,10 @@ export class FileAccesses implements StepObserver {
       ...(failure !== undefined && { result: code, error: { code, message } }),
     };
     reportAccess(this.#host, access, result);
+  }
+
+  origin(): AccessOrigin {
+    return this.#loop.tasks.here();
   }
 
   later(task: () => void): () => void {

@@ -2,7 +2,7 @@
  * Each function of the bindings is written once, as a sequence of steps. A synchronous call takes all steps at once. Any other waits
  * for the disk before each of them, so that other programs can come in between, and a crash, too.
  */
-import type { PendingResult } from '../../world/accesses.ts';
+import type { AccessOrigin, PendingResult } from '../../world/accesses.ts';
 import type { DiskOperation } from '../../world/disk-faults.ts';
 import type { ImmediateDisk } from '../../world/immediate-disk.ts';
 import { errorFor, type SystemCall } from './errors.ts';
@@ -36,7 +36,9 @@ export type AwaitDisk = (operation: DiskOperation, then: () => void) => void;
 
 export interface StepObserver {
   /** @param failure the error of the step, if it has failed */
-  taken(step: DiskStep, failure: unknown, result: PendingResult): void;
+  taken(step: DiskStep, failure: unknown, result: PendingResult, origin?: AccessOrigin): void;
+  /** On whose behalf the running code acts. */
+  origin(): AccessOrigin;
   /** Returns a function that has a task run as an event of the process. Until then, the process keeps running. */
   later(task: () => void): () => void;
 }
@@ -45,6 +47,8 @@ export class Requests {
   readonly #observer: StepObserver;
   readonly #disk: ImmediateDisk;
   readonly #awaitDisk: AwaitDisk;
+  /** Who has asked for each asynchronous operation. The stack no longer says so when the disk gets to it. */
+  readonly #origins = new WeakMap<object, AccessOrigin>();
 
   constructor(disk: ImmediateDisk, awaitDisk: AwaitDisk, observer: StepObserver) {
     this.#observer = observer;
@@ -113,6 +117,7 @@ export class Requests {
       succeed(next.value);
       return;
     }
+    if (!this.#origins.has(steps)) this.#origins.set(steps, this.#observer.origin());
     this.#awaitDisk(next.value.operation, () => {
       let holds = 0;
       let resume = () => {};
@@ -146,10 +151,10 @@ export class Requests {
       const seen = errorFor(error, call);
       // A stack trace has room for few frames, and they should be the program's rather than ours.
       if (seen !== error) Error.captureStackTrace(seen as Error, this.atOnce);
-      this.#observer.taken(taken, seen, pending);
+      this.#observer.taken(taken, seen, pending, this.#origins.get(steps));
       return steps.throw(seen);
     }
-    this.#observer.taken(taken, undefined, pending);
+    this.#observer.taken(taken, undefined, pending, this.#origins.get(steps));
     return steps.next(result);
   }
 }

@@ -43,7 +43,10 @@ export function followRequest(
   Object.defineProperty(request, 'emit', hidden(tasks.bind(request.emit)));
   if (operation !== undefined && accesses.isFollowing)
     accesses.open.set(task, { host: host.id, sinceUs: host.run.nowUs, socket: socketBelow(request.socket) });
+  const ended = host.run.absences.watchRequest(host.id, task);
+  response.once('close', () => ended(true));
   response.once('prefinish', () => {
+    ended(response.statusCode >= 500);
     accesses.open.delete(task);
     if (operation === undefined || !accesses.isFollowing) return;
     accesses.answeredUs.set(operation, host.run.nowUs);

@@ -208,6 +208,7 @@ function contentsOf(world: World, machine: string): Operation | undefined {
   const textOf = (name: string) => new TextDecoder().decode(files.read(name, 0, files.size(name)));
   try {
     const contents = service?.contents() ?? {
+      tables: world.sqlite.contentsOn(machine),
       files: files.list('').map((name) => ({ name, text: textOf(name) })),
     };
     return observation(machine, storedDataName, `the data in ${machine}`, contents);

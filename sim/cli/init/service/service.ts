@@ -1,7 +1,9 @@
 /** `skerry init` for an existing service: reads the project, tries the service, and writes a scenario with what works. */
+
 import { existsSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { parse } from 'yaml';
 import { loadScenario } from '../../../load/load.ts';
 import { performWatched } from '../../../load/watched.ts';
 import { MissingPackageError } from '../../../loader/optional-packages.ts';
@@ -11,6 +13,7 @@ import { defaultScenario } from '../../targets.ts';
 import type { Terminal } from '../../terminal.ts';
 import { badScenarios, fileTrouble, UsageError } from '../../usage-error.ts';
 import { asRelative, type NodeCommand } from './commands.ts';
+import { tryWithMocks } from './mocks.ts';
 import { programName, readProject, type ServiceProject } from './project.ts';
 import { machinesOfDraft, scenarioText } from './scenario.ts';
 import { summaryOf } from './summary.ts';
@@ -29,7 +32,10 @@ export async function initService(start: NodeCommand, folder: string, terminal: 
   const file = join(folder, defaultScenario);
   const run = folder === '.' ? 'skerry run' : `skerry run ${shellWord(file)}`;
   const project = await loadDraft(await withCorrections(readProject(start), file), file, terminal);
-  const trial = await tryInWorker(project);
+  const trial = await tryWithMocks(Object.keys(parse(scenarioText(project)).machines), async (mocks) => {
+    await write(scenarioText(project, { mocks }));
+    return tryInWorker(project);
+  });
   await write(scenarioText(project, trial));
   for (const line of summaryOf(project, trial, palette)) print(line);
   print('');
