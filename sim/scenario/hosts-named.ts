@@ -2,7 +2,7 @@
 import type { HostId } from '../../protocols/host.ts';
 import type { Fault } from '../world/spec.ts';
 import { hostsOf } from './hosts.ts';
-import type { Scenario } from './index.ts';
+import type { Scenario } from './scenario.ts';
 import type { System } from './machines/system.ts';
 
 /** All servers and clients. */

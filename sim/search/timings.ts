@@ -133,7 +133,7 @@ function interleaved(scenario: Scenario, number: number, random: RandomStream): 
 function withOtherPatience(operation: ScriptedOperation, random: RandomStream): ScriptedOperation {
   const { value } = operation;
   if (typeof value !== 'object' || value === null || !('hangUpMs' in value)) return operation;
-  return { ...operation, value: { ...value, hangUpMs: 1 + random.below(2 ** (1 + random.below(8))) } };
+  return { ...operation, value: { ...value, hangUpMs: 1 + random.below(2 << random.below(8)) } };
 }
 
 /** Stretches or shortens the gaps between all beginnings and ends, so that they keep their order, and then moves a few of them. */
@@ -144,7 +144,7 @@ function shifted(scenario: Scenario, random: RandomStream): Scenario {
   const ends = faults.flatMap(({ atUs = 0, forUs = durationUs }) =>
     atUs + forUs < durationUs ? atUs + forUs : [],
   );
-  const scaleUs = 1000 * 2 ** random.below(10);
+  const scaleUs = 1000 << random.below(10);
   const percent = random.pick([100, 100, 100, 70, 125, 150, 200, 300]);
   const oneIn = random.pick([1, 2, 4]);
   const moved = new Map<number, number>();

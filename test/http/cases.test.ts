@@ -77,7 +77,7 @@ test('a GraphQL service that refuses every mutation proves nothing', async () =>
 
 test('a capture may search the whole response', async () => {
   const setup = [{ request: 'GET /', capture: { item: '$..id' } }];
-  const workload = { model: 'self', setup, requests: { read: 'GET /{item}' } };
+  const workload = { model: 'self', setup, requests: { read: 'GET /{item}', write: 'PUT /{item}' } };
   expect((await check(serving('return { items: [{ id: 1 }] };', workload), { seeds: 1 })).verdict).toBe(
     'passed',
   );
