@@ -1,0 +1,49 @@
+/**
+ * What a process gets in place of the packages that compile TypeScript while it runs. Migration tools load them to read their
+ * configuration. The real ones need native code or loader hooks, and skerry compiles TypeScript anyway.
+ */
+import { createRequire } from 'node:module';
+import { dirname } from 'node:path';
+import { unguarded } from '../../guards/guards.ts';
+import type { Loader } from '../../loader/loader.ts';
+import { typeScriptHooks } from '../node-arguments.ts';
+import type { Untyped } from '../node-library.ts';
+
+const hook = new RegExp(`/node_modules/(${typeScriptHooks})/(?!node_modules/).*\\.[cm]?js$`);
+
+export const isTypeScriptHook = (file: string): boolean => hook.test(file);
+
+/** Leaves the marks by which tools tell that they may load `.ts` files. */
+export function announceTypeScript({ commonJs }: Loader, process: Untyped): object {
+  const { _extensions: extensions } = commonJs.Module;
+  extensions['.ts'] ??= extensions['.js']!;
+  const unregister = () => {};
+  const service = Object.assign(unregister, { unregister, enabled: () => true, config: { options: {} } });
+  process[Symbol.for('ts-node.register.instance')] = service;
+  return service;
+}
+
+/** The exports that replace those of a hook. Undefined for any other file. */
+export function hookInPlaceOf(file: string, loader: Loader, process: Untyped): object | undefined {
+  if (!isTypeScriptHook(file)) return undefined;
+  const service = announceTypeScript(loader, process);
+  const load = loader.importFor({ file, folder: dirname(file), isLikeCommonJs: false });
+  return {
+    register: () => service,
+    require: (specifier: string, from: string) => loader.commonJs.Module.createRequire(from)(specifier),
+    tsImport: (specifier: string, from: Untyped) =>
+      load(specifier.startsWith('.') ? new URL(specifier, from.parentURL ?? from).href : specifier),
+  };
+}
+
+/**
+ * Some tools bundle their hook, which then calls esbuild. Transforming a text reads no file and always gives the same result, so
+ * skerry's copy of esbuild does it. Returns the exports to use.
+ */
+export function withTransforms(file: string, exports: unknown): unknown {
+  if (!file.endsWith('/node_modules/esbuild/lib/main.js')) return exports;
+  const transformSync = (text: string, options: object) =>
+    unguarded(() => createRequire(import.meta.url)('esbuild').transformSync(text, options));
+  const transform = async (text: string, options: object) => transformSync(text, options);
+  return { ...(exports as object), transformSync, transform };
+}
