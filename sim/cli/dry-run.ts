@@ -1,7 +1,7 @@
 /** `skerry run --dry-run`: finds errors in scenario files without running them. */
 import { counted } from '../../reports/index.ts';
-import { formatProblem } from '../index.ts';
 import { loadScenario } from '../load/load.ts';
+import { problemLines } from '../scenario/problem.ts';
 import type { CommandContext, ParsedArgs } from './command.ts';
 import { type ExitCode, exitCodes } from './exit.ts';
 import { scenarioFiles } from './targets.ts';
@@ -19,7 +19,7 @@ export async function dryRun(given: ParsedArgs, { terminal }: CommandContext): P
     invalid += 1;
     const count = counted(loading.problems.length, 'problem');
     print(`${palette.bad('✗')} ${palette.strong(file)}  ${count}`);
-    for (const problem of loading.problems) print(`  ${formatProblem(problem)}`);
+    for (const line of loading.problems.flatMap(problemLines)) print(`  ${line}`);
   }
   if (files.length > 1) {
     print('');

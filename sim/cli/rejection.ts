@@ -63,6 +63,8 @@ function noCommand(name: string, table: CommandTable, word: string | undefined):
   }
   if (name === 'skerry' && word === 'completion')
     return new UsageError('skerry completion takes a shell: bash, zsh or fish');
+  if (name === 'skerry' && /^(test|start)$/.test(word))
+    return new UsageError(`skerry has no command ${quoted(word)}`, 'Did you mean "skerry run"?', help);
   const [group] = Object.entries(commands).find(([, entry]) => Object.hasOwn(subcommands(entry), word)) ?? [];
   return new UsageError(
     `${name} has no command ${quoted(word)}`,

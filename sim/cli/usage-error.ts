@@ -1,7 +1,7 @@
 /** A user error: it is explained, without a stack trace. */
 import { existsSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { formatProblem, type Problem } from '../scenario/problem.ts';
+import { type Problem, problemLines } from '../scenario/problem.ts';
 
 export class UsageError extends Error {
   override readonly name = 'UsageError';
@@ -19,7 +19,7 @@ export function badScenarios(problems: readonly Problem[]): UsageError {
   const files = new Set(problems.map(({ file }) => file));
   const count = problems.length === 1 ? 'a problem' : `${problems.length} problems`;
   const where = files.size === 1 ? `in ${problems[0]!.file}` : `in ${files.size} files`;
-  return new UsageError(`${count} ${where}; nothing was run`, ...problems.map(formatProblem));
+  return new UsageError(`${count} ${where}; nothing was run`, ...problems.flatMap(problemLines));
 }
 
 /** Why a file or folder could not be used. */

@@ -13,7 +13,7 @@ import {
   programsOf,
   type Scenario,
 } from '../index.ts';
-import { ModuleError } from '../loader/module-error.ts';
+import { EntryError, ModuleError } from '../loader/module-error.ts';
 import type { Driver } from '../run/driver.ts';
 import { missingFrom } from '../scenario/catalogue.ts';
 import { pathsOf } from '../scenario/machines/section.ts';
@@ -99,6 +99,11 @@ export async function loadScenario(
     const resolved = await loadCatalogue(programsOf(draft, (await loadCatalogue({})).catalogue, set), {
       from: dirname(file),
       recorded,
+    }).catch((error) => {
+      if (!(error instanceof EntryError)) throw error;
+      // A value that `--set` has replaced is not the one in the file.
+      const isSet = set.some((text) => /^machines(\.[\w-]+)?(=|\.(run|init|upgrade))/.test(text));
+      throw isSet ? error : new ModuleError([draft.source.locate(error.issue)]);
     });
     const parsed = parseDraft(draft, { catalogue: resolved.catalogue, set });
     if (!parsed.ok) return parsed;

@@ -1,21 +1,14 @@
-/** The job of a worker that prepares the data of a service with migration programs. */
+/** The job of a worker that prepares the data of services with migration programs. */
 import { catalogue } from '../../scenarios/catalogue.ts';
 import { ModuleError } from '../loader/module-error.ts';
 import { ServiceError } from '../services/engine.ts';
 import type { JobContext } from '../threads/job.ts';
-import { type MigrationJob, type MigrationResult, prepareImage } from './services.ts';
+import { type MigrationJob, type MigrationResult, planServices, prepare } from './preparation.ts';
 
-export async function work(
-  { name, spec, folder }: MigrationJob,
-  { heartbeat }: JobContext,
-): Promise<MigrationResult> {
+export async function work(job: MigrationJob, { heartbeat }: JobContext): Promise<MigrationResult> {
   try {
-    const image = await prepareImage(name, spec, {
-      folder,
-      catalogue,
-      heartbeat,
-    });
-    return { image };
+    const context = { ...job, catalogue, heartbeat };
+    return { images: await prepare(await planServices(context), context) };
   } catch (error) {
     if (error instanceof ModuleError) return { problems: error.problems };
     if (error instanceof ServiceError) return { message: error.message, hint: error.hint };

@@ -1,8 +1,15 @@
 /** The entries of `machines` that run ordinary Node programs, as roles. */
+
 import type { Host } from '../../protocols/host.ts';
 import type { Role } from '../../protocols/protocol.ts';
+import { EntryError } from '../loader/module-error.ts';
+import { nextPid } from '../process/children/launcher.ts';
+import type { LoadedProgram } from '../process/process.ts';
 import type { ProgramSpec } from '../scenario/machines/spec.ts';
+import type { Path } from '../scenario/problem.ts';
 import type { ProcessHost } from '../world/process-host.ts';
+import { launchesOf } from './commands/launches.ts';
+import { CommandError } from './commands/shell.ts';
 import { loadOnTestedNode } from './self-test.ts';
 
 /**
@@ -11,39 +18,59 @@ import { loadOnTestedNode } from './self-test.ts';
  * @throws ModuleError a file is missing or has a syntax error
  */
 export async function loadVersions(name: string, spec: ProgramSpec, folder: string) {
-  const current = await loadRole(name, spec, folder);
-  if (spec.upgrade === undefined) return { role: current.role, modules: [current.module] };
-  const env = { ...spec.env, ...spec.upgrade.env };
-  const next = await loadRole(name, { ...spec, ...spec.upgrade, env }, folder);
-  return { role: upgrading(current.role, next.role), modules: [current.module, next.module] };
-}
-
-export async function loadRole(name: string, spec: ProgramSpec, folder: string) {
-  const { start, module } = await loadOnTestedNode(spec.run, folder);
-  const program = () => (host: Host<never>) =>
-    void start(host as ProcessHost, { argv: spec.args, env: spec.env, ...endingOf(spec) });
-  const role: Role = {
-    prefix: name,
-    isNamed: true,
-    count: spec.count,
-    program,
-    sharesDisk: spec.disk === 'shared',
+  const current = await loadCommand(spec, folder, ['machines', name, 'run']);
+  const upgraded = spec.upgrade && { ...spec, ...spec.upgrade, env: { ...spec.env, ...spec.upgrade.env } };
+  const next = upgraded && (await loadCommand(upgraded, folder, ['machines', name, 'upgrade', 'run']));
+  return {
+    role: roleOf(name, spec, current.start, next?.start),
+    modules: [...current.modules, ...(next?.modules ?? [])],
   };
-  return { role, module };
 }
 
-/** Each machine runs the next version after its first orderly stop. */
-const upgrading = (current: Role, next: Role): Role => ({
-  ...current,
-  program(options) {
-    let role = current;
+type StartCommand = (host: ProcessHost, onStop: () => void) => void;
+
+/**
+ * Loads the programs of a file or a command. They run one after the other, and the last one gets the `args` of the entry.
+ * @param path where the scenario names it
+ */
+export async function loadCommand(spec: ProgramSpec, folder: string, path: Path) {
+  const programs: LoadedProgram[] = [];
+  try {
+    for (const launch of launchesOf(spec.run, folder, spec.env))
+      programs.push(await loadOnTestedNode(launch, folder));
+  } catch (error) {
+    if (!(error instanceof CommandError)) throw error;
+    const { message, hint } = error;
+    throw new EntryError(spec.run, { path, code: 'not-found', message, ...(hint && { hint }) });
+  }
+  const start = (host: ProcessHost, onStop: () => void, index = 0): void => {
+    const next = index + 1 < programs.length ? () => start(host, onStop, index + 1) : undefined;
+    programs[index]!.start(host, {
+      ...{ argv: next === undefined ? spec.args : [], env: spec.env, next, onStop },
+      ...(index > 0 && { pid: nextPid(host) }),
+      ...endingOf(spec),
+    });
+  };
+  return { start, modules: programs.map(({ module }) => module) };
+}
+
+/** Each machine runs the next version, if there is one, after its first orderly stop. */
+export const roleOf = (
+  name: string,
+  spec: ProgramSpec,
+  current: StartCommand,
+  next?: StartCommand,
+): Role => ({
+  prefix: name,
+  isNamed: true,
+  count: spec.count,
+  sharesDisk: spec.disk === 'shared',
+  program() {
+    let start = current;
     return (host: Host<never>) => {
-      if (role === next) host.log('runs the new version');
-      void role.program(options)(host);
-      // Stop tasks run in reverse order, and that of the process never returns. So this one is registered last, to run
-      // first.
-      host.onStop(() => {
-        role = next;
+      if (start === next) host.log('runs the new version');
+      start(host as ProcessHost, () => {
+        start = next ?? current;
       });
     };
   },

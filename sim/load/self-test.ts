@@ -9,7 +9,7 @@ import type { Role } from '../../protocols/protocol.ts';
 import { refuse } from '../guards/unsupported.ts';
 import { version } from '../installation.ts';
 import { insteadKnownNode } from '../process/gaps.ts';
-import { type LoadedProgram, loadProgram } from '../process/process.ts';
+import { type Launch, type LoadedProgram, loadProgram } from '../process/process.ts';
 import { readScenario } from '../scenario/parse.ts';
 import { cachedFile, digest } from '../services/real/cache.ts';
 import type { ProcessHost } from '../world/process-host.ts';
@@ -38,8 +38,8 @@ process.exit();
 let trouble: Promise<string | undefined> | undefined;
 
 /** Like `loadProgram`. If this version of Node fails the self-test, every run of the program is unsupported. */
-export async function loadOnTestedNode(path: string, from: string): Promise<LoadedProgram> {
-  const loaded = await loadProgram(path, from);
+export async function loadOnTestedNode(program: string | Launch, from: string): Promise<LoadedProgram> {
+  const loaded = await loadProgram(program, from);
   // Without a place for the program and its result, there is no test.
   trouble ??= testOnce().catch(() => undefined);
   const found = await trouble;

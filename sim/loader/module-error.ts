@@ -1,5 +1,5 @@
 import { relative } from 'node:path';
-import type { Problem } from '../scenario/problem.ts';
+import type { Issue, Problem } from '../scenario/problem.ts';
 
 /** A user's module could not be loaded. There is at least one problem; `formatProblem` turns them into text. */
 export class ModuleError extends Error {
@@ -8,6 +8,16 @@ export class ModuleError extends Error {
   constructor(problems: readonly Problem[]) {
     super(problems.map(({ file, message }) => `${file}: ${message}`).join('\n'));
     this.problems = problems;
+  }
+}
+
+/** A value of a scenario names something that cannot be loaded. Whoever has the text of the scenario can find its line. */
+export class EntryError extends ModuleError {
+  readonly issue: Issue;
+  constructor(value: string, issue: Issue) {
+    const { path: _, ...details } = issue;
+    super([{ file: value, ...details }]);
+    this.issue = issue;
   }
 }
 

@@ -1,9 +1,11 @@
 /** The global variables and built-in modules of a simulated process, as far as they differ from Node's. */
 
 import type Module from 'node:module';
+import { posix } from 'node:path';
 import type { ProcessHost } from '../world/process-host.ts';
 import { addChildren } from './children/children.ts';
 import { Commands } from './children/commands.ts';
+import type { NodeParent } from './children/node-launcher.ts';
 import { addFiles } from './files/fs.ts';
 import { createNodeHostModule } from './node-host.ts';
 import type { Project } from './project.ts';
@@ -22,13 +24,26 @@ export function createGlobals(
   options: ProcessOptions,
   worker?: WorkerStart,
 ) {
+  const fileOf = (realm: Realm, path: string, text: string | undefined) =>
+    project.fileOf(
+      text === undefined
+        ? (realm.builtin('module') as typeof Module).createRequire(path).resolve(path)
+        : path,
+    );
   const spawn = (start: WorkerStart): Thread => {
     const argv = [start.path, ...start.argv];
     const { realm, runtime } = createGlobals(host, project, { argv, env: {} }, start);
     const { path, text } = start;
-    const resolved = () => (realm.builtin('module') as typeof Module).createRequire(path).resolve(path);
-    runtime.start(() => realm.run(project.fileOf(text === undefined ? resolved() : path), text));
+    runtime.start(() => realm.run(fileOf(realm, path, text), text));
     return runtime;
+  };
+  const startNode: NodeParent['startNode'] = (given, text, prepare) => {
+    const { realm, runtime } = createGlobals(host, project, { ...options, ...given });
+    const path = text === undefined ? given.argv[0]! : posix.join(given.directory!, '[eval].cjs');
+    runtime.start(() => {
+      prepare(runtime);
+      return realm.runMain(fileOf(realm, path, text), text, options.hasTypeScript);
+    });
   };
   const runtime = createRuntime(host, options, {
     worker,
@@ -40,7 +55,7 @@ export function createGlobals(
   addFiles(runtime, host, project);
   const web = addWeb({ host, loop, library });
   const commands = new Commands({}, () => {});
-  addChildren({ host, loop, library }, commands);
+  addChildren({ host, loop, library, outputs: runtime.outputs, startNode }, commands);
   const fs = (): object => runtime.library.require('fs');
   const modules: Readonly<Record<string, () => unknown>> = {
     ...web.modules,

@@ -1,10 +1,13 @@
 /** Runs ordinary Node programs on simulated hosts. */
-import { resolve } from 'node:path';
+import { createHash } from 'node:crypto';
+import { dirname, relative, resolve, sep } from 'node:path';
 import { isSkerry, type LoadedModule, realFile } from '../loader/modules.ts';
-import { survey } from '../loader/survey.ts';
+import { isInPackage } from '../loader/resolver.ts';
+import { type Survey, survey } from '../loader/survey.ts';
 import type { ProcessHost } from '../world/process-host.ts';
 import { createGlobals } from './globals.ts';
 import { Project } from './project.ts';
+import { relevantVariables } from './system/environment.ts';
 import type { ProcessOptions } from './system/supervision.ts';
 
 /** Starts a new process on a host. Returns a function that writes a line to its standard input. */
@@ -15,22 +18,62 @@ export interface LoadedProgram {
   readonly module: Omit<LoadedModule, 'exports' | 'instance'>;
 }
 
+/** A Node program, and how a command starts it. */
+export interface Launch {
+  /** An absolute path. */
+  readonly file: string;
+  /** The code, unless it is in the file. */
+  readonly text?: string | undefined;
+  readonly args?: readonly string[];
+  readonly execArgv?: readonly string[];
+  /** The variables that the command sets, and (below) those that it takes from files. The scenario overrides both. */
+  readonly env?: ProcessOptions['env'];
+  readonly defaults?: ProcessOptions['env'];
+  /** Whether it is started by a tool such as `tsx`. */
+  readonly hasTypeScript?: boolean;
+  /** The real folders that it sees as `/` and as its working directory. Default: both are that of its package. */
+  readonly place?: { readonly root: string; readonly folder: string };
+}
+
 /**
  * Prepares a program, without running it.
- * @param path relative to the folder `from`
+ * @param program a path is relative to the folder `from`
  * @throws ModuleError a file is missing or has a syntax error
  */
-export async function loadProgram(path: string, from: string): Promise<LoadedProgram> {
-  const file = resolve(from, path);
-  const entry = await realFile(file);
-  const project = new Project(entry, from);
-  const { sources, graph } = project;
-  const { hash, modules } = survey(entry, sources, graph, isSkerry);
+export async function loadProgram(program: string | Launch, from: string): Promise<LoadedProgram> {
+  const launch: Launch = typeof program === 'string' ? { file: resolve(from, program) } : program;
+  const { file, text, place, args = [], execArgv = [], hasTypeScript = false } = launch;
+  const entry = text === undefined ? await realFile(file) : file;
+  const project = new Project(entry, from, place?.root);
+  const { hash, modules, projectSources } = surveyLaunch({ ...launch, file: entry }, project);
+  const isRelevant = relevantVariables(projectSources.map((source) => source.text));
+  const directory = place === undefined ? '/' : project.pathOf(place.folder);
   const start: StartProcess = (host, options) => {
-    const argv = [project.pathOf(entry), ...options.argv];
-    const { realm, runtime } = createGlobals(host, project, { ...options, argv });
-    runtime.start(() => realm.run(entry));
+    const argv = [...(text === undefined ? [project.pathOf(entry)] : []), ...args, ...options.argv];
+    const env = { ...launch.defaults, ...launch.env, ...options.env };
+    const all = { ...options, argv, env, execArgv, directory, hasTypeScript, isRelevant };
+    const { realm, runtime } = createGlobals(host, project, all);
+    runtime.start(() => realm.runMain(entry, text, hasTypeScript));
     return runtime.writeLine;
   };
-  return { start, module: { file, sources: () => sources.all, hash, modules, mutants: [] } };
+  return { start, module: { file, sources: () => project.sources.all, hash, modules, mutants: [] } };
+}
+
+/** Like `survey`, but the hash also covers the command. An installed tool is known by its version. */
+function surveyLaunch(
+  { file, place, ...command }: Launch,
+  { sources, graph }: Project,
+): Omit<Survey, 'outside'> {
+  if (place === undefined) return survey(file, sources, graph, isSkerry);
+  const isTool = command.text !== undefined || isInPackage(sep + relative(place.root, file));
+  const version = sources.resolver.packageAround(dirname(file))?.manifest.version;
+  const found = isTool
+    ? { hash: version, modules: [], projectSources: [] }
+    : survey(file, sources, graph, isSkerry);
+  return {
+    ...found,
+    hash: createHash('sha256')
+      .update(JSON.stringify([found.hash, command]))
+      .digest('hex'),
+  };
 }

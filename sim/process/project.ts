@@ -2,6 +2,7 @@
  * The project of a program: the folder of its package.json, from which `npm start` would run it. The program sees this folder as
  * `/`, with its files, and all its packages in `/node_modules`. What the program changes is changed on the simulated disk only.
  */
+
 import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { dirname, join, relative, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -10,6 +11,7 @@ import { packageRoot, resolveOwn } from '../installation.ts';
 import { ModuleGraph } from '../loader/graph.ts';
 import { foldersFrom } from '../loader/resolver.ts';
 import { SourceFiles } from '../loader/sources.ts';
+import { isTypeScriptHook } from './realm/compilers.ts';
 
 /** The content of a file, or the names in a folder. */
 export type ProjectContent = Uint8Array | readonly string[];
@@ -44,7 +46,7 @@ function installerOf(program: string, from: string): string | undefined {
 
 export class Project {
   readonly sources = new SourceFiles();
-  readonly graph = new ModuleGraph(this.sources, (file) => file === nodeHostFile());
+  readonly graph = new ModuleGraph(this.sources, (file) => file === nodeHostFile() || isTypeScriptHook(file));
   readonly #root: string;
   /** The folder of the package that the program belongs to. */
   readonly #package: string;
@@ -55,10 +57,11 @@ export class Project {
   /**
    * @param program a real absolute path
    * @param from the folder of the scenario
+   * @param root the folder that the program sees as `/`, if a command decides that
    */
-  constructor(program: string, from: string = sep) {
+  constructor(program: string, from: string = sep, root?: string) {
     this.#package = foldersFrom(dirname(program)).find(hasManifest) ?? dirname(program);
-    this.#root = installerOf(program, from) ?? this.#package;
+    this.#root = root ?? installerOf(program, from) ?? this.#package;
   }
 
   /** The path by which the program knows a real file. It does not depend on where the project is. */

@@ -46,7 +46,7 @@ export function createRuntime(host: ProcessHost, options: ProcessOptions, contex
   const library = new NodeLibrary({ process, primordials, globals: context.globals });
   const loop: EventLoop = new EventLoop(host, library, worker !== undefined);
   const cleanUps: (() => void)[] = [];
-  const outputs = worker?.outputs ?? outputsOf(host, options, cleanUps);
+  const outputs = worker?.outputs ?? options.parent?.outputs ?? outputsOf(host, options, cleanUps);
   const thread: Thread = { process, loop, outputs, cleanUps };
   const threads = worker?.threads ?? new Threads();
   const supervision = worker === undefined ? new Supervision(host, options, thread) : undefined;
@@ -66,7 +66,15 @@ export function createRuntime(host: ProcessHost, options: ProcessOptions, contex
     .add(osPart(host, process, () => loop.clock.elapsed()))
     .add(zlibPart(loop))
     .add(performancePart(loop, host.clock.now() - host.clock.elapsed()))
-    .add(cryptoPart(loop, sourcesOf(host, `${host.id} ${host.boot} ${worker?.id ?? 0}`)))
+    .add(
+      cryptoPart(
+        loop,
+        sourcesOf(
+          host,
+          `${host.id} ${host.boot} ${worker?.id ?? 0}${options.pid === undefined ? '' : ` ${options.pid}`}`,
+        ),
+      ),
+    )
     .add({
       modules: {
         process: () => process,
@@ -75,8 +83,12 @@ export function createRuntime(host: ProcessHost, options: ProcessOptions, contex
           completeModule('worker_threads', createWorkerThreads({ ...thread, threads, spawn }, worker)),
       },
     });
-  const signal = (number: number) => supervision?.signal(number);
-  completeProcess(process, { ...options, loop, library, signal, builtin });
+  const signal = (number: number, pid: number) => supervision?.signal(number, pid) ?? false;
+  const noteVariable = (name: string, isSet: boolean) => {
+    if (isSet) host.unsetVariables.delete(name);
+    else host.unsetVariables.set(name, options.isRelevant?.(name) ?? false);
+  };
+  completeProcess(process, { ...options, loop, library, signal, builtin, noteVariable });
   Object.assign(process, worker?.inherited);
   refuseMissing(process);
 

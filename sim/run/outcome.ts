@@ -109,6 +109,8 @@ export interface KindCounts {
   readonly succeededAfterFaults: number;
   /** The label of the last answer that was no success. */
   readonly lastAnswer?: string;
+  /** The beginning of what that answer contained, if it was an error of the server and none has succeeded. */
+  readonly lastOutput?: string;
 }
 
 /** How well clients were served in one run. */
@@ -266,4 +268,8 @@ export interface UnhealthyProgram {
   readonly stdout: readonly string[];
   /** The last lines of its standard error. */
   readonly stderr: readonly string[];
+  /** The lines of the error that it did not catch, if that has ended the run. */
+  readonly crash?: readonly string[];
+  /** The environment variables that it has read and not found, each with whether its output or its error names it. */
+  readonly unset?: readonly { readonly name: string; readonly isMentioned: boolean }[];
 }

@@ -5,7 +5,6 @@ import { faultFreeScenario } from '../scenario/fault-free.ts';
 import type { Scenario } from '../scenario/index.ts';
 import { type BuildOptions, buildRun, drawsSettings, type Run } from './build.ts';
 import type { Driver } from './driver.ts';
-import { trialDriver } from './drivers/serial.ts';
 import { measuredScenario, observeTimescales } from './fault-free-run.ts';
 import { watchGuards } from './guard-reports.ts';
 import { describeRun, type Measurements, measure } from './measure.ts';
@@ -15,6 +14,7 @@ import { attachProbe } from './probe.ts';
 import { comparedSerially } from './serial-comparison.ts';
 import { needsTimescales, type Timescales } from './settings/timescales.ts';
 import { settle } from './settle.ts';
+import { tryStart } from './start-up.ts';
 import { plainSeed, type Seed } from './strategy.ts';
 import { judge } from './verdict.ts';
 
@@ -33,7 +33,9 @@ export async function runScenario(
   };
   const runWith = (other: Scenario, base: string, driver: Driver) => runAside(other, base, { driver });
   if (options.isTrial)
-    return (await runWith(faultFreeScenario(scenario), seed.base, trialDriver(scenario))).outcome;
+    return tryStart(scenario, seed.base, (base, driver) =>
+      runWith(faultFreeScenario(scenario), base, driver),
+    );
 
   // The settings that the seed draws are scaled to how fast the system is.
   let timescales = timescalesCache?.get(scenario);

@@ -8,6 +8,7 @@ import { testCheck } from './driver.ts';
 import type { GuardReports } from './guard-reports.ts';
 import type { Outcome } from './outcome.ts';
 import type { RunReason } from './reason.ts';
+import { lacksVariable } from './start-up.ts';
 
 type Judgement = Pick<Outcome, 'verdict' | 'violations' | 'reasons' | keyof GuardReports>;
 
@@ -39,6 +40,8 @@ export function judge(run: Run, stop: Stop, { unsupported, nondeterminismSource 
     if (service?.failure !== undefined)
       return passedUnless([{ type: 'service', host: id, text: service.failure }]);
   }
+  const lacking = lacksVariable(run);
+  if (lacking !== undefined) return passedUnless([lacking]);
   if (checks.violations.length > 0) return failed(checks.violations);
   if (stop.reason === 'limit') {
     const { limit, value } = stop;

@@ -1,12 +1,13 @@
-/** Tries the set-up and the captures of a workload once, so that a mistake in them is reported before any seed runs. */
+/** Tries the start of the programs, the set-up and the captures of a workload once, so that a mistake in them is reported before any seed runs. */
 
+import { startUpLines } from '../../reports/unhealthy.ts';
 import type { Loaded } from '../load/load.ts';
 import { ModuleError } from '../loader/module-error.ts';
 import { workloadOf } from '../scenario/workload-model.ts';
 import { type OneRunOptions, runOne } from './engine.ts';
 
 /**
- * Whatever else goes wrong in the trial, such as an error in a program, is left for the sweep to report.
+ * Whatever else goes wrong in the trial, such as an error that a request causes, is left for the sweep to report.
  * @throws ModuleError with the place of the mistake in the scenario
  */
 export async function tryWorkload(loaded: Loaded, options: OneRunOptions): Promise<void> {
@@ -15,7 +16,9 @@ export async function tryWorkload(loaded: Loaded, options: OneRunOptions): Promi
   const { outcome } = await runOne(loaded, { seed: 'trial', settings: { isTrial: true } }, options);
   for (const reason of outcome.reasons) {
     if (reason.type !== 'set-up') continue;
-    const issue = { ...reason.failure, code: 'no-effect' } as const;
+    const { unreached: _address, ...failure } = reason.failure;
+    const notes = startUpLines(outcome.unhealthy ?? [], reason.failure);
+    const issue = { ...failure, notes, code: 'no-effect' } as const;
     const { path: _, ...details } = issue;
     throw new ModuleError([loaded.locate?.(issue) ?? { file: loaded.file, ...details }]);
   }

@@ -145,6 +145,8 @@ export interface SetUpFailure {
   readonly path: Path;
   readonly message: string;
   readonly hint?: string;
+  /** The address at which no program listens. */
+  readonly unreached?: string;
 }
 
 /** What the clients of a workload work with. */

@@ -18,6 +18,8 @@ export type ProblemDetails = ProblemFacts & {
   readonly message: string;
   /** What to write instead, or which values are valid. */
   readonly hint?: string;
+  /** Further lines for people, such as what a program has printed. */
+  readonly notes?: readonly string[];
 };
 
 type ProblemFacts =
@@ -68,6 +70,12 @@ export function formatProblem(problem: Problem): string {
   const location = line === undefined ? (path ? `${file}: ${path}` : file) : `${file}:${line}:${column}`;
   return hint === undefined ? `${location}: ${message}` : `${location}: ${message} (${hint})`;
 }
+
+/** The line of a problem, and its notes below it. */
+export const problemLines = (problem: Problem): string[] => [
+  formatProblem(problem),
+  ...(problem.notes ?? []).map((note) => `  ${note}`),
+];
 
 /** Keys and indexes from the root of a scenario to one of its values. */
 export type Path = readonly (string | number)[];

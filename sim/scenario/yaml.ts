@@ -200,6 +200,12 @@ function syntaxProblem({ code, message }: YAMLError): ProblemDetails {
       return { code: 'syntax', message: 'tabs cannot be used for indentation', hint: 'use spaces' };
     case 'TAG_RESOLVE_FAILED':
       return { code: 'syntax', message: 'tags are not supported', hint: 'remove the tag' };
+    case 'BLOCK_AS_IMPLICIT_KEY':
+      return {
+        code: 'syntax',
+        message: 'invalid YAML: this value contains ": ", or the next line is indented too far',
+        hint: `if it is a text, put it in quotes: 'POST /notes {"a": 1}'`,
+      };
     default: {
       const [first = ''] = message.split('\n');
       return { code: 'syntax', message: `invalid YAML: ${first.charAt(0).toLowerCase()}${first.slice(1)}` };

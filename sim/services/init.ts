@@ -1,4 +1,5 @@
 /** Runs the `init` of a service. The result is an image, from which every run starts. */
+
 import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { extname, join, resolve } from 'node:path';
 import { deserialize, serialize } from 'node:v8';
@@ -8,6 +9,7 @@ import { type Dialect, QueryError, ScriptError } from './dialect.ts';
 import { type Image, type ServiceEngine, ServiceError } from './engine.ts';
 import { writeAtomically } from './real/cache.ts';
 import { foldersOfProcess, temporaryFolder, writingFiles } from './real/temporary.ts';
+import { upFiles, upPart } from './sql-migrations.ts';
 import { Standalone } from './standalone.ts';
 
 export interface InitScript {
@@ -16,15 +18,13 @@ export interface InitScript {
   readonly text: string;
 }
 
-/** Runs a migration program against a server with this specification and these data. Resolves with the data after its shutdown. */
-export type Migration = (image: Image, spec: ServiceSpec) => Promise<Image>;
+const programEnding = /^\.([cm]?[jt]s|sh)$/;
 
-const programEnding = /^\.[cm]?[jt]s$/;
-/** Matches the scripts that undo a migration, which tools keep next to those that apply it. */
-const undoScript = /(^|[/._-])(down|undo)\.\w+$/;
+/** By the names of their services. */
+export type Images = Readonly<Record<string, Image>>;
 
 /** The images of the last few scenarios, by key. */
-const images = new Map<string, Image>();
+const images = new Map<string, Images>();
 const imagesMax = 4;
 
 /**
@@ -38,34 +38,40 @@ export function readSteps(
 ): (InitScript | InitProgram)[] {
   return init.flatMap((step): (InitScript | InitProgram)[] => {
     if (typeof step !== 'string') return [step];
-    if (programEnding.test(extname(step))) return [{ run: step, args: [], env: {} }];
+    const isProgram =
+      programEnding.test(extname(step)) || (/\s/.test(step) && !existsSync(resolve(from, step)));
+    if (isProgram) return [{ run: step, args: [], env: {} }];
     return filesAt(resolve(from, step), dialect.scriptEnding).map((file) => ({
       file,
-      text: readFileSync(file, 'utf8'),
+      text: upPart(readFileSync(file, 'utf8')),
     }));
   });
 }
-
-/** Pads the numbers in a file name, so that `2_b.sql` comes before `10_a.sql`. */
-const padded = (name: string): string => name.replace(/\d+/g, (digits) => digits.padStart(20, '0'));
 
 function filesAt(path: string, ending: string): string[] {
   const missing = (message: string) => new ModuleError([{ file: near(path), code: 'not-found', message }]);
   if (!existsSync(path)) throw missing('there is no such file or folder for "init"');
   if (!statSync(path).isDirectory()) return [path];
-  const names = readdirSync(path, { recursive: true, encoding: 'utf8' })
-    .filter((name) => name.endsWith(ending) && !undoScript.test(name))
-    .sort((a, b) => (padded(a) < padded(b) ? -1 : 1));
-  if (names.length === 0) throw missing(`this folder has no ${ending} file for "init"`);
+  const names = upFiles(
+    readdirSync(path, { recursive: true, encoding: 'utf8' }).filter((name) => name.endsWith(ending)),
+  );
+  if (names.length === 0)
+    throw missing(
+      `this folder has no ${ending} file for "init"; if its migrations are programs, write the command that runs them`,
+    );
   return names.map((name) => join(path, name));
 }
 
 /**
- * Builds an image unless a thread of this process has done so. The main thread loads a scenario before its workers do.
- * @param key changes with everything from which the image follows
+ * Builds images unless a thread of this process has done so. The main thread loads a scenario before its workers do.
+ * @param key changes with everything from which they follow
  * @param isLocal each thread builds its own, because the temporary folder needs Linux
  */
-export async function sharedImage(key: string, build: () => Promise<Image>, isLocal = false): Promise<Image> {
+export async function sharedImages(
+  key: string,
+  build: () => Promise<Images>,
+  isLocal = false,
+): Promise<Images> {
   const name = `image-${key}`;
   const image =
     images.get(key) ?? (isLocal ? await build() : (readImage(name) ?? writeImage(name, await build())));
@@ -75,10 +81,10 @@ export async function sharedImage(key: string, build: () => Promise<Image>, isLo
   return image;
 }
 
-function readImage(name: string): Image | undefined {
+function readImage(name: string): Images | undefined {
   for (const folder of foldersOfProcess()) {
     try {
-      return deserialize(readFileSync(join(folder, name))) as Image;
+      return deserialize(readFileSync(join(folder, name))) as Images;
     } catch {
       // The thread of this folder has not built the image, or has ended.
     }
@@ -86,48 +92,51 @@ function readImage(name: string): Image | undefined {
   return undefined;
 }
 
-function writeImage(name: string, image: Image): Image {
+function writeImage(name: string, image: Images): Images {
   const write = (path: string) => writeFileSync(path, serialize(image), { mode: 0o600 });
   writingFiles(() => writeAtomically(join(temporaryFolder(), name), write));
   return image;
 }
 
-/**
- * @throws ModuleError a statement or a migration has failed
- * @throws ServiceError the server does not start, for example because of a setting
- */
-export async function buildImage(
-  engine: ServiceEngine,
-  dialect: Dialect,
-  spec: ServiceSpec,
-  steps: readonly (InitScript | Migration)[],
-): Promise<Image> {
-  const preparation = { ...spec, settings: { ...spec.settings, ...dialect.preparationSettings } };
-  const { user: _, database: __, ...anonymous } = preparation;
-  const setUp = dialect.setUp(spec).map((text) => ({ file: spec.service, text }));
-  // Each start has other random bytes, so that keys which steps generate do not collide.
-  let seed = 0;
-  const afterScripts = (image: Image, scripts: readonly InitScript[]): Image => {
-    if (seed > 0 && scripts.length === 0) return image;
-    seed += 1;
-    const instance = engine.instantiate(image, preparation);
+/** The data of a service while its `init` runs. */
+export class ImageBuilder {
+  readonly engine: ServiceEngine;
+  readonly dialect: Dialect;
+  /** With the settings that apply during the preparation. */
+  readonly spec: ServiceSpec;
+  image: Image;
+  /** Each start has other random bytes, so that keys which steps generate do not collide. */
+  #starts = 0;
+
+  constructor(engine: ServiceEngine, dialect: Dialect, spec: ServiceSpec) {
+    this.engine = engine;
+    this.dialect = dialect;
+    this.spec = { ...spec, settings: { ...spec.settings, ...dialect.preparationSettings } };
+    this.image = engine.emptyImage(spec);
+  }
+
+  /**
+   * Runs scripts, and returns the new image. The first call also creates the user and the database.
+   * @throws ModuleError a statement has failed
+   * @throws ServiceError the server does not start, for example because of a setting
+   */
+  run(scripts: readonly InitScript[]): Image {
+    if (this.#starts > 0 && scripts.length === 0) return this.image;
+    const { spec, dialect } = this;
+    const { user: _, database: __, ...anonymous } = spec;
+    const instance = this.engine.instantiate(this.image, spec);
     try {
-      const server = new Standalone(instance, dialect, { seed });
-      if (seed === 1) for (const script of setUp) runScript(server, anonymous, dialect, script);
-      for (const script of scripts) runScript(server, preparation, dialect, script);
+      const server = new Standalone(instance, dialect, { seed: ++this.#starts });
+      for (const text of this.#starts === 1 ? dialect.setUp(spec) : [])
+        runScript(server, anonymous, dialect, { file: spec.service, text });
+      for (const script of scripts) runScript(server, spec, dialect, script);
       server.shutDown();
-      return instance.snapshot();
+      this.image = instance.snapshot();
+      return this.image;
     } finally {
       instance.release();
     }
-  };
-  let image = engine.emptyImage(spec);
-  const scripts: InitScript[] = [];
-  for (const step of steps) {
-    if (typeof step === 'function') image = await step(afterScripts(image, scripts.splice(0)), preparation);
-    else scripts.push(step);
   }
-  return afterScripts(image, scripts);
 }
 
 /** Runs a script in a session of its own, so that its settings do not affect the next script. */

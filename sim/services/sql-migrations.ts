@@ -22,7 +22,8 @@ export function upFiles(names: readonly string[]): string[] {
 }
 
 /** The comments of dbmate, goose and sql-migrate, and headings such as `-- Down Migration`. */
-const marker = /^\s*--\W*(?:(?:migrate|goose)[: ]+(up|down)\b.*|(up|down|undo|rollback)s?(?: migration)?\W*)$/i;
+const marker =
+  /^\s*--\W*(?:(?:migrate|goose)[: ]+(up|down)\b.*|(up|down|undo|rollback)s?(?: migration)?\W*)$/i;
 
 /** A script without its down parts. The other lines keep their numbers. */
 export function upPart(script: string): string {

@@ -1,11 +1,11 @@
 /** Scenarios as tests pass them: a file, or a value that may contain a protocol. */
+
 import { resolve } from 'node:path';
 import type { HostId } from '../../protocols/host.ts';
 import { printableLines } from '../../reports/index.ts';
 import { expandOpenApi } from '../http/openapi/expand.ts';
 import {
   type Check,
-  formatProblem,
   type Model,
   type Module,
   type Problem,
@@ -23,6 +23,7 @@ import { createLoaded, type Loaded, loadScenario } from '../load/load.ts';
 import { fileProblem } from '../load/scenario-files.ts';
 import { ModuleError } from '../loader/module-error.ts';
 import { withEntries } from '../scenario/catalogue.ts';
+import { problemLines } from '../scenario/problem.ts';
 import { readValue } from '../scenario/source.ts';
 import { withOwnVariables } from './imported-protocol.ts';
 
@@ -91,7 +92,7 @@ export class ScenarioError extends TypeError {
   override readonly name = 'ScenarioError';
   readonly problems: readonly Problem[];
   constructor(problems: readonly Problem[]) {
-    super(printableLines(problems.map(formatProblem)));
+    super(printableLines(problems.flatMap(problemLines)));
     this.problems = problems;
   }
 }

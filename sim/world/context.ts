@@ -92,6 +92,7 @@ export interface MachineContext {
   readonly files: StoredFiles;
   readonly sharesDisk: boolean;
   readonly output: ProgramOutput;
+  readonly unsetVariables: Map<string, boolean>;
   readonly listened: ListeningPlace[];
   /** The disk faults in force. */
   readonly diskFaults: readonly DiskFaultHooks[];

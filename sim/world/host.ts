@@ -201,6 +201,10 @@ class SimulatedHost<W extends Wire> implements Host<W>, Omit<ProcessHost, keyof 
     return orderAfterStall(this.#incarnation.machine, ready);
   }
 
+  get unsetVariables(): Map<string, boolean> {
+    return this.#incarnation.machine.unsetVariables;
+  }
+
   print(stream: OutputStream, line: string): void {
     const { alive, machine } = this.#incarnation;
     if (!alive) return;

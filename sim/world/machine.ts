@@ -57,6 +57,7 @@ export class Machine implements MachineContext {
   readonly output: ProgramOutput = { stdout: [], stderr: [] };
   /** Where the machine's programs have listened since the start of the run, each place once. */
   readonly listened: ListeningPlace[] = [];
+  readonly unsetVariables = new Map<string, boolean>();
   readonly shutdowns: Shutdown[] = [];
   readonly diskFaults: DiskFaultHooks[] = [];
   readonly lookupFaults: (() => boolean)[] = [];

@@ -31,6 +31,8 @@ export interface ProcessHost extends Host<never> {
   readonly diskName: string;
   /** Resolves when the program ends, in whatever way. */
   readonly ended: Promise<void>;
+  /** The environment variables that programs on the machine have read in vain, each with whether it concerns the application. */
+  readonly unsetVariables: Map<string, boolean>;
   /** Counts the programs that the machine has started, from 1. */
   readonly boot: number;
   /** False once the program has ended. */

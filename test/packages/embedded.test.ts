@@ -8,7 +8,7 @@ import { loadScenario } from '../../sim/load/load.ts';
 import { check } from '../../sim/main.ts';
 import type { ServiceSpec } from '../../sim/scenario/machines/spec.ts';
 import { embeddedEngine } from '../../sim/services/embedded/engine.ts';
-import { buildImage } from '../../sim/services/init.ts';
+import { ImageBuilder } from '../../sim/services/init.ts';
 import { kinds } from '../../sim/services/kinds.ts';
 import { Standalone } from '../../sim/services/standalone.ts';
 import { main } from '../cli/skerry.ts';
@@ -31,7 +31,7 @@ async function fresh(service: ServiceSpec['service'], changes: Partial<ServiceSp
   const image =
     script === undefined
       ? engine.emptyImage(spec)
-      : await buildImage(engine, dialect, spec, [{ file: 'init', text: script }]);
+      : new ImageBuilder(engine, dialect, spec).run([{ file: 'init', text: script }]);
   const instance = engine.instantiate(image, spec);
   onTestFinished(() => instance.release());
   const start = (seed = 1) => {

@@ -1,6 +1,7 @@
 /** `skerry init`: writes a scenario for an existing service, or the files to start a new protocol with. */
+import { realpathSync } from 'node:fs';
 import { mkdir, stat, writeFile } from 'node:fs/promises';
-import { basename, dirname, join, relative } from 'node:path';
+import { basename, dirname, join, relative, resolve } from 'node:path';
 import { quoted } from '../arguments.ts';
 import type { Command, CommandContext, ParsedArgs } from '../command.ts';
 import { type ExitCode, exitCodes } from '../exit.ts';
@@ -41,17 +42,20 @@ async function initCommand(given: ParsedArgs, { terminal }: CommandContext): Pro
  * @throws UsageError several packages have one
  */
 function findService(): { readonly program: NodeCommand | undefined; readonly folder: string } {
-  const program = startProgram();
+  const found = startProgram();
+  const program = found instanceof UsageError ? undefined : found;
   // A script may start the program of a package inside, whose files then say more.
   const [folder, ...others] = serviceFolders().filter(
-    (candidate) => program === undefined || program.run.startsWith(`./${candidate}/`),
+    (candidate) => program === undefined || program.entry?.startsWith(`${resolve(candidate)}/`),
   );
+  if (folder === undefined && found instanceof UsageError) throw found;
   if (folder === undefined) return { program, folder: '.' };
   const hint = 'Run skerry init in the folder of one, or name its program: skerry init src/main.ts';
   if (others.length > 0)
     throw new UsageError(`there are services in ${[folder, ...others].join(', ')}`, hint);
   process.chdir(folder);
-  const start = startProgram() ?? (program && { ...program, run: asRelative(relative(folder, program.run)) });
+  const start = startProgram() ?? (program && { ...program, run: asRelative(relative('.', program.entry!)) });
+  if (start instanceof UsageError) throw start;
   if (start === undefined)
     throw new UsageError(`no script in ${folder}/package.json starts a Node program`, hint);
   return { program: start, folder };
@@ -59,7 +63,7 @@ function findService(): { readonly program: NodeCommand | undefined; readonly fo
 
 /** Undefined if the path is the name of a new protocol. */
 function programAt(path: string): NodeCommand | undefined {
-  if (isFile(path)) return { run: asRelative(path), args: [], env: {} };
+  if (isFile(path)) return { run: asRelative(path), entry: realpathSync(path), args: [], env: {} };
   if (/\.[cm]?[jt]s$/.test(path)) throw new UsageError(`${path} could not be read: it does not exist`);
   return undefined;
 }

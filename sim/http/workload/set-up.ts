@@ -32,7 +32,7 @@ export async function awaitPrograms(user: User): Promise<SetUpFailure | undefine
     return {
       path,
       message: `after ${startMs / 1000} s, no program listens at ${origin}`,
-      hint: 'is this its port?',
+      unreached: origin,
     };
   }
   return undefined;
@@ -83,6 +83,7 @@ export async function sendInOrder(
     if (!('status' in response)) return { path, message: `${asked} got no response: ${response.message}` };
     if (!isSuccess(response)) {
       const message = `${asked} got ${response.answer.label} ${excerptOf(response)}`.trim();
+      if (isServerFailure(response.answer.kind)) return { path, message };
       return { path, message, hint: `if that is expected, write status: ${response.status}` };
     }
     const failure = missingCapture(request, response, true);
@@ -140,7 +141,7 @@ function missingCapture(
   return undefined;
 }
 
-const excerptMax = 200;
+const excerptMax = 1_000;
 
 function excerptOf({ text }: Received): string {
   const line = text.replace(/\s+/g, ' ').trim();

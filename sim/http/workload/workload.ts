@@ -57,7 +57,6 @@ function configure(
   const recordsResponses = isComparedSerially(spec);
   const userOn = (context: Context, host: Host<never>) => new User(context, host, { plan, recordsResponses });
   const hasSetUp = recordsResponses || (settings.setup ?? settings.login ?? settings.run) !== undefined;
-  const hasCaptures = steps.some(({ capture }) => Object.keys(capture).length > 0);
   const functionsOf = (context: Context) => instantiate && context.shared!(instantiate);
 
   const serial: SerialSupport<ProgramClient> = {
@@ -99,7 +98,14 @@ function configure(
       flow.weight === 0 ? [] : flow.steps.map(({ name }) => name),
     ),
     ...(hasSetUp && { setUp: (context, host) => setUp(userOn(context, host), plan, functionsOf(context)) }),
-    ...((hasSetUp || hasCaptures) && { tryOut: (context, host) => tryCaptures(userOn(context, host)) }),
+    async tryOut(context, host) {
+      // Without a set-up, requests may be meant to go unanswered. The programs only get the time to start.
+      if (!hasSetUp) await awaitPrograms(userOn(context, host));
+      const failure = await tryCaptures(userOn(context, host));
+      // A program that listens may still fail to reach its database.
+      await host.clock.sleep(1_000);
+      return failure;
+    },
     program: (context) => (host: Host<never>) => {
       const [user, functions] = [userOn(context, host), functionsOf(context)];
       return functions === undefined

@@ -1,5 +1,13 @@
 /** Finds the packages, tools and programs that commands name. All paths are absolute. */
-import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
+import {
+  accessSync,
+  constants,
+  existsSync,
+  readdirSync,
+  readFileSync,
+  realpathSync,
+  statSync,
+} from 'node:fs';
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import { near } from '../../loader/module-error.ts';
 import { foldersFrom, Resolver } from '../../loader/resolver.ts';
@@ -38,16 +46,18 @@ export function foldersBelow(folder: string, depth: number): string[] {
     readdirSync(parent, { withFileTypes: true })
       .filter((entry) => entry.isDirectory() && !/^(\..*|node_modules|dist|build)$/.test(entry.name))
       .map(({ name }) => join(parent, name));
-  const readable = (parent: string) => {
-    try {
-      return inside(parent).sort();
-    } catch {
-      // The volume of a container often belongs to another user.
-      return [];
-    }
-  };
-  while (levels.length <= depth) levels.push(levels.at(-1)!.flatMap(readable));
+  while (levels.length <= depth) levels.push(levels.at(-1)!.flatMap(inside).filter(isReadable).sort());
   return levels.flat();
+}
+
+/** The volume of a container often belongs to another user. */
+function isReadable(folder: string): boolean {
+  try {
+    accessSync(folder, constants.R_OK);
+    return true;
+  } catch {
+    return false;
+  }
 }
 
 /** The package of a workspace with this name, with or without its scope, or at this path. */

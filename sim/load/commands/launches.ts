@@ -8,8 +8,27 @@ import { parseNodeArguments } from '../../process/node-arguments.ts';
 import type { Launch } from '../../process/process.ts';
 import { isCommand } from '../../scenario/machines/command.ts';
 import { hintFor } from '../../scenario/nearest.ts';
-import { installedTool, isFile, isFolder, manifestIn, missingFile, moduleAt, packageAround, sourceOf, textIn, workspaceAround, workspacePackage } from './files.ts';
-import { afterOptions, CommandError, commandsIn, separateMachines, takeOption, type Variables } from './shell.ts';
+import {
+  installedTool,
+  isFile,
+  isFolder,
+  manifestIn,
+  missingFile,
+  moduleAt,
+  packageAround,
+  sourceOf,
+  textIn,
+  workspaceAround,
+  workspacePackage,
+} from './files.ts';
+import {
+  afterOptions,
+  CommandError,
+  commandsIn,
+  separateMachines,
+  takeOption,
+  type Variables,
+} from './shell.ts';
 import { replacements } from './tools.ts';
 
 /** What a command inherits from those around it. */
@@ -23,13 +42,15 @@ interface Shell {
 
 const depthMax = 20;
 const assignment = /^([A-Za-z_]\w*)=(.*)$/s;
-const build = /^(tsc|tsc-alias|tsup|swc|babel|esbuild|webpack|rollup|(nest|next|vite|turbo( run)?) build)( |$)/;
+const build =
+  /^(tsc|tsc-alias|tsup|swc|babel|esbuild|webpack|rollup|(nest|next|vite|turbo( run)?) build)( |$)/;
 /** Commands that prepare a developer's computer, and that a simulation does not need. */
 const chore =
   /^(echo|true|set|clear|sleep|rimraf|rm|wait-on|wait-port|docker[ -]compose up|(prisma|drizzle-kit) generate)( |$)/;
 const typeScriptLauncher = /^(tsx|tsnd|ts-node(-dev|-esm|-transpile-only)?)$/;
 const otherLauncher = /^(node|babel-node|node-dev|pm2|pm2-runtime|forever)$/;
-const launcherOption = /^(-[POi]|--(project|tsconfig|compiler-options|ignore|ignore-watch|include|exclude|extensions|name))$/;
+const launcherOption =
+  /^(-[POi]|--(project|tsconfig|compiler-options|ignore|ignore-watch|include|exclude|extensions|name))$/;
 const selector = /^(--filter|-F|--workspace)$/;
 const directory = /^(--prefix|-C|--dir|--cwd)$/;
 
@@ -88,7 +109,8 @@ class Interpreter {
     if (/^(npx|pnpx|exec|env|cross-env|dumb-init|tini)$/.test(name))
       return this.#command(afterOptions(args, /^(-p|--package)$/), shell);
     if (/^(npm|pnpm|yarn|turbo)$/.test(name)) return this.#packageManager(name, args, shell);
-    if (/^(dotenvx?|env-cmd)$/.test(name)) return this.#withEnvFiles(args.slice(Number(args[0] === 'run')), shell);
+    if (/^(dotenvx?|env-cmd)$/.test(name))
+      return this.#withEnvFiles(args.slice(Number(args[0] === 'run')), shell);
     if (/^(ba)?sh$/.test(name))
       return args[0] === '-c' ? this.lines(args[1] ?? '', shell) : this.#command(afterOptions(args), shell);
     if (/^(concurrently|run-p|npm-run-all.* (-p|--parallel))( |$)/.test(line))
@@ -96,7 +118,10 @@ class Interpreter {
     if (/^(run-s|npm-run-all)$/.test(name))
       return afterOptions(args).flatMap((script) => this.#script(script, [], shell));
     if (/^(bunx?|deno)$/.test(name))
-      throw new CommandError(`"${line}" needs ${name}, and skerry simulates only Node`, 'if the program also runs on Node, name its file');
+      throw new CommandError(
+        `"${line}" needs ${name}, and skerry simulates only Node`,
+        'if the program also runs on Node, name its file',
+      );
     if (typeScriptLauncher.test(name) || otherLauncher.test(name)) return this.#node(name, args, shell);
     const replaced = replacements.get(name)?.(args, shell.folder);
     if (replaced === undefined) return this.#executable(name, args, shell);
@@ -104,10 +129,15 @@ class Interpreter {
   }
 
   #withEnvFiles(words: readonly string[], shell: Shell): Launch[] {
-    const command = words.includes('--') ? words.slice(words.indexOf('--') + 1) : afterOptions(words, /^(-[efv]|--(env-)?file)$/);
+    const command = words.includes('--')
+      ? words.slice(words.indexOf('--') + 1)
+      : afterOptions(words, /^(-[efv]|--(env-)?file)$/);
     const options = words.slice(0, words.length - command.length);
     const { values } = takeOption(options, /^(-[ef]|--(env-)?file)$/);
-    return this.#command(command, reading(assigning(shell, options), values.length > 0 ? values.reverse() : ['.env']));
+    return this.#command(
+      command,
+      reading(assigning(shell, options), values.length > 0 ? values.reverse() : ['.env']),
+    );
   }
 
   #packageManager(manager: string, words: readonly string[], outer: Shell): Launch[] {
@@ -121,22 +151,31 @@ class Interpreter {
     const [script = '', ...args] = isRun ? afterOptions(rest) : [command, ...rest];
     this.#prefersSources ||= /^build\b/.test(script);
     if (/^(build\b|(install|ci)$)/.test(script)) return [];
-    const isAll = manager === 'turbo' || moved.rest.some((word) => /^(-r|--recursive|--workspaces)$/.test(word));
+    const isAll =
+      manager === 'turbo' || moved.rest.some((word) => /^(-r|--recursive|--workspaces)$/.test(word));
     if (selected.values.length > 1 || (isAll && selected.values.length === 0))
-      throw new CommandError(`"${manager} ${words.join(' ')}" runs several packages at once`, separateMachines);
+      throw new CommandError(
+        `"${manager} ${words.join(' ')}" runs several packages at once`,
+        separateMachines,
+      );
     let shell = inFolder(outer, moved.values[0] ?? '.');
     for (const name of selected.values) shell = inFolder(shell, workspacePackage(name, shell.folder));
     const passed = args.filter((_, at) => at !== args.indexOf('--'));
-    if (/^(exec|dlx)$/.test(command)) return this.#command(afterOptions(manager === 'npm' ? passed : args), shell);
+    if (/^(exec|dlx)$/.test(command))
+      return this.#command(afterOptions(manager === 'npm' ? passed : args), shell);
     const isScript = manifestIn(packageAround(shell.folder)).scripts?.[script] !== undefined;
-    const isTool = manager !== 'npm' && !isScript && (script === 'node' || installedTool(script, shell.folder));
+    const isTool =
+      manager !== 'npm' && !isScript && (script === 'node' || installedTool(script, shell.folder));
     return isTool ? this.#command([script, ...args], shell) : this.#script(script, passed, shell);
   }
 
   #script(name: string, args: readonly string[], outer: Shell): Launch[] {
     const folder = packageAround(outer.folder);
     const manifest = manifestIn(folder);
-    const scripts = { ...(isFile(join(folder, 'server.js')) && { start: 'node server.js' }), ...manifest.scripts };
+    const scripts = {
+      ...(isFile(join(folder, 'server.js')) && { start: 'node server.js' }),
+      ...manifest.scripts,
+    };
     if (typeof scripts[name] !== 'string') {
       const file = join(folder, 'package.json');
       const message = `${near(file)} ${isFile(file) ? `has no script "${name}"` : 'does not exist'}`;
@@ -148,9 +187,11 @@ class Interpreter {
       npm_package_name: manifest.name ?? '',
       npm_package_version: manifest.version ?? '',
     };
-    return [scripts[`pre${name}`], `${scripts[name]} ${quote([...args])}`.trim(), scripts[`post${name}`]].flatMap(
-      (line) => this.lines(String(line ?? ''), { ...outer, folder, defaults }),
-    );
+    return [
+      scripts[`pre${name}`],
+      `${scripts[name]} ${quote([...args])}`.trim(),
+      scripts[`post${name}`],
+    ].flatMap((line) => this.lines(String(line ?? ''), { ...outer, folder, defaults }));
   }
 
   #node(launcher: string, words: readonly string[], outer: Shell): Launch[] {
@@ -165,15 +206,29 @@ class Interpreter {
     if (path === undefined && text === undefined) throw new CommandError(`${launcher} is given no program`);
     const { folder, env, defaults } = reading(outer, envFiles);
     const file = path === undefined ? join(folder, '[eval].cjs') : this.#program(path, folder);
-    const hasTypeScript = typeScriptLauncher.test(launcher) || execArgv.some((word) => /\b(tsx|ts-node)\b/.test(word));
+    const hasTypeScript =
+      typeScriptLauncher.test(launcher) || execArgv.some((word) => /\b(tsx|ts-node)\b/.test(word));
     const place = { root: workspaceAround(folder), folder };
     // A child would otherwise inherit the code, and run it again.
-    return [{ file, text, args, execArgv: execArgv.filter((word) => word !== text && !/^(-[ep]|--eval|--print)\b/.test(word)), env, defaults, hasTypeScript, place }];
+    return [
+      {
+        file,
+        text,
+        args,
+        execArgv: execArgv.filter((word) => word !== text && !/^(-[ep]|--eval|--print)\b/.test(word)),
+        env,
+        defaults,
+        hasTypeScript,
+        place,
+      },
+    ];
   }
 
   #program(path: string, folder: string): string {
     const named = resolve(folder, path === '.' ? (manifestIn(folder).main ?? '.') : path);
-    const built = path.includes('node_modules/.bin/') ? installedTool(basename(path), folder) : moduleAt(named, folder);
+    const built = path.includes('node_modules/.bin/')
+      ? installedTool(basename(path), folder)
+      : moduleAt(named, folder);
     const source = sourceOf(named, folder);
     const file = this.#prefersSources ? (source ?? built) : (built ?? source);
     if (file === undefined) throw missingFile(path, folder);
@@ -185,7 +240,8 @@ class Interpreter {
     const file = isPath ? resolve(shell.folder, name) : installedTool(name, shell.folder);
     if (isPath && !isFile(file!)) throw missingFile(name, shell.folder);
     const text = file === undefined ? '' : textIn(file);
-    if (/\.[cm]?[jt]s$/.test(file ?? '') || /^#!.*\b(node|tsx)\b/.test(text)) return this.#node('node', [file!, ...args], shell);
+    if (/\.[cm]?[jt]s$/.test(file ?? '') || /^#!.*\b(node|tsx)\b/.test(text))
+      return this.#node('node', [file!, ...args], shell);
     if (name.endsWith('.sh') || /^#!.*sh\b/.test(text)) return this.lines(text, shell);
     throw new CommandError(
       `"${name}" is not a Node program that the project has installed`,

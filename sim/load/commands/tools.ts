@@ -24,7 +24,8 @@ const nest: Replacement = (args, folder) => {
 /** Next.js would load its native compiler to read its configuration. The build has stored the result, which is used instead. */
 const next: Replacement = ([command, ...args], folder) => {
   const build = 'run "next build" first; skerry starts the result with "next start"';
-  if (command !== 'start') throw new CommandError('the development server of Next.js is not simulated', build);
+  if (command !== 'start')
+    throw new CommandError('the development server of Next.js is not simulated', build);
   const ports = takeOption(args, /^(-p|--port)$/);
   const hosts = takeOption(ports.rest, /^(-H|--hostname)$/);
   const timeouts = takeOption(hosts.rest, /^--keepAliveTimeout$/);
@@ -44,18 +45,23 @@ const next: Replacement = ([command, ...args], folder) => {
     // It makes the hash of the program change with each build.
     build: textIn(join(dirname(stored), 'BUILD_ID')),
   };
-  return evaluating(given, `
+  return evaluating(
+    given,
+    `
     const { config } = JSON.parse(require('fs').readFileSync(given.stored, 'utf8'));
     process.env.NODE_ENV ||= 'production';
     process.env.NEXT_RUNTIME = 'nodejs';
     process.env.__NEXT_PRIVATE_STANDALONE_CONFIG = JSON.stringify(config);
     require('next');
     const [dir, port] = [require('path').resolve(given.dir), Number(given.port ?? process.env.PORT ?? 3000)];
-    require('next/dist/server/lib/start-server').startServer({ ...given, dir, port, isDev: false });`);
+    require('next/dist/server/lib/start-server').startServer({ ...given, dir, port, isDev: false });`,
+  );
 };
 
 const prisma: Replacement = (args, folder) => {
-  const config = ['ts', 'mts', 'js', 'mjs'].map((end) => textIn(join(folder, `prisma.config.${end}`))).join('');
+  const config = ['ts', 'mts', 'js', 'mjs']
+    .map((end) => textIn(join(folder, `prisma.config.${end}`)))
+    .join('');
   const setting = (key: string): string | undefined =>
     new RegExp(`\\b${key}: *(["'\`])(.+?)\\1`).exec(config)?.[2] ?? manifestIn(folder).prisma?.[key];
   const command = args.slice(0, 2).join(' ');
@@ -66,11 +72,15 @@ const prisma: Replacement = (args, folder) => {
   }
   const create = 'create migrations with "prisma migrate dev", and apply them with "prisma migrate deploy"';
   if (!/^migrate (deploy|dev)$/.test(command))
-    throw new CommandError(`"prisma ${command}" needs Prisma's native engine, which is not simulated`, create);
+    throw new CommandError(
+      `"prisma ${command}" needs Prisma's native engine, which is not simulated`,
+      create,
+    );
   const schema = takeOption(args, /^--schema$/).values[0] ?? setting('schema') ?? 'prisma/schema.prisma';
-  const migrations = [setting('path') ?? join(schema, 'migrations'), join(dirname(schema), 'migrations')].find(
-    (path) => isFolder(resolve(folder, path)),
-  );
+  const migrations = [
+    setting('path') ?? join(schema, 'migrations'),
+    join(dirname(schema), 'migrations'),
+  ].find((path) => isFolder(resolve(folder, path)));
   if (migrations === undefined) throw new CommandError(`there are no migrations next to ${schema}`, create);
   const adapter = moduleAt('@prisma/adapter-pg', folder) && '@prisma/adapter-pg';
   if (adapter === undefined && moduleAt('pg', folder) === undefined) {
@@ -109,7 +119,11 @@ const prismaMigration = `
     await db.end();
   });`;
 
-const evaluating = (given: object, code: string) => ['node', '-e', `const given = ${JSON.stringify(given)};${code}`];
+const evaluating = (given: object, code: string) => [
+  'node',
+  '-e',
+  `const given = ${JSON.stringify(given)};${code}`,
+];
 
 const nodemon: Replacement = (args, folder) => {
   const config = { ...manifestIn(folder).nodemonConfig, ...jsonIn(join(folder, 'nodemon.json')) };

@@ -1,4 +1,5 @@
 /** The module `child_process` of a simulated process: Node's own, on simulated bindings. No real process is ever started. */
+
 import { basename } from 'node:path';
 import { unsupported } from '../../guards/unsupported.ts';
 import { LoopHandle, type SocketProcess, type UvStatus } from '../net/system.ts';
@@ -6,19 +7,21 @@ import { bindClass, type Untyped } from '../node-library.ts';
 import { commandLauncher } from './command-launcher.ts';
 import type { Commands } from './commands.ts';
 import { type Launcher, type RunningChild, type SpawnRequest, wordsOf } from './launcher.ts';
+import { type NodeParent, nodeLauncher, nodeOnItsOwn } from './node-launcher.ts';
 import { commandsIn, shellLineOf } from './shell.ts';
 
 type LauncherOf = (request: SpawnRequest) => Launcher;
 
-export function addChildren(system: SocketProcess, commands: Commands): void {
+export function addChildren(system: NodeParent, commands: Commands): void {
   const launcherOf: LauncherOf = (request) => {
-    if (startsNode(wordsOf(request), commands)) {
-      return unsupported(
-        'a child process that runs Node',
-        'run the other program as a machine of its own, and talk to it over the network',
-      );
-    }
-    return commandLauncher(system, commands);
+    const words = wordsOf(request);
+    if (!startsNode(words, commands)) return commandLauncher(system, commands);
+    const line = shellLineOf(words);
+    if (line === undefined) return nodeLauncher(system, words.slice(1));
+    const [first, second] = commandsIn(line);
+    const isPlain = second === undefined && first!.redirections.length === 0 && !/^\s*\w+=|[$`]/.test(line);
+    if (!isPlain) return unsupported('a shell script that runs Node', nodeOnItsOwn);
+    return launcherOf({ ...request, file: first!.words[0]!, args: first!.words });
   };
   function spawn(request: SpawnRequest): object {
     const child = launcherOf(request).spawnSync(request);
@@ -27,7 +30,7 @@ export function addChildren(system: SocketProcess, commands: Commands): void {
       : { signal: null, ...child };
   }
   system.library.add({
-    copies: /^(internal\/)?child_process$/,
+    copies: /^((internal\/)?child_process|internal\/cluster\/\w+)$/,
     bindings: {
       process_wrap: () => ({ Process: bindClass(ProcessHandle, system, launcherOf) }),
       spawn_sync: () => ({ spawn }),

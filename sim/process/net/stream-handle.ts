@@ -52,6 +52,9 @@ export abstract class StreamHandle extends LoopHandle {
   #asker: AccessOrigin | undefined;
   #dialled: Dialled | undefined;
 
+  /** The open handles of the socket, once it has been sent to another process. */
+  #holders: Set<StreamHandle> | undefined;
+
   /** A handle for a connection that this one has accepted. */
   protected abstract newHandle(): StreamHandle;
 
@@ -185,7 +188,16 @@ export abstract class StreamHandle extends LoopHandle {
     );
   }
 
-  protected attach(socket: StreamSocket): void {
+  /** Lets a handle of another process take over the reading. The socket stays open until both are closed. Returns that handle. */
+  shareWith(other: StreamHandle): StreamHandle {
+    this.#holders ??= new Set(this.isClosed ? [] : [this]);
+    other.#holders = this.#holders.add(other);
+    other.#inbox.push(...this.#inbox.splice(0));
+    other.attach(this.socket!);
+    return other;
+  }
+
+  attach(socket: StreamSocket): void {
     this.socket = socket;
     socket.pause();
     socket.handler = {
@@ -199,6 +211,8 @@ export abstract class StreamHandle extends LoopHandle {
 
   protected override release(): void {
     this.listener?.close();
+    this.#holders?.delete(this);
+    if (this.#holders?.size) this.socket = undefined;
     // Data that has not been passed on to the program counts as unread.
     if (this.#inbox.some((item) => typeof item !== 'number')) this.socket?.reset();
     else this.socket?.close();

@@ -129,9 +129,7 @@ export const modules: Readonly<Record<string, AllowListEntry>> = {
     simulated: '_forkChild ChildProcess exec execFile execFileSync execSync fork spawn spawnSync',
   },
   cluster: {
-    simulated: 'workers settings setupPrimary setupMaster _events _maxListeners',
-    refused: 'Worker fork disconnect',
-    instead: 'run the program of a worker directly, on several machines (count:)',
+    simulated: 'workers settings setupPrimary setupMaster _events _maxListeners Worker fork disconnect',
   },
   constants: {},
   crypto: {

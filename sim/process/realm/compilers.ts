@@ -2,9 +2,11 @@
  * What a process gets in place of the packages that compile TypeScript while it runs. Migration tools load them to read their
  * configuration. The real ones need native code or loader hooks, and skerry compiles TypeScript anyway.
  */
+
 import { createRequire } from 'node:module';
 import { dirname } from 'node:path';
 import { unguarded } from '../../guards/guards.ts';
+import { unsupported } from '../../guards/unsupported.ts';
 import type { Loader } from '../../loader/loader.ts';
 import { typeScriptHooks } from '../node-arguments.ts';
 import type { Untyped } from '../node-library.ts';
@@ -23,8 +25,9 @@ export function announceTypeScript({ commonJs }: Loader, process: Untyped): obje
   return service;
 }
 
-/** The exports that replace those of a hook. Undefined for any other file. */
-export function hookInPlaceOf(file: string, loader: Loader, process: Untyped): object | undefined {
+/** The exports that replace those of a hook, or of esbuild. Undefined for any other file. */
+export function compilerInPlaceOf(file: string, loader: Loader, process: Untyped): object | undefined {
+  if (file.endsWith('/node_modules/esbuild/lib/main.js')) return createEsbuild();
   if (!isTypeScriptHook(file)) return undefined;
   const service = announceTypeScript(loader, process);
   const load = loader.importFor({ file, folder: dirname(file), isLikeCommonJs: false });
@@ -38,12 +41,16 @@ export function hookInPlaceOf(file: string, loader: Loader, process: Untyped): o
 
 /**
  * Some tools bundle their hook, which then calls esbuild. Transforming a text reads no file and always gives the same result, so
- * skerry's copy of esbuild does it. Returns the exports to use.
+ * skerry's copy of esbuild does it.
  */
-export function withTransforms(file: string, exports: unknown): unknown {
-  if (!file.endsWith('/node_modules/esbuild/lib/main.js')) return exports;
+function createEsbuild(): object {
+  const real = () => createRequire(import.meta.url)('esbuild');
   const transformSync = (text: string, options: object) =>
-    unguarded(() => createRequire(import.meta.url)('esbuild').transformSync(text, options));
-  const transform = async (text: string, options: object) => transformSync(text, options);
-  return { ...(exports as object), transformSync, transform };
+    unguarded(() => real().transformSync(text, options));
+  const build = () => unsupported('bundling with esbuild', 'build the project first, and run the result');
+  return {
+    ...{ version: unguarded(real).version, transformSync, build, buildSync: build, context: build },
+    transform: async (text: string, options: object) => transformSync(text, options),
+    stop: async () => {},
+  };
 }

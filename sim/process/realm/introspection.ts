@@ -1,5 +1,4 @@
 /** The modules with which a process looks at itself and at V8, or compares values. */
-import { EventEmitter } from 'node:events';
 import { builtinModules } from 'node:module';
 import { pathToFileURL } from 'node:url';
 import { format } from 'node:util';
@@ -51,7 +50,8 @@ export function addIntrospection({
   return {
     assert: asserting('assert'),
     'assert/strict': asserting('assert/strict'),
-    cluster: primaryWithoutWorkers,
+    cluster: () =>
+      library.require(`internal/cluster/${library.require('cluster').isWorker ? 'child' : 'primary'}`),
     domain: () => ({ active: null, _stack: [] }),
     inspector,
     'inspector/promises': inspector,
@@ -95,12 +95,6 @@ const debuglogOf = (process: Untyped) => (section: string, onFirstCall?: (log: u
   };
   return Object.assign(log, { enabled });
 };
-
-const primaryWithoutWorkers = (): object =>
-  Object.assign(new EventEmitter(), {
-    ...{ isPrimary: true, isMaster: true, isWorker: false, workers: {}, settings: {} },
-    ...{ SCHED_NONE: 1, SCHED_RR: 2, schedulingPolicy: 2, setupPrimary: nothing, setupMaster: nothing },
-  });
 
 /** The members of `node:module` that do not load anything. Caches and source maps are skerry's business. */
 function moduleMembers(): object {

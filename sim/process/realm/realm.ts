@@ -1,13 +1,14 @@
 /** The JavaScript side of a simulated thread: a context with its own global object and intrinsics, and its own modules. */
 
 import { EventEmitter } from 'node:events';
-import { dirname } from 'node:path';
+import { dirname, join } from 'node:path';
 import stream from 'node:stream';
 import { inspect } from 'node:util';
 import { constants, createContext } from 'node:vm';
 import type { ModuleEnvironment } from '../../loader/environment.ts';
 import { Loader } from '../../loader/loader.ts';
 import { names } from '../../loader/syntax.ts';
+import { preloadsOf } from '../node-arguments.ts';
 import type { Untyped } from '../node-library.ts';
 import { nodeHostFile, type Project } from '../project.ts';
 import type { Runtime } from '../runtime.ts';
@@ -16,6 +17,7 @@ import { Addons } from './addons.ts';
 import { modules as allowList } from './allow-list.ts';
 import { completeGlobals, completeModule } from './builtins.ts';
 import { adaptCallSites } from './call-sites.ts';
+import { announceTypeScript, compilerInPlaceOf } from './compilers.ts';
 import { type Global, Intrinsics } from './intrinsics.ts';
 import { addIntrospection } from './introspection.ts';
 import { keepReversible, OwnChanges, watch, watchSetting } from './shared-objects.ts';
@@ -105,6 +107,20 @@ export class Realm {
     return this.#loader.run(file, text).pending;
   }
 
+  /** Like `run`, after the modules that `--require` and `--import` name. */
+  runMain(file: string, text: string | undefined, hasTypeScript = false): Promise<unknown> | undefined {
+    const { process } = this.#simulated.runtime;
+    if (hasTypeScript) announceTypeScript(this.#loader, process);
+    let pending: Promise<unknown> | undefined;
+    for (const { way, specifier } of preloadsOf({ ...process.env }.NODE_OPTIONS, process.execArgv)) {
+      const folder = this.#project.fileOf(process.cwd());
+      const load = this.#loader.importFor({ file, folder, isLikeCommonJs: false });
+      if (way === 'import') pending = Promise.resolve(pending).then(() => load(specifier));
+      else this.#loader.commonJs.Module.createRequire(join(process.cwd(), '/'))(specifier);
+    }
+    return pending === undefined ? this.run(file, text) : pending.then(() => this.run(file, text));
+  }
+
   /** What `require` returns for a built-in module. */
   builtin(specifier: string): unknown {
     const name = specifier.replace(/^node:/, '');
@@ -138,7 +154,10 @@ export class Realm {
       addon: (file) => addons.load(file),
       loading: (file, run) => addons.loading(file, run),
       loaded: (file, exports) => drivers.adapt(file, exports),
-      outside: (file) => (file === nodeHostFile() ? this.#nodeHost() : addons.finder(file)),
+      outside: (file) =>
+        file === nodeHostFile()
+          ? this.#nodeHost()
+          : (compilerInPlaceOf(file, this.#loader, this.#simulated.runtime.process) ?? addons.finder(file)),
       pathOf: (file) => project.pathOf(file),
       fileOf: (path) => project.fileOf(path),
       nodePath: () => this.#simulated.runtime.process.env.NODE_PATH,

@@ -2,16 +2,38 @@
 
 export type ProcessEnvironment = Record<string, string | undefined>;
 
-export function createEnvironment(initial: Readonly<ProcessEnvironment>): ProcessEnvironment {
+/** Variables that Node and common libraries ask for, and that no application needs in order to start. */
+const incidental =
+  /^(_|NODE|PG|NEXT|OTEL|TS|CI$|TERM|LC_|LANG|TZ$|TE?MP|USER$|DOTENV)|DEBUG|COLOR|PROXY|TEST|[a-z]/;
+
+/**
+ * Tells the variables that concern an application from the many that its packages ask for.
+ * @param sources the texts of its own files, if they are known
+ */
+export function relevantVariables(sources: readonly string[]): (name: string) => boolean {
+  const named = new Set(sources.flatMap((text) => text.match(/\b[A-Z][A-Z\d_]+\b/g) ?? []));
+  return (name) => (sources.length === 0 ? !incidental.test(name) : named.has(name));
+}
+
+/** @param note is told when a variable is read that is not set, and when one is set */
+export function createEnvironment(
+  initial: Readonly<ProcessEnvironment>,
+  note?: (name: string, isSet: boolean) => void,
+): ProcessEnvironment {
   const set = (variables: ProcessEnvironment, name: string | symbol, value: unknown): true => {
     const [key, text] = [`${name as string}`, `${value}`];
     if (key !== '') variables[key] = text;
+    note?.(key, true);
     return true;
   };
   return new Proxy(
     { ...initial },
     {
       set,
+      get(variables, name) {
+        if (typeof name === 'string' && !(name in variables)) note?.(name, false);
+        return variables[name as string];
+      },
       defineProperty(variables, name, { get, set: setter, value, configurable, writable, enumerable }) {
         if (get !== undefined || setter !== undefined) {
           throw invalid("'process.env' does not accept an accessor(getter/setter) descriptor");

@@ -1,4 +1,5 @@
 /** The object `process` of a simulated thread: Node's own functions, on a simulated binding. `lifetime.ts` adds how it ends. */
+
 import { EventEmitter } from 'node:events';
 import { constants } from 'node:os';
 import { posix } from 'node:path';
@@ -9,6 +10,7 @@ import { derive, type NodeLibrary, nodeInternals, type Untyped } from '../node-l
 import { createEnvironment, type ProcessEnvironment } from './environment.ts';
 import { bootMs, createCredentials, homeFolder, memoryBytes } from './os.ts';
 import { createReport } from './report.ts';
+import type { ProcessOptions } from './supervision.ts';
 
 // Captured at load, because guards replace them during a run.
 const realProcess = process;
@@ -24,14 +26,15 @@ const memory = {
 };
 
 /** What `process` needs from the rest of a runtime. */
-export interface ProcessParts {
+export interface ProcessParts extends Pick<ProcessOptions, 'execArgv' | 'directory' | 'pid' | 'parent'> {
   /** The arguments, starting with the path of the program. */
   readonly argv: readonly string[];
   readonly env: Readonly<ProcessEnvironment>;
   readonly loop: EventLoop;
   readonly library: NodeLibrary;
-  /** Sends a signal to this process. */
-  signal(number: number): void;
+  /** Sends a signal to a process on this machine. Returns whether that exists. */
+  signal(number: number, pid: number): boolean;
+  noteVariable(name: string, isSet: boolean): void;
   /** What `require` returns for a built-in module. */
   builtin(name: string): Untyped;
 }
@@ -131,7 +134,7 @@ function publicBinding(name: string): object {
   return unsupported(`process.binding('${name}')`, 'use the public module instead');
 }
 
-const facts = ({ argv, env }: ProcessParts) => ({
+const facts = ({ argv, env, execArgv = [], pid = 1, parent, noteVariable }: ProcessParts) => ({
   title: 'node',
   version: realProcess.version,
   versions: { ...realProcess.versions },
@@ -141,11 +144,11 @@ const facts = ({ argv, env }: ProcessParts) => ({
   platform: 'linux',
   argv: ['/usr/bin/node', ...argv],
   argv0: 'node',
-  execArgv: [],
+  execArgv: [...execArgv],
   execPath: '/usr/bin/node',
-  env: createEnvironment({ HOME: homeFolder, PATH: '/usr/local/bin:/usr/bin:/bin', ...env }),
-  pid: 1,
-  ppid: 0,
+  env: createEnvironment({ HOME: homeFolder, PATH: '/usr/local/bin:/usr/bin:/bin', ...env }, noteVariable),
+  pid,
+  ppid: parent?.pid ?? 0,
   debugPort: 9229,
   domain: null,
   moduleLoadList: [],
@@ -191,11 +194,10 @@ function createNextTick(process: Untyped, loop: EventLoop) {
 }
 
 /** The binding `process_methods`. */
-function createMethods(process: Untyped, { loop, signal, builtin }: ProcessParts) {
+function createMethods(process: Untyped, { loop, signal, builtin, directory = '/' }: ProcessParts) {
   const hrtimeBuffer = new Uint32Array(4);
   const hrtimeNs = () => bootMs * 1e6 + loop.clock.elapsedNs();
   const cpuUsage = (values: Float64Array) => values.set([Math.round(loop.usage.busyMs * 1000), 0]);
-  let directory = '/';
   let umask = 0o022;
   return {
     hrtimeBuffer,
@@ -216,10 +218,8 @@ function createMethods(process: Untyped, { loop, signal, builtin }: ProcessParts
     rss: () => memory.rss,
     _rawDebug: (text: string) => void process.stderr.write(`${text}\n`),
     _kill(pid: number | string, number: number): number {
-      if (![process.pid, 0, -process.pid].includes(Number(pid))) return -constants.errno.ESRCH;
       if (number < 0 || number > 64) return -constants.errno.EINVAL;
-      if (number !== 0) signal(number);
-      return 0;
+      return signal(number, Math.abs(Number(pid)) || process.pid) ? 0 : -constants.errno.ESRCH;
     },
     abort: () => process.reallyExit(128 + constants.signals.SIGABRT),
     execve: () => unsupported('process.execve', 'run the other program as a machine of its own'),

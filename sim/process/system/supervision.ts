@@ -4,7 +4,7 @@ import { hideOwnFrames } from '../../guards/nondeterminism.ts';
 import type { ProcessHost } from '../../world/process-host.ts';
 import type { EventLoop } from '../loop/event-loop.ts';
 import type { Ending } from './lifetime.ts';
-import type { Thread } from './thread.ts';
+import type { Outputs, Thread } from './thread.ts';
 
 /** What a process gets from outside, and what happens when it ends. */
 export interface ProcessOptions {
@@ -19,7 +19,37 @@ export interface ProcessOptions {
   readonly mayCrash?: boolean;
   /** How long the process may take to exit after SIGTERM. If this is set, the process is expected to handle the signal. */
   readonly graceMs?: number;
+  /** The options of Node itself. */
+  readonly execArgv?: readonly string[];
+  /** Its working directory. Default: `/`. */
+  readonly directory?: string;
+  /** Whether it is started by a tool such as `tsx`. */
+  readonly hasTypeScript?: boolean;
+  /** Whether an environment variable concerns the application, rather than one of its packages. */
+  isRelevant?(name: string): boolean;
+  /** Absent for the first process on the machine. */
+  readonly pid?: number;
+  /** Absent unless another process has started it. */
+  readonly parent?: ParentProcess;
+  /** Starts the next program of its command, once it has exited with status 0. */
+  readonly next?: (() => void) | undefined;
+  /** Called when an orderly stop of its machine begins. */
+  onStop?(): void;
 }
+
+export interface ParentProcess {
+  readonly pid: number;
+  readonly outputs: Outputs;
+  /** @param signal the name of the signal that has ended the child */
+  exited(status: number, signal?: string): void;
+}
+
+/** The running processes of each machine, by their ids. */
+const processTables = new WeakMap<ProcessHost, Map<number, Supervision>>();
+
+/** Sends a signal to a process, unless that has ended. */
+export const signalProcess = (host: ProcessHost, pid: number, number: number): void =>
+  processTables.get(host)?.get(pid)?.deliver(number);
 
 /** The same grace period as in Kubernetes. */
 const graceMsDefault = 30_000;
@@ -43,6 +73,8 @@ export class Supervision implements Ending {
     this.#process = process;
     this.#loop = loop;
     this.#cleanUps = cleanUps;
+    processTables.set(host, (processTables.get(host) ?? new Map()).set(options.pid ?? 1, this));
+    if (options.parent !== undefined) return;
     // Promises of the host can fail outside the loop.
     host.onUncaught((error, isRejection) => {
       if (isRejection) loop.owner.rejected(error, undefined);
@@ -53,19 +85,32 @@ export class Supervision implements Ending {
     // An orderly stop waits until the process ends, or kills it when its time is up.
     host.onStop(() => {
       this.#isStopping = true;
+      options.onStop?.();
+      // The command is between two of its programs.
+      if (!loop.isRunning) host.exit(128 + constants.signals.SIGTERM);
       loop.poll(() => this.#receive(constants.signals.SIGTERM));
       return new Promise(() => {});
     });
   }
 
-  /** The process sends a signal to itself. Handlers are called in the poll phase; without one, it ends at once. */
-  signal(number: number): void {
-    if (namesOf(number).some((name) => this.#process.listenerCount(name) > 0)) {
-      this.#loop.poll(() => this.#receive(number));
-      return;
+  /**
+   * Sends a signal, and returns whether its receiver exists. Handlers are called in the poll phase. A process that signals itself and
+   * has no handler ends at once.
+   */
+  signal(number: number, pid: number): boolean {
+    const receiver = processTables.get(this.#host)!.get(pid);
+    if (receiver === undefined || number === 0) return receiver !== undefined;
+    if (receiver !== this || namesOf(number).some((name) => this.#process.listenerCount(name) > 0)) {
+      receiver.deliver(number);
+      return true;
     }
     this.#receive(number);
     if (!this.#loop.isRunning) throw new Error(`the process was ended by signal ${number}`);
+    return true;
+  }
+
+  deliver(number: number): void {
+    this.#loop.poll(() => this.#receive(number));
   }
 
   exited(status: number, decision: Error): void {
@@ -82,6 +127,7 @@ export class Supervision implements Ending {
       const text = error instanceof Error ? `${error.name}: ${error.message}` : String(error);
       this.#host.print('stderr', `Uncaught ${text}`);
     } else hideOwnFrames(error);
+    if (mayCrash && this.#options.parent !== undefined) return void this.#exit(status);
     // The world decides whether a fault of the disk is to blame.
     this.#host.onUncaught(() => mayCrash);
     this.#host.uncaught(error);
@@ -93,11 +139,20 @@ export class Supervision implements Ending {
     const handled = names.filter((name) => name !== 'SIGKILL' && this.#process.emit(name, name, number));
     if (handled.length > 0 || names.some((name) => harmless.has(name))) return;
     this.#isCrash = this.#options.graceMs === undefined;
-    this.#exit(128 + number);
+    this.#exit(128 + number, undefined, names[0]);
   }
 
-  #exit(status: number, error?: Error): void {
+  #exit(status: number, error?: Error, signal?: string): void {
+    const { pid = 1, parent, next } = this.#options;
     for (const task of this.#cleanUps) task();
+    if (parent !== undefined || (next !== undefined && status === 0 && !this.#isStopping)) {
+      processTables.get(this.#host)!.delete(pid);
+      this.#loop.closeSockets();
+      this.#loop.stop();
+      if (parent !== undefined) parent.exited(status, signal);
+      else this.#host.clock.after(0, next!);
+      return;
+    }
     this.#host.exit(status, this.#isStopping ? undefined : this.#options.restartMs, error);
   }
 }

@@ -117,7 +117,7 @@ class SimulatedWorker extends EventEmitter {
     checkOptions(options);
     const source = sourceOf(file, options, process.cwd());
     const parcel = pack([options.workerData, parent.environmentData], options.transferList);
-    const { kill, cwd, env, title } = process;
+    const { kill, cwd, env, title, pid, ppid } = process;
     this.threadId = ++threads.lastId;
     this.#parent = parent;
     this.#port = createPort(ownEnd, loop).on('message', (data: unknown) => this.emit('message', data));
@@ -136,6 +136,8 @@ class SimulatedWorker extends EventEmitter {
         kill,
         cwd,
         title,
+        pid,
+        ppid,
         execArgv: [...(options.execArgv ?? [])],
         env: options.env === SHARE_ENV ? env : Object.assign(createEnvironment({}), options.env ?? env),
       },

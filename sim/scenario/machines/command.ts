@@ -8,6 +8,6 @@ export function withRunPath(run: string, change: (path: string) => string): stri
   if (!isCommand(run)) return change(run);
   const [, quoted, plain, command = run] = /^cd (?:"([^"]+)"|([\w./-]+)) && (.*)$/s.exec(run) ?? [];
   const folder = change(quoted ?? plain ?? './');
-  if (/^(\.\/?)*$/.test(folder.replace('..', 'up'))) return command;
+  if (/^(\.\/)*\.?$/.test(folder)) return command;
   return `cd ${/^[\w./-]+$/.test(folder) ? folder : `"${folder}"`} && ${command}`;
 }

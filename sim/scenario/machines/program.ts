@@ -18,12 +18,16 @@ const version = map({
 }).transform(whenValid(({ env, ...value }) => ({ ...value, ...(env && { env: asTexts(env) }) })));
 
 export const programSchema = map({
-  run: text(1_000).describe('The program, in JavaScript or TypeScript: `./api.ts`.'),
+  run: text(1_000).describe(
+    'A program in JavaScript or TypeScript, or the command that starts it: `./api.ts`, `npm start`.',
+  ),
   count: whole(1, 100)
     .prefault(1)
     .describe('How many machines run it. With `count: 2`, `api` becomes `api1` and `api2`.'),
   args: z.array(z.string()).prefault([]).describe('Its arguments, in `process.argv`.'),
-  env: variables.prefault({}).describe('Its environment variables. It sees no others.'),
+  env: variables
+    .prefault({})
+    .describe('Its environment variables. They override those that its command sets, and it sees no others.'),
   disk: z
     .enum(['own', 'shared'])
     .prefault('own')

@@ -1,9 +1,11 @@
 /** The section `machines`, which has entries of all kinds. */
+
 import { z } from 'zod';
 import type { Catalogue } from '../catalogue.ts';
 import { reject, whenValid } from '../issues.ts';
 import { withModulePath } from '../module-path.ts';
 import { text } from '../values.ts';
+import { withRunPath } from './command.ts';
 import type { MachineKind } from './kind.ts';
 import { programKind, programSchema } from './program.ts';
 import { protocolKind, type protocolSchema } from './protocol.ts';
@@ -71,7 +73,7 @@ export function withPaths<Entry extends object>(entry: Entry, change: (path: str
   if (typeof next === 'object' && next !== null)
     return { ...(withPaths(rest, change) as Entry), upgrade: withPaths(next, change) };
   const { run, init, protocol } = rest;
-  if (typeof run === 'string') return { ...entry, run: change(run) };
+  if (typeof run === 'string') return { ...entry, run: withRunPath(run, change) };
   if (init !== undefined) return { ...entry, init: initWithPaths(init, change) };
   return typeof protocol === 'string' ? { ...entry, protocol: withModulePath(protocol, change) } : entry;
 }

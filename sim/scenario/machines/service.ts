@@ -4,6 +4,7 @@ import { z } from 'zod';
 import { type Context, reject, whenValid } from '../issues.ts';
 import { formatDuration } from '../units.ts';
 import { map, nameOf, positiveDuration, text } from '../values.ts';
+import { withRunPath } from './command.ts';
 import type { MachineKind } from './kind.ts';
 import { entriesOf, type InitProgram, type Machines, type ServiceSpec } from './spec.ts';
 
@@ -35,7 +36,7 @@ const scalar = z.union([z.string(), z.number(), z.boolean()]);
 const step = z.union([
   text(1_000),
   map({
-    run: text(1_000).describe('A program, in JavaScript or TypeScript.'),
+    run: text(1_000).describe('A program in JavaScript or TypeScript, or a command.'),
     args: z.array(z.string()).prefault([]).describe('Its arguments.'),
     env: z.record(z.string(), scalar).prefault({}).describe('Further environment variables.'),
   }),
@@ -52,7 +53,7 @@ export const serviceSchema = map({
     .union([step, z.array(step)])
     .optional()
     .describe(
-      'What prepares its data, once for all seeds: a file of SQL or of Redis commands, a folder of such files, a migration program, or a list of these.',
+      'What prepares its data, once for all seeds: a file of SQL or of Redis commands, a folder of such files, a migration program, a command such as `npm run migrate`, or a list of these.',
     ),
   user: text(63)
     .optional()
@@ -160,8 +161,8 @@ export const serviceKind: MachineKind<ServiceSpec> = {
 
 /** The value of `init`, as written or as read, with another path for each file. */
 export function initWithPaths(init: unknown, change: (path: string) => string): unknown {
-  if (typeof init === 'string') return change(init);
+  if (typeof init === 'string') return withRunPath(init, change);
   if (Array.isArray(init)) return init.map((step) => initWithPaths(step, change));
   const run = (init as Partial<InitProgram> | null)?.run;
-  return typeof run === 'string' ? { ...(init as object), run: change(run) } : init;
+  return typeof run === 'string' ? { ...(init as object), run: withRunPath(run, change) } : init;
 }

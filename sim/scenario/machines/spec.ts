@@ -21,7 +21,7 @@ export interface ProtocolSpec {
 /** Machines that run an ordinary Node program. */
 export interface ProgramSpec {
   readonly kind: 'program';
-  /** The path of its program, as the file writes it. */
+  /** The path of its program, or a command, as the file writes it. */
   readonly run: string;
   /** How many machines run it. One is called like its entry, several are numbered from 1. */
   readonly count: number;

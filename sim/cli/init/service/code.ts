@@ -31,9 +31,9 @@ export class Code {
   source = '';
   readonly #sources = new SourceFiles();
 
-  /** @param entry an absolute path */
-  constructor(entry: string) {
-    this.#add(entry);
+  /** @param entries absolute paths */
+  constructor(...entries: string[]) {
+    for (const entry of entries) this.#add(entry);
   }
 
   /** The module from which the beginning of an expression is imported: that of `users` in `users.routes()`. */

@@ -1,43 +1,43 @@
-/** Finds the Node programs behind the scripts of a package.json. */
-import { existsSync, readFileSync, statSync } from 'node:fs';
-import { fileTrouble, UsageError } from '../../usage-error.ts';
+/** Chooses the scripts of a package.json that start a service, and that prepare its database. */
+import { relative } from 'node:path';
+import { foldersBelow, isFile, manifestIn, sourceOf, textIn } from '../../../load/commands/files.ts';
+import { launchesOf } from '../../../load/commands/launches.ts';
+import { CommandError } from '../../../load/commands/shell.ts';
+import { isInPackage } from '../../../loader/resolver.ts';
+import { preloadsOf } from '../../../process/node-arguments.ts';
+import type { Launch } from '../../../process/process.ts';
+import { UsageError } from '../../usage-error.ts';
+
+export { isFile };
 
 export type EnvironmentVariables = Readonly<Record<string, string>>;
 
-/** A Node program, and how it is started. */
+/** A service, and how it is started. */
 export interface NodeCommand {
-  /** The path of the program, relative to the project: `./src/server.ts`. */
+  /** A command, or the path of the program relative to the project: `./src/server.ts`. */
   readonly run: string;
+  /** The absolute path of its main source file. Undefined if a framework loads the project's files. */
+  readonly entry: string | undefined;
   readonly args: readonly string[];
   readonly env: EnvironmentVariables;
 }
 
-interface Manifest {
-  readonly main?: string;
-  readonly scripts?: EnvironmentVariables;
-}
-
 const startScripts = ['start', 'start:prod', 'serve', 'server', 'start:dev', 'dev'];
-const migrationScript = /^(db[:-])?migrat(e|ions?)([:-](up|run|latest|deploy))?$/;
-/** Commands that run the file which follows them. */
-const launcher = /^(node|nodemon|tsx|ts-node(-dev|-esm)?|babel-node|node-dev|pm2(-runtime)?|forever)$/;
-const optionWithValue =
-  /^(-r|--require|--import|--loader|--env-file|-w|--watch-path|-e|--ext|--ignore|-P|--project)$/;
-/** Migration tools that are written in JavaScript, by their command. */
-const migrationTools: EnvironmentVariables = {
-  knex: 'knex/bin/cli.js',
-  sequelize: 'sequelize-cli/lib/sequelize',
-  'sequelize-cli': 'sequelize-cli/lib/sequelize',
-};
+const tool = '((db|database|prisma|drizzle|knex|typeorm|orm)[:-])?';
+const migrationScript = new RegExp(`^${tool}migrat(e|ions?)([:-](up|run|latest|deploy))?$|^db:push$`);
+const seedScript = new RegExp(`^${tool}seeds?([:-](run|all))?$`);
 /** The usual command that migrates a project which has such a file, but no script for it. */
-const usualMigrations: readonly (readonly [file: string, command: string])[] = [
-  ['knexfile.js', 'knex migrate:latest'],
+const usualMigrations: readonly (readonly [stem: string, command: string])[] = [
+  ['knexfile', 'knex migrate:latest'],
   ['.sequelizerc', 'sequelize db:migrate'],
-  ['config/config.json', 'sequelize db:migrate'],
-  ['config/config.js', 'sequelize db:migrate'],
+  ['config/config', 'sequelize db:migrate'],
+  ['drizzle.config', 'drizzle-kit migrate'],
+  ['drizzle.config', 'drizzle-kit push --force'],
+  ['mikro-orm.config', 'mikro-orm migration:up'],
+  ['src/mikro-orm.config', 'mikro-orm migration:up'],
+  ['ace', 'node ace migration:run --force'],
 ];
-
-export const isFile = (path: string): boolean => existsSync(path) && statSync(path).isFile();
+const endings = ['', '.ts', '.js', '.cjs', '.mjs', '.json'];
 
 export const asRelative = (path: string): string => (/^\.{0,2}\//.test(path) ? path : `./${path}`);
 
@@ -49,92 +49,91 @@ export const installed = (path: string): string | undefined =>
   enclosingFolders.map((folder) => `${folder}/node_modules/${path}`).find(isFile);
 
 /**
- * The program that `npm start` or a similar script runs in the working directory. Undefined if there is none.
+ * What `npm start` or a similar script runs in the working directory. If there are such scripts and none of them can be simulated, the
+ * result is the error that says why. Undefined if nothing looks like a service.
  * @throws UsageError package.json is invalid
  */
-export function startProgram(): NodeCommand | undefined {
-  const manifest = readManifest();
-  const commands = startScripts.flatMap((name) => commandsOf(`npm run ${name}`, manifest).reverse());
+export function startProgram(): NodeCommand | UsageError | undefined {
+  const { scripts = {}, main = 'index.js' } = readManifest();
+  const commands = startScripts
+    .filter((name) => name in scripts)
+    .map((name) => (name === 'start' ? 'npm start' : `npm run ${name}`));
   // npm starts server.js unless a script says otherwise. The main file may be that of a library.
-  const servers = ['server.js', sourceOf(manifest.main ?? 'index.js') ?? ''].filter(
-    (file) => isFile(file) && /\.listen\(/.test(readFileSync(file, 'utf8')),
+  const servers = ['server.js', sourceOf(main, '.') ?? main].filter((file) =>
+    /\.listen\(/.test(textIn(file)),
   );
-  return [...commands, ...servers.map((file) => ['node', file])]
-    .map((words) => invocationOf(words, manifest))
-    .find(Boolean);
+  let refusal: UsageError | undefined;
+  for (const command of [...commands, ...servers]) {
+    const launches = tryLaunches(command);
+    if (Array.isArray(launches)) return serviceOf(command, launches);
+    const hint = launches.hint?.replace(/^./, (letter) => letter.toUpperCase()).replace(/[^?]$/, '$&.');
+    const others =
+      'To name the program: skerry init src/main.ts. To write a new protocol instead: skerry init my-protocol';
+    refusal ??= new UsageError(`skerry cannot run "${command}": ${launches.message}`, hint, others);
+  }
+  return refusal;
 }
 
-/** The program that migrates the project's database, if it is one that can be simulated. */
-export function migrationProgram(): NodeCommand | undefined {
-  const manifest = readManifest();
-  const scripts = Object.keys(manifest.scripts ?? {}).filter((name) => migrationScript.test(name));
-  return [
-    ...scripts.map((name) => `npm run ${name}`),
-    ...usualMigrations.filter(([file]) => isFile(file)).map(([, command]) => command),
-  ]
-    .flatMap((line) => commandsOf(line, manifest).reverse())
-    .map((words) => invocationOf(words, manifest))
-    .find(Boolean);
+/** Where a file says all that the command does, its source is named: a build may be out of date. */
+function serviceOf(command: string, launches: readonly Launch[]): NodeCommand {
+  const { file, text, args = [], env = {}, execArgv = [] } = launches.at(-1)!;
+  const entry = text !== undefined || isInPackage(file) ? undefined : (sourceOf(file, '.') ?? file);
+  const isPlain =
+    entry !== undefined && launches.length === 1 && preloadsOf(undefined, execArgv).length === 0;
+  return {
+    entry,
+    env,
+    ...(isPlain ? { run: asRelative(relative('.', entry)), args } : { run: command, args: [] }),
+  };
 }
 
-function readManifest(): Manifest {
+/** The commands that may migrate the project's database and can be simulated, the likeliest first. */
+export function migrationCommands(): string[] {
+  const dataSources = foldersBelow('.', 2)
+    .flatMap((folder) =>
+      ['data-source', 'datasource', 'dataSource', 'ormconfig', 'typeorm.config'].map(
+        (name) => `${folder}/${name}`,
+      ),
+    )
+    .flatMap((stem) => [`${stem}.ts`, `${stem}.js`].filter(isFile));
+  return runnable([
+    ...scriptsLike(migrationScript),
+    ...usualMigrations
+      .filter(([stem]) => endings.some((end) => isFile(stem + end)))
+      .map(([, command]) => command),
+    ...dataSources.map((file) => `typeorm migration:run -d ${file}`),
+  ]);
+}
+
+export const seedCommand = (): string | undefined =>
+  runnable([...scriptsLike(seedScript), 'prisma db seed'])[0];
+
+const scriptsLike = (pattern: RegExp): string[] =>
+  Object.keys(readManifest().scripts ?? {})
+    .filter((name) => pattern.test(name))
+    .map((name) => `npm run ${name}`);
+
+/** Of several commands that run the same programs, only the first is kept. */
+function runnable(commands: readonly string[]): string[] {
+  const keys = commands
+    .map(tryLaunches)
+    .map((launches) => Array.isArray(launches) && launches.map(({ file, args }) => [file, args]).join());
+  return commands.filter((_, at) => keys[at] !== false && keys.indexOf(keys[at]!) === at);
+}
+
+function tryLaunches(command: string): Launch[] | CommandError {
   try {
-    return isFile('package.json') ? (JSON.parse(readFileSync('package.json', 'utf8')) ?? {}) : {};
+    return launchesOf(command, process.cwd());
   } catch (error) {
-    const reason = error instanceof SyntaxError ? error.message : fileTrouble(error);
-    throw new UsageError(`package.json could not be read: ${reason}`);
+    if (error instanceof CommandError) return error;
+    throw error;
   }
 }
 
-/** The words of each command in a line, with other scripts in the place of the commands that run them. */
-function commandsOf(line: string, manifest: Manifest, callers: readonly string[] = []): string[][] {
-  return line.split(/&&|\|\||[;|]/).flatMap((command) => {
-    const words = command.replace(/["']/g, '').trim().split(/\s+/);
-    const at = words.findIndex((word) => /^(npm|yarn|pnpm)$/.test(word));
-    if (at < 0) return [words];
-    const [name = '', ...more] = words.slice(words[at + 1] === 'run' ? at + 2 : at + 1);
-    const script = callers.includes(name) ? undefined : manifest.scripts?.[name];
-    if (script === undefined) return [words.toSpliced(at, 1)];
-    const whole = [script, ...more.filter((word) => word !== '--')].join(' ');
-    return commandsOf(whole, manifest, [...callers, name]).map((expanded) => [
-      ...words.slice(0, at),
-      ...expanded,
-    ]);
-  });
-}
-
-function invocationOf(words: readonly string[], { main = 'index.js' }: Manifest): NodeCommand | undefined {
-  const env = Object.fromEntries(
-    words
-      .flatMap((word) => [/^([A-Z_][A-Z\d_]*)=([^$]*)$/.exec(word)?.slice(1) ?? []])
-      .filter(({ length }) => length > 0),
-  );
-  const names = words.map((word) => word.replace(/^.*node_modules\/\.bin\//, ''));
-  const tool = names.findIndex((name) => Object.hasOwn(migrationTools, name));
-  if (tool >= 0) {
-    const run = installed(migrationTools[names[tool]!]!);
-    return run === undefined ? undefined : { run, args: words.slice(tool + 1), env };
+function readManifest(): { readonly main?: string; readonly scripts?: EnvironmentVariables } {
+  try {
+    return manifestIn('.');
+  } catch (error) {
+    throw new UsageError((error as Error).message);
   }
-  if (names.includes('nest'))
-    return isFile('src/main.ts') ? { run: './src/main.ts', args: [], env } : undefined;
-  const first = names.findIndex((name) => launcher.test(name));
-  if (first < 0) return undefined;
-  // nodemon needs no file: it takes the main one.
-  const rest = [...words.slice(first), ...(names[first] === 'nodemon' ? ['.'] : [])];
-  const files = rest.map((word, at) =>
-    at === 0 || word.startsWith('-') || optionWithValue.test(rest[at - 1]!)
-      ? undefined
-      : sourceOf(word === '.' ? main : word),
-  );
-  const at = files.findIndex(Boolean);
-  return at < 0 ? undefined : { run: asRelative(files[at]!), args: words.slice(first + at + 1), env };
-}
-
-/** Sources are preferred to what is built from them, which may be missing or old. */
-function sourceOf(path: string): string | undefined {
-  const stem = path.replace(/^\.\//, '').replace(/\.[cm]?js$/, '');
-  const unbuilt = stem.replace(/^(dist|build|lib|out)\//, '');
-  const sources = unbuilt === stem ? [] : [`src/${unbuilt}.ts`, `${unbuilt}.ts`, `src/${unbuilt}.js`];
-  const endings = ['.js', '.ts', '/index.js', '/index.ts'];
-  return [...sources, path, ...endings.map((ending) => stem + ending)].find(isFile);
 }

@@ -1,14 +1,23 @@
 /** Finds out which databases a project uses, and what prepares them. */
+
 import { existsSync, readdirSync, statSync } from 'node:fs';
+import { foldersBelow } from '../../../load/commands/files.ts';
 import type { Code } from './code.ts';
-import { asRelative, type EnvironmentVariables, installed, migrationProgram } from './commands.ts';
+import {
+  asRelative,
+  type EnvironmentVariables,
+  installed,
+  migrationCommands,
+  seedCommand,
+} from './commands.ts';
 import type { Container } from './compose.ts';
 import { type Database, settingOf } from './environment.ts';
 
 const signs = {
   postgres: {
     image: /postgres(?!t)|postgis|timescale/,
-    client: /^(pg|pg-promise|postgres|slonik|@prisma\/adapter-pg)$/,
+    client:
+      /^(pg|pg-promise|postgres|slonik|@prisma\/adapter-pg|@mikro-orm\/postgresql|drizzle-orm\/(node-postgres|postgres-js))$/,
   },
   redis: {
     image: /(redis|valkey)(-stack(-server)?)?(:|$)/,
@@ -16,9 +25,16 @@ const signs = {
   },
 };
 /** Object-relational mappers and query builders, which load their database driver by themselves. */
-const mappers = ['knex', 'sequelize', 'sequelize-typescript', 'typeorm', '@prisma/client'];
+const mappers = [
+  'knex',
+  'sequelize',
+  'sequelize-typescript',
+  'typeorm',
+  '@prisma/client',
+  '@nestjs/typeorm',
+  '@nestjs/sequelize',
+];
 
-const schemaFolders = ['.', 'db', 'database', 'sql', 'prisma', 'config', 'src', 'src/db', 'src/database'];
 const schemaNames = [
   'migrations',
   'drizzle',
@@ -46,7 +62,8 @@ export function findDatabases(
     const name = /^[a-z][a-z\d-]*[a-z]$/.exec(container?.name ?? '')?.[0];
     if (service === 'redis') return [{ name: name ?? 'cache', service, init: [] }];
     const login = loginOf({ ...env, ...container?.env }, code);
-    return [{ name: name ?? 'db', service, ...login, init: preparation(container) }];
+    const [init = [], ...alternatives] = preparations(container);
+    return [{ name: name ?? 'db', service, ...login, init, alternatives }];
   });
 }
 
@@ -67,18 +84,24 @@ function loginOf(env: EnvironmentVariables, code: Code): Pick<Database, 'user' |
   };
 }
 
-function preparation(container: Container | undefined): Database['init'] {
+/** The values of `init` that may prepare the database, the likeliest first. */
+function preparations(container: Container | undefined): string[][] {
   const mounted = (container?.initScripts ?? []).filter(hasSql).map(asRelative);
+  const folders = foldersBelow('.', 4).filter((folder) => !/\b(tests?|fixtures|examples?)\b/.test(folder));
   const firstOf = (names: readonly string[]) =>
     names
-      .flatMap((name) =>
-        schemaFolders.map((folder) => (folder === '.' ? `./${name}` : `./${folder}/${name}`)),
-      )
+      .flatMap((name) => folders.map((folder) => asRelative(`${folder}/${name}`)))
       .filter(hasSql)
       .slice(0, 1);
-  const program = migrationProgram();
-  if (program !== undefined) return [...mounted, program];
-  return mounted.length > 0 ? mounted : [...firstOf(schemaNames), ...firstOf(seedNames)];
+  const [schema, command] = [firstOf(schemaNames), seedCommand()];
+  const seeds = command === undefined ? firstOf(seedNames) : [command];
+  const isNew = (path: string) => !mounted.some((known) => path.startsWith(known));
+  const migrations = [
+    ...migrationCommands().map((migration) => [...mounted, migration]),
+    ...(mounted.length > 0 ? [mounted] : []),
+    ...schema.filter(isNew).map((path) => [...mounted, path]),
+  ];
+  return migrations.flatMap((steps) => [...seeds.filter(isNew).map((seed) => [...steps, seed]), steps]);
 }
 
 function hasSql(path: string): boolean {

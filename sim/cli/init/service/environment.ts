@@ -1,5 +1,5 @@
 /** The environment variables that lead a program to simulated databases. */
-import type { EnvironmentVariables, NodeCommand } from './commands.ts';
+import type { EnvironmentVariables } from './commands.ts';
 
 export interface Database {
   /** The name of the database's machine. */
@@ -8,7 +8,9 @@ export interface Database {
   /** Only Postgres has a user and a database. */
   readonly user?: string;
   readonly database?: string;
-  readonly init: readonly (string | NodeCommand)[];
+  readonly init: readonly string[];
+  /** What to try in place of `init` if that fails, the likeliest first. */
+  readonly alternatives?: readonly (readonly string[])[];
 }
 
 const parts = {

@@ -1,5 +1,7 @@
 /** What the files in the working directory say about a service. */
-import { realpathSync } from 'node:fs';
+
+import { readdirSync } from 'node:fs';
+import { foldersBelow } from '../../../load/commands/files.ts';
 import { Code } from './code.ts';
 import { asRelative, isFile, type NodeCommand } from './commands.ts';
 import { exampleVariables, readContainers } from './compose.ts';
@@ -31,7 +33,7 @@ const documents = ['.', 'docs', 'api', 'spec', 'src', 'src/docs'].flatMap((folde
 
 /** @throws UsageError one of its files is invalid */
 export function readProject(start: NodeCommand): ServiceProject {
-  const code = new Code(realpathSync(start.run));
+  const code = codeOf(start);
   const examples = exampleVariables();
   const containers = readContainers(examples);
   const application = containers.find(({ image }) => image === '' || /^node(:|$)/.test(image));
@@ -53,6 +55,17 @@ export function readProject(start: NodeCommand): ServiceProject {
       .map(({ image }) => image),
     openapi: documents.find(isFile),
   };
+}
+
+/** A framework such as Next.js finds the project's files by itself, so they are all read. */
+export function codeOf({ entry }: NodeCommand): Code {
+  if (entry !== undefined) return new Code(entry);
+  const files = foldersBelow(process.cwd(), 6).flatMap((folder) =>
+    readdirSync(folder).map((name) => `${folder}/${name}`),
+  );
+  return new Code(
+    ...files.filter((file) => /(?<!\.(d|min|test|spec))\.[cm]?[jt]s$/.test(file) && isFile(file)),
+  );
 }
 
 /** The headers in which the code may expect a token, the likeliest first. */

@@ -1,7 +1,6 @@
 /** The text of the scenario for a service. */
 import { stringify } from 'yaml';
 import type { FullStep } from '../../../http/requests/notation.ts';
-import type { EnvironmentVariables, NodeCommand } from './commands.ts';
 import type { RequestAttempt } from './discovery.ts';
 import type { Database } from './environment.ts';
 import { programName, type ServiceProject } from './project.ts';
@@ -23,10 +22,7 @@ export function scenarioText(
     'schema: 1',
     'name: concurrent requests behave as if they came one at a time',
     ...(project.machines?.trimEnd().split('\n') ??
-      section('machines:', [
-        ...programLines(project),
-        ...project.databases.flatMap((database) => databaseLines(database, project.program.env)),
-      ])),
+      section('machines:', [...programLines(project), ...project.databases.flatMap(databaseLines)])),
     'workload:',
     ...indented([
       'model: self',
@@ -56,34 +52,15 @@ export function machinesOfDraft(text: string, project: ServiceProject): string |
   return drafts.includes(rest(text)) ? machinesSection.exec(text)?.[0] : undefined;
 }
 
-function programLines({ program: { run, args, env }, databases, unset }: ServiceProject): string[] {
-  const isShared = databases.some(({ init }) => init.some((step) => sharesEnvironment(step, env)));
+function programLines({ program: { run, args, env }, unset }: ServiceProject): string[] {
   const todo = unset.length === 0 ? [] : [`# TODO: if it needs them, set ${unset.join(', ')}`];
   const lines = [entry('run', run), ...(args.length > 0 ? [entry('args', args)] : [])];
-  return section(`${programName}:`, [
-    ...lines,
-    'restart: 1s',
-    ...section(isShared ? 'env: &env' : 'env:', entries(env)),
-    ...todo,
-  ]);
+  return section(`${programName}:`, [...lines, 'restart: 1s', ...section('env:', entries(env)), ...todo]);
 }
 
-/** A migration gets the variables of the program by an alias, so that a correction applies to both. */
-const sharesEnvironment = (step: string | NodeCommand, env: EnvironmentVariables): boolean =>
-  typeof step !== 'string' && Object.keys(step.env).length === 0 && Object.keys(env).length > 0;
-
-function stepText(step: string | NodeCommand, env: EnvironmentVariables): string {
-  if (typeof step === 'string') return inLine(step);
-  const environment = sharesEnvironment(step, env) ? '*env' : inLine({ ...env, ...step.env });
-  return inLine({ run: step.run, args: step.args }).replace(/ }$/, () => `, env: ${environment} }`);
-}
-
-function databaseLines(
-  { name, init, service, user, database }: Database,
-  env: EnvironmentVariables,
-): string[] {
+function databaseLines({ name, init, service, user, database }: Database): string[] {
   const login = Object.entries({ user, database }).filter(([, value]) => value && value !== 'postgres');
-  const steps = init.map((step) => `- ${stepText(step, env)}`);
+  const steps = init.map((step) => `- ${inLine(step)}`);
   return section(`${name}:`, [
     entry('service', service),
     ...entries(Object.fromEntries(login)),
@@ -116,10 +93,11 @@ const entries = (values: object): string[] => Object.entries(values).map(([key, 
 const entry = (key: string, value: unknown): string => `${inLine(key)}: ${inLine(value)}`;
 
 function inLine(value: unknown): string {
-  if (typeof value === 'string' && value.includes('\n')) return JSON.stringify(value);
+  if (typeof value === 'string' && /\n|^(---|\.\.\.|%)/.test(value)) return JSON.stringify(value);
   const options = {
     collectionStyle: 'flow',
     lineWidth: 0,
+    blockQuote: false,
     singleQuote: true,
     aliasDuplicateObjects: false,
   } as const;

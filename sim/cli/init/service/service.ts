@@ -1,4 +1,5 @@
 /** `skerry init` for an existing service: reads the project, tries the service, and writes a scenario with what works. */
+
 import { existsSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -11,6 +12,7 @@ import { defaultScenario } from '../../targets.ts';
 import type { Terminal } from '../../terminal.ts';
 import { badScenarios, fileTrouble, UsageError } from '../../usage-error.ts';
 import { asRelative, type NodeCommand } from './commands.ts';
+import { choosePreparation, type TriedDraft } from './preparation.ts';
 import { programName, readProject, type ServiceProject } from './project.ts';
 import { machinesOfDraft, scenarioText } from './scenario.ts';
 import { summaryOf } from './summary.ts';
@@ -28,9 +30,16 @@ export async function initService(start: NodeCommand, folder: string, terminal: 
   const { palette, print } = terminal;
   const file = join(folder, defaultScenario);
   const run = folder === '.' ? 'skerry run' : `skerry run ${shellWord(file)}`;
-  const project = await loadDraft(await withCorrections(readProject(start), file), file, terminal);
-  const trial = await tryInWorker(project);
+  const { project, trial, problems, notes } = await choosePreparation(
+    await withCorrections(readProject(start), file),
+    (draft) => tryDraft(draft, terminal),
+  );
   await write(scenarioText(project, trial));
+  if (trial === undefined) {
+    print(`Wrote a draft of ${file}. Fix what follows, in the project or under "machines", and try again.`);
+    throw badScenarios(problems);
+  }
+  for (const line of notes) print(line.startsWith(' ') ? line : `${palette.doubt('?')} ${line}`);
   for (const line of summaryOf(project, trial, palette)) print(line);
   print('');
   const roles = trial.findings?.attempts.map(({ role }) => role) ?? [];
@@ -56,11 +65,11 @@ async function withCorrections(project: ServiceProject, file: string): Promise<S
 }
 
 /** An OpenAPI document that cannot be used is reported, and the routes in the code take its place. */
-async function loadDraft(project: ServiceProject, file: string, terminal: Terminal): Promise<ServiceProject> {
+async function tryDraft(project: ServiceProject, terminal: Terminal): Promise<TriedDraft> {
   const { openapi } = project;
   const withoutDocument = (reason: string) => {
     terminal.print(`${terminal.palette.doubt('?')} ${openapi} is not used. ${reason}`);
-    return loadDraft({ ...project, openapi: undefined }, file, terminal);
+    return tryDraft({ ...project, openapi: undefined }, terminal);
   };
   await write(scenarioText(project));
   const loading = await loadScenario(defaultScenario, { set: forTrial }).catch((error) => {
@@ -68,21 +77,18 @@ async function loadDraft(project: ServiceProject, file: string, terminal: Termin
     throw error;
   });
   if (loading instanceof MissingPackageError) return withoutDocument(`It needs: ${loading.command}`);
-  if (loading.ok) return project;
+  if (loading.ok) return { project, problems: [], trial: await tryInWorker(project) };
   const invalid = loading.problems.find((problem) => asRelative(problem.file) === openapi);
   if (invalid !== undefined)
     return withoutDocument(`${[invalid.file, invalid.line ?? []].flat().join(':')}: ${invalid.message}`);
-  terminal.print(
-    `Wrote a draft of ${file}. Fix what follows, in the project or under "machines", and try again.`,
-  );
-  throw badScenarios(loading.problems);
+  return { project, problems: loading.problems };
 }
 
 /** @throws WorkerError */
 async function tryInWorker({ program, openapi }: ServiceProject): Promise<TrialResult> {
   const job: TrialJob = { program, openapi, file: defaultScenario, set: forTrial };
   const watched = await performWatched<TrialResult>('trial-job', import.meta.url, job);
-  return 'result' in watched ? watched.result : { listened: [], printed: [], failure: watched.reason };
+  return 'result' in watched ? watched.result : { failure: watched.reason };
 }
 
 const write = (text: string): Promise<void> =>

@@ -1,16 +1,14 @@
 /** Tells the user what a trial has shown to work, and what they must fill in. */
 
-import { stripVTControlCharacters } from 'node:util';
 import type { Palette } from '../../../../reports/palette.ts';
-import { placeText } from '../../../../reports/unhealthy.ts';
+import { startUpLines } from '../../../../reports/unhealthy.ts';
 import type { RequestAttempt } from './discovery.ts';
 import type { Database } from './environment.ts';
 import { programName, type ServiceProject } from './project.ts';
 import type { TrialResult } from './trial.ts';
 
 const titles = { postgres: 'Postgres', redis: 'Redis' };
-const detailMax = 100;
-const printedMax = 8;
+const detailMax = 300;
 
 export function summaryOf(project: ServiceProject, trial: TrialResult, palette: Palette): string[] {
   const { attempts = [], guessed = {} } = trial.findings ?? {};
@@ -28,38 +26,34 @@ export function summaryOf(project: ServiceProject, trial: TrialResult, palette: 
   ];
   const trouble = troubleOf(trial);
   const explains = trouble !== undefined || attempts.some(({ result }) => /^(5|no response)/.test(result));
-  const printed = explains ? firstLines(trial.printed) : [];
   return [
     ...(project.machines === undefined
-      ? project.databases.map((database) => `${good} ${databaseLine(database)}`)
+      ? project.databases.map((database) => databaseLine(database, trial, palette))
       : [`${good} the machines of the draft are kept`]),
     `${trouble ? doubt : good} ${programName}: ${project.program.run} ${trouble ?? `listens on port ${trial.port}`}`,
     ...attempts.map((attempt) => `${marks[attempt.role]} ${attemptLine(attempt)}`),
     ...gaps.map((gap) => `${doubt} ${gap}`),
-    ...(printed.length > 0 ? ['It printed:', ...printed.map((line) => palette.faint(`  ${line}`))] : []),
+    ...(explains && trial.health ? startUpLines([trial.health]) : []),
   ];
 }
 
-function databaseLine({ name, service, init }: Database): string {
-  const steps = init.map((step) => (typeof step === 'string' ? step : [step.run, ...step.args].join(' ')));
-  const data =
-    steps.length > 0
-      ? `, prepared by ${steps.join(' and ')}`
-      : service === 'postgres'
-        ? ', empty: no migrations were found'
-        : '';
-  return `${name}: ${titles[service]}${data}`;
+/** Only tables show that migrations have worked. */
+function databaseLine({ name, service, init }: Database, { tables }: TrialResult, palette: Palette): string {
+  const line = `${name}: ${titles[service]}`;
+  const steps = init.join(' and ');
+  if (service === 'redis') return `${palette.good('✓')} ${line}`;
+  if (tables) return `${palette.good('✓')} ${line}, prepared by ${steps || 'the service itself'}`;
+  if (tables === undefined) return `${palette.faint('-')} ${line}${steps && `, with ${steps}`}`;
+  return `${palette.doubt('?')} ${line} has no tables${steps && ` after ${steps}`}: put your migrations under "init"`;
 }
 
-function troubleOf({ port, listened, unsupported, failure }: TrialResult): string | undefined {
+function troubleOf({ port, unsupported, failure }: TrialResult): string | undefined {
   if (unsupported !== undefined) {
     const { capability, instead, package: asker } = unsupported;
     return `needs ${capability}${asker ? ` for ${asker}` : ''}, which is not simulated; ${instead}`;
   }
   if (failure !== undefined) return `has failed: ${failure}`;
-  if (port !== undefined) return undefined;
-  if (listened.length === 0) return 'did not listen on any port';
-  return `listens only on ${placeText(listened[0]!)}, which other machines cannot reach; make it listen on 0.0.0.0`;
+  return port === undefined ? 'does not accept requests' : undefined;
 }
 
 function attemptLine({ step, role, result, detail = '' }: RequestAttempt): string {
@@ -72,13 +66,6 @@ function attemptLine({ step, role, result, detail = '' }: RequestAttempt): strin
       .trim(),
   );
   return `${step.request} → ${result} ${said}`.trim();
-}
-
-/** The lines of a log that are shown. If the log is long, these are the ones that mention errors. */
-function firstLines(printed: readonly string[]): string[] {
-  const all = printed.map(stripVTControlCharacters).filter((line) => !/^\s*(at .*)?$/.test(line));
-  const errors = all.length > printedMax ? all.filter((line) => /error/i.test(line)) : [];
-  return [...new Set((errors.length > 0 ? errors : all).map(cut))].slice(0, printedMax);
 }
 
 const cut = (line: string): string => (line.length > detailMax ? `${line.slice(0, detailMax)}…` : line);

@@ -1,15 +1,13 @@
 /** The job of the worker in which `skerry init` tries the service of a draft. */
 
-import { realpathSync } from 'node:fs';
 import type { FullStep } from '../../../http/requests/notation.ts';
 import { type Loaded, loadScenario } from '../../../load/load.ts';
 import { ModuleError } from '../../../loader/module-error.ts';
 import { postgresPrimaries } from '../../../scenario/invariants.ts';
 import type { JobContext } from '../../../threads/job.ts';
-import { Code } from './code.ts';
 import type { Pools } from './discovery.ts';
 import { guessRequests } from './guesses.ts';
-import { credentialsOf, programName, type ServiceProject } from './project.ts';
+import { codeOf, credentialsOf, programName, type ServiceProject } from './project.ts';
 import { runTrial, type TrialPlan, type TrialResult } from './trial.ts';
 
 export interface TrialJob extends Pick<ServiceProject, 'program' | 'openapi'> {
@@ -25,7 +23,7 @@ export async function work(job: TrialJob, { heartbeat }: JobContext): Promise<Tr
 }
 
 function planOf({ program, openapi }: TrialJob, { scenario }: Loaded): TrialPlan {
-  const code = new Code(realpathSync(program.run));
+  const code = codeOf(program);
   const credentials = credentialsOf(code);
   // Loading the scenario has replaced the OpenAPI document by single requests and lists of values.
   const generated = {

@@ -9,10 +9,10 @@ import type { Loaded } from '../../../load/load.ts';
 import type { Driver } from '../../../run/driver.ts';
 import { bodyDriver } from '../../../run/drivers/test-body/body-driver.ts';
 import type { TestWorld } from '../../../run/drivers/test-body/test-world.ts';
-import type { Unsupported } from '../../../run/outcome.ts';
+import type { UnhealthyProgram, Unsupported } from '../../../run/outcome.ts';
+import { healthOf } from '../../../run/unhealthy.ts';
 import { faultFreeScenario } from '../../../scenario/fault-free.ts';
 import type { Machine } from '../../../world/machine.ts';
-import type { ListeningPlace } from '../../../world/process-host.ts';
 import { type Candidates, type DiscoveredWorkload, Discovery } from './discovery.ts';
 import type { Column } from './guesses.ts';
 
@@ -29,10 +29,9 @@ export interface TrialResult {
   /** The port of the service; absent if it has not listened where other machines can reach it. */
   readonly port?: number;
   readonly findings?: DiscoveredWorkload;
-  /** Where the service has listened. */
-  readonly listened: readonly ListeningPlace[];
-  /** The standard error of the service, or else its standard output. */
-  readonly printed: readonly string[];
+  readonly health?: UnhealthyProgram;
+  /** How many tables Postgres had once the service listened, without those in which tools record their migrations. */
+  readonly tables?: number;
   readonly unsupported?: Unsupported;
   /** Why the run ended early, if it was not because of something unsupported. */
   readonly failure?: string;
@@ -69,15 +68,25 @@ async function tryOnce(
 ): Promise<TrialResult & { readonly lastRequest?: string }> {
   // A run may start again, so these variables belong to its last attempt.
   let machine: Machine | undefined;
-  let found: { port?: number; findings?: DiscoveredWorkload; lastRequest?: string } = {};
+  let found: { port?: number; tables?: number; findings?: DiscoveredWorkload; lastRequest?: string } = {};
   const body = async (world: TestWorld) => {
     found = {};
     const port = await awaitPort(world, machine!, plan.port);
     if (port === undefined) return;
     found.port = port;
-    found.findings = await discover(world, plan, `http://${plan.program}:${port}`, (name) => {
-      found.lastRequest = name;
-    });
+    const columns =
+      plan.postgres === undefined ? [] : await world.query<Column[]>(plan.postgres, columnsQuery);
+    found.tables = new Set(
+      columns.map(({ table }) => table).filter((name) => !/migration|^SequelizeMeta$/.test(name)),
+    ).size;
+    found.findings = await discover(
+      world,
+      plan.candidates(columns),
+      `http://${plan.program}:${port}`,
+      (name) => {
+        found.lastRequest = name;
+      },
+    );
   };
   const usual = bodyDriver(body, () => {});
   const driver: Driver = {
@@ -94,11 +103,9 @@ async function tryOnce(
     { driver },
     heartbeat,
   );
-  const { stdout = [], stderr = [] } = machine?.output ?? {};
   return {
     ...found,
-    listened: [...(machine?.listened ?? [])],
-    printed: stderr.length > 0 ? stderr : stdout,
+    ...(machine && { health: healthOf(machine, violations) }),
     ...(unsupported && { unsupported }),
     ...(violations[0] && { failure: violations[0].message }),
   };
@@ -108,20 +115,21 @@ async function awaitPort(world: TestWorld, machine: Machine, preferred: number |
   const isSettled = () => machine.listened.length > 0 || machine.output.exitStatus !== undefined;
   await world.until(isSettled, { within: startMs }).catch(() => {});
   if (machine.listened.length === 0) return undefined;
+  const { boots } = machine;
   await world.sleep(settleMs);
+  if (machine.boots > boots + 1) return undefined;
   const ports = machine.listened.flatMap(({ port, address }) => (address === undefined ? [port] : []));
   return ports.find((port) => port === preferred) ?? ports[0];
 }
 
 async function discover(
   world: TestWorld,
-  { postgres, candidates }: TrialPlan,
+  candidates: Candidates,
   target: string,
   onSend: (name: string) => void,
 ): Promise<DiscoveredWorkload> {
-  const columns = postgres === undefined ? [] : await world.query<Column[]>(postgres, columnsQuery);
   const [host, jar] = [await world.on('c1', (client) => client), new CookieJar()];
-  return new Discovery(candidates(columns), target, async (request, name) => {
+  return new Discovery(candidates, target, async (request, name) => {
     await world.sleep(settleMs);
     onSend(name);
     return world.use(programClients, (client) => send({ host, client, jar, timeoutMs }, request));

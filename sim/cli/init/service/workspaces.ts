@@ -1,6 +1,6 @@
 /** Finds the services in a repository with several packages. */
-import { readdirSync, readFileSync } from 'node:fs';
-import { isFile } from './commands.ts';
+import { readdirSync } from 'node:fs';
+import { textIn } from '../../../load/commands/files.ts';
 
 /** Folders that hold packages. */
 const shelves = ['apps', 'packages', 'services'];
@@ -12,11 +12,11 @@ export function serviceFolders(): string[] {
     readdirSync(parent, { withFileTypes: true })
       .filter((entry) => entry.isDirectory() && !/^(\.|node_modules$)/.test(entry.name))
       .map(({ name }) => (parent === '.' ? name : `${parent}/${name}`));
-  return inside('.')
+  const folders = inside('.')
     .flatMap((folder) => (shelves.includes(folder) ? inside(folder) : [folder]))
-    .filter((folder) => {
-      const manifest = `${folder}/package.json`;
-      return isFile(manifest) && framework.test(readFileSync(manifest, 'utf8'));
-    })
     .sort();
+  const using = (pattern: RegExp) =>
+    folders.filter((folder) => pattern.test(textIn(`${folder}/package.json`)));
+  // Next to an API, a Next.js application is usually only its front end.
+  return using(framework).length > 0 ? using(framework) : using(/"next start/);
 }

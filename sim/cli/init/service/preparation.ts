@@ -1,0 +1,49 @@
+/** Finds out by experiment what prepares the database of a service. */
+import { type Problem, problemLines } from '../../../scenario/problem.ts';
+import type { ServiceProject } from './project.ts';
+import type { TrialResult } from './trial.ts';
+
+export interface TriedDraft {
+  readonly project: ServiceProject;
+  /** Why the draft cannot be loaded. It then has no trial. */
+  readonly problems: readonly Problem[];
+  readonly trial?: TrialResult;
+}
+
+/**
+ * Returns the first draft with which the service starts and has tables, or else the one that says most about what is wrong.
+ * `notes` explains why a likelier one was given up.
+ */
+export async function choosePreparation(
+  project: ServiceProject,
+  tryDraft: (project: ServiceProject) => Promise<TriedDraft>,
+): Promise<TriedDraft & { readonly notes: readonly string[] }> {
+  const first = await tryDraft(project);
+  const postgres = project.databases.find(({ init }) => init.length > 0);
+  if (postgres === undefined || project.machines !== undefined) return { ...first, notes: [] };
+  let last = first;
+  let loaded = first.trial && first;
+  // A service that migrates itself needs an empty database.
+  for (const init of [...(postgres.alternatives ?? []), []]) {
+    const { trial } = last;
+    if (trial?.tables || trial?.unsupported || trial?.failure) break;
+    // Other migrations are unlikely to help a service that does not start.
+    if (trial !== undefined && trial.port === undefined && init.length > 0) continue;
+    const databases = project.databases.map((found) => (found === postgres ? { ...found, init } : found));
+    last = await tryDraft({ ...last.project, databases });
+    if (init.length > 0) loaded ??= last.trial && last;
+  }
+  const chosen = last.trial?.tables ? last : (loaded ?? first);
+  if (chosen === first) return { ...first, notes: [] };
+  const fate =
+    first.trial === undefined
+      ? 'has failed'
+      : first.trial.port === undefined
+        ? 'keeps the service from starting'
+        : 'creates no tables';
+  const details = first.problems.flatMap(problemLines).map((line) => `  ${line}`);
+  return {
+    ...chosen,
+    notes: [`${postgres.name}: the first guess, ${postgres.init.join(' and ')}, ${fate}`, ...details],
+  };
+}

@@ -1,0 +1,96 @@
+/** Tells a program that cannot start, which is a mistake in the scenario, from one that has a bug. */
+import type { Scenario } from '../scenario/index.ts';
+import type { Run } from './build.ts';
+import type { Driver } from './driver.ts';
+import { trialDriver } from './drivers/serial.ts';
+import type { Outcome } from './outcome.ts';
+import type { RunReason } from './reason.ts';
+import { crashOf, entryOf, healthOf } from './unhealthy.ts';
+
+/** A program checks its configuration within this time. */
+const configuredUs = 100_000;
+const secondUs = 1_000_000;
+/** A program that has exited this often, over at least as many seconds, is not going to start. */
+const bootsMax = 8;
+
+const cannotStart = (entry: string): RunReason & { readonly type: 'set-up' } => ({
+  type: 'set-up',
+  failure: { path: ['machines', entry], message: `${entry} cannot start` },
+});
+
+const crashedIn = (run: Run) =>
+  run.world.serverMachines.find(
+    ({ id }) => crashOf(id, run.checks.violations) !== undefined && entryOf(id, run) !== undefined,
+  );
+
+/** Notices a program that gives up at once, and names an environment variable that it has not found. This takes no further run. */
+export function lacksVariable(run: Run): RunReason | undefined {
+  const machine = run.world.nowUs < configuredUs ? crashedIn(run) : undefined;
+  if (machine?.boots !== 1 || machine.listened.length > 0) return undefined;
+  const { unset = [], crash = [], stderr } = healthOf(machine, run.checks.violations);
+  const complaint = [...crash, ...stderr].join();
+  const isLacking = unset.some(({ name, isMentioned }) => isMentioned && complaint.includes(name));
+  return isLacking ? cannotStart(entryOf(machine.id, run)!) : undefined;
+}
+
+type RunWith = (seed: string, driver: Driver) => Promise<{ readonly run: Run; readonly outcome: Outcome }>;
+
+/**
+ * Tries the workload without faults. If a program crashes, two more seeds show whether it also does so without any request and
+ * without its other copies. Only then is it unable to start: a race between copies that migrate one database is a bug.
+ */
+export async function tryStart(scenario: Scenario, seed: string, runWith: RunWith): Promise<Outcome> {
+  const { run, outcome } = await runWith(seed, untilCrashLoop(trialDriver(scenario)));
+  const crashed = crashedIn(run)?.id;
+  const isWanted = scenario.expect.verdict === 'failed' || scenario.regression === 'no-uncaught-error';
+  if (crashed === undefined || outcome.verdict !== 'failed' || isWanted) return outcome;
+  for (const attempt of [2, 3]) {
+    const again = await runWith(`${seed}${attempt}`, leftAlone(crashed, outcome.virtualUs + secondUs));
+    if (crashedIn(again.run)?.id !== crashed) return outcome;
+  }
+  return {
+    ...outcome,
+    verdict: 'inconclusive',
+    violations: [],
+    reasons: [cannotStart(entryOf(crashed, run)!)],
+  };
+}
+
+const leftAlone = (host: string, untilUs: number): Driver => ({
+  controlsRun: true,
+  isScripted: true,
+  start(run) {
+    const { world } = run;
+    const copies = world.serverMachines.filter(
+      ({ id }) => id !== host && entryOf(id, run) === entryOf(host, run),
+    );
+    world.at(1, () => {
+      for (const copy of copies) copy.kill('keep');
+    });
+    world.at(untilUs, () => world.loop.stop());
+    return { boot() {}, report: () => ({}) };
+  },
+});
+
+/** Gives up on a program that its supervisor restarts in vain. Each start of a large application takes seconds. */
+const untilCrashLoop = (driver: Driver): Driver => ({
+  ...driver,
+  start(run) {
+    const { world } = run;
+    const driving = driver.start(run);
+    let entry: string | undefined;
+    const look = () => {
+      const machine = world.serverMachines.find(
+        ({ boots, listened, output }) => boots >= bootsMax && listened.length === 0 && output.exitStatus,
+      );
+      entry = machine && entryOf(machine.id, run);
+      if (entry === undefined) world.at(world.nowUs + secondUs, look);
+      else world.loop.stop();
+    };
+    world.at(bootsMax * secondUs, look);
+    return {
+      ...driving,
+      report: () => (entry === undefined ? driving.report() : { setUpFailure: cannotStart(entry).failure }),
+    };
+  },
+});
