@@ -15,6 +15,7 @@ const programs = [
   'test/packages/',
   'test/determinism/versions.test.ts',
   'test/pages/',
+  'test/load/migrations.test.ts',
   'test/cli/',
   'test/testing/pools.test.ts',
   'test/testing/endless.test.ts',

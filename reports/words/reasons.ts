@@ -52,10 +52,11 @@ export function reasonText(reason: RunReason | SweepReason): string {
     case 'nothing-happened':
       return 'nothing was requested, sent or asserted';
     case 'never-succeeded': {
-      const { f, attempts, isAfterFaults, lastAnswer } = reason;
+      const { f, attempts, isAfterFaults, lastAnswer, lastOutput } = reason;
       const how = [
         counted(attempts, 'attempt'),
         ...(lastAnswer === undefined ? [] : [`last answer ${lastAnswer}`]),
+        ...(lastOutput === undefined ? [] : [`the server said: ${lastOutput}`]),
       ];
       return `"${f}" never succeeded${isAfterFaults ? ' after the faults' : ''} (${how.join(', ')})`;
     }

@@ -119,6 +119,7 @@ const untilExit = (
   hasMachine: true,
   start({ world, end }) {
     const machine = world.machine(migrator);
+    onStarted(machine);
     const stop = (name: string) =>
       world
         .machine(name)
@@ -130,7 +131,6 @@ const untilExit = (
     return {
       boot(host: Host<never>) {
         if (host.id !== testHostId) return;
-        onStarted(machine);
         const look = () => {
           hasExited = machine.boots > 0 && !machine.up;
           if (hasExited) void stopServices();

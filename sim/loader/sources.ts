@@ -174,6 +174,8 @@ export class SourceFiles {
   #formatOf(file: string): Format {
     if (/\.m[jt]s$/.test(file)) return 'module';
     if (/\.c[jt]s$/.test(file)) return 'commonjs';
+    // `require` takes a file without an ending for CommonJS, whatever its package says.
+    if (extname(file) === '') return 'either';
     const type = this.resolver.packageAround(dirname(file))?.manifest.type;
     return type === 'module' || type === 'commonjs' ? type : 'either';
   }

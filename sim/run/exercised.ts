@@ -53,11 +53,14 @@ function faultFreeSinceUs(run: Run, { faultTimeline, recoveryUs }: FinishedRun):
 
 type Counting = { -readonly [Field in keyof KindCounts]: KindCounts[Field] };
 
+const outputLengthMax = 500;
+
 /** @param listed kinds that count even if no client asked for them */
 function countKinds(
   history: History,
   listed: readonly string[],
   faultFreeUs: number,
+  errorOutputs: ReadonlyMap<string, string>,
 ): Record<string, KindCounts> {
   const none = (): Counting => ({ ended: 0, succeeded: 0, afterFaults: 0, succeededAfterFaults: 0 });
   const kinds = new Map(listed.map((f) => [f, none()]));
@@ -74,6 +77,10 @@ function countKinds(
       counts.afterFaults += 1;
     if (isAfterFaults && isSuccess) counts.succeededAfterFaults += 1;
     kinds.set(f, counts);
+  }
+  for (const [f, counts] of kinds) {
+    const output = errorOutputs.get(f)?.replace(/\s+/g, ' ').trim();
+    if (output && counts.succeeded === 0) counts.lastOutput = output.slice(0, outputLengthMax);
   }
   return Object.fromEntries(kinds);
 }

@@ -109,7 +109,7 @@ export interface KindCounts {
   readonly succeededAfterFaults: number;
   /** The label of the last answer that was no success. */
   readonly lastAnswer?: string;
-  /** The beginning of what that answer contained, if it was an error of the server and none has succeeded. */
+  /** The beginning of what the last error of the server said, if no operation has succeeded. */
   readonly lastOutput?: string;
 }
 

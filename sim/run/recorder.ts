@@ -12,6 +12,8 @@ export class Recorder {
   ok = 0;
   /** Whether clients have been told to stop. */
   isClosed = false;
+  /** What the last error of a server said, by the function of the operation. Checkers must not see it, so it is no part of the history. */
+  readonly errorOutputs = new Map<string, string>();
   readonly #events: HistoryEvent[] = [];
   readonly #nowUs: () => number;
   readonly #onEvent: ((host: HostId, event: HistoryEvent) => void) | undefined;
@@ -100,7 +102,8 @@ export class Recorder {
         } catch (error) {
           if (isAbandoned) return neverSettles();
           this.#abandon.delete(host.id);
-          const { answer } = (error ?? {}) as Reply;
+          const { answer, output } = (error ?? {}) as Reply & { readonly output?: unknown };
+          if (typeof output === 'string') this.errorOutputs.set(invocation.f, output);
           if (isRefused(error)) {
             record('fail', invocation, { answer });
             return undefined;

@@ -107,6 +107,8 @@ export type SweepReason =
       readonly attempts: number;
       readonly isAfterFaults: boolean;
       readonly lastAnswer?: string;
+      /** The beginning of what the last error of the server said. */
+      readonly lastOutput?: string;
     }
   /** The workload writes, but no answer in any run showed what it had written. */
   | { readonly type: 'never-read' }

@@ -37,9 +37,9 @@ const sum = (added: KindCounts, other: KindCounts | undefined): KindCounts =>
       };
 
 function withoutSuccess(f: string, counts: KindCounts): SweepReason[] {
-  const { ended, succeeded, afterFaults, succeededAfterFaults, lastAnswer } = counts;
+  const { ended, succeeded, afterFaults, succeededAfterFaults, lastAnswer, lastOutput } = counts;
   const reason = { type: 'never-succeeded', f, ...(lastAnswer !== undefined && { lastAnswer }) } as const;
-  if (succeeded === 0) return [{ ...reason, attempts: ended, isAfterFaults: false }];
+  if (succeeded === 0) return [{ ...reason, attempts: ended, isAfterFaults: false, ...(lastOutput && { lastOutput }) }];
   // A workload may stop asking for one kind, such as writes.
   if (afterFaults === 0 || succeededAfterFaults > 0) return [];
   return [{ ...reason, attempts: afterFaults, isAfterFaults: true }];

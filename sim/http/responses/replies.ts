@@ -7,8 +7,8 @@ import type { Reply } from '../../scenario/session.ts';
 import type { Received } from '../messages.ts';
 
 /** An error after which the outcome of an operation is unknown. */
-const unknownOutcome = ({ answer }: Received): Error =>
-  Object.assign(new Error(`status ${answer.label}`), { answer });
+const unknownOutcome = ({ answer, text }: Received): Error =>
+  Object.assign(new Error(`status ${answer.label}`), { answer, output: text });
 
 /** For operations that stand for whole requests: every response is their reply, except that a failure of the server leaves them open. */
 export function wholeReply(response: Received): Reply {

@@ -23,6 +23,8 @@ export const separateMachines = 'give each program an entry of its own under "ma
 
 /** @throws CommandError the line uses more of the shell than variables, redirections, `&&`, `||`, `;` and `|` */
 export function commandsIn(line: string): ShellCommand[] {
+  if (/`|\$\(/.test(line.replace(/^\s*#.*|'[^']*'|\\./g, '')))
+    throw new CommandError(`the substitution in "${line}" needs a real shell`, 'write its result instead');
   return split(line, {}).map(({ operator }, index) => ({
     operator,
     words: (env) => split(line, env)[index]!.words,

@@ -1,0 +1,58 @@
+import { symlinkSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { choosePreparation } from '../../sim/cli/init/service/preparation.ts';
+import type { ServiceProject } from '../../sim/cli/init/service/project.ts';
+import { upFiles, upPart } from '../../sim/services/sql-migrations.ts';
+import { assertBody } from '../../sim/testing/body.ts';
+import { hasPackages, inPackages } from '../packages/installed.ts';
+import { projectOf } from '../process/projects.ts';
+import { hasServers } from '../services/servers.ts';
+
+test.each([
+  ['-- migrate:up transaction:false', '-- migrate:down'],
+  ['-- +goose Up', '-- +goose Down'],
+  ['-- Up Migration', '-- Down Migration'],
+  ['-- UP\r', '-- DOWN\r'],
+])('only the part after %j runs', (up, down) => {
+  expect(upPart(`${up}\ncreate;\n-- down payments\nalter;\n${down}\ndrop;`).match(/\w+;/g)).toEqual(['create;', 'alter;']);
+});
+
+test('files that undo a migration are left out', () => {
+  const up = ['1-a-up.sql', '2.do.b.sql', '10_scale_down.sql', 'V1__a.sql', 'V1.1__b.sql', 'R__views.sql'];
+  expect(upFiles(['1-a-down.sql', '2.undo.b.sql', 'U1__a.sql', 'down/1.sql', ...up.toReversed()])).toEqual(up);
+});
+
+test.each([
+  ['a service that migrates itself gets an empty database', { a: {}, '': { port: 80, tables: 1 } }, []],
+  ['migrations that leave no tables give way to others', { a: { port: 80, tables: 0 }, b: { port: 80, tables: 1 } }, ['b']],
+  ['a service that never starts keeps the first guess', { a: {}, '': {} }, ['a']],
+])('in skerry init, %s', async (_, trials: Record<string, object>, expected) => {
+  const project = { databases: [{ init: ['a'], alternatives: [['b']] }] } as unknown as ServiceProject;
+  const chosen = await choosePreparation(project, async (draft) => ({ project: draft, problems: [], trial: trials[draft.databases[0]!.init.join()]! }));
+  expect(chosen.project.databases[0]!.init).toEqual(expected);
+});
+
+test.skipIf(!hasPackages || !hasServers)('migrations and seeds reach all services, with the variables of the application', { timeout: 120_000 }, async () => {
+  const folder = projectOf({
+    'package.json': { scripts: { migrate: 'prisma migrate deploy && prisma migrate deploy' }, prisma: { seed: 'knex seed:run' } },
+    '.env': 'DATABASE_URL=postgres://production.example.com/shop',
+    'app.js': '',
+    'prisma/migrations/1_note/migration.sql': 'create table note (text text);',
+    'knexfile.js': `module.exports = { client: 'pg', connection: process.env.DATABASE_URL };`,
+    'seeds/note.js': `exports.seed = async (knex) => {
+      await knex('note').insert({ text: process.env.GREETING });
+      await new (require('ioredis'))(process.env.REDIS_URL).set('seeded', 'yes');
+    };`,
+  });
+  symlinkSync(inPackages('node_modules'), join(folder, 'node_modules'), 'dir');
+  const machines = {
+    app: { run: join(folder, 'app.js'), env: { GREETING: 'hello' } },
+    db: { service: 'postgres', init: `cd ${folder} && npm run migrate && npx prisma db seed` },
+    cache: { service: 'redis' },
+  } as const;
+  await assertBody('seeds', { machines, seeds: 1 }, async (world) => {
+    expect(await world.query('db', 'select * from note')).toEqual([{ text: 'hello' }]);
+    expect(await world.query('cache', 'get seeded')).toBe('yes');
+  });
+});
