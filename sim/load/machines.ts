@@ -1,7 +1,6 @@
 /** Loads what the entries of `machines` run. `loadEntry` has a case for each kind of machine. */
 import { dirname, join, relative } from 'node:path';
 import { programClients } from '../../protocols/clients.ts';
-import type { Host } from '../../protocols/host.ts';
 import type { Role } from '../../protocols/protocol.ts';
 import { clientOn } from '../http/client/on-machine.ts';
 import { balancerProgram } from '../http/servers/balancer.ts';
@@ -11,10 +10,9 @@ import type { LoadedModule } from '../loader/modules.ts';
 import type { Catalogue } from '../scenario/catalogue.ts';
 import type { MachineSpec, Machines } from '../scenario/machines/spec.ts';
 import { partsOf } from '../scenario/machines/system.ts';
-import type { ProcessHost } from '../world/process-host.ts';
 import { perPart } from './part-checks.ts';
 import { sha256 } from './program-hash.ts';
-import { loadVersions } from './programs.ts';
+import { infrastructureRole, loadVersions } from './programs.ts';
 import { withProtocol } from './protocols.ts';
 import type { ServerFacts, Servers } from './server-facts.ts';
 
@@ -105,15 +103,6 @@ export async function loadMachines(
     ...(Object.keys(services).length > 0 && { services }),
   };
 }
-
-/** A single machine that random faults leave alone. */
-const infrastructureRole = (name: string, create: () => (host: ProcessHost) => void): Role => ({
-  prefix: name,
-  isNamed: true,
-  isExemptFromFaults: true,
-  count: 1,
-  program: () => create() as (host: Host<never>) => void,
-});
 
 /** The module of the machines, with the files and the hash of another one. */
 export function joinModules(module: LoadedModule, added: Sources): LoadedModule {

@@ -5,6 +5,8 @@ import type { Host } from '../../protocols/host.ts';
 import type { Role } from '../../protocols/protocol.ts';
 import { evidenceLines } from '../../reports/unhealthy.ts';
 import { LoopError } from '../guards/endless-loop.ts';
+import { mockProgram } from '../http/servers/mock.ts';
+import type { MockSpec } from '../http/servers/notation.ts';
 import { type Catalogue, type Outcome, readScenario } from '../index.ts';
 import type { Heartbeat } from '../kernel/heartbeat.ts';
 import { ModuleError, near } from '../loader/module-error.ts';
@@ -12,12 +14,18 @@ import type { Driver } from '../run/driver.ts';
 import { healthOf } from '../run/unhealthy.ts';
 import { testHostId } from '../scenario/hosts.ts';
 import { isCommand } from '../scenario/machines/command.ts';
-import type { Machines, ProgramSpec } from '../scenario/machines/spec.ts';
+import {
+  entriesOf,
+  type Machines,
+  type ProgramSpec,
+  withoutMachineFaults,
+} from '../scenario/machines/spec.ts';
 import type { Image, Instance } from '../services/engine.ts';
 import type { ImageBuilder } from '../services/init.ts';
 import { type ServicePlan, serviceProgram } from '../services/machine.ts';
 import type { Machine } from '../world/machine.ts';
 import { runGuarded } from './guarded.ts';
+import { infrastructureRole } from './programs.ts';
 import { reasonOf } from './watched.ts';
 
 /** The machine of a migration program. */
@@ -45,7 +53,7 @@ export interface MigrationContext {
 }
 
 /**
- * Runs a program next to the services, and leaves each of them with its new data.
+ * Runs a program next to the services and mocks, and leaves each service with its new data.
  * @throws ModuleError the program has failed
  */
 export async function migrate(
@@ -65,6 +73,9 @@ export async function migrate(
     roles.set(name, () => serviceRole(name, { spec, dialect, instantiate }));
     machines[name] = { service: spec.service };
   }
+  const mocks = entriesOf(withoutMachineFaults(context.machines), 'mock');
+  for (const [name, spec] of mocks)
+    roles.set(name, () => infrastructureRole(name, () => mockProgram(spec as MockSpec)));
   const catalogue = { ...context.catalogue, roles, clients: {} };
   const written = {
     schema: 1,
@@ -91,7 +102,7 @@ export async function migrate(
       },
     ]);
   const outcome = await runGuarded(
-    parsed.scenario,
+    { ...parsed.scenario, machines: { ...parsed.scenario.machines, ...Object.fromEntries(mocks) } },
     seed,
     catalogue,
     { driver, record: 'full' },

@@ -7,6 +7,7 @@ import {
   type Machines,
   type ProgramSpec,
   type ServiceSpec,
+  withoutMachineFaults,
 } from '../scenario/machines/spec.ts';
 import type { Problem } from '../scenario/problem.ts';
 import { embeddedEngine } from '../services/embedded/engine.ts';
@@ -52,7 +53,11 @@ export async function imageOf(name: string, context: MigrationContext): Promise<
     entry,
     engine.title,
     // The files that a migration program reads are not known, so another project must not get its image.
-    steps.map((step) => ('role' in step ? [step.hash, step.program, folder] : step.hash)),
+    steps.map((step) =>
+      'role' in step
+        ? [step.hash, step.program, folder, entriesOf(withoutMachineFaults(machines), 'mock')]
+        : step.hash,
+    ),
   ]);
   // A migration program may never return, so the main thread leaves it to a worker. A worker is already being watched.
   const build = () =>
@@ -141,7 +146,7 @@ export async function loadSteps(name: string, spec: ServiceSpec, { machines, fol
   return steps;
 }
 
-/** A migration often loads the configuration of the application, so it gets the variables of the program that uses its service. */
+/** A migration often loads the configuration of the application, so it gets the variables and mocks of the program that uses its service. */
 function programOf(step: InitProgram, service: string, machines: Machines): ProgramSpec {
   const programs = entriesOf(machines, 'program').map(([, spec]) => spec);
   const asHost = new RegExp(`(^|@|//)${service}($|[:/])`);
@@ -155,5 +160,6 @@ function programOf(step: InitProgram, service: string, machines: Machines): Prog
   // The application's address may have parameters, such as the schema for Prisma.
   const url = application?.env.DATABASE_URL;
   if (url?.startsWith(`${env.DATABASE_URL}?`)) env.DATABASE_URL = url;
-  return { kind: 'program', ...step, env, count: 1, disk: 'own' };
+  const { modules = {}, commands = {} } = application ?? {};
+  return { kind: 'program', ...step, env, modules, commands, count: 1, disk: 'own' };
 }

@@ -37,7 +37,7 @@ export async function loadCommand(spec: ProgramSpec, folder: string, path: Path)
   const programs: LoadedProgram[] = [];
   try {
     for (const launch of launchesOf(spec.run, folder, spec.env))
-      programs.push(await loadOnTestedNode(launch, folder));
+      programs.push(await loadOnTestedNode(launch, folder, spec));
   } catch (error) {
     if (!(error instanceof CommandError)) throw error;
     const { message, hint } = error;
@@ -80,4 +80,13 @@ const endingOf = ({ restartUs, graceUs, mayCrash = false }: ProgramSpec) => ({
   mayCrash,
   ...(graceUs !== undefined && { graceMs: graceUs / 1000 }),
   ...(restartUs !== undefined && { restartMs: restartUs / 1000 }),
+});
+
+/** A single machine that random faults leave alone. */
+export const infrastructureRole = (name: string, create: () => (host: ProcessHost) => void): Role => ({
+  prefix: name,
+  isNamed: true,
+  isExemptFromFaults: true,
+  count: 1,
+  program: () => create() as (host: Host<never>) => void,
 });

@@ -6,6 +6,7 @@ import { isInPackage } from '../loader/resolver.ts';
 import { type Survey, survey } from '../loader/survey.ts';
 import type { ProcessHost } from '../world/process-host.ts';
 import { createGlobals } from './globals.ts';
+import { addMocks, type ProgramMocks } from './mocks.ts';
 import { Project } from './project.ts';
 import { relevantVariables } from './system/environment.ts';
 import type { ProcessOptions } from './system/supervision.ts';
@@ -40,12 +41,17 @@ export interface Launch {
  * @param program a path is relative to the folder `from`
  * @throws ModuleError a file is missing or has a syntax error
  */
-export async function loadProgram(program: string | Launch, from: string): Promise<LoadedProgram> {
+export async function loadProgram(
+  program: string | Launch,
+  from: string,
+  mocks: ProgramMocks = {},
+): Promise<LoadedProgram> {
   const launch: Launch = typeof program === 'string' ? { file: resolve(from, program) } : program;
   const { file, text, place, args = [], execArgv = [], hasTypeScript = false } = launch;
   const entry = text === undefined ? await realFile(file) : file;
   const project = new Project(entry, from, place?.root);
-  const { hash, modules, projectSources } = surveyLaunch({ ...launch, file: entry }, project);
+  const replacements = await addMocks(project, mocks, from);
+  const { hash, modules, projectSources } = surveyLaunch({ ...launch, file: entry }, project, replacements);
   const isRelevant = relevantVariables(projectSources.map((source) => source.text));
   const directory = place === undefined ? '/' : project.pathOf(place.folder);
   const start: StartProcess = (host, options) => {
@@ -63,13 +69,14 @@ export async function loadProgram(program: string | Launch, from: string): Promi
 function surveyLaunch(
   { file, place, ...command }: Launch,
   { sources, graph }: Project,
+  replacements: readonly string[],
 ): Omit<Survey, 'outside'> {
-  if (place === undefined) return survey(file, sources, graph, isSkerry);
+  if (place === undefined) return survey(file, sources, graph, isSkerry, replacements);
   const isTool = command.text !== undefined || isInPackage(sep + relative(place.root, file));
   const version = sources.resolver.packageAround(dirname(file))?.manifest.version;
   const found = isTool
-    ? { hash: version, modules: [], projectSources: [] }
-    : survey(file, sources, graph, isSkerry);
+    ? { hash: [version, replacements.map((mock) => sources.text(mock))], modules: [], projectSources: [] }
+    : survey(file, sources, graph, isSkerry, replacements);
   return {
     ...found,
     hash: createHash('sha256')

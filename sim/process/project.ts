@@ -11,6 +11,7 @@ import { packageRoot, resolveOwn } from '../installation.ts';
 import { ModuleGraph } from '../loader/graph.ts';
 import { foldersFrom } from '../loader/resolver.ts';
 import { SourceFiles } from '../loader/sources.ts';
+import type { CommandOutput } from './children/commands.ts';
 import { isTypeScriptHook } from './realm/compilers.ts';
 
 /** The content of a file, or the names in a folder. */
@@ -47,6 +48,10 @@ function installerOf(program: string, from: string): string | undefined {
 export class Project {
   readonly sources = new SourceFiles();
   readonly graph = new ModuleGraph(this.sources, (file) => file === nodeHostFile() || isTypeScriptHook(file));
+  /** The outputs that the scenario gives to commands. */
+  readonly commands: Record<string, CommandOutput> = {};
+  /** The imports that have turned out to fail if an addon looks absent. See `Addons`. */
+  readonly neededAddons = new Set<string>();
   readonly #root: string;
   /** The folder of the package that the program belongs to. */
   readonly #package: string;

@@ -22,7 +22,12 @@ export function exercisedIn(run: Run): Exercised {
           : undefined;
   const listedKinds = run.driver.controlsRun ? [] : (run.workload.requiredOperations ?? []);
   return {
-    kinds: countKinds([...history, ...(finalReads ?? [])], listedKinds, faultFreeSinceUs(run, finished)),
+    kinds: countKinds(
+      [...history, ...(finalReads ?? [])],
+      listedKinds,
+      faultFreeSinceUs(run, finished),
+      run.recorder.errorOutputs,
+    ),
     ...(readsBack !== undefined && { readsBack }),
     ...(isIdle(run) && { isIdle: true }),
   };

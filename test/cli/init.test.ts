@@ -173,7 +173,7 @@ describe('skerry init', slow, () => {
         import { createServer } from 'node:http';
         createServer(({ url }, response) => response.writeHead(url === '/items' ? 200 : 400).end('no'))
           .listen(Number(process.env.BASE) + 7);`,
-      '.env.example': 'BASE=4000\nAPI_KEY=',
+      '.env.example': 'BASE=4000\nAPI_KEY=\nPEM=-----BEGIN KEY-----',
       '.env': 'BASE=5000\nAPI_KEY=very-secret',
       'openapi.yaml': `{ openapi: 3.0.0, info: { title: t, version: '1' }, paths: { /items: { get: ${answer} }, /old: { get: ${answer} } } }`,
     });
@@ -199,6 +199,7 @@ describe('skerry init', slow, () => {
         'node_modules/knex/bin/cli.js': `require('node:fs').readFileSync('knexfile.js'); process.exit(process.env.MODE ? 0 : 1);`,
         'api/package.json':
           '{ "scripts": { "start": "MODE=x node main.js" }, "dependencies": { "koa": "*" } }',
+        'node_modules/.bin/knex': 'exec node "$basedir/../knex/bin/cli.js" "$@"',
         'api/knexfile.js': '',
         'api/openapi.yaml': `{ openapi: 3.0.0, info: { title: t, version: '1' }, paths: { /a: { fetch: 1 } } }`,
         'api/main.js': `
@@ -212,19 +213,24 @@ describe('skerry init', slow, () => {
       });
       const { out, error } = await skerry('init');
       expect(out, error).toMatch(/openapi.yaml is not used. openapi.yaml:1: invalid/);
-      expect(out).toContain('✓ store: Postgres, prepared by ../node_modules/knex/bin/cli.js');
+      expect(out).toContain('? store: Postgres has no tables after knex migrate:latest');
       expect(out).toContain('- POST /thumbnails is left out: it needs child_process.spawn');
       expect(out).toContain('✓ POST /notes → 201');
       expect(out).toContain('Next: skerry run api/skerry.yaml --bail');
-      expect(readFileSync(path('api/skerry.yaml'), 'utf8')).toContain('env: *env');
+      expect(readFileSync(path('api/skerry.yaml'), 'utf8')).toContain('- knex migrate:latest');
     },
   );
 
   test('shows why a program does not start', async () => {
     const { skerry } = project('broken', { 'main.js': `throw new Error('no licence');` });
     const { code, out } = await skerry('init', 'main.js');
-    expect(out).toMatch(/did not listen on any port.*no licence/s);
+    expect(out).toMatch(/before it listened.*no licence/s);
     expect(code).toBe(2);
+  });
+
+  test('says why it cannot run a start script, and writes no protocol instead', async () => {
+    const { skerry } = project('unbuilt', { 'package.json': '{ "scripts": { "start": "next start" } }' });
+    expect(await skerry('init')).toMatchObject({ code: 64, error: expect.stringContaining('next build') });
   });
 
   const endless = 'setTimeout(() => {\n  for (;;);\n});';

@@ -6,12 +6,19 @@ import { withRunPath } from '../../sim/scenario/machines/command.ts';
 import { printedBy, projectOf, simulated } from '../process/projects.ts';
 
 const workspace = {
-  'package.json': { main: 'a.js', scripts: { prestart: 'node b', start: 'npm run serve -- -x', serve: 'node .', loop: 'yarn loop' } },
+  'package.json': {
+    main: 'a.js',
+    scripts: { prestart: 'node b', start: 'npm run serve -- -x', serve: 'node .', loop: 'yarn loop' },
+  },
   'pnpm-workspace.yaml': '',
   'apps/api/package.json': { name: '@shop/api', scripts: { start: 'node main.js' } },
   'start.sh': '#!/bin/sh\nset -e\nnode b.js\nexec node a.js',
   'node_modules/.bin/tool': '#!/bin/sh\nexec node  "$basedir/../tool/cli.js" "$@"',
-  ...Object.fromEntries(['a.js', 'b.js', 'src/main.ts', 'dist/main.js', 'apps/api/main.js', 'node_modules/tool/cli.js'].map((file) => [file, ''])),
+  ...Object.fromEntries(
+    ['a.js', 'b.js', 'src/main.ts', 'dist/main.js', 'apps/api/main.js', 'node_modules/tool/cli.js'].map(
+      (file) => [file, ''],
+    ),
+  ),
 };
 
 test.each([
@@ -29,7 +36,9 @@ test.each([
   ['./start.sh', 'b.js; a.js'],
 ])('%s runs %s', (command, expected) => {
   const folder = projectOf(workspace);
-  const programs = launchesOf(command, folder).map(({ file, args = [] }) => [relative(folder, file), ...args].join(' '));
+  const programs = launchesOf(command, folder).map(({ file, args = [] }) =>
+    [relative(folder, file), ...args].join(' '),
+  );
   expect(programs.join('; ')).toBe(expected);
 });
 
@@ -60,14 +69,23 @@ describe('in a simulation', { timeout: 60_000 }, () => {
     const folder = projectOf({
       'package.json': { workspaces: ['api'] },
       '.env': 'A=file\nB=file',
-      'api/package.json': { scripts: { start: 'node first.js && A=script node --env-file=../.env --import ./late.mjs -r ./early.js main.js' } },
+      'api/package.json': {
+        scripts: {
+          start:
+            'node first.js && A=script node --env-file=../.env --import ./late.mjs -r ./early.js main.js',
+        },
+      },
       'api/first.js': `require('fs').writeFileSync('../note', 'written'); require('net').createServer().listen(80, () => process.exit());`,
       'api/early.js': `console.log('early');`,
       'api/late.mjs': `console.log(await 'late');`,
       'api/main.js': `require('net').createServer().listen(80);
         console.log(process.env.A, process.env.B, process.cwd(), require('fs').readFileSync('../note', 'utf8'));`,
     });
-    expect(await printedBy(`cd ${folder} && npm start -w api`)).toEqual(['early', 'late', 'script file /api written']);
+    expect(await printedBy(`cd ${folder} && npm start -w api`)).toEqual([
+      'early',
+      'late',
+      'script file /api written',
+    ]);
   });
 
   test('a program that fails ends its command', async () => {
@@ -77,7 +95,9 @@ describe('in a simulation', { timeout: 60_000 }, () => {
 
   test('a crash of a child is a failure, although its parent goes on', async () => {
     const folder = projectOf({ 'main.js': `require('child_process').fork('job.js');`, 'job.js': 'null.x;' });
-    expect((await simulated(join(folder, 'main.js'))).outcome.violations).toMatchObject([{ check: 'no-uncaught-error' }]);
+    expect((await simulated(join(folder, 'main.js'))).outcome.violations).toMatchObject([
+      { check: 'no-uncaught-error' },
+    ]);
   });
 
   test('tools can load TypeScript through ts-node and esbuild', async () => {
@@ -91,7 +111,11 @@ describe('in a simulation', { timeout: 60_000 }, () => {
   });
 
   test('a required file without an ending is CommonJS, as in yargs', async () => {
-    const folder = projectOf({ 'package.json': { type: 'module' }, 'main.cjs': `console.log(require('./cli'));`, cli: 'module.exports = 1;' });
+    const folder = projectOf({
+      'package.json': { type: 'module' },
+      'main.cjs': `console.log(require('./cli'));`,
+      cli: 'module.exports = 1;',
+    });
     expect(await printedBy(join(folder, 'main.cjs'))).toEqual(['1']);
   });
 

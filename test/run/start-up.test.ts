@@ -23,16 +23,25 @@ describe('start-up', { timeout: 60_000 }, () => {
   test.each([
     ['listens on localhost', `${server()}.listen(80, 'localhost')`, /127\.0\.0\.1.*0\.0\.0\.0/],
     ['listens on another port', `${server()}.listen(81)`, /http:\/\/app:81/],
-    ['throws a long error', `process.env.REGION; throw new Error('x'.repeat(500) + '\\nthe end')`, /x{500}.*the end.*REGION.*machines.app.env/],
+    [
+      'throws a long error',
+      `process.env.REGION; throw new Error('x'.repeat(500) + '\\nthe end')`,
+      /x{500}.*the end.*REGION.*machines.app.env/,
+    ],
     ['crashes once it listens', `${server()}.listen(80); require('net').connect(5432, 'db')`, /ENOTFOUND/],
   ])('a program that %s is diagnosed', async (_, main, expected) => {
     const { reasons, unhealthy } = await outcomeOf(main);
-    expect(startUpLines(unhealthy!, reasons.find((reason) => reason.type === 'set-up')!.failure).join()).toMatch(expected);
+    expect(
+      startUpLines(unhealthy!, reasons.find((reason) => reason.type === 'set-up')!.failure).join(),
+    ).toMatch(expected);
   });
 
   test('a program that is restarted in vain is given up early, and quoted once', async () => {
     const outcome = await outcomeOf(`console.log('no'); process.exit(1)`, 'run: app.js, restart: 1s');
-    expect(outcome).toMatchObject({ reasons: [{ failure: { path: ['machines', 'app'] } }], unhealthy: [{ stdout: ['no'] }] });
+    expect(outcome).toMatchObject({
+      reasons: [{ failure: { path: ['machines', 'app'] } }],
+      unhealthy: [{ stdout: ['no'] }],
+    });
   });
 
   test('a crash that takes two copies is still a bug', async () => {
@@ -41,18 +50,28 @@ describe('start-up', { timeout: 60_000 }, () => {
   });
 
   test('a missing variable is no bug in a test body either', async () => {
-    const folder = projectOf({ 'app.js': `if (!process.env.JWT_SECRET) throw new Error('JWT_SECRET is required');` });
+    const folder = projectOf({
+      'app.js': `if (!process.env.JWT_SECRET) throw new Error('JWT_SECRET is required');`,
+    });
     const { outcome, text } = await simulated(join(folder, 'app.js'));
     expect([outcome.verdict, text]).toEqual(['inconclusive', expect.stringContaining('machines.app.env')]);
   });
 
   test('the body of a 500 is kept for a request that never succeeds', async () => {
-    const { exercised } = await outcomeOf(`${server(`response.writeHead(500).end('no table')`)}.listen(80)`, undefined, false);
+    const { exercised } = await outcomeOf(
+      `${server(`response.writeHead(500).end('no table')`)}.listen(80)`,
+      undefined,
+      false,
+    );
     expect(exercised?.kinds.home?.lastOutput).toBe('no table');
   });
 
   test('a misspelt program and an unquoted body are reported with their lines', async () => {
-    expect(await load('', 'run: ./ap.js')).toMatchObject({ problems: [{ line: 4, hint: expect.stringContaining('./app.js') }] });
-    expect(await load('', undefined, 'POST /n {"a": 1}')).toMatchObject({ problems: [{ line: 8, hint: expect.stringContaining('quotes') }] });
+    expect(await load('', 'run: ./ap.js')).toMatchObject({
+      problems: [{ line: 4, hint: expect.stringContaining('./app.js') }],
+    });
+    expect(await load('', undefined, 'POST /n {"a": 1}')).toMatchObject({
+      problems: [{ line: 8, hint: expect.stringContaining('quotes') }],
+    });
   });
 });

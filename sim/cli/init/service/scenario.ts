@@ -1,8 +1,10 @@
 /** The text of the scenario for a service. */
+
 import { stringify } from 'yaml';
 import type { FullStep } from '../../../http/requests/notation.ts';
 import type { RequestAttempt } from './discovery.ts';
 import type { Database } from './environment.ts';
+import { mockLines } from './mocks.ts';
 import { programName, type ServiceProject } from './project.ts';
 import type { TrialResult } from './trial.ts';
 
@@ -11,7 +13,7 @@ const portDefault = 3000;
 /** The text of the scenario. Without the result of a trial, it is a draft that can be loaded to run one. */
 export function scenarioText(
   project: ServiceProject,
-  { port = portDefault, findings }: Partial<TrialResult> = {},
+  { port = portDefault, findings, mocks = [] }: Partial<TrialResult> = {},
 ): string {
   const { attempts = [], setup = [], headers = {}, guessed = {} } = findings ?? {};
   const { openapi } = project;
@@ -23,6 +25,7 @@ export function scenarioText(
     'name: concurrent requests behave as if they came one at a time',
     ...(project.machines?.trimEnd().split('\n') ??
       section('machines:', [...programLines(project), ...project.databases.flatMap(databaseLines)])),
+    ...mockLines(mocks),
     'workload:',
     ...indented([
       'model: self',

@@ -3,6 +3,7 @@
 import { existsSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { parse } from 'yaml';
 import { loadScenario } from '../../../load/load.ts';
 import { performWatched } from '../../../load/watched.ts';
 import { MissingPackageError } from '../../../loader/optional-packages.ts';
@@ -12,6 +13,7 @@ import { defaultScenario } from '../../targets.ts';
 import type { Terminal } from '../../terminal.ts';
 import { badScenarios, fileTrouble, UsageError } from '../../usage-error.ts';
 import { asRelative, type NodeCommand } from './commands.ts';
+import { tryWithMocks } from './mocks.ts';
 import { choosePreparation, type TriedDraft } from './preparation.ts';
 import { programName, readProject, type ServiceProject } from './project.ts';
 import { machinesOfDraft, scenarioText } from './scenario.ts';
@@ -77,7 +79,13 @@ async function tryDraft(project: ServiceProject, terminal: Terminal): Promise<Tr
     throw error;
   });
   if (loading instanceof MissingPackageError) return withoutDocument(`It needs: ${loading.command}`);
-  if (loading.ok) return { project, problems: [], trial: await tryInWorker(project) };
+  if (loading.ok) {
+    const trial = await tryWithMocks(Object.keys(parse(scenarioText(project)).machines), async (mocks) => {
+      await write(scenarioText(project, { mocks }));
+      return tryInWorker(project);
+    });
+    return { project, problems: [], trial };
+  }
   const invalid = loading.problems.find((problem) => asRelative(problem.file) === openapi);
   if (invalid !== undefined)
     return withoutDocument(`${[invalid.file, invalid.line ?? []].flat().join(':')}: ${invalid.message}`);

@@ -2,8 +2,10 @@
 
 import type { Palette } from '../../../../reports/palette.ts';
 import { startUpLines } from '../../../../reports/unhealthy.ts';
+import { absenceLines } from '../../../../reports/words/absences.ts';
 import type { RequestAttempt } from './discovery.ts';
 import type { Database } from './environment.ts';
+import { mockText } from './mocks.ts';
 import { programName, type ServiceProject } from './project.ts';
 import type { TrialResult } from './trial.ts';
 
@@ -31,7 +33,9 @@ export function summaryOf(project: ServiceProject, trial: TrialResult, palette: 
       ? project.databases.map((database) => databaseLine(database, trial, palette))
       : [`${good} the machines of the draft are kept`]),
     `${trouble ? doubt : good} ${programName}: ${project.program.run} ${trouble ?? `listens on port ${trial.port}`}`,
+    ...(trial.mocks ?? []).map((mock) => `${good} ${mockText(mock)}`),
     ...attempts.map((attempt) => `${marks[attempt.role]} ${attemptLine(attempt)}`),
+    ...absenceLines([trial.outside ?? {}]).map((line) => palette.faint(`- ${line}`)),
     ...gaps.map((gap) => `${doubt} ${gap}`),
     ...(explains && trial.health ? startUpLines([trial.health]) : []),
   ];
