@@ -20,7 +20,7 @@ export interface LoadedProgram {
 }
 
 /** A Node program, and how a command starts it. */
-export interface Launch {
+export interface NodeLaunch {
   /** An absolute path. */
   readonly file: string;
   /** The code, unless it is in the file. */
@@ -42,11 +42,11 @@ export interface Launch {
  * @throws ModuleError a file is missing or has a syntax error
  */
 export async function loadProgram(
-  program: string | Launch,
+  program: string | NodeLaunch,
   from: string,
   mocks: ProgramMocks = {},
 ): Promise<LoadedProgram> {
-  const launch: Launch = typeof program === 'string' ? { file: resolve(from, program) } : program;
+  const launch: NodeLaunch = typeof program === 'string' ? { file: resolve(from, program) } : program;
   const { file, text, place, args = [], execArgv = [], hasTypeScript = false } = launch;
   const entry = text === undefined ? await realFile(file) : file;
   const project = new Project(entry, from, place?.root);
@@ -67,7 +67,7 @@ export async function loadProgram(
 
 /** Like `survey`, but the hash also covers the command. An installed tool is known by its version. */
 function surveyLaunch(
-  { file, place, ...command }: Launch,
+  { file, place, ...command }: NodeLaunch,
   { sources, graph }: Project,
   replacements: readonly string[],
 ): Omit<Survey, 'outside'> {

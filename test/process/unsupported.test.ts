@@ -89,11 +89,6 @@ describe('a native addon', () => {
 
 test.each([
   [
-    'dies',
-    'console.error("DATABASE_URL is not set"); process.exit(2);',
-    { exitStatus: 2, stderr: ['DATABASE_URL is not set'] },
-  ],
-  [
     'never listens',
     'console.log("waiting for MongoDB"); setInterval(() => {}, 1000);',
     { listened: [], stdout: ['waiting for MongoDB'] },
@@ -109,7 +104,14 @@ test.each([
   const scenario = { machines, workload, duration: '2s' };
   const { outcomes, text } = await check(scenario as unknown as ScenarioValue, { seeds: 1, shrink: false });
   expect(outcomes[0]?.unhealthy).toMatchObject([{ host: 'api', ...facts }]);
-  expect(text).toContain('stdout' in facts ? facts.stdout[0] : facts.stderr[0]);
+  expect(text).toContain(facts.stdout[0]);
+});
+
+test('a program that dies at its start is reported with its own output, before any seed runs', async () => {
+  const main = 'console.error("no licence"); process.exit(2);';
+  const machines = { api: join(projectOf({ 'main.js': main }), 'main.js') };
+  const scenario = { machines, workload: { requests: { home: 'GET http://api:8080/' } } };
+  await expect(check(scenario as unknown as ScenarioValue, { seeds: 1 })).rejects.toThrow('no licence');
 });
 
 test('a failed assertion is a failure, although Node reads a real file to explain it', async () => {

@@ -5,7 +5,7 @@ import { parseEnv } from 'node:util';
 import { quote } from 'shell-quote';
 import { near } from '../../loader/module-error.ts';
 import { parseNodeArguments } from '../../process/node-arguments.ts';
-import type { Launch } from '../../process/process.ts';
+import type { NodeLaunch } from '../../process/process.ts';
 import { isCommand } from '../../scenario/machines/command.ts';
 import { hintFor } from '../../scenario/nearest.ts';
 import {
@@ -27,16 +27,16 @@ import {
   commandsIn,
   separateMachines,
   takeOption,
-  type Variables,
+  type ShellVariables,
 } from './shell.ts';
 import { replacements } from './tools.ts';
 
 /** What a command inherits from those around it. */
 interface Shell {
   readonly folder: string;
-  readonly env: Variables;
+  readonly env: ShellVariables;
   /** The variables from files and from the package manager, which all others override. */
-  readonly defaults: Variables;
+  readonly defaults: ShellVariables;
   readonly depth: number;
 }
 
@@ -60,7 +60,7 @@ const directory = /^(--prefix|-C|--dir|--cwd)$/;
  * @param env overrides the variables that the command sets
  * @throws CommandError
  */
-export function launchesOf(run: string, folder: string, env: Variables = {}): Launch[] {
+export function launchesOf(run: string, folder: string, env: ShellVariables = {}): NodeLaunch[] {
   const file = resolve(folder, run);
   if (isFile(file) && !file.endsWith('.sh')) return [{ file }];
   if (!isCommand(run) && /\.[cm]?[jt]s$/.test(run) && !isFile(resolve(folder, run.split(' ')[0]!)))
@@ -72,18 +72,18 @@ export function launchesOf(run: string, folder: string, env: Variables = {}): La
 }
 
 class Interpreter {
-  readonly #given: Variables;
+  readonly #given: ShellVariables;
   /** Once a build has been left out, what it would have written may be out of date. */
   #prefersSources = false;
 
-  constructor(given: Variables) {
+  constructor(given: ShellVariables) {
     this.#given = given;
   }
 
-  lines(text: string, outer: Shell): Launch[] {
+  lines(text: string, outer: Shell): NodeLaunch[] {
     if (outer.depth > depthMax) throw new CommandError(`"${text}" calls itself without an end`);
     let shell = { ...outer, depth: outer.depth + 1 };
-    const launches: Launch[] = [];
+    const launches: NodeLaunch[] = [];
     let isPiped = false;
     for (const { operator, words } of text.replaceAll('\\\n', ' ').split('\n').flatMap(commandsIn)) {
       // What follows handles a failure or formats the output, and the report shows both as they are.
@@ -99,7 +99,7 @@ class Interpreter {
     return launches;
   }
 
-  #command([first, ...args]: readonly string[], shell: Shell): Launch[] {
+  #command([first, ...args]: readonly string[], shell: Shell): NodeLaunch[] {
     if (first === undefined) return [];
     if (assignment.test(first)) return this.#command(args, assigning(shell, [first]));
     const name = first.replace(/^.*node_modules\/\.bin\/|(?<=\w)@[\w.^~]+$/g, '');
@@ -128,7 +128,7 @@ class Interpreter {
     return typeof replaced === 'string' ? this.lines(replaced, shell) : this.#command(replaced, shell);
   }
 
-  #withEnvFiles(words: readonly string[], shell: Shell): Launch[] {
+  #withEnvFiles(words: readonly string[], shell: Shell): NodeLaunch[] {
     const command = words.includes('--')
       ? words.slice(words.indexOf('--') + 1)
       : afterOptions(words, /^(-[efv]|--(env-)?file)$/);
@@ -140,7 +140,7 @@ class Interpreter {
     );
   }
 
-  #packageManager(manager: string, words: readonly string[], outer: Shell): Launch[] {
+  #packageManager(manager: string, words: readonly string[], outer: Shell): NodeLaunch[] {
     const selected = takeOption(words, manager === 'npm' ? /^(-w|--workspace)$/ : selector);
     // npm takes its options anywhere. The others pass on those that follow the script.
     const tail = manager === 'npm' ? [] : afterOptions(selected.rest, directory);
@@ -169,7 +169,7 @@ class Interpreter {
     return isTool ? this.#command([script, ...args], shell) : this.#script(script, passed, shell);
   }
 
-  #script(name: string, args: readonly string[], outer: Shell): Launch[] {
+  #script(name: string, args: readonly string[], outer: Shell): NodeLaunch[] {
     const folder = packageAround(outer.folder);
     const manifest = manifestIn(folder);
     const scripts = {
@@ -194,7 +194,7 @@ class Interpreter {
     ].flatMap((line) => this.lines(String(line ?? ''), { ...outer, folder, defaults }));
   }
 
-  #node(launcher: string, words: readonly string[], outer: Shell): Launch[] {
+  #node(launcher: string, words: readonly string[], outer: Shell): NodeLaunch[] {
     if (words[0] === '--run') return this.#packageManager('npm', ['run', ...words.slice(1)], outer);
     const isNode = launcher === 'node';
     const { path, text, args, execArgv, envFiles, refused } = parseNodeArguments(
@@ -235,7 +235,7 @@ class Interpreter {
     return file;
   }
 
-  #executable(name: string, args: readonly string[], shell: Shell): Launch[] {
+  #executable(name: string, args: readonly string[], shell: Shell): NodeLaunch[] {
     const isPath = /\/|\.([cm]?[jt]s|sh)$/.test(name);
     const file = isPath ? resolve(shell.folder, name) : installedTool(name, shell.folder);
     if (isPath && !isFile(file!)) throw missingFile(name, shell.folder);

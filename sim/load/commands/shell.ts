@@ -1,7 +1,7 @@
 /** Splits a line of the shell into commands. No shell is ever started. */
 import { parse } from 'shell-quote';
 
-export type Variables = Readonly<Record<string, string>>;
+export type ShellVariables = Readonly<Record<string, string>>;
 
 /** A command cannot be simulated, or names something that does not exist. */
 export class CommandError extends Error {
@@ -16,7 +16,7 @@ export interface ShellCommand {
   /** The operator before it. */
   readonly operator: string;
   /** The words, with the values that the variables have when its turn comes. */
-  words(env: Variables): string[];
+  words(env: ShellVariables): string[];
 }
 
 export const separateMachines = 'give each program an entry of its own under "machines"';
@@ -31,7 +31,7 @@ export function commandsIn(line: string): ShellCommand[] {
   }));
 }
 
-function split(line: string, env: Variables) {
+function split(line: string, env: ShellVariables) {
   const commands = [{ operator: ';', words: [] as string[] }];
   let isRedirected = false;
   for (const token of tokensOf(line, env)) {
@@ -50,7 +50,7 @@ function split(line: string, env: Variables) {
   return commands;
 }
 
-function tokensOf(line: string, env: Variables) {
+function tokensOf(line: string, env: ShellVariables) {
   const lookUp = (expression: string) => {
     const [name = '', fallback = ''] = expression.split(/:?[-=](.*)/s);
     return env[name] || fallback;

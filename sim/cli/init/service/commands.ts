@@ -5,7 +5,7 @@ import { launchesOf } from '../../../load/commands/launches.ts';
 import { CommandError } from '../../../load/commands/shell.ts';
 import { isInPackage } from '../../../loader/resolver.ts';
 import { preloadsOf } from '../../../process/node-arguments.ts';
-import type { Launch } from '../../../process/process.ts';
+import type { NodeLaunch } from '../../../process/process.ts';
 import { UsageError } from '../../usage-error.ts';
 
 export { isFile };
@@ -75,7 +75,7 @@ export function startProgram(): NodeCommand | UsageError | undefined {
 }
 
 /** Where a file says all that the command does, its source is named: a build may be out of date. */
-function serviceOf(command: string, launches: readonly Launch[]): NodeCommand {
+function serviceOf(command: string, launches: readonly NodeLaunch[]): NodeCommand {
   const { file, text, args = [], env = {}, execArgv = [] } = launches.at(-1)!;
   const entry = text !== undefined || isInPackage(file) ? undefined : (sourceOf(file, '.') ?? file);
   const isPlain =
@@ -121,7 +121,7 @@ function runnable(commands: readonly string[]): string[] {
   return commands.filter((_, at) => keys[at] !== false && keys.indexOf(keys[at]!) === at);
 }
 
-function tryLaunches(command: string): Launch[] | CommandError {
+function tryLaunches(command: string): NodeLaunch[] | CommandError {
   try {
     return launchesOf(command, process.cwd());
   } catch (error) {
