@@ -46,7 +46,9 @@ export async function tryStart(scenario: Scenario, seed: string, runWith: RunWit
   if (crashed === undefined || outcome.verdict !== 'failed' || isWanted) return outcome;
   for (const attempt of [2, 3]) {
     const again = await runWith(`${seed}${attempt}`, leftAlone(crashed, outcome.virtualUs + secondUs));
-    if (crashedIn(again.run)?.id !== crashed) return outcome;
+    // A copy may crash before it has had any effect.
+    const host = crashedIn(again.run)?.id;
+    if (host === undefined || entryOf(host, run) !== entryOf(crashed, run)) return outcome;
   }
   return {
     ...outcome,
@@ -64,8 +66,10 @@ const leftAlone = (host: string, untilUs: number): Driver => ({
     const copies = world.serverMachines.filter(
       ({ id }) => id !== host && entryOf(id, run) === entryOf(host, run),
     );
-    world.at(1, () => {
-      for (const copy of copies) copy.kill('keep');
+    world.subscribe({
+      event(name, index) {
+        if (name === 'boot') copies.find((copy) => copy.index === index)?.killAfter(0, 'keep');
+      },
     });
     world.at(untilUs, () => world.loop.stop());
     return { boot() {}, report: () => ({}) };

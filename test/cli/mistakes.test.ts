@@ -54,7 +54,7 @@ describe('scenario files', slow, () => {
   });
 
   test.each([
-    ['a program that does not exist', './nowhere.js', '"GET http://api/"', 'nowhere.js: '],
+    ['a program that does not exist', './nowhere.js', '"GET http://api/"', /bad.yaml:3:.*nowhere.js/],
     [
       'a package that is not installed',
       './needs.js',

@@ -90,7 +90,7 @@ describe('in a simulation', { timeout: 60_000 }, () => {
 
   test('a program that fails ends its command', async () => {
     const { printed, outcome } = await simulated('node -e "process.exit(3)" && node -p 1');
-    expect([printed, outcome.unhealthy?.[0]?.exitStatus]).toEqual([[[]], 3]);
+    expect([printed.flat(), outcome.unhealthy?.[0]?.exitStatus]).toEqual([[], 3]);
   });
 
   test('a crash of a child is a failure, although its parent goes on', async () => {
@@ -98,6 +98,13 @@ describe('in a simulation', { timeout: 60_000 }, () => {
     expect((await simulated(join(folder, 'main.js'))).outcome.violations).toMatchObject([
       { check: 'no-uncaught-error' },
     ]);
+  });
+
+  test('workers that keep failing take ever longer to start', async () => {
+    const main = `const cluster = require('cluster');
+      if (cluster.isWorker) process.exit(1);
+      cluster.on('exit', () => console.log(cluster.fork().id)).fork();`;
+    expect(await printedBy(join(projectOf({ 'main.js': main }), 'main.js'))).toHaveLength(7);
   });
 
   test('tools can load TypeScript through ts-node and esbuild', async () => {

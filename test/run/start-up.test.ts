@@ -49,6 +49,10 @@ describe('start-up', { timeout: 60_000 }, () => {
     expect((await outcomeOf(main, 'run: app.js, count: 2, disk: shared')).verdict).toBe('failed');
   });
 
+  test('a crash of every copy is not', async () => {
+    expect((await outcomeOf('null.x', 'run: app.js, count: 3')).verdict).toBe('inconclusive');
+  });
+
   test('a missing variable is no bug in a test body either', async () => {
     const folder = projectOf({
       'app.js': `if (!process.env.JWT_SECRET) throw new Error('JWT_SECRET is required');`,

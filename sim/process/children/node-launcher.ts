@@ -29,6 +29,12 @@ type Exited = Parameters<Launcher['spawn']>[1];
 
 /** How long Node takes to start. Without it, a child that is restarted whenever it fails would keep time from passing. */
 const startMs = 30;
+/**
+ * How many workers of a primary have failed in a row within a second of their start. Each doubles the time that the next one takes:
+ * a primary that forks again at once would otherwise load its application thousands of times.
+ */
+const failedWorkers = new WeakMap<NodeParent, number>();
+const doublingsMax = 8;
 
 export const nodeOnItsOwn = 'start it with fork or spawn, or make it a part of the command under "run"';
 
@@ -56,7 +62,7 @@ class NodeChild implements RunningChild {
   readonly #channel: number;
   readonly #toChild: StreamHandle[] = [];
   readonly #toParent: StreamHandle[] = [];
-  #hasStarted = false;
+  #startedMs: number | undefined;
   #earlySignal: string | undefined;
 
   constructor(parent: NodeParent, command: NodeArguments, request: SpawnRequest, exited: Exited) {
@@ -87,17 +93,17 @@ class NodeChild implements RunningChild {
         arrived();
       });
     }
-    host.clock.after(startMs, arrived);
+    host.clock.after(startMs * 2 ** Math.min(failedWorkers.get(parent) ?? 0, doublingsMax), arrived);
   }
 
   kill(signal: number): void {
-    if (this.#hasStarted) signalProcess(this.#parent.host, this.pid, signal);
+    if (this.#startedMs !== undefined) signalProcess(this.#parent.host, this.pid, signal);
     else this.#earlySignal ??= Object.entries(constants.signals).find(([, value]) => value === signal)?.[0];
   }
 
   #start({ path, text, args, execArgv, envFiles }: NodeArguments, directory: string): void {
     if (this.#earlySignal !== undefined) return void this.#end(0, this.#earlySignal);
-    this.#hasStarted = true;
+    this.#startedMs = this.#parent.host.clock.elapsed();
     const { envPairs = [], stdio } = this.#request;
     const options: ProcessOptions = {
       ...{ pid: this.pid, execArgv, directory },
@@ -141,7 +147,12 @@ class NodeChild implements RunningChild {
 
   #end(status: number, signal: string | undefined): void {
     for (const end of this.#ends.values()) end.close();
+    const parent = this.#parent;
+    if (this.#request.envPairs?.some((pair) => pair.startsWith('NODE_UNIQUE_ID='))) {
+      const hasFailed = status !== 0 && signal === undefined && parent.host.clock.elapsed() < this.#startedMs! + 1_000;
+      failedWorkers.set(parent, hasFailed ? (failedWorkers.get(parent) ?? 0) + 1 : 0);
+    }
     // The parent learns of the exit after the last messages, as it nearly always does on Linux.
-    this.#parent.host.clock.after(1, () => this.#exited(signal === undefined ? status : 0, signal));
+    parent.host.clock.after(1, () => this.#exited(signal === undefined ? status : 0, signal));
   }
 }
