@@ -233,6 +233,16 @@ describe('skerry init', slow, () => {
     expect(await skerry('init')).toMatchObject({ code: 64, error: expect.stringContaining('next build') });
   });
 
+  test.skipIf(!hasServers)('finds a database that only a framework connects to', async () => {
+    const { skerry, scenario } = project('framework', {
+      'package.json': '{ "dependencies": { "@adonisjs/redis": "*" } }',
+      '.env.example': 'REDIS_CONNECTION=main\nREDIS_HOST=127.0.0.1',
+      'main.js': '',
+    });
+    await skerry('init', 'main.js');
+    expect(parse(scenario()).machines.app.env).toEqual({ REDIS_CONNECTION: 'main', REDIS_HOST: 'cache' });
+  });
+
   const endless = 'setTimeout(() => {\n  for (;;);\n});';
 
   test('gives up on a program with an endless loop', async () => {

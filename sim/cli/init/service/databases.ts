@@ -1,7 +1,7 @@
 /** Finds out which databases a project uses, and what prepares them. */
 
 import { existsSync, readdirSync, statSync } from 'node:fs';
-import { foldersBelow } from '../../../load/commands/files.ts';
+import { foldersBelow, manifestIn } from '../../../load/commands/files.ts';
 import type { Code } from './code.ts';
 import {
   asRelative,
@@ -21,7 +21,7 @@ const signs = {
   },
   redis: {
     image: /(redis|valkey)(-stack(-server)?)?(:|$)/,
-    client: /^(redis|ioredis|iovalkey|@redis\/client|bull|bullmq)$/,
+    client: /^(redis|ioredis|iovalkey|@redis\/client|bull|bullmq|@[\w-]+\/(io)?redis)$/,
   },
 };
 /** Object-relational mappers and query builders, which load their database driver by themselves. */
@@ -56,7 +56,10 @@ export function findDatabases(
   return (['postgres', 'redis'] as const).flatMap((service): Database[] => {
     const { image, client } = signs[service];
     const container = containers.find((candidate) => image.test(candidate.image));
-    const isImported = [...code.packages].some((name) => client.test(name));
+    // A framework loads its drivers by itself, so that only the manifest and the variables show them.
+    const hasAddress = Object.entries(env).some(([name, value]) => [`${service} url`, `${service} host`].includes(settingOf(name, value) ?? ''));
+    const declared = hasAddress ? Object.keys(manifestIn('.').dependencies ?? {}) : [];
+    const isImported = [...code.packages, ...declared].some((name) => client.test(name));
     if (container === undefined && !isImported && !(service === 'postgres' && mapsToPostgres)) return [];
     // A program may have the name of the container in its code.
     const name = /^[a-z][a-z\d-]*[a-z]$/.exec(container?.name ?? '')?.[0];

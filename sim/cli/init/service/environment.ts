@@ -29,6 +29,8 @@ const parts = {
 export function settingOf(name: string, value = ''): string | undefined {
   if (/^postgres(ql)?:\/\//.test(value) || name === 'CONNECTION_STRING') return 'postgres url';
   if (/^rediss?:\/\//.test(value)) return 'redis url';
+  // As in `DB_CONNECTION=postgres`, which chooses among the connections of a configuration.
+  if (name.endsWith('_CONNECTION') && /^\w+$/.test(value)) return undefined;
   const [, prefix, rest = ''] = /(?:^|_)(REDIS|POSTGRES(?:QL)?|PG|DATABASE|DB)_?(.*)$/.exec(name) ?? [];
   const part = prefix && Object.entries(parts).find(([, pattern]) => pattern.test(rest))?.[0];
   return part && `${prefix === 'REDIS' ? 'redis' : 'postgres'} ${part}`;
