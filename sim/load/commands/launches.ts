@@ -25,9 +25,9 @@ import {
   afterOptions,
   CommandError,
   commandsIn,
+  type ShellVariables,
   separateMachines,
   takeOption,
-  type ShellVariables,
 } from './shell.ts';
 import { replacements } from './tools.ts';
 

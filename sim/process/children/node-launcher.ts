@@ -149,7 +149,8 @@ class NodeChild implements RunningChild {
     for (const end of this.#ends.values()) end.close();
     const parent = this.#parent;
     if (this.#request.envPairs?.some((pair) => pair.startsWith('NODE_UNIQUE_ID='))) {
-      const hasFailed = status !== 0 && signal === undefined && parent.host.clock.elapsed() < this.#startedMs! + 1_000;
+      const hasFailed =
+        status !== 0 && signal === undefined && parent.host.clock.elapsed() < this.#startedMs! + 1_000;
       failedWorkers.set(parent, hasFailed ? (failedWorkers.get(parent) ?? 0) + 1 : 0);
     }
     // The parent learns of the exit after the last messages, as it nearly always does on Linux.

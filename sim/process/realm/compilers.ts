@@ -47,7 +47,11 @@ function createEsbuild(): object {
   const real = () => createRequire(import.meta.url)('esbuild');
   const transformSync = (text: string, options: object) =>
     unguarded(() => real().transformSync(text, options));
-  const build = () => unsupported('bundling with esbuild', 'build the project first, and run the result');
+  const build = () =>
+    unsupported(
+      'bundling with esbuild',
+      'build the project first, and run the result with NODE_ENV=production',
+    );
   return {
     ...{ version: unguarded(real).version, transformSync, build, buildSync: build, context: build },
     transform: async (text: string, options: object) => transformSync(text, options),

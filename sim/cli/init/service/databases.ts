@@ -57,7 +57,9 @@ export function findDatabases(
     const { image, client } = signs[service];
     const container = containers.find((candidate) => image.test(candidate.image));
     // A framework loads its drivers by itself, so that only the manifest and the variables show them.
-    const hasAddress = Object.entries(env).some(([name, value]) => [`${service} url`, `${service} host`].includes(settingOf(name, value) ?? ''));
+    const hasAddress = Object.entries(env).some(([name, value]) =>
+      [`${service} url`, `${service} host`].includes(settingOf(name, value) ?? ''),
+    );
     const declared = hasAddress ? Object.keys(manifestIn('.').dependencies ?? {}) : [];
     const isImported = [...code.packages, ...declared].some((name) => client.test(name));
     if (container === undefined && !isImported && !(service === 'postgres' && mapsToPostgres)) return [];
