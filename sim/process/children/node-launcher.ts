@@ -93,7 +93,7 @@ class NodeChild implements RunningChild {
         arrived();
       });
     }
-    host.clock.after(startMs * 2 ** Math.min(failedWorkers.get(parent) ?? 0, doublingsMax), arrived);
+    host.clock.after(startMs << Math.min(failedWorkers.get(parent) ?? 0, doublingsMax), arrived);
   }
 
   kill(signal: number): void {
