@@ -17,7 +17,7 @@ const foreignFrame = /^\s+at .*(node:|node_modules|<anonymous>\)|file:\/\/)/;
 function endOf(lines: readonly string[], limit: typeof limits.started): string[] {
   const plain = lines
     .slice(-1_000)
-    .map((line) => line.replace(escapes, ''))
+    .flatMap((line) => line.replace(escapes, '').split('\n'))
     .filter((line) => line.trim() !== '' && !foreignFrame.test(line));
   const period = plain.findIndex(
     (_, at) => at > 0 && plain.every((line, index) => line === plain[index % at]),

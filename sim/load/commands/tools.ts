@@ -93,6 +93,11 @@ const prisma: Replacement = (args, folder) => {
 
 /** Applies each `migration.sql` once, and records it where Prisma does. */
 const prismaMigration = `
+  // Like Prisma, it reports a failure by its status. An uncaught error would count as a bug of the application.
+  process.on('uncaughtException', (error) => {
+    console.error('prisma migrate:', error.message);
+    process.exit(1);
+  });
   const fs = require('fs');
   const { Client } = require('module').createRequire(require.resolve(given.driver))('pg');
   if (fs.existsSync('.env')) process.loadEnvFile();
