@@ -37,7 +37,7 @@ export interface ProcessOptions {
   onStop?(): void;
 }
 
-export interface ParentProcess {
+interface ParentProcess {
   readonly pid: number;
   readonly outputs: Outputs;
   /** @param signal the name of the signal that has ended the child */
