@@ -12,6 +12,7 @@ import { ModuleGraph } from '../loader/graph.ts';
 import { foldersFrom } from '../loader/resolver.ts';
 import { SourceFiles } from '../loader/sources.ts';
 import type { CommandOutput } from './children/commands.ts';
+import { isTypeScriptHook } from './realm/compilers.ts';
 
 /** The content of a file, or the names in a folder. */
 export type ProjectContent = Uint8Array | readonly string[];
@@ -46,7 +47,7 @@ function installerOf(program: string, from: string): string | undefined {
 
 export class Project {
   readonly sources = new SourceFiles();
-  readonly graph = new ModuleGraph(this.sources, (file) => file === nodeHostFile());
+  readonly graph = new ModuleGraph(this.sources, (file) => file === nodeHostFile() || isTypeScriptHook(file));
   /** The outputs that the scenario gives to commands. */
   readonly commands: Record<string, CommandOutput> = {};
   /** The imports that have turned out to fail if an addon looks absent. See `Addons`. */
@@ -61,10 +62,11 @@ export class Project {
   /**
    * @param program a real absolute path
    * @param from the folder of the scenario
+   * @param root the folder that the program sees as `/`, if a command decides that
    */
-  constructor(program: string, from: string = sep) {
+  constructor(program: string, from: string = sep, root?: string) {
     this.#package = foldersFrom(dirname(program)).find(hasManifest) ?? dirname(program);
-    this.#root = installerOf(program, from) ?? this.#package;
+    this.#root = root ?? installerOf(program, from) ?? this.#package;
   }
 
   /** The path by which the program knows a real file. It does not depend on where the project is. */

@@ -29,7 +29,12 @@ export function exercisedIn(run: Run): Exercised {
           : undefined;
   const listedKinds = run.driver.controlsRun ? [] : (run.workload.requiredOperations ?? []);
   return {
-    kinds: countKinds([...history, ...(finalReads ?? [])], listedKinds, faultFreeSinceUs(run, finished)),
+    kinds: countKinds(
+      [...history, ...(finalReads ?? [])],
+      listedKinds,
+      faultFreeSinceUs(run, finished),
+      run.recorder.errorOutputs,
+    ),
     ...(readsBack !== undefined && { readsBack }),
     ...(isIdle(run) && { isIdle: true }),
   };
@@ -60,11 +65,14 @@ function faultFreeSinceUs(run: Run, { faultTimeline, recoveryUs }: FinishedRun):
 
 type Counting = { -readonly [Field in keyof KindCounts]: KindCounts[Field] };
 
+const outputLengthMax = 500;
+
 /** @param listed kinds that count even if no client asked for them */
 function countKinds(
   history: History,
   listed: readonly string[],
   faultFreeUs: number,
+  errorOutputs: ReadonlyMap<string, string>,
 ): Record<string, KindCounts> {
   const none = (): Counting => ({ ended: 0, succeeded: 0, afterFaults: 0, succeededAfterFaults: 0 });
   const kinds = new Map(listed.map((f) => [f, none()]));
@@ -88,6 +96,10 @@ function countKinds(
       counts.afterFaults += 1;
     if (isAfterFaults && isSuccess) counts.succeededAfterFaults += 1;
     kinds.set(f, counts);
+  }
+  for (const [f, counts] of kinds) {
+    const output = errorOutputs.get(f)?.replace(/\s+/g, ' ').trim();
+    if (output && counts.succeeded === 0) counts.lastOutput = output.slice(0, outputLengthMax);
   }
   return Object.fromEntries(kinds);
 }

@@ -1,5 +1,5 @@
 /** The environment variables that lead a program to simulated databases. */
-import type { EnvironmentVariables, NodeCommand } from './commands.ts';
+import type { EnvironmentVariables } from './commands.ts';
 
 export interface Database {
   /** The name of the database's machine. */
@@ -8,7 +8,9 @@ export interface Database {
   /** Only Postgres has a user and a database. */
   readonly user?: string;
   readonly database?: string;
-  readonly init: readonly (string | NodeCommand)[];
+  readonly init: readonly string[];
+  /** What to try in place of `init` if that fails, the likeliest first. */
+  readonly alternatives?: readonly (readonly string[])[];
 }
 
 const parts = {
@@ -27,6 +29,8 @@ const parts = {
 export function settingOf(name: string, value = ''): string | undefined {
   if (/^postgres(ql)?:\/\//.test(value) || name === 'CONNECTION_STRING') return 'postgres url';
   if (/^rediss?:\/\//.test(value)) return 'redis url';
+  // As in `DB_CONNECTION=postgres`, which chooses among the connections of a configuration.
+  if (name.endsWith('_CONNECTION') && /^\w+$/.test(value)) return undefined;
   const [, prefix, rest = ''] = /(?:^|_)(REDIS|POSTGRES(?:QL)?|PG|DATABASE|DB)_?(.*)$/.exec(name) ?? [];
   const part = prefix && Object.entries(parts).find(([, pattern]) => pattern.test(rest))?.[0];
   return part && `${prefix === 'REDIS' ? 'redis' : 'postgres'} ${part}`;
