@@ -128,7 +128,7 @@ export class Baseline {
     const { machines } = source.scenario;
     const code = Object.entries(machines).filter(([, { kind }]) => kind === 'program' || kind === 'protocol');
     const files = code
-      .flatMap(([name, entry]) => pathsOf({ [name]: entry })[0] ?? [])
+      .flatMap(([name, entry]) => pathsOf({ [name]: entry.kind === 'program' ? { ...entry, modules: {} } : entry })[0] ?? [])
       .map((path) =>
         this.#relative(
           source.module === undefined ? resolve(dirname(source.file), path) : fileNamed(path, source),

@@ -197,6 +197,7 @@ function resultOf(from: Draft): Result {
     ...(stopped !== undefined && { stopped }),
     findings: [...first.values()].map((outcome) => ({
       outcome,
+      cause: { name: outcome.violations[0]!.check, severity: 'data' },
       replay: `skerry replay .skerry/failures/${name.replace('/', '-')}-${outcome.seed}.json`,
       ...(from.counterexamples.has(outcome.seed) && {
         counterexample: {

@@ -13,6 +13,12 @@ const booking = (client: number): Call => {
   const title = 'POST /bookings';
   return {
     isRead: false,
+    id: `c${client}.1`,
+    route: title,
+    footprint: statements.flatMap(([connection, , , line], seq) => {
+      const [atUs, writes] = [2_000 + 1_000 * seq, line === 13 ? ['db/booking'] : []];
+      return connection === client ? { reads: ['db/booking'], writes, atUs, ...(line === 13 && { committedUs: atUs }) } : [];
+    }),
     operation: {
       process: client,
       client: `c${client}`,
@@ -74,21 +80,34 @@ test('says who collided, with their statements side by side and the serial order
   } as unknown as Outcome)!;
   const lines = counterexampleLines({ counterexample }, violations[0], { ...plainStyle, columns: 90 });
   expect([violationText(violations[0]!), ...lines].join('\n')).toMatchInlineSnapshot(`
-    "serial equivalence: c1's and c2's "book" both got 201; one at a time, the second gets 409
-              c1's "book", api on db#1               │ c2's "book", api on db#2
-      0.002s  select count(*) from booking → (count: │
-                0) (api.ts:12)                       │
+    "Race condition: two POST /bookings both got 201; one at a time, the second gets 409
+
+              A: POST /bookings                      │ B: POST /bookings
+              c1 → api → db#1                        │ c2 → api → db#2
+      0.002s  [1] select count(*) from booking →     │
+                (count: 0) (api.ts:12)               │
       0.003s                                         │ select count(*) from booking → (count:
                                                      │   0) (api.ts:12)
-      0.004s                                         │ insert into booking default values →
-                                                     │   INSERT 1 (api.ts:13)
-      0.005s  insert into booking default values →   │
-                INSERT 1 (api.ts:13)                 │
-      0.009s  c1: POST /bookings → 201 (called at 0.001 s)
-      0.010s  c2: POST /bookings → 201 (called at 0.001 s)
-      one at a time, in the closest of 2 orders:
-        c1: POST /bookings → 201
-      ≠ c2: POST /bookings → 409"
+      0.004s                                         │ [2] insert into booking default values
+                                                     │   → INSERT 1 (api.ts:13)
+      0.005s  [3] insert into booking default values │
+                → INSERT 1 (api.ts:13)               │
+      0.009s  responds 201                           │
+      0.010s                                         │ responds 201
+
+      One at a time, in the order that comes closest:
+        B: POST /bookings → 201
+      ≠ A: POST /bookings → 409
+
+      [1] A reads data that is about to change: api.ts:12
+      [2] B changes that data: api.ts:13
+      [3] A acts on what it has read, which is out of date: api.ts:13
+
+      Pattern: check-then-act. A request checks something and then acts on it, but another
+      request changes it in between.
+      Usual fix: Let the database decide: use a unique constraint with ON CONFLICT, or put the
+      condition into the WHERE of the write and check its row count. Or lock the row (for an
+      insert, its parent) with SELECT … FOR UPDATE in a transaction."
   `);
 });
 

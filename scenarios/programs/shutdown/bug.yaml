@@ -6,6 +6,6 @@ machines:
 workload:
   model: self
   requests:
-    report: GET http://api:8080/report
+    report: POST http://api:8080/report
 nemesis: { faults: [restart] }
 expect: { verdict: failed, by: graceful-shutdown }
