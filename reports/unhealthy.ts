@@ -55,7 +55,9 @@ export function startUpLines(
     // Nothing is wrong with a silent program that has answered.
     if (open !== undefined && url === undefined && !exitStatus && evidence.length === 0) return [];
     const address =
-      url && open && !exitStatus ? [`To reach it, write ${url.protocol}//${host}:${open.port}.`] : [];
+      url && open && !exitStatus && (isAddressed(program) || shown.length === 1)
+        ? [`To reach it, write ${url.protocol}//${host}:${open.port}.`]
+        : [];
     const ending =
       exitStatus === 0 && listened.length === 0
         ? ['Does "run" name the program that starts the server?']
@@ -65,7 +67,7 @@ export function startUpLines(
 }
 
 /**
- * What a program has printed and thrown, and the variables that it has missed.
+ * What a program has printed and thrown, and the variables that were missing.
  * @param place where these can be set
  */
 export function evidenceLines(program: UnhealthyProgram, place: string): string[] {
@@ -74,7 +76,7 @@ export function evidenceLines(program: UnhealthyProgram, place: string): string[
     lines.length === 0 ? [] : [title, ...lines.map((line) => `  │ ${printable(line)}`)];
   return [
     ...quoted('It printed:', [...stdout, ...stderr]),
-    ...quoted('It ended like this:', crash),
+    ...quoted('It crashed with:', crash.join().includes('the process exited with status') ? [] : crash),
     ...variableLines(program, place),
   ];
 }
@@ -87,7 +89,9 @@ function variableLines({ unset = [] }: UnhealthyProgram, place: string): string[
     ? `It also found no value for ${others}.`
     : `It found no value for ${others}. Set the variables that it needs in ${place}.`;
   return [
-    ...(named ? [`It found no value for ${named}. Add that to ${place}.`] : []),
+    ...(named
+      ? [`It found no value for ${named}. Add ${named.includes(',') ? 'them' : 'it'} to ${place}.`]
+      : []),
     ...(others ? [rest] : []),
   ];
 }

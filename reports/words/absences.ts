@@ -8,6 +8,9 @@ const headings: Readonly<Record<Absence['kind'], string>> = {
   mail: 'ports of localhost that have no mail server',
   route: 'calls that no route of a mock matches, and that were accepted but not recorded',
   'power-loss': 'power loss and disk faults are not simulated for SQLite',
+  step: 'parts of commands that were left out',
+  build: 'built files that are older than their sources',
+  process: 'processes that failed while their machine went on',
 };
 
 const namesMax = 8;

@@ -8,7 +8,7 @@ import { type MigrationJob, type MigrationResult, planServices, prepare } from '
 export async function work(job: MigrationJob, { heartbeat }: JobContext): Promise<MigrationResult> {
   try {
     const context = { ...job, catalogue, heartbeat };
-    return { images: await prepare(await planServices(context), context) };
+    return await prepare(await planServices(context), context);
   } catch (error) {
     if (error instanceof ModuleError) return { problems: error.problems };
     if (error instanceof ServiceError) return { message: error.message, hint: error.hint };

@@ -1,6 +1,8 @@
 /** Runs the `init` of services. A migration program may use every service, so a scenario that has one prepares them all together. */
+
 import { isMainThread } from 'node:worker_threads';
 import { ModuleError } from '../loader/module-error.ts';
+import { hashOfFiles } from '../process/project.ts';
 import {
   entriesOf,
   type InitProgram,
@@ -12,14 +14,14 @@ import {
 import type { Problem } from '../scenario/problem.ts';
 import { embeddedEngine } from '../services/embedded/engine.ts';
 import { type Image, type ServiceEngine, ServiceError } from '../services/engine.ts';
-import { ImageBuilder, type Images, type InitScript, readSteps, sharedImages } from '../services/init.ts';
+import { ImageBuilder, type InitScript, type Prepared, readSteps, sharedImages } from '../services/init.ts';
 import { kinds } from '../services/kinds.ts';
 import { type Migration, type MigrationContext, migrate, migrator } from './migration.ts';
 import { sha256 } from './program-hash.ts';
 import { loadCommand, roleOf } from './programs.ts';
 import { performWatched } from './watched.ts';
 
-type Step = (InitScript | Migration) & { readonly hash: string };
+type Step = (InitScript | Migration) & { readonly hash: string; filesUsed?(): string[] };
 
 interface Planned {
   readonly name: string;
@@ -32,7 +34,7 @@ export type MigrationJob = Pick<MigrationContext, 'machines' | 'folder'>;
 
 /** The images, or what a `ModuleError` or a `ServiceError` says. */
 export type MigrationResult =
-  | { readonly images: Images }
+  | Prepared
   | { readonly problems: readonly Problem[] }
   | { readonly message: string; readonly hint: string | undefined };
 
@@ -52,7 +54,7 @@ export async function imageOf(name: string, context: MigrationContext): Promise<
   const inputs = planned.map(({ engine, steps, ...entry }) => [
     entry,
     engine.title,
-    // The files that a migration program reads are not known, so another project must not get its image.
+    // The files that a migration program reads are not known yet, so another project must not get its image.
     steps.map((step) =>
       'role' in step
         ? [step.hash, step.program, folder, entriesOf(withoutMachineFaults(machines), 'mock')]
@@ -61,9 +63,25 @@ export async function imageOf(name: string, context: MigrationContext): Promise<
   ]);
   // A migration program may never return, so the main thread leaves it to a worker. A worker is already being watched.
   const build = () =>
-    hasProgram && isMainThread ? prepareInWorker({ machines, folder }) : prepare(planned, context);
+    (hasProgram && isMainThread ? prepareInWorker({ machines, folder }) : prepare(planned, context)).catch(
+      async (error) => {
+        // A server that is not installed is the likelier cause.
+        for (const [, spec] of hasProgram ? primariesOf(machines) : []) await findEngine(spec, folder);
+        throw error;
+      },
+    );
   const isLocal = planned.some(({ spec }) => spec.engine === 'embedded');
-  return (await sharedImages(sha256(JSON.stringify(inputs)), build, isLocal))[name]!;
+  for (let key = sha256(JSON.stringify(inputs)); ; ) {
+    let isFresh = false;
+    const buildNow = () => {
+      isFresh = true;
+      return build();
+    };
+    const { images, files, filesHash } = await sharedImages(key, buildNow, isLocal);
+    const currentHash = isFresh ? filesHash : hashOfFiles(files);
+    if (currentHash === filesHash) return images[name]!;
+    key = sha256(key + currentHash);
+  }
 }
 
 /** The primaries whose servers are there. Any other is reported, or replayed, when its own entry is loaded. */
@@ -78,7 +96,7 @@ export async function planServices(context: MigrationContext): Promise<Planned[]
 }
 
 /** Runs the scripts with which each `init` begins, and then the other steps, service by service. */
-export async function prepare(planned: readonly Planned[], context: MigrationContext): Promise<Images> {
+export async function prepare(planned: readonly Planned[], context: MigrationContext): Promise<Prepared> {
   const builders = new Map<string, ImageBuilder>();
   for (const { name, spec, engine, steps } of planned) {
     builders.set(name, new ImageBuilder(engine, kinds[spec.service].dialect, spec));
@@ -93,7 +111,9 @@ export async function prepare(planned: readonly Planned[], context: MigrationCon
       builders.get(name)!.run(leadingScripts(steps.slice(index + 1)));
     }
   }
-  return Object.fromEntries([...builders].map(([name, { image }]) => [name, image]));
+  const images = Object.fromEntries([...builders].map(([name, { image }]) => [name, image]));
+  const files = planned.flatMap(({ steps }) => steps.flatMap((step) => step.filesUsed?.() ?? []));
+  return { images, files, filesHash: hashOfFiles(files) };
 }
 
 function leadingScripts(steps: readonly Step[]): InitScript[] {
@@ -101,11 +121,11 @@ function leadingScripts(steps: readonly Step[]): InitScript[] {
   return steps.slice(0, end < 0 ? undefined : end) as InitScript[];
 }
 
-async function prepareInWorker(job: MigrationJob): Promise<Images> {
+async function prepareInWorker(job: MigrationJob): Promise<Prepared> {
   const watched = await performWatched<MigrationResult>('migration-job', import.meta.url, job);
   if ('reason' in watched) throw new ServiceError(`"init" has failed: ${watched.reason}`);
   const { result } = watched;
-  if ('images' in result) return result.images;
+  if ('images' in result) return result;
   throw 'problems' in result
     ? new ModuleError(result.problems)
     : new ServiceError(result.message, result.hint);
@@ -136,9 +156,15 @@ export async function loadSteps(name: string, spec: ServiceSpec, { machines, fol
     }
     const program = programOf(step, name, machines);
     const index = spec.init.findIndex((written) => written === step || written === step.run);
-    const { start, modules } = await loadCommand(program, folder, ['machines', name, 'init', index]);
+    const { start, modules, filesUsed } = await loadCommand(program, folder, [
+      'machines',
+      name,
+      'init',
+      index,
+    ]);
     steps.push({
       program,
+      filesUsed,
       role: roleOf(migrator, program, start),
       hash: modules.map(({ hash }) => hash).join(),
     });
@@ -158,8 +184,9 @@ function programOf(step: InitProgram, service: string, machines: Machines): Prog
   );
   const env = Object.assign({}, ...addresses.values(), application?.env, addresses.get(service), step.env);
   // The application's address may have parameters, such as the schema for Prisma.
-  const url = application?.env.DATABASE_URL;
-  if (url?.startsWith(`${env.DATABASE_URL}?`)) env.DATABASE_URL = url;
+  const url = application?.env.DATABASE_URL ?? '';
+  if (asHost.test(url) && step.env.DATABASE_URL === undefined)
+    env.DATABASE_URL += /\?.*/.exec(url)?.[0] ?? '';
   const { modules = {}, commands = {} } = application ?? {};
   return { kind: 'program', ...step, env, modules, commands, count: 1, disk: 'own' };
 }

@@ -4,9 +4,10 @@ import type { Host } from '../../protocols/host.ts';
 import type { Role } from '../../protocols/protocol.ts';
 import { EntryError } from '../loader/module-error.ts';
 import { nextPid } from '../process/children/launcher.ts';
-import type { LoadedProgram } from '../process/process.ts';
+import type { LoadedProgram, NodeLaunch } from '../process/process.ts';
 import type { ProgramSpec } from '../scenario/machines/spec.ts';
 import type { Path } from '../scenario/problem.ts';
+import type { Absence } from '../world/absences.ts';
 import type { ProcessHost } from '../world/process-host.ts';
 import { launchesOf } from './commands/launches.ts';
 import { CommandError } from './commands/shell.ts';
@@ -34,24 +35,36 @@ type StartCommand = (host: ProcessHost, onStop: () => void) => void;
  * @param path where the scenario names it
  */
 export async function loadCommand(spec: ProgramSpec, folder: string, path: Path) {
-  const programs: LoadedProgram[] = [];
+  const programs: (LoadedProgram & NodeLaunch)[] = [];
+  const absences: Absence[] = [];
   try {
-    for (const launch of launchesOf(spec.run, folder, spec.env))
-      programs.push(await loadOnTestedNode(launch, folder, spec));
+    for (const launch of launchesOf(spec.run, folder, spec.env, absences))
+      programs.push({ ...launch, ...(await loadOnTestedNode(launch, folder, spec)) });
   } catch (error) {
     if (!(error instanceof CommandError)) throw error;
     const { message, hint } = error;
     throw new EntryError(spec.run, { path, code: 'not-found', message, ...(hint && { hint }) });
   }
   const start = (host: ProcessHost, onStop: () => void, index = 0): void => {
-    const next = index + 1 < programs.length ? () => start(host, onStop, index + 1) : undefined;
+    for (const absence of absences) host.run.absences.note({ ...absence, host: host.id });
+    const [next, nextAfterFailure] = [1, programs[index]!.stepsAfterFailure ?? programs.length].map(
+      (steps) => (index + steps < programs.length ? () => start(host, onStop, index + steps) : undefined),
+    );
     programs[index]!.start(host, {
-      ...{ argv: next === undefined ? spec.args : [], env: spec.env, next, onStop },
+      argv: next === undefined ? spec.args : [],
+      env: spec.env,
+      next,
+      onStop,
       ...(index > 0 && { pid: nextPid(host) }),
       ...endingOf(spec),
+      ...(nextAfterFailure && { nextAfterFailure, mayCrash: true }),
     });
   };
-  return { start, modules: programs.map(({ module }) => module) };
+  return {
+    start,
+    filesUsed: () => programs.flatMap(({ filesUsed }) => filesUsed?.() ?? []),
+    modules: programs.map(({ module }) => module),
+  };
 }
 
 /** Each machine runs the next version, if there is one, after its first orderly stop. */

@@ -16,13 +16,16 @@ export function noteMissingCommand({ host, loop }: Asker, name: string): void {
   const instead = `give it an output in the entry of the machine: commands: { ${name}: "…" }`;
   const refusal = refusalHere(`the command ${name}`, instead);
   const { task } = loop.tasks.current;
-  // The name alone says too little, because commands are called `which`, `file` and `id`.
-  const signs = [
-    ...['ENOENT', 'not', 'is not', 'was not', 'is required', 'is missing', 'must be installed'].map(
-      (end) => `${name} ${end}`,
-    ),
-    ...['command failed', 'code 127', 'find', 'install', 'missing', 'run'].map((start) => `${start} ${name}`),
-  ];
+  const signs = [`${name} ENOENT`, `sh: 1: ${name}`, `command failed ${name}`, `code 127 ${name}`];
+  // "File not found" and "id is required" are not about commands.
+  if (!/^(file|id|which|host|hostname|date|time|service|locale|env)$/.test(name)) {
+    signs.push(
+      ...['not', 'is not', 'was not', 'is required', 'is missing', 'must be installed'].map(
+        (end) => `${name} ${end}`,
+      ),
+      ...['find', 'install', 'missing', 'run'].map((start) => `${start} ${name}`),
+    );
+  }
   host.run.absences.note({ kind: 'command', name, host: host.id, refusal, signs, task });
 }
 
@@ -32,7 +35,7 @@ export function noteUnknownName({ host, loop }: Asker, given: string): void {
   if (!/^([\w-]+\.)+[a-z][\w-]*$/.test(name)) return;
   const refusal = {
     capability: `the outside host ${name}`,
-    instead: `point the program at a machine, or add a mock for HTTP and mail to the machines: outside: { host: ${name} }`,
+    instead: `point the program at a machine, or add the mock "outside: { host: ${name} }" to the machines, with a "port" if it is not a usual one for HTTP or mail`,
   };
   const { task } = loop.tasks.current;
   host.run.absences.note({ kind: 'host', name, host: host.id, refusal, signs: [name], task });

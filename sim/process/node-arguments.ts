@@ -55,10 +55,12 @@ export function parseNodeArguments(words: readonly string[], ofLauncher?: RegExp
   return { path, text, args: rest, execArgv, preloads, envFiles, refused };
 }
 
+export const parseNodeOptions = (text = ''): NodeArguments =>
+  parseNodeArguments(text.match(/("[^"]*"|\S)+/g)?.map((word) => word.replaceAll('"', '')) ?? []);
+
 /** The modules that `NODE_OPTIONS` and the command line ask for, in the order in which Node loads them. */
 export function preloadsOf(nodeOptions: string | undefined, execArgv: readonly string[]): Preload[] {
-  const inherited = nodeOptions?.match(/("[^"]*"|\S)+/g)?.map((word) => word.replaceAll('"', '')) ?? [];
-  return [inherited, execArgv]
-    .flatMap((words) => parseNodeArguments(words).preloads)
-    .sort((left, right) => Number(left.way === 'import') - Number(right.way === 'import'));
+  return [...parseNodeOptions(nodeOptions).preloads, ...parseNodeArguments(execArgv).preloads].sort(
+    (left, right) => Number(left.way === 'import') - Number(right.way === 'import'),
+  );
 }

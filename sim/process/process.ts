@@ -16,6 +16,7 @@ export type StartProcess = (host: ProcessHost, options: ProcessOptions) => (line
 
 export interface LoadedProgram {
   readonly start: StartProcess;
+  readonly filesUsed?: Project['filesUsed'];
   readonly module: Omit<LoadedModule, 'exports' | 'instance'>;
 }
 
@@ -27,11 +28,14 @@ export interface NodeLaunch {
   readonly text?: string | undefined;
   readonly args?: readonly string[];
   readonly execArgv?: readonly string[];
-  /** The variables that the command sets, and (below) those that it takes from files. The scenario overrides both. */
+  /** The variables that the command sets. The scenario overrides them. */
   readonly env?: ProcessOptions['env'];
+  /** The variables from env files, which all others override. */
   readonly defaults?: ProcessOptions['env'];
   /** Whether it is started by a tool such as `tsx`. */
   readonly hasTypeScript?: boolean;
+  /** If it fails, the command goes on this many programs later. By default, it ends. */
+  readonly stepsAfterFailure?: number;
   /** The real folders that it sees as `/` and as its working directory. Default: both are that of its package. */
   readonly place?: { readonly root: string; readonly folder: string };
 }
@@ -62,7 +66,11 @@ export async function loadProgram(
     runtime.start(() => realm.runMain(entry, text, hasTypeScript));
     return runtime.writeLine;
   };
-  return { start, module: { file, sources: () => project.sources.all, hash, modules, mutants: [] } };
+  return {
+    start,
+    filesUsed: () => project.filesUsed(),
+    module: { file, sources: () => project.sources.all, hash, modules, mutants: [] },
+  };
 }
 
 /** Like `survey`, but the hash also covers the command. An installed tool is known by its version. */

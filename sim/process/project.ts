@@ -3,6 +3,7 @@
  * `/`, with its files, and all its packages in `/node_modules`. What the program changes is changed on the simulated disk only.
  */
 
+import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { dirname, join, relative, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -111,6 +112,13 @@ export class Project {
     return this.#known.get(path);
   }
 
+  /** The real files and folders that runs have looked at so far, without those of packages. */
+  filesUsed(): string[] {
+    return [...this.#known.keys(), ...this.#files.keys()]
+      .filter((path) => !path.includes('/node_modules'))
+      .flatMap((path) => this.#placesOf(path));
+  }
+
   /** Whether the program says that it can do without a package. */
   isOptional(name: string): boolean {
     return name in (this.sources.resolver.packageAround(this.#package)?.manifest.optionalDependencies ?? {});
@@ -158,4 +166,14 @@ function read(place: string): ProjectContent | undefined {
   const stats = statSync(place);
   if (stats.isDirectory()) return readdirSync(place);
   return stats.isFile() ? readFileSync(place) : undefined;
+}
+
+/** Changes when one of these files does, or the visible names in one of these folders. */
+export function hashOfFiles(files: readonly string[]): string {
+  const hash = createHash('sha256');
+  for (const content of files.map(read))
+    hash.update(
+      content instanceof Uint8Array ? content : String(content?.filter((name) => !name.startsWith('.'))),
+    );
+  return hash.digest('hex');
 }

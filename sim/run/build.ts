@@ -113,6 +113,7 @@ export function buildRun(written: Scenario, seed: Seed, catalogue: Catalogue, op
   const faults = new Faults(world, new Set(scenario.without));
   // V8 creates a function in the old generation if it is assigned to a property right away, and there it would keep the whole run alive.
   const disturbedUntilUs = () => (faults.areHeld ? 0 : scenario.durationUs);
+  world.absences.explainsRequests = () => faults.started.length + world.disturbances.periods.length === 0;
   world.disturbances.untilUs = disturbedUntilUs;
   const nemesis = scenario.nemesis && new Nemesis(world, faults, scenario.nemesis, scenario.durationUs);
   const verdictOf = (check: string) => checks.verdictOf(check, finishedRun(run));

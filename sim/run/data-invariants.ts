@@ -184,6 +184,11 @@ export class DataInvariants {
     return ({ query }) => {
       const rows = query(this.#serviceOf(spec), sql);
       const values = rows.flatMap((row) => Object.values(row));
+      // SQLite has no booleans, but names a column without an alias after its expression.
+      const isCondition = /[=<>][^)]*$|^(not|exists)\b|\) *[!=<>]+ *\(/i.test(
+        Object.keys(rows[0] ?? {}).join(),
+      );
+      if (isCondition && values.length === 1 && (values[0] === 0 || values[0] === 1)) return values[0] === 1;
       return values.length === 1 && typeof values[0] === 'boolean' ? values[0] : rows;
     };
   }
@@ -193,7 +198,10 @@ export class DataInvariants {
   }
 
   #meansSqlite(name: string): boolean {
-    return name === anyProgram || this.#scenario.machines[name.replace(/\d+$/, '')]?.kind === 'program';
+    return (
+      name === anyProgram ||
+      [name, name.replace(/\d+$/, '')].some((entry) => this.#scenario.machines[entry]?.kind === 'program')
+    );
   }
 
   #recordsCalls(id: string): boolean {

@@ -3,12 +3,12 @@ import type { Scenario } from '../scenario/index.ts';
 import type { Run } from './build.ts';
 import type { Driver } from './driver.ts';
 import { trialDriver } from './drivers/serial.ts';
-import type { Outcome } from './outcome.ts';
+import type { Outcome, UnhealthyProgram } from './outcome.ts';
 import type { RunReason } from './reason.ts';
 import { crashOf, entryOf, healthOf } from './unhealthy.ts';
 
-/** A program checks its configuration within this time. */
-const configuredUs = 100_000;
+/** A program checks its configuration within this time, even if a migration precedes it. */
+const configuredUs = 5_000_000;
 const secondUs = 1_000_000;
 /** A program that has exited this often, over at least as many seconds, is not going to start. */
 const bootsMax = 8;
@@ -25,13 +25,31 @@ const crashedIn = (run: Run) =>
 
 /** Notices a program that gives up at once, and names an environment variable that it has not found. This takes no further run. */
 export function lacksVariable(run: Run): RunReason | undefined {
-  const machine = run.world.nowUs < configuredUs ? crashedIn(run) : undefined;
+  const { world, faults, checks, scenario } = run;
+  const isEarly = world.nowUs < configuredUs && faults.started.length === 0 && !wantsCrash(scenario);
+  const machine =
+    isEarly && checks.violations.every(({ check }) => check === 'no-uncaught-error')
+      ? crashedIn(run)
+      : undefined;
   if (machine?.boots !== 1 || machine.listened.length > 0) return undefined;
-  const { unset = [], crash = [], stderr } = healthOf(machine, run.checks.violations);
-  const complaint = [...crash, ...stderr].join();
-  const isLacking = unset.some(({ name, isMentioned }) => isMentioned && complaint.includes(name));
-  return isLacking ? cannotStart(entryOf(machine.id, run)!) : undefined;
+  return namesVariable(healthOf(machine, checks.violations))
+    ? cannotStart(entryOf(machine.id, run)!)
+    : undefined;
 }
+
+const wantsCrash = ({ expect, regression }: Scenario): boolean =>
+  expect.verdict === 'failed' || regression === 'no-uncaught-error';
+
+const namesVariable = ({ unset = [], crash = [], stderr }: UnhealthyProgram): boolean =>
+  unset.some(({ name, isMentioned }) => isMentioned && [...crash, ...stderr].join().includes(name));
+
+/** A program that has listened has started, unless it then finds something wrong with its surroundings. */
+const hasStarted = (health: UnhealthyProgram): boolean =>
+  health.listened.length > 0 &&
+  !namesVariable(health) &&
+  !/ENOTFOUND|ECONNREFUSED|ENOENT|AggregateError|AUTH|authentication|does not exist|SSL/.test(
+    [health.crash, health.stderr, health.stdout.at(-1)].join(),
+  );
 
 type RunWith = (seed: string, driver: Driver) => Promise<{ readonly run: Run; readonly outcome: Outcome }>;
 
@@ -42,8 +60,8 @@ type RunWith = (seed: string, driver: Driver) => Promise<{ readonly run: Run; re
 export async function tryStart(scenario: Scenario, seed: string, runWith: RunWith): Promise<Outcome> {
   const { run, outcome } = await runWith(seed, untilCrashLoop(trialDriver(scenario)));
   const crashed = crashedIn(run)?.id;
-  const isWanted = scenario.expect.verdict === 'failed' || scenario.regression === 'no-uncaught-error';
-  if (crashed === undefined || outcome.verdict !== 'failed' || isWanted) return outcome;
+  if (crashed === undefined || outcome.verdict !== 'failed' || wantsCrash(scenario)) return outcome;
+  if (hasStarted(healthOf(run.world.machine(crashed), outcome.violations))) return outcome;
   for (const attempt of [2, 3]) {
     const again = await runWith(`${seed}${attempt}`, leftAlone(crashed, outcome.virtualUs + secondUs));
     // A copy may crash before it has had any effect.
@@ -76,7 +94,7 @@ const leftAlone = (host: string, untilUs: number): Driver => ({
   },
 });
 
-/** Gives up on a program that its supervisor restarts in vain. Each start of a large application takes seconds. */
+/** Gives up on a program that keeps restarting. Each start of a large application takes seconds. */
 const untilCrashLoop = (driver: Driver): Driver => ({
   ...driver,
   start(run) {

@@ -12,11 +12,13 @@ import { map, nameOf, text } from './values.ts';
 const invariant = map({
   sql: text(10_000)
     .optional()
-    .describe('A query that returns the rows which break the invariant, or a single boolean.'),
+    .describe(
+      'A query that returns the rows which break the invariant, or a single boolean (in SQLite, a comparison without an alias).',
+    ),
   service: text(100)
     .optional()
     .describe(
-      'The Postgres service that gets the query, or the program whose SQLite does. Default: the only Postgres, or else SQLite.',
+      'The Postgres service that gets the query, or the program whose SQLite database gets it. Default: the only Postgres, or else SQLite.',
     ),
   run: text(1_000)
     .optional()

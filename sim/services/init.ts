@@ -21,10 +21,10 @@ export interface InitScript {
 const programEnding = /^\.([cm]?[jt]s|sh)$/;
 
 /** By the names of their services. */
-export type Images = Readonly<Record<string, Image>>;
+type Images = Readonly<Record<string, Image>>;
 
 /** The images of the last few scenarios, by key. */
-const images = new Map<string, Images>();
+const images = new Map<string, Prepared>();
 const imagesMax = 4;
 
 /**
@@ -62,6 +62,13 @@ function filesAt(path: string, ending: string): string[] {
   return names.map((name) => join(path, name));
 }
 
+export interface Prepared {
+  readonly images: Images;
+  /** The real files that migration programs have read. */
+  readonly files: readonly string[];
+  readonly filesHash: string;
+}
+
 /**
  * Builds images unless a thread of this process has done so. The main thread loads a scenario before its workers do.
  * @param key changes with everything from which they follow
@@ -69,9 +76,9 @@ function filesAt(path: string, ending: string): string[] {
  */
 export async function sharedImages(
   key: string,
-  build: () => Promise<Images>,
+  build: () => Promise<Prepared>,
   isLocal = false,
-): Promise<Images> {
+): Promise<Prepared> {
   const name = `image-${key}`;
   const image =
     images.get(key) ?? (isLocal ? await build() : (readImage(name) ?? writeImage(name, await build())));
@@ -81,10 +88,10 @@ export async function sharedImages(
   return image;
 }
 
-function readImage(name: string): Images | undefined {
+function readImage(name: string): Prepared | undefined {
   for (const folder of foldersOfProcess()) {
     try {
-      return deserialize(readFileSync(join(folder, name))) as Images;
+      return deserialize(readFileSync(join(folder, name))) as Prepared;
     } catch {
       // The thread of this folder has not built the image, or has ended.
     }
@@ -92,7 +99,7 @@ function readImage(name: string): Images | undefined {
   return undefined;
 }
 
-function writeImage(name: string, image: Images): Images {
+function writeImage(name: string, image: Prepared): Prepared {
   const write = (path: string) => writeFileSync(path, serialize(image), { mode: 0o600 });
   writingFiles(() => writeAtomically(join(temporaryFolder(), name), write));
   return image;

@@ -1,7 +1,7 @@
 /** Migration tools keep the SQL that undoes a change next to the SQL that makes it. Only the latter must run. */
 
 const undoFolder = /(^|\/)(down|undo|revert|rollback|verify)\//;
-const undoFile = /(^|[/.])(down|undo|rollback)\.|(^|\/)U[\d._]+__/;
+const undoFile = /(^|[/.])(down|undo|rollback)\.\w+$|\d\.(down|undo)\.|(^|\/)U[\d._]+__/;
 const undoSuffix = /([_-])(down|undo|rollback)(?=\.\w+$)/;
 
 /** Pads numbers, so that `2_b.sql` comes before `10_a.sql`. Flyway's `V1__` precedes `V1.1__`, and its `R__` comes last. */
@@ -14,23 +14,32 @@ const sortKey = (name: string): string =>
 /** The files of a folder that apply migrations, in their order. */
 export function upFiles(names: readonly string[]): string[] {
   // `3_scale_down.sql` undoes nothing, unless it has a counterpart.
+  const versionOf = (name: string) => name.replace(/(\d)[_-][a-z][^/]*$/i, '$1');
   const hasCounterpart = (name: string) =>
-    undoSuffix.test(name) && ['', '$1up', '$1do'].some((up) => names.includes(name.replace(undoSuffix, up)));
+    undoSuffix.test(name) &&
+    names.some(
+      (other) =>
+        other === name.replace(undoSuffix, '') ||
+        other === name.replace(undoSuffix, '$1up') ||
+        (/[_-](up|do)\.\w+$/.test(other) && versionOf(other) === versionOf(name)),
+    );
   return names
     .filter((name) => !undoFolder.test(name) && !undoFile.test(name) && !hasCounterpart(name))
     .sort((left, right) => (sortKey(left) < sortKey(right) ? -1 : 1));
 }
 
-/** The comments of dbmate, goose and sql-migrate, and headings such as `-- Down Migration`. */
-const marker =
-  /^\s*--\W*(?:(?:migrate|goose)[: ]+(up|down)\b.*|(up|down|undo|rollback)s?(?: migration)?\W*)$/i;
+/** The comments of dbmate, goose, sql-migrate and tern. */
+const toolMarker = /^\s*--\W*(?:(?:migrate|goose)[: ]+(up|down)\b|create above \/ (drop) below)/i;
+const heading = /^\s*--\W*(up|down|undo|rollback)s?(?: migration)?\W*$/i;
 
 /** A script without its down parts. The other lines keep their numbers. */
 export function upPart(script: string): string {
   const lines = script.split('\n');
+  const marker = lines.some((line) => toolMarker.test(line)) ? toolMarker : heading;
   const directions = lines.map((line) => marker.exec(line.trimEnd())?.slice(1).join('').toLowerCase());
   // Without a heading for the up part, a comment such as `-- rollback` may mean anything.
-  if (!directions.includes('up') && !/^--.*(down migration|@undo)\s*$/im.test(script)) return script;
+  if (marker === heading && !directions.includes('up') && !/^--.*(down migration|@undo)\s*$/im.test(script))
+    return script;
   let current = 'up';
   return lines
     .map((line, at) => {

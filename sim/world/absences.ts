@@ -2,7 +2,7 @@
  * What programs have asked for and the simulation lacks. That alone does no harm: many programs probe for things that they can do
  * without. But if a program fails because of an absence, the failure is not its own.
  */
-import type { Task } from './accesses.ts';
+import { guessRoute, type Task } from './accesses.ts';
 
 /** Something that a program has had to do without. */
 export interface Absence {
@@ -13,8 +13,20 @@ export interface Absence {
    * - `mail`: no mail server listens on the port `name` of localhost
    * - `route`: a mock has made up its answer to `name`, such as `POST api.stripe.com/v1/charges`
    * - `power-loss`: the SQLite database at the path `name` never loses what was committed
+   * - `step`: the part `name` of a command under `run` was left out
+   * - `build`: the program `name` is older than its source
+   * - `process`: the child process or optional step `name` has failed, and its machine went on
    */
-  readonly kind: 'addon' | 'command' | 'host' | 'mail' | 'route' | 'power-loss';
+  readonly kind:
+    | 'addon'
+    | 'command'
+    | 'host'
+    | 'mail'
+    | 'route'
+    | 'power-loss'
+    | 'step'
+    | 'build'
+    | 'process';
   readonly name: string;
 }
 
@@ -24,6 +36,8 @@ export interface Encounter extends Absence {
   readonly refusal?: { readonly capability: string; readonly instead: string; readonly where?: string };
   /** An error that contains one of these texts is about it. */
   readonly signs?: readonly string[];
+  /** Recognises an error whose text cannot be known in advance. */
+  explains?(text: string): boolean;
   /** Who has run into it. Absent if that cannot make a request fail. */
   readonly task?: Task;
 }
@@ -39,12 +53,15 @@ export class Absences {
   onFailure: ((encounter: Encounter) => void) | undefined;
   /** Whether tasks say which request has run into an absence. If not, all open requests of the machine may have. */
   trustsTasks = false;
+  /** False once requests have other reasons to fail, such as faults. */
+  explainsRequests = (): boolean => true;
   /** The names of the absences that requests have run into. */
   readonly inRequests = new Set<string>();
   readonly #encounters = new Map<string, Encounter>();
   readonly #open = new Set<OpenRequest>();
   /** The pairs of a route and an absence in spite of which it has succeeded. */
   readonly #tolerated = new Set<string>();
+  readonly #successfulRoutes = new Set<string>();
 
   /** Each absence once. */
   list(): Absence[] {
@@ -54,7 +71,8 @@ export class Absences {
 
   note(encounter: Encounter): void {
     const { host, kind, name, task } = encounter;
-    this.#encounters.set(`${host} ${kind} ${name}`, encounter);
+    const key = `${host} ${kind} ${name}`;
+    this.#encounters.set(key, { ...this.#encounters.get(key), ...encounter });
     if (task === undefined) return;
     for (const request of this.#open) {
       if (request.host !== host || (this.trustsTasks && request.task !== task)) continue;
@@ -63,16 +81,20 @@ export class Absences {
     }
   }
 
-  /** Returns a function to call when the request has ended, which has failed if the caller has left. */
-  watchRequest(host: string, task: Task): (hasFailed: boolean) => void {
+  /** Returns a function to call with the status of the response, or without one if the caller has left. */
+  watchRequest(host: string, task: Task): (status?: number) => void {
     const request: OpenRequest = { host, task, encounters: new Set() };
     this.#open.add(request);
-    return (hasFailed) => {
+    return (status = 500) => {
       if (!this.#open.delete(request)) return;
+      const route = guessRoute(task);
+      if (status < 400) this.#successfulRoutes.add(route);
       for (const encounter of request.encounters) {
-        const pair = `${task.name.replace(/\?.*|[^/]*\d[^/?]*/g, '')} ${encounter.name}`;
-        if (!hasFailed) this.#tolerated.add(pair);
-        else if (!this.#tolerated.has(pair)) this.onFailure?.(encounter);
+        const pair = `${route} ${encounter.name}`;
+        // A call that a mock has accepted, and that only failing requests make, is a report of the error.
+        if (status < 500 || (encounter.kind === 'route' && this.#successfulRoutes.has(route)))
+          this.#tolerated.add(pair);
+        else if (!this.#tolerated.has(pair) && this.explainsRequests()) this.onFailure?.(encounter);
       }
     };
   }
@@ -100,14 +122,18 @@ export class Absences {
   }
 }
 
-/** Stack traces and the fields of errors are indented. */
+/** Stack traces and the fields of errors are indented. A farewell belongs to the message before it. */
 const lastMessageOf = (lines: readonly string[]): string[] =>
-  lines.slice(lines.findLastIndex((line) => /^[^\s}]/.test(line)));
+  lines.slice(
+    lines.findLastIndex(
+      (line) => /^[^\s}]/.test(line) && !/^\W*(exiting|aborting|shutting down)\W*$/i.test(line),
+    ),
+  );
 
 const spaced = (text: string): string => ` ${text.toLowerCase().replace(/\W+/g, ' ').trim()} `;
 
-const isMentioned = ({ signs = [] }: Encounter, text: string): boolean =>
-  signs.some((sign) => spaced(text).includes(spaced(sign)));
+const isMentioned = ({ signs = [], explains }: Encounter, text: string): boolean =>
+  explains?.(text) || signs.some((sign) => spaced(text).includes(spaced(sign)));
 
 const causesMax = 4;
 

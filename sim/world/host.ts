@@ -209,10 +209,13 @@ class SimulatedHost<W extends Wire> implements Host<W>, Omit<ProcessHost, keyof 
     return this.#incarnation.machine.unsetVariables;
   }
 
+  readonly printedUs: ProcessHost['printedUs'] = {};
+
   print(stream: OutputStream, line: string): void {
     const { alive, machine } = this.#incarnation;
     if (!alive) return;
     machine.output[stream].push(line);
+    this.printedUs[stream] = this.run.nowUs;
     const plain = line.replace(colour, '');
     this.log(stream, { line: plain.length > lineMax ? `${plain.slice(0, lineMax)}…` : plain });
   }

@@ -35,7 +35,7 @@ export interface ProcessHost extends Host<never> {
   readonly diskName: string;
   /** Resolves when the program ends, in whatever way. */
   readonly ended: Promise<void>;
-  /** The environment variables that programs on the machine have read in vain, each with whether it concerns the application. */
+  /** The environment variables that programs on the machine have read but not found, each with whether it concerns the application. */
   readonly unsetVariables: Map<string, boolean>;
   /** Counts the programs that the machine has started, from 1. */
   readonly boot: number;
@@ -63,6 +63,8 @@ export interface ProcessHost extends Host<never> {
   /** Draws the order in which a thread handles what has arrived while it was blocked. */
   orderAfterStall<T extends Ready>(ready: T[]): T[];
   readonly output: ProgramOutput;
+  /** When each stream was last written to since the machine started, in virtual time. */
+  readonly printedUs: Partial<Record<OutputStream, number>>;
   /** Adds a line to the output of the machine. */
   print(stream: OutputStream, line: string): void;
 }

@@ -3,6 +3,8 @@
 export interface SqliteDatabase {
   /** The machines that have opened it. */
   readonly hosts: ReadonlySet<string>;
+  /** Where they see it, unless it is in memory or deleted. */
+  path: string | undefined;
   /**
    * Runs a query on what is committed. Undefined if the database no longer exists.
    * @throws Error SQLite refuses it
@@ -53,8 +55,8 @@ export class SqliteDatabases {
         if (found !== undefined) rows = [...(rows ?? []), ...found];
       } catch (error) {
         reason = (error as Error).message;
-        if (reason.includes('is locked')) throw unavailable(reason);
-        if (!/^no such (table|column)/.test(reason)) throw error;
+        if (/is locked|^no such column/.test(reason)) throw unavailable(reason);
+        if (!reason.startsWith('no such table')) throw error;
       }
     }
     if (rows === undefined) throw unavailable(reason);

@@ -12,6 +12,7 @@ const workspace = {
   },
   'pnpm-workspace.yaml': '',
   'apps/api/package.json': { name: '@shop/api', scripts: { start: 'node main.js' } },
+  'entry.sh': 'node $1; exec node "$@"',
   'start.sh': '#!/bin/sh\nset -e\nnode b.js\nexec node a.js',
   'node_modules/.bin/tool': '#!/bin/sh\nexec node  "$basedir/../tool/cli.js" "$@"',
   ...Object.fromEntries(
@@ -33,6 +34,8 @@ test.each([
   ['pnpm --filter api start', 'apps/api/main.js'],
   ['npm run start -w apps/api', 'apps/api/main.js'],
   ['yarn workspace @shop/api start', 'apps/api/main.js'],
+  ['./entry.sh a.js -x', 'a.js; a.js -x'],
+  [`sh -ec 'A="-r ./b.js"; node $A $B a.js'`, 'a.js'],
   ['./start.sh', 'b.js; a.js'],
 ])('%s runs %s', (command, expected) => {
   const folder = projectOf(workspace);
@@ -53,6 +56,9 @@ test.each([
   ['psql -f a.sql && node a.js', '"psql"'],
   ['prisma db push', 'native engine'],
   ['next start', 'not installed'],
+  ['node a.js | node b.js', 'pipe'],
+  ['pm2-runtime start a.js -i 4', 'several processes'],
+  ['if true; then node a.js; fi', 'real shell'],
   ['echo done', 'no Node program'],
 ])('%s is refused', (command, reason) => {
   expect(() => launchesOf(command, projectOf(workspace))).toThrow(reason);
@@ -93,6 +99,29 @@ describe('in a simulation', { timeout: 60_000 }, () => {
     expect([printed.flat(), outcome.unhealthy?.[0]?.exitStatus]).toEqual([[], 3]);
   });
 
+  test('a command goes on after a failure where a shell would, and the report lists what was left out', async () => {
+    const folder = projectOf({
+      'bad.js': 'null.x',
+      lock: '',
+      'main.js': `console.log(require('fs').readdirSync('.').join())`,
+    });
+    const { printed, outcome } = await simulated(
+      `cd ${folder} && tsc && node bad.js && node -p 1 || true && node bad.js; rm lock && mkdir -p data && node main.js`,
+    );
+    expect(printed.flat()).toEqual(['bad.js,data,main.js']);
+    expect(outcome).toMatchObject({
+      verdict: 'passed',
+      absences: [
+        { kind: 'step', name: 'tsc' },
+        { kind: 'process', name: '/bad.js' },
+      ],
+    });
+  });
+
+  test('an option that is not simulated is also refused in NODE_OPTIONS', async () => {
+    expect((await simulated('NODE_OPTIONS=--conditions=a node -p 1')).outcome.unsupported).toBeDefined();
+  });
+
   test('a crash of a child is a failure, although its parent goes on', async () => {
     const folder = projectOf({ 'main.js': `require('child_process').fork('job.js');`, 'job.js': 'null.x;' });
     expect((await simulated(join(folder, 'main.js'))).outcome.violations).toMatchObject([
@@ -117,7 +146,7 @@ describe('in a simulation', { timeout: 60_000 }, () => {
     expect(await printedBy(join(folder, 'main.js'))).toEqual(['true 1']);
   });
 
-  test('a required file without an ending is CommonJS, as in yargs', async () => {
+  test('a required file without an extension is CommonJS, as in yargs', async () => {
     const folder = projectOf({
       'package.json': { type: 'module' },
       'main.cjs': `console.log(require('./cli'));`,

@@ -1,4 +1,4 @@
-import { symlinkSync } from 'node:fs';
+import { existsSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { choosePreparation } from '../../sim/cli/init/service/preparation.ts';
@@ -12,6 +12,9 @@ import { hasServers } from '../services/servers.ts';
 test.each([
   ['-- migrate:up transaction:false', '-- migrate:down'],
   ['-- +goose Up', '-- +goose Down'],
+  ['-- migrate:up\n-- rollback', '-- migrate:down'],
+  ['', '-- +goose Down'],
+  ['', '---- create above / drop below ----'],
   ['-- Up Migration', '-- Down Migration'],
   ['-- UP\r', '-- DOWN\r'],
 ])('only the part after %j runs', (up, down) => {
@@ -22,10 +25,25 @@ test.each([
 });
 
 test('files that undo a migration are left out', () => {
-  const up = ['1-a-up.sql', '2.do.b.sql', '10_scale_down.sql', 'V1__a.sql', 'V1.1__b.sql', 'R__views.sql'];
-  expect(upFiles(['1-a-down.sql', '2.undo.b.sql', 'U1__a.sql', 'down/1.sql', ...up.toReversed()])).toEqual(
-    up,
-  );
+  const up = [
+    '1-a-up.sql',
+    '2.do.b.sql',
+    '3_add.rollback.flag.sql',
+    '10_scale_down.sql',
+    'V1__a.sql',
+    'V1.1__b.sql',
+    'R__views.sql',
+  ];
+  expect(
+    upFiles([
+      '1-a-down.sql',
+      '1-drop-a-down.sql',
+      '2.undo.b.sql',
+      'U1__a.sql',
+      'down/1.sql',
+      ...up.toReversed(),
+    ]),
+  ).toEqual(up);
 });
 
 test.each([
@@ -35,6 +53,7 @@ test.each([
     { a: { port: 80, tables: 0 }, b: { port: 80, tables: 1 } },
     ['b'],
   ],
+  ['migrations that fail do not give way to an empty database', { '': { port: 80, tables: 1 } }, ['a']],
   ['a service that never starts keeps the first guess', { a: {}, '': {} }, ['a']],
 ])('in skerry init, %s', async (_, trials: Record<string, object>, expected) => {
   const project = { databases: [{ init: ['a'], alternatives: [['b']] }] } as unknown as ServiceProject;
@@ -76,5 +95,26 @@ test.skipIf(!hasPackages || !hasServers)(
       expect(await world.query('db', 'select * from note')).toEqual([{ text: 'hello' }]);
       expect(await world.query('cache', 'get seeded')).toBe('yes');
     });
+  },
+);
+
+test.skipIf(!hasServers)(
+  'a seed repeats, changes no real file, and runs again when a file that it has read changes',
+  async () => {
+    const folder = projectOf({
+      'seed.js': `const fs = require('fs');
+      fs.writeFileSync('written', '');
+      require('net').connect(6379, 'cache').on('data', () => process.exit()).write('set a ' + fs.readFileSync('value') + Math.random() + '\\r\\n');`,
+    });
+    const machines = { cache: { service: 'redis', init: join(folder, 'seed.js') } } as const;
+    const seen: Record<string, string> = {};
+    for (const value of ['old', 'new']) {
+      writeFileSync(join(folder, 'value'), value);
+      await assertBody('a seed', { machines, seeds: 1 }, async (world) => {
+        seen[value] = await world.query<string>('cache', 'get a');
+      });
+    }
+    expect(seen.new).toBe(seen.old!.replace('old', 'new'));
+    expect(existsSync(join(folder, 'written'))).toBe(false);
   },
 );

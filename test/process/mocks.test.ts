@@ -40,6 +40,35 @@ test('an addon may be set up by its package, and is refused when the program use
   expect(used.unsupported?.instead).toContain('modules: { "images"');
 });
 
+test('copying the members of an addon neither hides their use nor excuses other errors', async () => {
+  const calling = (code: string) =>
+    run({
+      'node_modules/images/images.node': 'resize\0',
+      'node_modules/images/index.js': `module.exports = { ...require('./images.node') };`,
+      'main.mjs': `import images from 'images'; ${code}`,
+    });
+  expect((await calling('try { images.resize(); } catch {}')).unsupported).toBeDefined();
+  expect((await calling('[].mapp();')).verdict).toBe('failed');
+});
+
+test('after a fault, a missing command is not blamed for a request that fails', async () => {
+  const folder = projectOf(
+    withCommands(
+      `createServer((_, response) => exec('convert', () => response.writeHead(500).end())).listen(80);`,
+    ),
+  );
+  const options = {
+    machines: { app: join(folder, 'main.mjs') },
+    faults: [{ at: '10ms', pause: ['app'], for: '10ms' }],
+    seeds: 1,
+  };
+  const { outcomes } = await checkBody('a fault', options as never, async (world) => {
+    await world.sleep('1s');
+    await world.fetch('http://app/');
+  });
+  expect(outcomes[0]!.verdict).toBe('passed');
+});
+
 test('files replace packages, built-in modules and other files, also inside packages', async () => {
   const files = {
     ...images,
@@ -57,7 +86,7 @@ test('files replace packages, built-in modules and other files, also inside pack
 
 test('a command gets the output of the longest mock that it begins with', async () => {
   const commands = { git: { stderr: 'no', status: 3 }, 'git rev-parse': 'abc' };
-  const code = `console.log(JSON.stringify(String(execSync('hg id || /usr/bin/git rev-parse HEAD'))));
+  const code = `console.log(JSON.stringify(String(execSync('hg id || cd / && which git >/dev/null && /usr/bin/git rev-parse HEAD'))));
     spawnSync('git', ['rev-parse'], { stdio: 'inherit' });
     exec('git push', ({ code }, _, stderr) => console.log(code, stderr)).stdin.end('ignored');`;
   expect(await run(withCommands(code), () => ({ commands }))).toMatchObject({
@@ -71,19 +100,23 @@ test.each([
   [`spawn('ffmpeg');`, 'the command ffmpeg'],
   [`execSync('ffmpeg -i a');`, 'the command ffmpeg'],
   [`spawnSync('ffmpeg').stdout.toString();`, 'the command ffmpeg'],
-  [`spawnSync('ffmpeg'); console.error('FFmpeg is required'); process.exit(1);`, 'the command ffmpeg'],
+  [
+    `spawnSync('ffmpeg'); console.error('FFmpeg is required\\nExiting'); process.exit(1);`,
+    'the command ffmpeg',
+  ],
   [`await fetch('https://api.example.com');`, 'the outside host api.example.com'],
   [`(await import('node:net')).connect(1025);`, 'a mail server at localhost:1025'],
-])('%s is unsupported, and no failure', async (code, capability) => {
+])('%s is unsupported, not a failure', async (code, capability) => {
   expect(await run(withCommands(code))).toMatchObject({ violations: [], unsupported: { capability } });
 });
 
-test.each([`throw new Error('a bug which remains');`, `console.error('no SECRET'); process.exit(1);`])(
-  'a missing command does not excuse %s',
-  async (code) => {
-    expect((await run(withCommands(`try { execSync('which a'); } catch {} ${code}`))).verdict).toBe('failed');
-  },
-);
+test.each([
+  `throw new Error('file not found');`,
+  `setTimeout(() => { console.log('corrupt'); process.exit(1); }, 500);`,
+  `console.error('no SECRET'); process.exit(1);`,
+])('a missing command does not excuse %s', async (code) => {
+  expect((await run(withCommands(`try { execSync('file a'); } catch {} ${code}`))).verdict).toBe('failed');
+});
 
 test('a request that fails without a command is unsupported, unless it has also succeeded without', async () => {
   const server = withCommands(

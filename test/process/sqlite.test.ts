@@ -16,9 +16,13 @@ test('a semicolon in a text, a comment or a trigger ends no statement', () => {
 });
 
 // Node 20 has no such module, and cannot load the version of better-sqlite3 that comes with its binaries.
-if (isBuiltin('node:sqlite')) {
-  describe('node:sqlite', () => suite(`require('node:sqlite').DatabaseSync`));
-  describe.skipIf(!hasPackages)(`better-sqlite3 (${withoutPackages})`, () =>
+// CI allows no skipped tests, and runs this file on later versions, too.
+const hasSqlite = isBuiltin('node:sqlite');
+if (hasSqlite || !process.env.CI) {
+  describe.skipIf(!hasSqlite)('node:sqlite (needs Node 22)', () =>
+    suite(`require('node:sqlite').DatabaseSync`),
+  );
+  describe.skipIf(!hasSqlite || !hasPackages)(`better-sqlite3 (needs Node 22; ${withoutPackages})`, () =>
     suite(`require('better-sqlite3')`),
   );
 }
@@ -68,11 +72,18 @@ function suite(library: string): void {
     `db.exec("select 1; /**/ATTACH'/a/b' as b")`,
     `db.prepare('vacuum into ?')`,
     `db.loadExtension('a')`,
+    `new (class extends Database { save() { super.exec("vacuum into '/a/b'"); } })(':memory:').save()`,
+    `db.exec("select $a(');attach [/a/b] as b;--'")`,
+    `db.exec('pragma hard_heap_limit = 1000000000')`,
+    `process.env.TZ = 'Asia/Tokyo'; show("select date('now', 'localtime')")`,
+    `db.close(); fs.copyFileSync('app.db', 'copy.db')`,
+    `fs.readFileSync('app.db')`,
+    `fs.createReadStream('app.db').resume()`,
   ])('refuses %s', async (code) => {
     expect((await simulated(programOf(code))).outcome.unsupported?.capability).toContain('in SQLite');
   });
 
-  test('a wait for the lock of another process is unsupported, and no error of the program', async () => {
+  test('a wait for the lock of another process is unsupported, not an error of the program', async () => {
     const run = programOf(
       `db.exec('pragma busy_timeout = 60000; begin immediate'); setTimeout(() => {}, 500);`,
     );
@@ -90,6 +101,21 @@ function suite(library: string): void {
     const faults = ['1s', '2s'].map((at) => ({ at, kill: ['api'], for: '100ms' }));
     const { outcomes, text } = await sweepOf({ machines: { api }, duration: '3s', faults, invariants }, 1);
     expect(outcomes[0]?.violations[0]?.message, text).toContain('{"total":3}');
+    expect(text).not.toContain('db-journal');
+  });
+
+  test('the real path stays hidden', async () => {
+    expect(await printedBy(programOf(`show('select file as f from pragma_database_list')`))).toEqual([
+      '/app.db',
+    ]);
+  });
+
+  test('an invariant can be a comparison, and does not see a deleted database', async () => {
+    const api = programOf(`db.exec('create table a (n)'); db.close(); fs.rmSync('app.db');
+      new Database('new.db').exec('create table a (n); insert into a values (1)'); setInterval(() => {}, 500);`);
+    const invariants = { single: { service: 'api', sql: 'select count(*) = 1 from a' } };
+    const { outcomes, text } = await sweepOf({ machines: { api }, duration: '1s', invariants }, 1);
+    expect(outcomes[0]?.verdict, text).toBe('passed');
   });
 
   test('a race is found, and explained with its statements', async () => {

@@ -1,4 +1,4 @@
-/** A program that cannot start is a mistake in the scenario, and no finding. */
+/** A program that cannot start is a mistake in the scenario, not a finding. */
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { startUpLines } from '../../reports/unhealthy.ts';
@@ -36,12 +36,16 @@ describe('start-up', { timeout: 60_000 }, () => {
     ).toMatch(expected);
   });
 
-  test('a program that is restarted in vain is given up early, and quoted once', async () => {
+  test('a program that keeps restarting is given up early, and quoted once', async () => {
     const outcome = await outcomeOf(`console.log('no'); process.exit(1)`, 'run: app.js, restart: 1s');
     expect(outcome).toMatchObject({
       reasons: [{ failure: { path: ['machines', 'app'] } }],
       unhealthy: [{ stdout: ['no'] }],
     });
+  });
+
+  test('a crash of a timer in a program that listens is a bug', async () => {
+    expect((await outcomeOf(`${server()}.listen(80); setTimeout(() => null.x, 500)`)).verdict).toBe('failed');
   });
 
   test('a crash that takes two copies is still a bug', async () => {
@@ -53,7 +57,7 @@ describe('start-up', { timeout: 60_000 }, () => {
     expect((await outcomeOf('null.x', 'run: app.js, count: 3')).verdict).toBe('inconclusive');
   });
 
-  test('a missing variable is no bug in a test body either', async () => {
+  test('a missing variable is not a bug in a test body either', async () => {
     const folder = projectOf({
       'app.js': `if (!process.env.JWT_SECRET) throw new Error('JWT_SECRET is required');`,
     });

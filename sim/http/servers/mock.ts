@@ -37,7 +37,7 @@ const mailbox = { pollMs: 20, polls: 25 };
 export const mailConnectionEvent = 'accepts a connection for mail';
 const tlsPorts = [443, 465, 8443];
 
-const acceptsMail = ({ host, smtp }: MockSpec): boolean => host !== undefined || smtp !== undefined;
+const hasOutsideAddress = ({ host, smtp }: MockSpec): boolean => host !== undefined || smtp !== undefined;
 
 /** The program of one machine in one run. */
 export function mockProgram(spec: MockSpec) {
@@ -48,7 +48,7 @@ export function mockProgram(spec: MockSpec) {
     if (spec.smtp !== undefined) network.publishers.set(spec.smtp, new Set([index]));
     return undefined;
   };
-  return acceptsMail(spec) ? Object.assign(program, { attach }) : program;
+  return hasOutsideAddress(spec) ? Object.assign(program, { attach }) : program;
 }
 
 class Mock {
@@ -56,6 +56,7 @@ class Mock {
   readonly #spec: MockSpec;
   readonly #records: Records;
   readonly #modules: ReturnType<typeof modulesOn>;
+  readonly #fetchedMail = new Set<RecordedCall | undefined>([undefined]);
   #secureContext: SecureContext | undefined;
 
   constructor(host: ProcessHost, spec: MockSpec, records: Records) {
@@ -123,14 +124,16 @@ class Mock {
     return reply;
   }
 
-  /** The latest message to an address. */
+  /** The latest message to an address. If a client has seen that already, a newer one may be on its way. */
   async #mailTo(address: string): Promise<unknown> {
     const isWanted = ({ method, path }: RecordedCall) =>
       method === 'SMTP' && path.toLowerCase().split(', ').includes(address.toLowerCase());
     const { effects } = this.#records;
-    for (let poll = 0; poll < mailbox.polls && !effects.some(isWanted); poll += 1)
+    for (let poll = 0; poll < mailbox.polls && this.#fetchedMail.has(effects.findLast(isWanted)); poll += 1)
       await this.#host.clock.sleep(mailbox.pollMs);
-    return effects.findLast(isWanted)?.body;
+    const latest = effects.findLast(isWanted);
+    this.#fetchedMail.add(latest);
+    return latest?.body;
   }
 
   /** The status and the body for a request that no route matches. */
@@ -168,7 +171,7 @@ class Mock {
       answer(response, status, json);
     };
     const found = findRoute(this.#spec.routes, method, url.split('?')[0]!);
-    if (found === undefined && acceptsMail(this.#spec))
+    if (found === undefined && hasOutsideAddress(this.#spec))
       return void this.#withoutRoute(request).then((reply) => respond(...reply));
     if (found === undefined) return respond(404, this.#noRoute(method, url));
     if (this.#strikes('error')) {

@@ -194,7 +194,13 @@ export const mockKind: MachineKind<MockSpec> = {
     ...rest,
     faults: Object.fromEntries(Object.entries(faults).map(([fault, ratio]) => [fault, formatOdds(ratio)])),
   }),
-  checkEntry(name, { routes, host }, machines, context) {
+  checkEntry(name, { routes, host, smtp }, machines, context) {
+    const [first] = Object.entries(machines).find(([, spec]) => spec.kind === 'mock' && spec.smtp === smtp)!;
+    if (smtp !== undefined && first !== name)
+      report(context, { code: 'conflict', message: `${first} already accepts mail on port ${smtp}` }, [
+        name,
+        'smtp',
+      ]);
     const [rival] = Object.entries(machines).find(
       ([other, spec]) => other === host || (spec.kind === 'mock' && spec.host === host),
     )!;

@@ -1,4 +1,4 @@
-/** Finds the packages, tools and programs that commands name. All paths are absolute. */
+/** Finds the packages, tools and programs that commands name. */
 import {
   accessSync,
   constants,

@@ -1,6 +1,7 @@
 /** Finds the Node programs behind a command such as `npm start`. It only reads files, and runs nothing. */
-import { realpathSync } from 'node:fs';
-import { basename, join, resolve } from 'node:path';
+
+import { realpathSync, statSync } from 'node:fs';
+import { basename, join, relative, resolve } from 'node:path';
 import { parseEnv } from 'node:util';
 import { quote } from 'shell-quote';
 import { near } from '../../loader/module-error.ts';
@@ -8,6 +9,7 @@ import { parseNodeArguments } from '../../process/node-arguments.ts';
 import type { NodeLaunch } from '../../process/process.ts';
 import { isCommand } from '../../scenario/machines/command.ts';
 import { hintFor } from '../../scenario/nearest.ts';
+import type { Absence } from '../../world/absences.ts';
 import {
   installedTool,
   isFile,
@@ -28,8 +30,9 @@ import {
   type ShellVariables,
   separateMachines,
   takeOption,
+  withArguments,
 } from './shell.ts';
-import { replacements } from './tools.ts';
+import { fileCommand, replacements } from './tools.ts';
 
 /** What a command inherits from those around it. */
 interface Shell {
@@ -45,8 +48,11 @@ const assignment = /^([A-Za-z_]\w*)=(.*)$/s;
 const build =
   /^(tsc|tsc-alias|tsup|swc|babel|esbuild|webpack|rollup|(nest|next|vite|turbo( run)?) build)( |$)/;
 /** Commands that prepare a developer's computer, and that a simulation does not need. */
-const chore =
-  /^(echo|true|set|clear|sleep|rimraf|rm|wait-on|wait-port|docker[ -]compose up|(prisma|drizzle-kit) generate)( |$)/;
+const chore = /^(sleep|rimraf|rm|wait-on|wait-port|docker[ -]compose up|(prisma|drizzle-kit) generate)( |$)/;
+const trivial = /^(echo|true|:|set|clear)$/;
+/** Files that only a build or a real shell could make sense of. */
+const builtOrPattern = /\*|^(\.\/)?(dist|build|lib|out|\.next|node_modules)\b/;
+const formatter = /^(npx )?(\S*\/)?(pino-\w+|bunyan|roarr|tee|jq|cat)( |$)/;
 const typeScriptLauncher = /^(tsx|tsnd|ts-node(-dev|-esm|-transpile-only)?)$/;
 const otherLauncher = /^(node|babel-node|node-dev|pm2|pm2-runtime|forever)$/;
 const launcherOption =
@@ -58,45 +64,74 @@ const directory = /^(--prefix|-C|--dir|--cwd)$/;
  * The programs that a file or a command runs, one after the other. There is at least one.
  * @param folder the absolute path from which it is run
  * @param env overrides the variables that the command sets
+ * @param absences receives what the report must mention
  * @throws CommandError
  */
-export function launchesOf(run: string, folder: string, env: ShellVariables = {}): NodeLaunch[] {
+export function launchesOf(
+  run: string,
+  folder: string,
+  env: ShellVariables = {},
+  absences: Absence[] = [],
+): NodeLaunch[] {
   const file = resolve(folder, run);
   if (isFile(file) && !file.endsWith('.sh')) return [{ file }];
   if (!isCommand(run) && /\.[cm]?[jt]s$/.test(run) && !isFile(resolve(folder, run.split(' ')[0]!)))
     throw missingFile(run, folder);
   const shell = { folder: realpathSync(folder), env: {}, defaults: {}, depth: 0 };
-  const launches = new Interpreter(env).lines(run, shell);
+  const launches = new Interpreter(env, absences).lines(run, shell);
   if (launches.length === 0) throw new CommandError(`"${run}" starts no Node program`);
   return launches;
 }
 
 class Interpreter {
   readonly #given: ShellVariables;
+  readonly #absences: Absence[];
   /** Once a build has been left out, what it would have written may be out of date. */
   #prefersSources = false;
 
-  constructor(given: ShellVariables) {
+  constructor(given: ShellVariables, absences: Absence[]) {
+    this.#absences = absences;
     this.#given = given;
   }
 
   lines(text: string, outer: Shell): NodeLaunch[] {
-    if (outer.depth > depthMax) throw new CommandError(`"${text}" calls itself without an end`);
+    if (outer.depth > depthMax) throw new CommandError(`"${text}" calls itself endlessly`);
     let shell = { ...outer, depth: outer.depth + 1 };
     const launches: NodeLaunch[] = [];
-    let isPiped = false;
+    /** The programs since the last operator other than `&&`. */
+    const chain: NodeLaunch[] = [];
+    let stopsAtFailure = /^#!.* -\w*e/.test(text);
     for (const { operator, words } of text.replaceAll('\\\n', ' ').split('\n').flatMap(commandsIn)) {
-      // What follows handles a failure or formats the output, and the report shows both as they are.
-      if (operator === '||' || (operator === '|' && isPiped)) continue;
-      const all = words({ ...shell.defaults, ...shell.env, ...this.#given });
+      const all = words({ PWD: '.', ...shell.defaults, ...shell.env, ...this.#given });
       const [name, ...args] = all;
-      const before = launches.length;
-      if (name === 'cd') shell = inFolder(shell, args[0] ?? '.');
+      const line = all.join(' ');
+      if (name === undefined) continue;
+      if (operator === '|' && !formatter.test(line))
+        throw new CommandError(`the pipe to "${line}" needs a real shell`, 'write the command without it');
+      if (operator === ';' || operator === '||') {
+        const goesOn = operator === ';' ? !stopsAtFailure : name !== 'exit';
+        launches.push(...(goesOn ? optional(chain.splice(0)) : chain.splice(0)));
+      }
+      stopsAtFailure ||= /^set (-\w*e|.*errexit)/.test(line);
+      if (operator.startsWith('|')) {
+        if (!trivial.test(name) && name !== 'exit') this.#leaveOut(`${operator} ${line}`);
+      } else if (name === 'cd') shell = inFolder(shell, args[0] ?? '.');
       else if (name === 'export' || all.every((word) => assignment.test(word))) shell = assigning(shell, all);
-      else launches.push(...this.#command(all, shell));
-      isPiped = launches.length > before;
+      else chain.push(...this.#command(all, shell));
     }
-    return launches;
+    return [...launches, ...chain];
+  }
+
+  #leaveOut(name: string): [] {
+    this.#absences.push({ kind: 'step', name });
+    return [];
+  }
+
+  /** Later files override earlier ones. A missing file counts as empty, because `.env` is rarely committed. */
+  #reading(shell: Shell, files: readonly string[]): Shell {
+    for (const file of files) if (!isFile(resolve(shell.folder, file))) this.#leaveOut(`${file} (not found)`);
+    const contents = files.map((file) => parseEnv(textIn(resolve(shell.folder, file))));
+    return { ...shell, defaults: Object.assign({}, ...contents, shell.defaults) };
   }
 
   #command([first, ...args]: readonly string[], shell: Shell): NodeLaunch[] {
@@ -105,14 +140,26 @@ class Interpreter {
     const name = first.replace(/^.*node_modules\/\.bin\/|(?<=\w)@[\w.^~]+$/g, '');
     const line = [name, ...args].join(' ');
     this.#prefersSources ||= build.test(line);
-    if (build.test(line) || chore.test(line)) return [];
+    if (trivial.test(name)) return [];
+    if (name === 'mkdir' || (/^(rm|rimraf)$/.test(name) && !args.some((path) => builtOrPattern.test(path))))
+      return this.#command(fileCommand(name, afterOptions(args)), shell);
+    if (build.test(line) || chore.test(line)) return this.#leaveOut(line);
+    if (/^(if|for|while|until|case|test|\[+|source|\.|shift|trap)$/.test(name))
+      throw new CommandError(`"${name}" needs a real shell`, 'name the Node programs that the script starts');
+    if (/^pm2.* (-i|--instances|\S+\.config\.c?js)\b/.test(line))
+      throw new CommandError(
+        `"${line}" may run several processes`,
+        'name the program, and give its entry a "count"',
+      );
     if (/^(npx|pnpx|exec|env|cross-env|dumb-init|tini)$/.test(name))
       return this.#command(afterOptions(args, /^(-p|--package)$/), shell);
     if (/^(npm|pnpm|yarn|turbo)$/.test(name)) return this.#packageManager(name, args, shell);
     if (/^(dotenvx?|env-cmd)$/.test(name))
       return this.#withEnvFiles(args.slice(Number(args[0] === 'run')), shell);
     if (/^(ba)?sh$/.test(name))
-      return args[0] === '-c' ? this.lines(args[1] ?? '', shell) : this.#command(afterOptions(args), shell);
+      return /^-\w*c$/.test(args[0] ?? '')
+        ? this.lines(`set ${args[0]}\n${args[1] ?? ''}`, shell)
+        : this.#command(afterOptions(args), shell);
     if (/^(concurrently|run-p|npm-run-all.* (-p|--parallel))( |$)/.test(line))
       throw new CommandError(`${name} runs several programs at once`, separateMachines);
     if (/^(run-s|npm-run-all)$/.test(name))
@@ -134,9 +181,19 @@ class Interpreter {
       : afterOptions(words, /^(-[efv]|--(env-)?file)$/);
     const options = words.slice(0, words.length - command.length);
     const { values } = takeOption(options, /^(-[ef]|--(env-)?file)$/);
+    const stages = takeOption(options, /^-c$/).values.flatMap((stage) => [
+      `.env.${stage}`,
+      '.env.local',
+      `.env.${stage}.local`,
+    ]);
     return this.#command(
       command,
-      reading(assigning(shell, options), values.length > 0 ? values.reverse() : ['.env']),
+      this.#reading(
+        assigning(shell, options),
+        values.length > 0
+          ? values.reverse()
+          : ['.env', ...stages.filter((file) => isFile(join(shell.folder, file)))],
+      ),
     );
   }
 
@@ -150,7 +207,8 @@ class Interpreter {
     const isRun = /^run(-script)?$/.test(command);
     const [script = '', ...args] = isRun ? afterOptions(rest) : [command, ...rest];
     this.#prefersSources ||= /^build\b/.test(script);
-    if (/^(build\b|(install|ci)$)/.test(script)) return [];
+    if (/^build\b/.test(script) || /^(install|ci)$/.test(command))
+      return this.#leaveOut([manager, ...words].join(' '));
     const isAll =
       manager === 'turbo' || moved.rest.some((word) => /^(-r|--recursive|--workspaces)$/.test(word));
     if (selected.values.length > 1 || (isAll && selected.values.length === 0))
@@ -203,18 +261,18 @@ class Interpreter {
     );
     if (refused !== undefined)
       throw new CommandError(`Node's option ${refused} is not simulated`, 'write the command without it');
-    if (path === undefined && text === undefined) throw new CommandError(`${launcher} is given no program`);
-    const { folder, env, defaults } = reading(outer, envFiles);
+    if (path === undefined && text === undefined) throw new CommandError(`${launcher} needs a file to run`);
+    const { folder, env, defaults } = this.#reading(outer, envFiles);
     const file = path === undefined ? join(folder, '[eval].cjs') : this.#program(path, folder);
     const hasTypeScript =
       typeScriptLauncher.test(launcher) || execArgv.some((word) => /\b(tsx|ts-node)\b/.test(word));
     const place = { root: workspaceAround(folder), folder };
-    // A child would otherwise inherit the code, and run it again.
     return [
       {
         file,
         text,
         args,
+        // A child would otherwise inherit the code, and run it again.
         execArgv: execArgv.filter((word) => word !== text && !/^(-[ep]|--eval|--print)\b/.test(word)),
         env,
         defaults,
@@ -232,6 +290,8 @@ class Interpreter {
     const source = sourceOf(named, folder);
     const file = this.#prefersSources ? (source ?? built) : (built ?? source);
     if (file === undefined) throw missingFile(path, folder);
+    if (source !== undefined && statSync(source).mtimeMs > statSync(file).mtimeMs)
+      this.#absences.push({ kind: 'build', name: relative(folder, file) });
     return file;
   }
 
@@ -242,7 +302,7 @@ class Interpreter {
     const text = file === undefined ? '' : textIn(file);
     if (/\.[cm]?[jt]s$/.test(file ?? '') || /^#!.*\b(node|tsx)\b/.test(text))
       return this.#node('node', [file!, ...args], shell);
-    if (name.endsWith('.sh') || /^#!.*sh\b/.test(text)) return this.lines(text, shell);
+    if (name.endsWith('.sh') || /^#!.*sh\b/.test(text)) return this.lines(withArguments(text, args), shell);
     throw new CommandError(
       `"${name}" is not a Node program that the project has installed`,
       "install the project's packages, or write the command without it; for migrations, name the folder of SQL files",
@@ -261,8 +321,6 @@ function assigning(shell: Shell, words: readonly string[]): Shell {
   return { ...shell, env: { ...shell.env, ...Object.fromEntries(pairs) } };
 }
 
-/** Later files override earlier ones. A missing file counts as empty, because `.env` is rarely committed. */
-function reading(shell: Shell, files: readonly string[]): Shell {
-  const contents = files.map((file) => parseEnv(textIn(resolve(shell.folder, file))));
-  return { ...shell, defaults: Object.assign({}, ...contents, shell.defaults) };
-}
+/** Lets the command go on after these programs if one of them fails. */
+const optional = (launches: readonly NodeLaunch[]): NodeLaunch[] =>
+  launches.map((launch, at) => ({ stepsAfterFailure: launches.length - at, ...launch }));

@@ -1,5 +1,5 @@
 /** Splits a line of the shell into commands. No shell is ever started. */
-import { parse } from 'shell-quote';
+import { parse, quote } from 'shell-quote';
 
 export type ShellVariables = Readonly<Record<string, string>>;
 
@@ -37,7 +37,7 @@ function split(line: string, env: ShellVariables) {
   for (const token of tokensOf(line, env)) {
     const { words } = commands.at(-1)!;
     if (isRedirected) isRedirected = false;
-    else if (typeof token === 'string') words.push(...(token === '' ? [] : [token]));
+    else if (typeof token === 'string') words.push(token);
     else if ('comment' in token) break;
     else if (token.op === 'glob') words.push(token.pattern);
     else if (['&&', '||', ';', '|'].includes(token.op)) commands.push({ operator: token.op, words: [] });
@@ -55,12 +55,24 @@ function tokensOf(line: string, env: ShellVariables) {
     const [name = '', fallback = ''] = expression.split(/:?[-=](.*)/s);
     return env[name] || fallback;
   };
+  // A variable that stands alone and without quotes may hold any number of words.
+  const expanded = line.replace(
+    /'[^']*'|"(?:\\.|[^"])*"|(?<!\S)\$(?:(\w+)|\{([^}]+)\})(?![^\s;])/g,
+    (all, name, braced) => ((name ?? braced) ? quote(lookUp(name ?? braced).match(/\S+/g) ?? []) : all),
+  );
   try {
-    return parse(line.replace(/ [12]>/g, ' >'), lookUp);
+    return parse(expanded.replace(/ [12]>/g, ' >'), lookUp);
   } catch (error) {
     throw new CommandError(`"${line}" is not a valid command: ${(error as Error).message}`);
   }
 }
+
+/** A script with its arguments in place of `$@` and `$1`. */
+export const withArguments = (script: string, args: readonly string[]): string =>
+  script.replace(/("?)\$(?:([@*1-9])|\{([@*1-9])\})\1/g, (_all, _quote, name, braced) => {
+    const position = Number(name ?? braced);
+    return quote(position ? args.slice(position - 1, position) : [...args]);
+  });
 
 /** Separates the options that match from the other words. Each takes a value, as `--port 80` or `--port=80`. */
 export function takeOption(words: readonly string[], name: RegExp): { values: string[]; rest: string[] } {

@@ -9,6 +9,8 @@ import { afterOptions, CommandError, takeOption } from './shell.ts';
 type Replacement = (args: readonly string[], folder: string) => readonly string[] | string;
 
 const nest: Replacement = (args, folder) => {
+  if (args[0] !== 'start')
+    throw new CommandError(`"nest ${args[0] ?? ''}" is not simulated`, 'write "nest start"');
   const value = (name: RegExp) => takeOption(args, name).values;
   const config = jsonIn(join(folder, value(/^(-c|--config)$/)[0] ?? 'nest-cli.json'));
   const application = args.map((word) => config.projects?.[word]).find(Boolean);
@@ -24,8 +26,7 @@ const nest: Replacement = (args, folder) => {
 /** Next.js would load its native compiler to read its configuration. The build has stored the result, which is used instead. */
 const next: Replacement = ([command, ...args], folder) => {
   const build = 'run "next build" first; skerry starts the result with "next start"';
-  if (command !== 'start')
-    throw new CommandError('the development server of Next.js is not simulated', build);
+  if (command !== 'start') throw new CommandError(`"next ${command ?? 'dev'}" is not simulated`, build);
   const ports = takeOption(args, /^(-p|--port)$/);
   const hosts = takeOption(ports.rest, /^(-H|--hostname)$/);
   const timeouts = takeOption(hosts.rest, /^--keepAliveTimeout$/);
@@ -58,10 +59,14 @@ const next: Replacement = ([command, ...args], folder) => {
   );
 };
 
+const hasMigrations = (folder: string): boolean =>
+  isFolder(folder) && readdirSync(folder).some((name) => isFile(join(folder, name, 'migration.sql')));
+
 const prisma: Replacement = (args, folder) => {
   const config = ['ts', 'mts', 'js', 'mjs']
     .map((end) => textIn(join(folder, `prisma.config.${end}`)))
-    .join('');
+    .join('')
+    .replace(/^\s*\/\/.*/gm, '');
   const setting = (key: string): string | undefined =>
     new RegExp(`\\b${key}: *(["'\`])(.+?)\\1`).exec(config)?.[2] ?? manifestIn(folder).prisma?.[key];
   const command = args.slice(0, 2).join(' ');
@@ -77,10 +82,15 @@ const prisma: Replacement = (args, folder) => {
       create,
     );
   const schema = takeOption(args, /^--schema$/).values[0] ?? setting('schema') ?? 'prisma/schema.prisma';
+  const provider = /^\s*provider *= *"(mysql|mongodb|sqlite|sqlserver)"/m.exec(
+    textIn(resolve(folder, schema)),
+  )?.[1];
+  if (provider !== undefined)
+    throw new CommandError(`"prisma ${command}" is simulated only for Postgres, not for ${provider}`);
   const migrations = [
-    setting('path') ?? join(schema, 'migrations'),
+    setting('migrations:[^}]*?path') ?? join(schema, 'migrations'),
     join(dirname(schema), 'migrations'),
-  ].find((path) => isFolder(resolve(folder, path)));
+  ].find((path) => hasMigrations(resolve(folder, path)));
   if (migrations === undefined) throw new CommandError(`there are no migrations next to ${schema}`, create);
   const adapter = moduleAt('@prisma/adapter-pg', folder) && '@prisma/adapter-pg';
   if (adapter === undefined && moduleAt('pg', folder) === undefined) {
@@ -129,6 +139,13 @@ const evaluating = (given: object, code: string) => [
   '-e',
   `const given = ${JSON.stringify(given)};${code}`,
 ];
+
+/** `mkdir` or `rm`, on the simulated disk. */
+export const fileCommand = (name: string, paths: readonly string[]): string[] =>
+  evaluating(
+    paths,
+    `for (const path of given) require('fs').${name === 'mkdir' ? name : 'rm'}Sync(path, { recursive: true, force: true });`,
+  );
 
 const nodemon: Replacement = (args, folder) => {
   const config = { ...manifestIn(folder).nodemonConfig, ...jsonIn(join(folder, 'nodemon.json')) };

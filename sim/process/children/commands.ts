@@ -14,6 +14,8 @@ const silent: CommandOutput = { stdout: '', stderr: '', status: 0 };
 
 const everywhere: Readonly<Record<string, CommandOutput>> = {
   true: silent,
+  cd: silent,
+  export: silent,
   false: { ...silent, status: 1 },
   // Clients such as Stripe's put this into their user agent.
   'uname -a': { ...silent, stdout: `${kernel.type} ${kernel.release} ${kernel.machine}\n` },
@@ -33,7 +35,7 @@ export class Commands {
 
   /** Undefined if the machine lacks the command. */
   run(words: readonly string[]): CommandOutput | undefined {
-    const output = this.mockOf(words);
+    const output = this.mockOf(words) ?? this.#builtIn(words);
     if (output !== undefined) return output;
     const line = shellLineOf(words);
     if (line !== undefined) return this.#runLine(line);
@@ -49,6 +51,17 @@ export class Commands {
       .flatMap((_, last) => [named(words), words].map((all) => all.slice(0, last + 1).join(' ')))
       .flatMap((start) => this.#mocks.get(start) ?? [])
       .at(-1);
+  }
+
+  #builtIn([name, ...args]: readonly string[]): CommandOutput | undefined {
+    if (name === 'echo' && !/^-|[$`*]/.test(args.join(' ')))
+      return { ...silent, stdout: `${args.join(' ')}\n` };
+    const wanted = name === 'which' || (name === 'command' && args[0] === '-v') ? args.at(-1) : undefined;
+    if (wanted === undefined) return undefined;
+    if ([...this.#mocks.keys()].some((key) => key.split(' ')[0] === wanted))
+      return { ...silent, stdout: `/usr/bin/${wanted}\n` };
+    this.#onMissing(wanted);
+    return { ...silent, status: 1 };
   }
 
   #runLine(line: string): CommandOutput {
@@ -67,6 +80,7 @@ export class Commands {
       const redirects = (pattern: RegExp) => redirections.some((text) => pattern.test(text));
       if (found !== undefined && redirects(/>(?![>&]|\/dev\/null$)/))
         unsupported('a command that writes to a file', 'replace the module that runs it, under "modules"');
+      if (redirects(/^1?>&2$/)) stderr += stdout;
       if (redirects(/^2>&1$/)) stdout += stderr;
       if (!redirects(/^2>/)) result.stderr += stderr;
       if (!redirects(/^1?>/) && commands[index + 1]?.after !== '|') result.stdout += stdout;

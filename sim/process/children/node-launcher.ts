@@ -36,6 +36,9 @@ const startMs = 30;
 const failedWorkers = new WeakMap<NodeParent, number>();
 const doublingsMax = 8;
 
+const isWorker = ({ envPairs = [] }: SpawnRequest): boolean =>
+  envPairs.some((pair) => pair.startsWith('NODE_UNIQUE_ID='));
+
 export const nodeOnItsOwn = 'start it with fork or spawn, or make it a part of the command under "run"';
 
 /** @param words what follows `node` */
@@ -58,8 +61,9 @@ class NodeChild implements RunningChild {
   readonly #exited: Exited;
   /** The child's ends of its pipes, by descriptor. */
   readonly #ends = new Map<number, StreamSocket>();
-  /** The descriptor of the channel, or -1; and (below) the connections that are on their way through it. */
+  /** The descriptor of the channel, or -1. */
   readonly #channel: number;
+  /** The connections that are on their way through the channel. */
   readonly #toChild: StreamHandle[] = [];
   readonly #toParent: StreamHandle[] = [];
   #startedMs: number | undefined;
@@ -93,7 +97,8 @@ class NodeChild implements RunningChild {
         arrived();
       });
     }
-    host.clock.after(startMs << Math.min(failedWorkers.get(parent) ?? 0, doublingsMax), arrived);
+    const failures = isWorker(request) ? (failedWorkers.get(parent) ?? 0) : 0;
+    host.clock.after(startMs << Math.min(failures, doublingsMax), arrived);
   }
 
   kill(signal: number): void {
@@ -148,7 +153,7 @@ class NodeChild implements RunningChild {
   #end(status: number, signal: string | undefined): void {
     for (const end of this.#ends.values()) end.close();
     const parent = this.#parent;
-    if (this.#request.envPairs?.some((pair) => pair.startsWith('NODE_UNIQUE_ID='))) {
+    if (isWorker(this.#request)) {
       const hasFailed =
         status !== 0 && signal === undefined && parent.host.clock.elapsed() < this.#startedMs! + 1_000;
       failedWorkers.set(parent, hasFailed ? (failedWorkers.get(parent) ?? 0) + 1 : 0);

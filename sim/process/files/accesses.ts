@@ -1,8 +1,10 @@
 /** Reports what a program does with files. */
+
 import { posix } from 'node:path';
 import type { AccessOrigin, PendingResult } from '../../world/accesses.ts';
 import type { ProcessHost } from '../../world/process-host.ts';
 import type { EventLoop } from '../loop/event-loop.ts';
+import { followFile } from '../sqlite/file.ts';
 import { reportAccess } from '../tasks/report.ts';
 import type { DiskStep, StepObserver } from './requests.ts';
 
@@ -22,10 +24,13 @@ export class FileAccesses implements StepObserver {
 
   taken({ operation, call }: DiskStep, failure: unknown, result: PendingResult, origin?: AccessOrigin): void {
     const { tasks } = this.#loop;
-    if (!tasks.areFollowed || tasks.isLoadingModule || operation === 'sync' || !this.#host.isRunning) return;
+    if (tasks.isUnobserved || operation === 'sync' || !this.#host.isRunning) return;
+    if (!tasks.areFollowed && this.#host.run.sqlite.all.length === 0) return;
     const { syscall, path = call.openPath?.(), dest } = call;
     if (!path || path.startsWith('/dev/')) return;
     const paths = [path, dest ?? []].flat().map((given) => posix.resolve(this.#cwd(), given));
+    if (!failure) followFile(this.#host, syscall, paths);
+    if (!tasks.areFollowed) return;
     const changed = operation === 'read' ? [] : syscall === 'rename' ? paths : paths.slice(-1);
     const folders = naming.has(syscall) ? new Set(changed.map(posix.dirname)) : [];
     const named = (file: string) => this.#host.diskName + file;

@@ -98,7 +98,9 @@ const callerOf = (host: ProcessHost, { process, loop }: FileUser): Caller => ({
   umask: () => process.umask(),
   owner: () => ({ uid: process.getuid?.() ?? 0, gid: process.getgid?.() ?? 0 }),
   // Calls are logged so that explanations of failures can show them, and faults can wait for them.
-  log: ({ syscall, path, dest }) => host.log(syscall, { path, ...(dest !== undefined && { dest }) }),
+  log: ({ syscall, path, dest }) => {
+    if (!loop.tasks.isUnobserved) host.log(syscall, { path, ...(dest !== undefined && { dest }) });
+  },
 });
 
 function devicesOf(host: ProcessHost, { outputs }: FileUser): Devices {

@@ -4,12 +4,14 @@
  * package gets a placeholder. The run is unsupported only when that is used.
  */
 
+import { existsSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { basename, dirname, join } from 'node:path';
 import { unguarded } from '../../guards/guards.ts';
 import { framesOf, isOwnFrame, stackHere } from '../../guards/nondeterminism.ts';
 import { restartRun } from '../../guards/restart.ts';
 import { packageOf, type Refusal, refusalHere, refuse } from '../../guards/unsupported.ts';
+import type { Encounter } from '../../world/absences.ts';
 import { memoized } from '../crypto/memo.ts';
 import type { EventLoop } from '../loop/event-loop.ts';
 import type { SocketProcess } from '../net/system.ts';
@@ -105,6 +107,8 @@ export class Addons {
   readonly #system: SocketProcess;
   /** One inside the other. */
   readonly #imports: Import[] = [];
+  /** By the file of each module that has tried to copy the members of a placeholder. */
+  readonly #copiedMembers = new Map<string | undefined, ProxyHandler<object>>();
 
   constructor(project: Project, system: SocketProcess) {
     this.#project = project;
@@ -127,9 +131,9 @@ export class Addons {
       const key = `${outermost?.file} ${file}`;
       const isNeeded = outermost === undefined || this.#project.neededAddons.has(key);
       const isOptional = this.#project.isOptional(holder);
-      if (isNeeded && !isOptional) return this.#placeholder(name, packages);
+      if (isNeeded && !isOptional) return this.#placeholder(name, file, packages);
       if (outermost !== undefined && !isOptional) outermost.missed = key;
-      this.#note(name, [name, basename(file)]);
+      this.#note(name, { signs: [name, basename(file)] });
     }
     const error = new Error(`Cannot find module '${this.#project.pathOf(file)}'`);
     throw Object.assign(error, { code: 'MODULE_NOT_FOUND' });
@@ -150,23 +154,44 @@ export class Addons {
     }
   }
 
+  /** A copy of a placeholder is empty, so the module that has made it inherits the names that occur in the binary. */
+  loaded(file: string, exports: () => unknown): void {
+    const members = this.#copiedMembers.get(file);
+    if (members === undefined) return;
+    const copy = Object(exports());
+    Reflect.setPrototypeOf(copy, new Proxy(Object.getPrototypeOf(copy) ?? {}, members));
+  }
+
   /** @param importers the packages that may set the addon up while they are imported */
-  #placeholder(name: string, importers: readonly string[]): object {
-    this.#note(name, []);
-    return placeholder({
+  #placeholder(name: string, file: string, importers: readonly string[]): object {
+    this.#note(name, {});
+    const addon: object = placeholder({
       used: (member) => {
         if (tuning[name]?.test(member)) return;
         const current = this.#imports.at(-1);
         if (current === undefined || !importers.includes(packageOf(current.file)!)) refuse(refusalOf(name));
         current.refusal ??= refusalOf(name);
       },
-      listed: () => this.#note(name, ['is not a function', 'is not a constructor']),
+      listed: () => {
+        const has = (member: unknown) =>
+          typeof member === 'string' &&
+          once([file, member], () =>
+            unguarded(() => existsSync(file) && readFileSync(file).includes(`${member}\0`)),
+          );
+        const get = (plain: object, key: string | symbol) =>
+          Reflect.get(!(key in plain) && has(key) ? addon : plain, key);
+        this.#copiedMembers.set(this.#imports.at(-1)?.file, { get });
+        this.#note(name, {
+          explains: (text) => has(/(\w+)\)? is not a (function|constructor)/.exec(text)?.[1]),
+        });
+      },
     });
+    return addon;
   }
 
-  #note(name: string, signs: readonly string[]): void {
+  #note(name: string, errors: Pick<Encounter, 'signs' | 'explains'>): void {
     const { id, run } = this.#system.host;
-    run.absences.note({ kind: 'addon', name, host: id, refusal: refusalOf(name), signs });
+    run.absences.note({ kind: 'addon', name, host: id, refusal: refusalOf(name), ...errors });
   }
 
   /** What replaces the package `bindings`, which would look for an addon by the real paths in a stack trace. */

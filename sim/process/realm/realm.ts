@@ -5,11 +5,12 @@ import { dirname, join } from 'node:path';
 import stream from 'node:stream';
 import { inspect } from 'node:util';
 import { constants, createContext } from 'node:vm';
+import { unsupported } from '../../guards/unsupported.ts';
 import type { ModuleEnvironment } from '../../loader/environment.ts';
 import { Loader } from '../../loader/loader.ts';
 import { names } from '../../loader/syntax.ts';
 import type { ProcessHost } from '../../world/process-host.ts';
-import { preloadsOf } from '../node-arguments.ts';
+import { parseNodeOptions, preloadsOf } from '../node-arguments.ts';
 import type { Untyped } from '../node-library.ts';
 import { nodeHostFile, type Project } from '../project.ts';
 import type { Runtime } from '../runtime.ts';
@@ -114,7 +115,10 @@ export class Realm {
     const { process } = this.#simulated.runtime;
     if (hasTypeScript) announceTypeScript(this.#loader, process);
     let pending: Promise<unknown> | undefined;
-    for (const { way, specifier } of preloadsOf({ ...process.env }.NODE_OPTIONS, process.execArgv)) {
+    const { NODE_OPTIONS } = { ...process.env };
+    const { refused } = parseNodeOptions(NODE_OPTIONS);
+    if (refused !== undefined) unsupported(`${refused} in NODE_OPTIONS`, 'start the program without it');
+    for (const { way, specifier } of preloadsOf(NODE_OPTIONS, process.execArgv)) {
       const folder = this.#project.fileOf(process.cwd());
       const load = this.#loader.importFor({ file, folder, isLikeCommonJs: false });
       if (way === 'import') pending = Promise.resolve(pending).then(() => load(specifier));
@@ -156,7 +160,10 @@ export class Realm {
       builtin: (name) => this.builtin(name),
       addon: (file) => addons.load(file),
       loading: (file, run) => addons.loading(file, run),
-      loaded: (file, exports) => drivers.adapt(file, exports),
+      loaded: (file, exports) => {
+        drivers.adapt(file, exports);
+        addons.loaded(file, exports);
+      },
       outside: (file) =>
         file === nodeHostFile()
           ? this.#nodeHost()
@@ -166,14 +173,9 @@ export class Realm {
       nodePath: () => this.#simulated.runtime.process.env.NODE_PATH,
       read: (path) => {
         const fs: Untyped = this.builtin('fs');
-        tasks.isLoadingModule = true;
-        try {
-          return fs.statSync(path, { throwIfNoEntry: false })?.isFile()
-            ? fs.readFileSync(path, 'utf8')
-            : undefined;
-        } finally {
-          tasks.isLoadingModule = false;
-        }
+        return tasks.unobserved(() =>
+          fs.statSync(path, { throwIfNoEntry: false })?.isFile() ? fs.readFileSync(path, 'utf8') : undefined,
+        );
       },
     };
   }

@@ -10,7 +10,7 @@ import { databaseAt, impossibleFile } from './database.ts';
 import type { NativeConnection } from './native.ts';
 import { refuseInSqlite } from './sql.ts';
 
-/** The real addon knows only one class of errors at a time, but each process has its own. This is whose it has now. */
+/** The real addon knows only one class of errors at a time, but each process has its own. This records which one is installed. */
 const initializers = new WeakMap<object, () => void>();
 
 function load(file: string): Untyped {

@@ -14,6 +14,8 @@ interface ConnectionOptions {
   enter?(): void;
 }
 
+const busySnapshot = 517;
+
 export class SqliteConnection implements OpenConnection {
   readonly system: SocketProcess;
   readonly native: NativeConnection;
@@ -53,7 +55,7 @@ export class SqliteConnection implements OpenConnection {
     this.native.close();
   }
 
-  /** Steps between the program and the library's object for this connection. */
+  /** Intercepts calls between the program and the library's object for this connection. */
   intercept(handle: Untyped): void {
     override(handle, 'exec', (exec, sql) => {
       if (typeof sql !== 'string') return exec(sql);
@@ -68,7 +70,9 @@ export class SqliteConnection implements OpenConnection {
       if (statement === undefined) return prepare(sql, ...rest);
       refuseRealFiles(statement);
       try {
-        return this.#intercepted(prepare(sql, ...rest), statement);
+        const prepared = prepare(sql, ...rest);
+        this.#takeBusyTimeout(statement);
+        return this.#intercepted(prepared, statement);
       } catch (error) {
         return this.#fail({ statement, method: 'prepare', parameters: [] }, error as Error);
       }
@@ -110,6 +114,9 @@ export class SqliteConnection implements OpenConnection {
 
   #execute(execution: Execution, call: () => unknown): unknown {
     const { outline } = execution.statement;
+    // It would run bit by bit, after it has been reported.
+    if (execution.method === 'iterate' && / returning |database_list/.test(outline))
+      unsupported('iterate() for this statement in SQLite', 'use all()');
     this.#enter();
     let result: Untyped;
     try {
@@ -117,23 +124,33 @@ export class SqliteConnection implements OpenConnection {
     } catch (error) {
       this.#fail(execution, error as Error);
     }
-    if (/^pragma .*busy_timeout\W* [=(]/.test(outline)) {
-      this.#busyTimeoutMs = Number(this.native.rows('pragma busy_timeout')[0]!.timeout);
-      this.native.exec('pragma busy_timeout = 0');
-    }
-    if (outline.includes('database_list'))
-      for (const row of [result].flat()) if (row?.file) row.file = this.#database.path;
+    this.#takeBusyTimeout(execution.statement);
+    if (outline.includes('database_list')) result = this.#withoutRealPath(result);
     if (!outline.startsWith('select')) this.system.host.run.sqlite.version += 1;
     this.#reporter.report(execution, result);
     return result;
   }
 
-  #fail(execution: Execution, error: Error): never {
+  /** This pragma takes effect as soon as it is prepared. */
+  #takeBusyTimeout({ outline }: SqlStatement): void {
+    if (!/^pragma .*busy_timeout\W* [=(]/.test(outline)) return;
+    this.#busyTimeoutMs = Number(/\d+/.exec(outline)?.[0] ?? 0);
+    this.native.exec('pragma busy_timeout = 0');
+  }
+
+  #withoutRealPath(value: Untyped): unknown {
+    if (typeof value === 'string') return value.replaceAll(this.#database.file, this.#database.path ?? '');
+    for (const key of Object.keys(value ?? {})) value[key] = this.#withoutRealPath(value[key]);
+    return value;
+  }
+
+  #fail(execution: Execution, error: Error & { code?: string; errcode?: number }): never {
+    // SQLite never waits with a snapshot that is out of date.
+    const isStale = error?.code === 'SQLITE_BUSY_SNAPSHOT' || error?.errcode === busySnapshot;
     const isLockedByOthers =
       error?.message === 'database is locked' &&
-      [...this.#database.connections].some(
-        ({ system, native }) => system.loop !== this.system.loop && native.isInTransaction,
-      );
+      !isStale &&
+      [...this.#database.connections].some(({ system }) => system.loop !== this.system.loop);
     if (isLockedByOthers && this.#busyTimeoutMs > 0) {
       unsupported(
         'a wait for a lock that another process holds in SQLite',

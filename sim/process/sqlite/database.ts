@@ -13,7 +13,7 @@ import { sourcesOf } from '../crypto/randomness.ts';
 import type { SocketProcess } from '../net/system.ts';
 import { overrideFunctions } from './functions.ts';
 import type { NativeConnection, OpenNative } from './native.ts';
-import { refuseInSqlite, splitSql } from './sql.ts';
+import { splitSql } from './sql.ts';
 
 type Fs = typeof import('node:fs');
 
@@ -36,7 +36,7 @@ export class PrivateDatabase implements SqliteDatabase {
   readonly note: string;
   /** The real file, or `:memory:`. */
   readonly file: string;
-  /** Where programs see it. Undefined if it is in memory, or another database has taken its place. */
+  /** Where programs see it. Undefined if it is in memory, or has been deleted or replaced. */
   path: string | undefined;
   readonly #folder: string | undefined;
   readonly #open: OpenNative;
@@ -84,10 +84,18 @@ export class PrivateDatabase implements SqliteDatabase {
   }
 
   queryNow(text: string, parameters: readonly unknown[]): object[] | undefined {
-    if (!splitSql(text).every(({ outline }) => /^(select|with) /.test(outline)))
+    if (
+      !splitSql(text).every(
+        ({ outline }) =>
+          /^(select|with) /.test(outline) && !/\) (insert|update|delete|replace into) /.test(outline),
+      )
+    )
       throw new Error('only SELECT can be used on SQLite');
     const idle = [...this.connections].find(({ native }) => !native.isInTransaction)?.native;
-    if (idle === undefined && this.path === undefined) return undefined;
+    if (idle === undefined && this.path === undefined) {
+      if (this.connections.size === 0) return undefined;
+      throw new Error('the database is locked by a transaction');
+    }
     const native = idle ?? this.#open(this.file);
     try {
       if (idle === undefined) this.adapt(native, this.#lastUser);
@@ -115,7 +123,10 @@ const withNumbers = (row: object): object =>
 export const impossibleFile = '/dev/null/missing';
 
 /** The database that a program means by a name. Undefined if there is none, and none can be created. */
-export function databaseAt(
+export const databaseAt: typeof findDatabase = (system, ...rest) =>
+  system.loop.tasks.unobserved(() => findDatabase(system, ...rest));
+
+function findDatabase(
   system: SocketProcess,
   open: OpenNative,
   name: string,
@@ -136,9 +147,6 @@ export function databaseAt(
   const known = all.find(({ note }) => content?.equals(Buffer.from(note)));
   for (const other of all) if (other.path === path && other.hosts.has(host.id)) other.path = undefined;
   if (known !== undefined) {
-    const isStillThere = known.path !== undefined && read(known.path)?.equals(content!);
-    if (isStillThere && fs.statSync(known.path!).ino !== fs.statSync(path).ino)
-      refuseInSqlite('a copy of a database that has been opened');
     known.path = path;
     return known;
   }

@@ -45,31 +45,55 @@ function parseLocation(location: string): { readonly name: string; readonly mode
   return { name: mode === 'memory' ? ':memory:' : decodeURIComponent(path), mode };
 }
 
-export function createNodeSqlite(system: SocketProcess): object {
+function openFor(system: SocketProcess, location: Untyped, options: Untyped = {}): Untyped {
   const Real = realClass();
-  class DatabaseSync extends Real {
-    constructor(location: Untyped, options: Untyped = {}) {
-      const text = ArrayBuffer.isView(location)
-        ? String(Buffer.from(location as Uint8Array))
-        : (location?.href ?? location);
-      // Node throws its usual error for a missing path.
-      if (typeof text !== 'string') new Real();
-      const { name, mode } = parseLocation(text);
-      const readOnly = mode === 'ro' || (options.readOnly ?? false);
-      const database = databaseAt(system, open, name, !readOnly && mode !== 'rw');
-      super(database?.file ?? impossibleFile, { ...options, readOnly, timeout: 0, allowExtension: false });
-      const connect = () => {
-        // Each opening is another connection.
-        for (const method of ['exec', 'prepare', 'close']) delete this[method];
-        const busyTimeoutMs = options.timeout ?? 0;
-        new SqliteConnection(system, database!, nativeOf(this), { busyTimeoutMs }).intercept(this);
-      };
-      override(this, 'open', (reopen) => {
-        reopen();
-        connect();
-      });
-      override(this, 'location', (locate, ...args) => locate(...args) && database!.path);
-      if (options.open !== false) connect();
+  const text = ArrayBuffer.isView(location)
+    ? String(Buffer.from(location as Uint8Array))
+    : (location?.href ?? location);
+  // Node throws its usual error for a missing path.
+  if (typeof text !== 'string') new Real();
+  const { name, mode } = parseLocation(text);
+  const readOnly = mode === 'ro' || (options.readOnly ?? false);
+  const database = databaseAt(system, open, name, !readOnly && mode !== 'rw');
+  const handle = new Real(database?.file ?? impossibleFile, {
+    ...options,
+    readOnly,
+    timeout: 0,
+    allowExtension: false,
+  });
+  const connect = () => {
+    // Each opening is another connection.
+    for (const method of ['exec', 'prepare', 'close']) delete handle[method];
+    const busyTimeoutMs = options.timeout ?? 0;
+    new SqliteConnection(system, database!, nativeOf(handle), { busyTimeoutMs }).intercept(handle);
+  };
+  override(handle, 'open', (reopen) => {
+    reopen();
+    connect();
+  });
+  override(handle, 'location', (locate, ...args) => locate(...args) && database!.path);
+  if (options.open !== false) connect();
+  return handle;
+}
+
+export function createNodeSqlite(system: SocketProcess): object {
+  /** It does not extend the real class, whose methods a subclass could then reach with `super`. */
+  class DatabaseSync {
+    readonly #handle: Untyped;
+
+    constructor(location: unknown, options?: object) {
+      this.#handle = openFor(system, location, options);
+      for (const key of Reflect.ownKeys(this.#handle))
+        if (!(key in this)) Object.defineProperty(this, key, { get: () => this.#handle[key] });
+    }
+
+    static {
+      for (const key of Reflect.ownKeys(realClass().prototype).filter((key) => key !== 'constructor')) {
+        function value(this: DatabaseSync, ...args: unknown[]): unknown {
+          return this.#handle[key](...args);
+        }
+        Object.defineProperty(DatabaseSync.prototype, key, { value, writable: true, configurable: true });
+      }
     }
   }
   const { Database, Statement, StatementSync = Statement, Session, constants } = real();

@@ -10,7 +10,7 @@ import type { SqlStatement } from './sql.ts';
 
 export interface Execution {
   readonly statement: SqlStatement;
-  /** The method that the program has called, and (below) its arguments. */
+  /** The method that the program has called. */
   readonly method: string;
   readonly parameters: readonly unknown[];
 }

@@ -7,7 +7,9 @@ export interface SqlStatement {
   readonly outline: string;
 }
 
-const tokens = /--[^\n]*|\/\*.*?(?:\*\/|$)|'[^']*'|"[^"]*"|`[^`]*`|\[[^\]]*\]|[\w$]+|\S/gs;
+/** A variable may end in parentheses, inside which quotes mean nothing: `$a(')`. */
+const tokens =
+  /--[^\n]*|\/\*.*?(?:\*\/|$)|'[^']*'|"[^"]*"|`[^`]*`|\[[^\]]*\]|[$@:#][\w$:\x80-\uffff]+\([^\s)]*\)|[\w$]+|\S/gs;
 
 export function splitSql(sql: string): SqlStatement[] {
   const statements: SqlStatement[] = [];
@@ -26,13 +28,12 @@ export function splitSql(sql: string): SqlStatement[] {
 }
 
 export const refuseInSqlite = (what: string): never =>
-  unsupported(
-    `${what} in SQLite`,
-    'it would bypass the simulation, so do without it, for example behind an environment variable',
-  );
+  unsupported(`${what} in SQLite`, 'do without it, for example behind an environment variable');
 
 export function refuseRealFiles({ outline }: SqlStatement): void {
-  if (/^attach (?!(database )?'' as )/.test(outline)) refuseInSqlite('ATTACH');
+  if (/^attach (?!(database )?'(:memory:)?' as )/.test(outline)) refuseInSqlite('ATTACH');
+  // It would apply to the real process, and so to later runs.
+  if (/^(explain .*)?pragma .*_heap_limit\W* [=(]/s.test(outline)) refuseInSqlite('a heap limit');
   if (/^vacuum .*\binto /s.test(outline)) refuseInSqlite('VACUUM INTO');
   if (/^(explain .*)?pragma .*_store_directory/s.test(outline))
     refuseInSqlite('a folder for temporary files');

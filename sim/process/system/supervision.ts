@@ -33,6 +33,8 @@ export interface ProcessOptions {
   readonly parent?: ParentProcess;
   /** Starts the next program of its command, once it has exited with status 0. */
   readonly next?: (() => void) | undefined;
+  /** Like `next`, for any other status. Absent if that ends the command. */
+  readonly nextAfterFailure?: (() => void) | undefined;
   /** Called when an orderly stop of its machine begins. */
   onStop?(): void;
 }
@@ -53,6 +55,9 @@ export const signalProcess = (host: ProcessHost, pid: number, number: number): v
 
 /** The same grace period as in Kubernetes. */
 const graceMsDefault = 30_000;
+
+/** What a program has printed this long before its last line does not say why it gave up. */
+const lastWordsUs = 10_000;
 
 /** Without a handler, Node goes on after these signals. */
 const harmless = new Set(['SIGCHLD', 'SIGCONT', 'SIGPIPE', 'SIGURG', 'SIGUSR1', 'SIGWINCH', 'SIGXFSZ']);
@@ -116,8 +121,14 @@ export class Supervision implements Ending {
   exited(status: number, decision: Error): void {
     const { restartMs, mayCrash } = this.#options;
     const isFailure = status !== 0 && restartMs === undefined && !mayCrash && !this.#isStopping;
-    const { id, run, output } = this.#host;
-    if (status !== 0 && !this.#isStopping) run.absences.gaveUp(id, [output.stdout, output.stderr]);
+    const { id, run, output, printedUs } = this.#host;
+    const sinceUs = Math.max(...Object.values(printedUs)) - lastWordsUs;
+    const streams = (['stdout', 'stderr'] as const).filter((stream) => printedUs[stream]! >= sinceUs);
+    if (status !== 0 && !this.#isStopping)
+      run.absences.gaveUp(
+        id,
+        streams.map((stream) => output[stream]),
+      );
     decision.message += ', and nothing restarts it';
     this.#exit(status, isFailure ? decision : undefined);
   }
@@ -130,7 +141,7 @@ export class Supervision implements Ending {
       const text = error instanceof Error ? `${error.name}: ${error.message}` : String(error);
       this.#host.print('stderr', `Uncaught ${text}`);
     } else hideOwnFrames(error);
-    if (mayCrash && this.#options.parent !== undefined) return void this.#exit(status);
+    if (mayCrash && (this.#options.parent ?? this.#options.nextAfterFailure)) return void this.#exit(status);
     // The world decides whether a fault of the disk is to blame.
     this.#host.onUncaught(() => mayCrash);
     this.#host.uncaught(error);
@@ -146,9 +157,12 @@ export class Supervision implements Ending {
   }
 
   #exit(status: number, error?: Error, signal?: string): void {
-    const { pid = 1, parent, next } = this.#options;
+    const { pid = 1, parent, argv } = this.#options;
+    const next = status === 0 ? this.#options.next : this.#options.nextAfterFailure;
     for (const task of this.#cleanUps) task();
-    if (parent !== undefined || (next !== undefined && status === 0 && !this.#isStopping)) {
+    if (parent !== undefined || (next !== undefined && !this.#isStopping)) {
+      if (status !== 0 && signal === undefined)
+        this.#host.run.absences.note({ kind: 'process', name: argv[0] ?? 'node', host: this.#host.id });
       processTables.get(this.#host)!.delete(pid);
       this.#loop.closeSockets();
       this.#loop.stop();

@@ -12,8 +12,8 @@ const storage = new AsyncLocalStorage<AccessOrigin | undefined>();
 
 export class Tasks {
   readonly background: AccessOrigin;
-  /** What the loader reads from the disk is no access of a task. */
-  isLoadingModule = false;
+  /** Whether skerry itself is using the disk, for example to load a module. That is not an access of any task. */
+  isUnobserved = false;
   readonly #run: SharedRunState;
   /** Before Node 24, the async context slows down every promise. So it is kept only once it is needed, and only during slices. */
   #state: 'unused' | 'active' | 'suspended' = 'unused';
@@ -21,6 +21,15 @@ export class Tasks {
   constructor(run: SharedRunState) {
     this.#run = run;
     this.background = { task: run.accesses.background };
+  }
+
+  unobserved<T>(useDisk: () => T): T {
+    this.isUnobserved = true;
+    try {
+      return useDisk();
+    } finally {
+      this.isUnobserved = false;
+    }
   }
 
   /** Who waits for a connection of a pool. */

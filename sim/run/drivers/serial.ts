@@ -114,6 +114,8 @@ const driverWith = (task: (clients: Clients) => Promise<void>): Driver => ({
 export const serialDriver = (plan: SerialPlan, answers: SerialAnswer[]): Driver =>
   driverWith(async (clients) => {
     const { world, faults, workload } = clients.run;
+    // Tasks are not followed, so a call in the background would be blamed on whatever request is open.
+    world.absences.explainsRequests = () => false;
     const { steps, finalReads, settleUs, spareWorkers: targets } = plan;
     const { traitsOf, staleUs } = serialSupportOf(workload);
     const inTurn = new InTurn(clients);

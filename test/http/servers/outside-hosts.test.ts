@@ -32,6 +32,7 @@ test('a mock answers under its real name, also over TLS, and records only what i
 test.each([
   [{ pay: { host: 'https://api.pay.com' } }, 'machines.pay.host'],
   [{ pay: { host: 'pay.com' }, again: { host: 'pay.com' } }, 'machines.again.host'],
+  [{ mail: { smtp: 25 }, again: { smtp: 25 } }, 'machines.again.smtp'],
 ])('%j is a mistake', async (machines, path) => {
   expect(await problemOf({ machines })).toMatchObject({ path });
 });
@@ -76,6 +77,49 @@ describe.skipIf(!hasPackages)(`mail (${withoutPackages})`, () => {
         Array(3).fill({ method: 'SMTP', path: 'ann@b.com', body: message }),
       );
     });
+  });
+
+  test('the mailbox waits for a message that has not been fetched', () => {
+    const app = programOf(`import mailer from 'nodemailer';
+      const send = (subject) => mailer.createTransport('smtp://localhost:1025?ignoreTLS=true').sendMail({ to: 'a@b.com', subject });
+      send('first'), setTimeout(send, 1100, 'second');`);
+    return assertBody('mailbox', { machines: { app, mail }, seeds: 1 }, async (world) => {
+      await world.sleep('1s');
+      for (const subject of ['first', 'second'])
+        expect(await (await world.fetch('http://mail/messages/a@b.com')).json()).toMatchObject({ subject });
+      expect((await world.fetch('http://mail/messages/c@b.com')).status).toBe(404);
+    });
+  });
+
+  test.each([
+    ['error', 0],
+    ['timeout', 1],
+  ])('after the fault %s, sending fails and %i messages are recorded', (fault, count) => {
+    const app = programOf(`import mailer from 'nodemailer';
+      mailer.createTransport('smtp://localhost:1025?ignoreTLS=true').sendMail({ to: 'a@b.com' }).catch(() => console.log('failed'));`);
+    return assertBody(
+      'faults',
+      { machines: { app, mail: { ...mail, faults: { [fault]: '100%' } } }, seeds: 1 },
+      async (world) => {
+        await world.sleep('2s');
+        expect(world.machine('app').stdout).toEqual(['failed']);
+        expect(world.exposed('mail')!.effects).toHaveLength(count);
+      },
+    );
+  });
+
+  test('random tokens in messages do not make final states differ', async () => {
+    const api = programOf(`import mailer from 'nodemailer';
+      import { randomBytes } from 'node:crypto';
+      import { createServer } from 'node:http';
+      const transport = mailer.createTransport('smtp://localhost:1025?ignoreTLS=true');
+      createServer(async (_, response) => {
+        await transport.sendMail({ to: 'a@b.com', text: 'Open https://shop/reset?token=' + randomBytes(16).toString('hex') });
+        response.end();
+      }).listen(80);`);
+    const workload = { model: 'self', clients: 2, requests: { reset: 'POST http://api/reset' } };
+    const { outcomes, text } = await sweepOf({ machines: { api, mail }, workload, duration: '1s' }, 1);
+    expect(outcomes[0]?.verdict, text).toBe('passed');
   });
 
   test('a client confirms its address with a token from a message', async () => {

@@ -11,6 +11,8 @@ export interface Database {
   readonly init: readonly string[];
   /** What to try in place of `init` if that fails, the likeliest first. */
   readonly alternatives?: readonly (readonly string[])[];
+  /** The first guess for `init`, if it did not work. */
+  readonly rejected?: readonly string[];
 }
 
 const parts = {

@@ -29,7 +29,11 @@ export async function choosePreparation(
     if (trial?.tables || trial?.unsupported || trial?.failure) break;
     // Other migrations are unlikely to help a service that does not start.
     if (trial !== undefined && trial.port === undefined && init.length > 0) continue;
-    const databases = project.databases.map((found) => (found === postgres ? { ...found, init } : found));
+    // If no migration has worked, the tables of a session store or a queue would pass for the schema.
+    if (init.length === 0 && loaded === undefined) break;
+    const databases = project.databases.map((found) =>
+      found === postgres ? { ...found, init, rejected: postgres.init } : found,
+    );
     last = await tryDraft({ ...last.project, databases });
     if (init.length > 0) loaded ??= last.trial && last;
   }

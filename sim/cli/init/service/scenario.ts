@@ -61,13 +61,14 @@ function programLines({ program: { run, args, env }, unset }: ServiceProject): s
   return section(`${programName}:`, [...lines, 'restart: 1s', ...section('env:', entries(env)), ...todo]);
 }
 
-function databaseLines({ name, init, service, user, database }: Database): string[] {
+function databaseLines({ name, init, rejected, service, user, database }: Database): string[] {
   const login = Object.entries({ user, database }).filter(([, value]) => value && value !== 'postgres');
   const steps = init.map((step) => `- ${inLine(step)}`);
   return section(`${name}:`, [
     entry('service', service),
     ...entries(Object.fromEntries(login)),
     ...section('init:', steps),
+    ...(rejected ? [`# TODO: check that the database is complete without ${rejected.join(' and ')}`] : []),
   ]);
 }
 

@@ -83,7 +83,7 @@ async function tryOnce(
     const columns =
       plan.postgres === undefined ? [] : await world.query<Column[]>(plan.postgres, columnsQuery);
     found.tables = new Set(
-      columns.map(({ table }) => table).filter((name) => !/migration|^SequelizeMeta$/.test(name)),
+      columns.map(({ table }) => table).filter((name) => !/(?<!im|e)migration|^SequelizeMeta$/.test(name)),
     ).size;
     found.findings = await discover(
       world,
