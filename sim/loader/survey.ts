@@ -1,10 +1,12 @@
 /** Looks at a program before it runs: which files it consists of, and whether they compile. */
+
 import { createHash } from 'node:crypto';
-import { dirname, relative, sep } from 'node:path';
+import { existsSync } from 'node:fs';
+import { dirname, join, relative, sep } from 'node:path';
 import type { ModuleGraph } from './graph.ts';
 import { ModuleError, near, SourceError } from './module-error.ts';
 import { splitSpecifier } from './packages.ts';
-import { isInPackage, isPath, type Miss } from './resolver.ts';
+import { foldersFrom, isInPackage, isPath, type Miss } from './resolver.ts';
 import { kindOf, type SourceFile, type SourceFiles } from './sources.ts';
 import type { ModuleRequest } from './syntax.ts';
 
@@ -102,5 +104,10 @@ function missing(miss: Miss, { specifier, line, column }: ModuleRequest, file: s
     return error(`Node ${process.version} has no module "${specifier}"`);
   if (miss !== 'MODULE_NOT_FOUND' || isPath(specifier))
     return error(`the module "${specifier}" was not found`);
+  if (foldersFrom(dirname(file)).some((folder) => existsSync(join(folder, 'node_modules', name))))
+    return error(
+      `the module "${specifier}" was not found, although its package is installed`,
+      'if that package is yours, build it first',
+    );
   return error(`the package "${name}" was not found`, `run npm install ${name}`);
 }

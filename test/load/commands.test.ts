@@ -108,7 +108,7 @@ describe('in a simulation', { timeout: 60_000 }, () => {
     const { printed, outcome } = await simulated(
       `cd ${folder} && tsc && node bad.js && node -p 1 || true && node bad.js; rm lock && mkdir -p data && node main.js`,
     );
-    expect(printed.flat()).toEqual(['bad.js,data,main.js']);
+    expect(printed.flat()).toEqual(['bad.js,data,main.js,tmp']);
     expect(outcome).toMatchObject({
       verdict: 'passed',
       absences: [

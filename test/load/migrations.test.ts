@@ -54,6 +54,11 @@ test.each([
     ['b'],
   ],
   ['migrations that fail do not give way to an empty database', { '': { port: 80, tables: 1 } }, ['a']],
+  [
+    'a service that migrates itself and then fails is diagnosed with an empty database',
+    { a: { health: { stderr: ['relation "a" already exists'] } }, '': {} },
+    [],
+  ],
   ['a service that never starts keeps the first guess', { a: {}, '': {} }, ['a']],
 ])('in skerry init, %s', async (_, trials: Record<string, object>, expected) => {
   const project = { databases: [{ init: ['a'], alternatives: [['b']] }] } as unknown as ServiceProject;

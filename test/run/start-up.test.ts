@@ -74,6 +74,14 @@ describe('start-up', { timeout: 60_000 }, () => {
     expect(exercised?.kinds.home?.lastOutput).toBe('no table');
   });
 
+  test('a package of the workspace that has not been built is not called missing', async () => {
+    const folder = projectOf({
+      'app.mjs': `import 'shared';`,
+      'node_modules/shared/package.json': { main: 'dist/index.js' },
+    });
+    await expect(simulated(join(folder, 'app.mjs'))).rejects.toThrow('build it');
+  });
+
   test('a misspelt program and an unquoted body are reported with their lines', async () => {
     expect(await load('', 'run: ./ap.js')).toMatchObject({
       problems: [{ line: 4, hint: expect.stringContaining('./app.js') }],

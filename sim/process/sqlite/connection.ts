@@ -59,8 +59,9 @@ export class SqliteConnection implements OpenConnection {
   intercept(handle: Untyped): void {
     override(handle, 'exec', (exec, sql) => {
       if (typeof sql !== 'string') return exec(sql);
-      for (const statement of splitSql(sql)) {
-        refuseRealFiles(statement);
+      const statements = splitSql(sql);
+      statements.forEach(refuseRealFiles);
+      for (const statement of statements) {
         this.#execute({ statement, method: 'exec', parameters: [] }, () => exec(statement.text));
       }
     });

@@ -38,7 +38,7 @@ export function settingOf(name: string, value = ''): string | undefined {
   return part && `${prefix === 'REDIS' ? 'redis' : 'postgres'} ${part}`;
 }
 
-/** The servers ask for no password. Redis would even refuse one. */
+/** The servers ask for no password. Redis would even refuse one without a user. */
 const settingsOf = ({ name, service, user = '', database = '' }: Database): EnvironmentVariables =>
   service === 'redis'
     ? {
@@ -92,6 +92,11 @@ export function environmentOf(
     if (value !== undefined) env[name] = value;
     else if (reads.get(name) === 'is needed' && name !== 'NODE_ENV') unset.push(name);
   }
+  // Validators reject empty values, and the default user of Redis accepts any password.
+  const [user, password] = ['redis user', 'redis password'].map((wanted) =>
+    Object.keys(env).find((name) => settingOf(name) === wanted),
+  );
+  if (user && password) Object.assign(env, { [user]: 'default', [password]: 'unused' });
   // The simulated servers and clients do without TLS, on which programs tend to insist in production.
   if (env.NODE_ENV === 'production' && /\b(ssl|secure)["']?:/.test(code)) env.NODE_ENV = 'development';
   const isNamed = Object.keys(env).some((name) =>

@@ -10,6 +10,9 @@ export interface TriedDraft {
   readonly trial?: TrialResult;
 }
 
+const createsTablesAgain = (draft: TriedDraft | undefined): boolean =>
+  JSON.stringify(draft?.trial?.health ?? {}).includes('already exists');
+
 /**
  * Returns the first draft with which the service starts and has tables, or else the one that says most about what is wrong.
  * `notes` explains why a likelier one was given up.
@@ -37,7 +40,10 @@ export async function choosePreparation(
     last = await tryDraft({ ...last.project, databases });
     if (init.length > 0) loaded ??= last.trial && last;
   }
-  const chosen = last.trial?.tables ? last : (loaded ?? first);
+  // If the service has stumbled over tables that it creates itself, what stops it without them is the real obstacle.
+  const isBetter =
+    last.trial?.tables || (last.trial && createsTablesAgain(loaded) && !createsTablesAgain(last));
+  const chosen = isBetter ? last : (loaded ?? first);
   if (chosen === first) return { ...first, notes: [] };
   const fate =
     first.trial === undefined
