@@ -105,12 +105,12 @@ export async function migrate(
     { ...parsed.scenario, machines: { ...parsed.scenario.machines, ...Object.fromEntries(mocks) } },
     seed,
     catalogue,
-    { driver, record: 'full' },
+    { driver },
     context.heartbeat,
   ).catch((error) => {
     throw error instanceof LoopError ? failure(reasonOf({ cause: 'hang', error })) : error;
   });
-  const reason = failureOf(outcome);
+  const reason = failureOf(outcome, machine?.output.exitStatus);
   if (reason !== undefined)
     throw failure(
       reason,
@@ -160,14 +160,12 @@ function failureOf({
   reasons,
   unsupported,
   nondeterminismSource,
-  record,
-}: Outcome): string | undefined {
+}: Outcome, exitStatus = 0): string | undefined {
   if (unsupported !== undefined)
     return `it needs ${unsupported.capability}, which is not simulated; ${unsupported.instead}`;
   if (nondeterminismSource !== undefined)
     return `it used ${nondeterminismSource.what}, which the simulator does not control`;
-  const exit = record?.trace.find((event) => event.type === 'halt');
-  const status = exit?.type === 'halt' && exit.code !== 0 ? `it exited with status ${exit.code}` : undefined;
+  const status = exitStatus === 0 ? undefined : `it exited with status ${exitStatus}`;
   const [reason] = reasons;
   if (verdict === 'passed') return status;
   if (violations[0]?.check === 'no-uncaught-error') return status ?? 'it has crashed';

@@ -84,7 +84,7 @@ export class ModuleGraph {
     if (!source.isTyped)
       for (const [, imported] of [...imports, ...reexports]) this.#mustExist(source, imported);
     const isLive = ([, imported]: (typeof imports)[number]): boolean => {
-      const origin = this.#originOf(source, imported, []);
+      const origin = this.#originOf(source, imported);
       return isInCycle || (typeof origin === 'object' && origin.isReassigned);
     };
     const [live, constants] = [imports.filter(isLive), imports.filter((binding) => !isLive(binding))];
@@ -130,19 +130,19 @@ export class ModuleGraph {
   }
 
   #mustExist(source: SourceFile, imported: Imported): void {
-    if (this.#originOf(source, imported, []) !== undefined) return;
+    if (this.#originOf(source, imported) !== undefined) return;
     const { specifier, line, column } = source.interface!.requests[imported.from]!;
     const message = `The requested module '${specifier}' does not provide an export named '${imported.name}'`;
     throw new SourceError(message, source.file, line, column);
   }
 
-  #originOf(importer: SourceFile, { from, name }: Imported, seen: string[]): Origin {
+  #originOf(importer: SourceFile, { from, name }: Imported, seen = new Set<string>()): Origin {
     if (name === null) return { isReassigned: false };
     const source = this.moduleIn(this.requestsOf(importer)[from]!);
     if (source === undefined) return 'foreign';
     const key = `${source.file}\0${name}`;
-    if (seen.includes(key)) return undefined;
-    seen.push(key);
+    if (seen.has(key)) return undefined;
+    seen.add(key);
     const { exports, reexports, stars, reassigned } = source.interface!;
     const declared = exports.find(([exported]) => exported === name);
     if (declared !== undefined) return { isReassigned: reassigned.includes(declared[1]) };

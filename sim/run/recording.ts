@@ -74,9 +74,10 @@ export class Recording {
     };
   }
 
+  /** A large application reads thousands of its project's files. Looking at these after every event would take most of the time. */
   #changedFiles({ id, files }: Machine): StateChange['files'] {
     const last = this.#files.get(id);
-    const now = new Map(files.list('').map((name) => [name, seenNow(files, name, last?.get(name))]));
+    const now = new Map(files.listWritten().map((name) => [name, seenNow(files, name, last?.get(name))]));
     const names = new Set([...(last?.keys() ?? []), ...now.keys()]);
     const changed = [...names].filter((name) => last?.get(name)?.file !== now.get(name)?.file);
     if (changed.length === 0) return undefined;

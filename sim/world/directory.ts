@@ -89,6 +89,12 @@ export class Directory {
     return [...this.#current.keys()].sort();
   }
 
+  listWritten(): string[] {
+    const names: string[] = [];
+    for (const [name, file] of this.#current) if (file.installedAs !== name) names.push(name);
+    return names.sort();
+  }
+
   namesOf(file: StoredFile): string[] {
     const names: string[] = [];
     for (const [name, candidate] of this.#current) if (candidate === file) names.push(name);

@@ -60,6 +60,7 @@ export class StoredFiles {
     const file = this.#directory.install(name);
     file.change({ offset: 0, bytes: new Uint8Array(bytes) });
     file.beginSync()('honest');
+    file.installedAs = name;
   }
 
   truncate(name: string, length: number): void {
@@ -85,6 +86,11 @@ export class StoredFiles {
   list(prefix: string): string[] {
     const names = this.#directory.list().filter((name) => name.startsWith(prefix));
     return names.map((name) => name.slice(prefix.length));
+  }
+
+  /** The names of all files but those that are still as they were installed, sorted. */
+  listWritten(): string[] {
+    return this.#directory.listWritten();
   }
 
   /** Like `beginSync`, for all names. */

@@ -18,6 +18,8 @@ export class StoredFile {
   current = new FileContent();
   /** The changes that are not durable yet, oldest first. */
   unsynced: Change[] = [];
+  /** The name that the file had before the run, as long as its content is the same. */
+  installedAs: string | undefined;
 
   /** The last change that a lying sync claimed. */
   #claimed: Change | undefined;
@@ -47,6 +49,7 @@ export class StoredFile {
   change(change: Change): void {
     if ('length' in change) this.#truncated(change.length);
     else if (this.#originals.length > 0) this.#overwritten(change.offset, change.bytes.length);
+    this.installedAs = undefined;
     this.current.apply(change);
     this.unsynced.push(change);
   }
@@ -97,6 +100,7 @@ export class StoredFile {
    * could no longer be detected, because the newer data behind it is truncated.
    */
   corrupt(offset: number, bytes: Uint8Array, permanent: boolean): void {
+    this.installedAs = undefined;
     if (!permanent) this.#originals.push({ offset, bytes: this.current.read(offset, bytes.length) });
     this.current.overwrite(offset, bytes);
     this.durable.overwrite(offset, bytes);
