@@ -10,6 +10,8 @@ const waiver = 'If that is intended, write atLeast: { operations: 0 }.';
 const proofAdvice: Partial<Record<SweepReason['type'], string>> = {
   'nothing-happened': `Add a workload, and make sure that the programs start their servers. ${waiver}`,
   'never-succeeded': `Compare the request with what the system expects: its path, its body, its credentials. ${waiver}`,
+  'never-compared': 'Fix that finding, or leave the request that causes it out of this scenario.',
+  interrupted: 'Give it more time (--budget).',
   'never-collided': `Add a request that writes, and use at least two clients and a few seeds. ${waiver}`,
   'never-read': `Add a request that reads what the others write. ${waiver}`,
 };

@@ -33,7 +33,7 @@ export function occurrenceText(
 export const absenceTexts = ({ absent }: Pick<Report, 'absent'>): string[] =>
   (absent?.entries ?? []).map(
     ({ finding: name, faults }) =>
-      `"${causeText({ name, faults })}" is accepted, but no longer occurs. If it is fixed, delete it from ${absent!.baseline}.`,
+      `"${causeText({ name, faults })}" is accepted, but no longer occurs with these seeds. If it is fixed, delete it from ${absent!.baseline}.`,
   );
 
 /** Empty if there is nothing to list. */

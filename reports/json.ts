@@ -66,7 +66,7 @@ interface JsonRun extends Omit<RunRecord, 'tape'> {
 }
 
 /** What only the runner needs of an outcome, and what the report has in another form. */
-type Unreported = 'record' | 'observed' | 'cutOuts' | 'toAvoid' | 'violations' | 'reasons';
+type Unreported = 'record' | 'observed' | 'cutOuts' | 'violations' | 'reasons';
 
 interface JsonResult extends Omit<Outcome, Unreported> {
   readonly scenario: string;
@@ -150,6 +150,7 @@ function jsonResult(scenario: string, outcome: Outcome, expected: boolean): Json
       'operations',
       'exercised',
       'raceCoverage',
+      'toAvoid',
       'notCompared',
       'absences',
       'availability',

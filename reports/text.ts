@@ -292,7 +292,8 @@ const advice = (result: Result, style: Style): string[] =>
 function others({ sweep, findings }: Result, style: Style): string[] {
   const seeds = sweep.outcomes.filter(({ verdict }) => verdict === 'failed').map(({ seed }) => seed);
   // The list of findings says how many seeds each has. Other seeds of a race or a hang would show the same.
-  if (seeds.length <= findings.length || findings.some(({ cause, accepted }) => cause?.kind ?? accepted)) return [];
+  if (seeds.length <= findings.length || findings.some(({ cause, accepted }) => cause?.kind ?? accepted))
+    return [];
   const parts = [...countViolations(sweep.outcomes)].map(([check, count]) => `${spoken(check)}×${count}`);
   const text = `${counted(seeds.length, 'seed')} failed (${parts.join(', ')}): ${formatSeeds(seeds)}`;
   return [indented(text, style, style.palette.faint)];

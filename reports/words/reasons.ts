@@ -37,6 +37,8 @@ export function reasonText(reason: RunReason | SweepReason): string {
       return 'no seed was run';
     case 'interrupted':
       return 'the sweep did not finish';
+    case 'never-compared':
+      return 'every run ended at an accepted finding, which would hide any other';
     case 'never-collided':
       return 'no two requests that change something ever overlapped, so no race could show';
     case 'missing-shards': {

@@ -89,7 +89,16 @@ export async function failingRun(loaded: Loaded): Promise<Loaded> {
 
 /** Whether a run fails, but only because of bugs that are known to differ from the recorded one. */
 function showsOtherBug({ violations }: Outcome, { violations: [recorded] }: Failure): boolean {
-  const isOther = (violation: Violation) => causeOf(violation).name !== recorded?.cause?.name;
+  // A change to a handler can rename its race, so the same requests count as the same bug.
+  const requestsOf = ({ evidence }: Violation) =>
+    evidence?.type === 'serial' &&
+    evidence.rows
+      .flatMap(({ operation }) => (evidence.culprits.includes(operation.call) ? operation.f : []))
+      .sort()
+      .join();
+  const isOther = (violation: Violation) =>
+    causeOf(violation).name !== recorded!.cause!.name &&
+    (!requestsOf(violation) || requestsOf(violation) !== requestsOf(recorded!));
   return recorded?.cause?.kind !== undefined && violations.length > 0 && violations.every(isOther);
 }
 

@@ -141,7 +141,17 @@ async function accept(given: ParsedArgs, context: CommandContext): Promise<ExitC
       findings.push(...(await findingOf(target, given, context)));
     else (/\.json$/i.test(target) ? reports : scenarios).push(target);
   }
-  findings.push(...(await mergeReports(reports, baseline)).flatMap(findingsIn));
+  const results = await mergeReports(reports, baseline);
+  const vague = results
+    .flatMap((result) => result.findings)
+    .find(
+      ({ outcome, cause, accepted }) => !accepted && outcome.violations[0]?.cause?.faults && !cause?.faults,
+    );
+  if (vague !== undefined)
+    terminal.say(
+      `warning: "${vague.cause!.name}" was not shrunk, so its entry accepts it whichever faults it needs`,
+    );
+  findings.push(...results.flatMap(findingsIn));
   if (scenarios.length > 0 || given.positional.length === 0)
     findings.push(...(await sweepFor(scenarios, baseline, context)));
   if (signal.aborted) return exitCodes.interrupted;
@@ -168,7 +178,9 @@ async function findingOf(target: string, given: ParsedArgs, context: CommandCont
     stillFails,
   } = smallest;
   if (!stillFails) throw new UsageError(`${target} no longer fails, so there is nothing to accept`);
-  return [{ ...loaded, cause: identify(loaded, finding).cause! }];
+  // A failure file is loaded as a regression test, but stands for its scenario.
+  const scenario = smallest.subject.failure?.scenario.value ?? loaded.scenario;
+  return [{ ...loaded, scenario, cause: identify(loaded, finding).cause! }];
 }
 
 const findingsIn = ({ sweep, scenario, findings }: Result): Accepted[] =>

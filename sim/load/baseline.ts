@@ -73,7 +73,9 @@ export class Baseline {
 
   /** @param isMinimal whether the run has only the faults that it needs. Otherwise it is enough that it has those of an entry. */
   find(source: Source, cause: Cause, isMinimal: boolean): BaselineEntry | undefined {
-    return this.entries.find(({ finding: name, faults, program }) => {
+    return this.entries.find(({ finding: name, faults, program, scenario }) => {
+      // A regression test fails as long as its bug exists, unless that very test was accepted.
+      if (source.scenario.regression !== undefined && scenario !== this.#relative(source.file)) return false;
       const matches = isMinimal && faults !== undefined ? isSameCause : mayShow;
       return (
         matches(cause, { name, faults }) &&
@@ -128,7 +130,10 @@ export class Baseline {
     const { machines } = source.scenario;
     const code = Object.entries(machines).filter(([, { kind }]) => kind === 'program' || kind === 'protocol');
     const files = code
-      .flatMap(([name, entry]) => pathsOf({ [name]: entry.kind === 'program' ? { ...entry, modules: {} } : entry })[0] ?? [])
+      .flatMap(
+        ([name, entry]) =>
+          pathsOf({ [name]: entry.kind === 'program' ? { ...entry, modules: {} } : entry })[0] ?? [],
+      )
       .map((path) =>
         this.#relative(
           source.module === undefined ? resolve(dirname(source.file), path) : fileNamed(path, source),

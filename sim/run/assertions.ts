@@ -92,11 +92,11 @@ function errorName(error: unknown): string {
   // Drivers have many words for a connection that has broken.
   const isDisconnect =
     /^(ECONN|EPIPE|ETIMEDOUT|EHOST|57P0)/.test(String(code)) ||
-    /connection.*(terminated|closed)|socket/i.test(String(message));
+    /connection.*(terminated|closed)|socket (closed|hang up)/i.test(String(message));
   if (isDisconnect) return 'error of a connection';
   const words = String(message)
     .split('\n')[0]!
-    .replace(/"[^"]*"|\S*\d\S*|\b[a-z]\b/g, '*');
+    .replace(/"[^"]*"|(?<!reading )'[^']*'|`[^`]*`|\S*\d\S*|\b[a-z]\b/g, '*');
   return `${name}${file === undefined ? '' : ` in ${file}`}${words && `: ${words.slice(0, 80)}`}`;
 }
 

@@ -14,7 +14,7 @@ import type { Run } from './build.ts';
 const overdueUs = 1_000_000;
 
 /** One wait brings others about, as a lock that is never released empties the pool. The likelier causes come first. */
-const kinds: readonly HangEvidence['waitsFor'][] = ['lock', 'half-open', 'reply', 'pool', 'program'];
+const kinds: readonly HangEvidence['waitsFor'][] = ['lock', 'reply', 'half-open', 'pool', 'program'];
 
 interface Wait {
   readonly waitsFor: HangEvidence['waitsFor'];
@@ -62,7 +62,10 @@ export function explainedHang(violation: Violation, run: Run): Violation | undef
     peer,
     connection,
   } = wait;
-  const holders = wait.holders.map((holder) => holderOf(holder, run));
+  const all = wait.holders.map((holder) => holderOf(holder, run));
+  const weightOf = ({ route, hasAnswered }: Holder) =>
+    all.length * Number(hasAnswered) + all.filter((other) => other.route === route).length;
+  const holders = all.toSorted((left, right) => weightOf(right) - weightOf(left));
   const route = routeOf(task, run);
   const evidence: HangEvidence = {
     type: 'hang',

@@ -181,7 +181,7 @@ function keyToAvoid(culprits: readonly Call[]): string {
   const held = culprits.find(({ interruption }) => interruption?.after !== undefined) ?? culprits[0]!;
   const rival = culprits.find((call) => call !== held);
   return rival === undefined
-    ? disturbanceKey(held.operation.f)
+    ? disturbanceKey(held.operation.f, wasCrashed(held) ? 'crash' : 'retry')
     : collisionKey(held.operation.f, rival.operation.f);
 }
 

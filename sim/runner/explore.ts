@@ -37,7 +37,7 @@ export async function explore(
       break;
     }
     explored = { changes };
-    if (round.verdict === 'failed') break;
+    if (outcomes.some((outcome) => outcome.verdict === 'failed' && !options.isTolerated?.(outcome))) break;
     seeds = outcomes.flatMap((outcome) => {
       // The same run again: its changes made no difference, and would make none together with others.
       if (known.has(outcome.fingerprint)) return [];
@@ -46,13 +46,17 @@ export async function explore(
     });
   }
   const outcomes = rounds.flatMap((round) => round.outcomes);
-  // The changes replace the nemesis, so its faults need not have had an effect. Nor does an exploration draw any settings.
-  const { nemesis: _, ...scenario } = withoutOpenSettings(loaded.scenario);
   return {
     ...rounds[0]!,
     outcomes,
-    ...judgeSweep({ ...scenario, atLeast: { ...scenario.atLeast, faults: 0 } }, outcomes),
+    ...judgeSweep(asExplored(loaded.scenario), outcomes),
     nondeterministic: rounds.flatMap(({ nondeterministic }) => nondeterministic),
     explored,
   };
+}
+
+/** The changes replace the nemesis, so its faults need not have had an effect. Nor does an exploration draw any settings. */
+export function asExplored(given: Loaded['scenario']): Loaded['scenario'] {
+  const { nemesis: _, ...scenario } = withoutOpenSettings(given);
+  return { ...scenario, atLeast: { ...scenario.atLeast, faults: 0 } };
 }

@@ -15,6 +15,7 @@ import type { Baseline } from '../load/baseline.ts';
 import { combinedCoverage } from '../search/coverage.ts';
 import { withoutAvoided } from '../search/seed.ts';
 import { seedsOf } from '../search/seeds.ts';
+import { hasTimings } from '../search/timings.ts';
 import { SpillFile } from './spill-file.ts';
 import { areAllAccepted, identify, isSameFinding, withSeedsOf } from './triage.ts';
 
@@ -132,7 +133,9 @@ class MergedSweep {
     ).sort(byImportance);
     const facts = {
       areTolerated: areAllAccepted(scenario, findings),
-      isInterrupted: stopped === 'interrupt' && outcomes.length < expected.size,
+      isInterrupted: hasTimings(scenario)
+        ? stopped !== undefined
+        : stopped === 'interrupt' && outcomes.length < expected.size,
     };
     return {
       sweep: {

@@ -11,7 +11,7 @@ import { errorAsData } from '../threads/job.ts';
 import { abortedOutcome } from './aborted.ts';
 import { Allocation } from './allocation.ts';
 import { endsSweep, runFully, type SweepOptions, type SweepResult, sweep } from './engine.ts';
-import { explore } from './explore.ts';
+import { asExplored, explore } from './explore.ts';
 import { type ExamineListener, isUnexpected, isWorthShrinking } from './findings.ts';
 import { callingThread } from './perform.ts';
 import { areAllAccepted, looksTolerated, type TriageOptions, triage } from './triage.ts';
@@ -84,7 +84,13 @@ export async function* runScenarios(
     // Shrinking may show that the failure at which a sweep has stopped is an accepted one. That must not leave the other seeds untried.
     const isFalseStop =
       result.stopped === 'bail' && swept.sweep.verdict === 'failed' && result.sweep.verdict !== 'failed';
-    const whole = isFalseStop && (await sweepScenario(target, { ...timed, bail: false }, undefined));
+    const whole =
+      isFalseStop &&
+      (await sweepScenario(
+        target,
+        { ...timed, bail: false, ...(deadline && { budgetMs: Math.max(1, deadline.leftMs) }) },
+        undefined,
+      ));
     yield { loaded: swept.loaded, result: whole ? await examined(whole, plan) : result };
   }
 }
@@ -143,7 +149,8 @@ async function inTurns(targets: readonly Target[], plan: Plan, budgetMs: number)
         !result.sweep.expected &&
         result.sweep.outcomes.some((outcome) => !looksTolerated(target.loaded, outcome, plan.baseline));
       if (failure.signal.aborted && !hasFailed) return [];
-      if (plan.bail && hasFailed) failure.abort();
+      // With a baseline, only shrinking can tell whether the failure is new.
+      if (plan.bail && hasFailed && !plan.baseline?.entries.length) failure.abort();
       return [{ ...result, wallMs: allocation.spentMs(target.loaded) }];
     }),
   );
@@ -176,7 +183,7 @@ async function sweepScenario(
         deadline?.reserveFor(loaded);
     },
   };
-  // Without a budget, a sweep must make the same runs however it is divided between machines.
+  // Without a budget, a sweep must run the same seeds however it is divided between machines.
   const branches = budgetMs !== undefined && scenario.nemesis !== undefined && !loaded.isRealTime;
   const maySearch = hasDefaultSeeds && expectsFailure(loaded) && !options.isPart;
   const reserve = maySearch ? seedsToFailure(scenario).filter((seed) => !seeds.includes(seed)) : [];
@@ -230,10 +237,12 @@ async function examined({ loaded, sweep, ...figures }: Swept, plan: Plan): Promi
   const facts = {
     isPart: figures.origin?.asked[0]?.shard !== undefined,
     areTolerated: areAllAccepted(loaded.scenario, findings),
-    isInterrupted: figures.stopped === 'interrupt',
+    isInterrupted:
+      figures.stopped === 'interrupt' || (figures.stopped === 'budget' && hasTimings(loaded.scenario)),
   };
   const judged =
-    (facts.areTolerated || facts.isInterrupted) && judgeSweep(loaded.scenario, sweep.outcomes, facts);
+    (facts.areTolerated || facts.isInterrupted) &&
+    judgeSweep(sweep.explored ? asExplored(loaded.scenario) : loaded.scenario, sweep.outcomes, facts);
   const [first, ...others] = sweep.outcomes;
   const isMissing = plan.isRecorded && findings.length === 0 && first !== undefined && !plan.signal?.aborted;
   const outcomes = isMissing ? [await runFully(loaded, first.seed, plan), ...others] : sweep.outcomes;

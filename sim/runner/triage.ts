@@ -54,9 +54,10 @@ export function identify(
   const { faults: _, ...symptom } = causeOf(violation);
   const isSmall = shrunk !== undefined || (regression !== undefined && nemesis === undefined);
   const accepted =
-    expect.verdict === 'passed' &&
-    baseline?.find(source, causeOf(violation), isSmall && !shrunk?.ranOutOfTime);
-  return { cause: isSmall ? causeOf(violation) : symptom, ...(accepted && { accepted }) };
+    expect.verdict === 'passed' && baseline?.find(source, causeOf(violation), isSmall && !shrunk?.isCutShort);
+  if (accepted)
+    return { cause: { ...symptom, ...(accepted.faults && { faults: accepted.faults }) }, accepted };
+  return { cause: isSmall ? causeOf(violation) : symptom };
 }
 
 const mayBeTolerated = (source: Source, violation: Violation, baseline: Baseline | undefined): boolean =>
@@ -66,29 +67,25 @@ const mayBeTolerated = (source: Source, violation: Violation, baseline: Baseline
 
 /**
  * The violations of a run that count as bugs of their own. One bug often violates several checks, as a hang also stops progress, so a
- * later violation only counts if it is a race, if it is worse, or if it is of another severity and the first one would hide it.
+ * later violation only counts if it is worse, or has a more telling cause than its check.
  */
-function distinctIn(
-  source: Source,
-  { violations }: Outcome,
-  { baseline, isThorough }: Pick<TriageOptions, 'baseline' | 'isThorough'>,
-): Violation[] {
-  const [first] = violations;
-  if (first === undefined || source.scenario.expect.verdict === 'failed') return violations.slice(0, 1);
-  const wouldHide = isThorough || mayBeTolerated(source, first, baseline);
+function distinctIn({ scenario }: Source, { violations }: Outcome): Violation[] {
+  if (scenario.expect.verdict === 'failed') return violations.slice(0, 1);
   return violations.filter((violation, at) => {
-    if (at === 0 || violation.evidence?.type === 'serial') return true;
-    const { name, severity } = causeOf(violation);
-    const earlier = violations.slice(0, at).map(causeOf);
-    if (earlier.some((other) => other.name === name || (other.severity === 'error' && severity === 'error')))
-      return false;
-    return wouldHide || earlier.every((other) => bySeverity({ severity }, other) < 0);
+    const [{ check, evidence }, cause, earlier] = [
+      violation,
+      causeOf(violation),
+      violations.slice(0, at).map(causeOf),
+    ];
+    const followsLeak = evidence?.type === 'hang' && earlier.some(({ kind }) => kind === 'connection leak');
+    if (followsLeak || earlier.some(({ name }) => name === cause.name)) return false;
+    return cause.name !== check || earlier.every((other) => bySeverity(cause, other) < 0);
   });
 }
 
 /** Whether a failed run shows nothing but warnings and accepted findings, as far as one can tell without shrinking it. */
 export const looksTolerated = (source: Source, outcome: Outcome, baseline: Baseline | undefined): boolean =>
-  distinctIn(source, outcome, { baseline }).every((violation) => mayBeTolerated(source, violation, baseline));
+  distinctIn(source, outcome).every((violation) => mayBeTolerated(source, violation, baseline));
 
 /**
  * The findings of a sweep, the worst first. Every failed run counts towards one of them. New ones are repeated, shrunk and saved;
@@ -102,7 +99,7 @@ export async function triage(
   const { scenario } = loaded;
   const bySymptom = new Map<string, Outcome[]>();
   for (const outcome of outcomes.filter((each) => !options.skipsExpected || isUnexpected(scenario, each))) {
-    for (const violation of distinctIn(loaded, outcome, options))
+    for (const violation of distinctIn(loaded, outcome))
       addTo(bySymptom, causeOf(violation).name, focusedOn(outcome, violation));
   }
   const isExpected = scenario.expect.verdict === 'failed';
@@ -175,13 +172,22 @@ async function findingsIn(
     return { ...finding, ...identify(loaded, finding, baseline) };
   };
   if (faults === undefined || loaded.scenario.expect.verdict === 'failed') {
-    const unexamined = { outcome: first, ...identify(loaded, { outcome: first }, baseline) };
-    return [{ ...(unexamined.accepted ? unexamined : await examined(first)), seeds: runs.length }];
+    const asFound = { outcome: first, ...identify(loaded, { outcome: first }, baseline) };
+    // The name of a race is only certain if it has failed by itself.
+    const unexamined = runs.filter(
+      ({ violations, cutOuts }) => violations[0]!.evidence?.type === 'serial' && !cutOuts?.[name],
+    ).length;
+    return [
+      {
+        ...(asFound.accepted ? asFound : await examined(first)),
+        seeds: runs.length,
+        ...(unexamined > 0 && { unexamined }),
+      },
+    ];
   }
 
   const found = [await examined(first)];
-  const explains = ({ cause, accepted }: Triaged, outcome: Outcome) =>
-    mayShow(firstCauseOf(outcome), { name, faults: accepted?.faults ?? cause!.faults });
+  const explains = ({ cause }: Triaged, outcome: Outcome) => mayShow(firstCauseOf(outcome), cause!);
   let rest = runs.filter((outcome) => outcome !== first);
   for (;;) {
     const areAccepted = isThorough || found.every(({ accepted }) => accepted);

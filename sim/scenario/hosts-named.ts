@@ -2,8 +2,8 @@
 import type { HostId } from '../../protocols/host.ts';
 import type { Fault } from '../world/spec.ts';
 import { hostsOf } from './hosts.ts';
-import type { Scenario } from './scenario.ts';
 import type { System } from './machines/system.ts';
+import type { Scenario } from './scenario.ts';
 
 /** All servers and clients. */
 export function hostsIn(scenario: Scenario, system: System): ReadonlySet<HostId> {

@@ -82,7 +82,9 @@ export interface Medians {
 /** Why a sweep is inconclusive, or does not have the expected verdict. */
 export type SweepReason =
   | { readonly type: 'no-seeds' }
-  /** A signal has stopped the sweep. */
+  /** With `model: self`: every run has ended at an accepted finding, before it could be compared with serial runs. */
+  | { readonly type: 'never-compared' }
+  /** A signal has stopped the sweep, or the budget has stopped a regression test. */
   | { readonly type: 'interrupted' }
   /** With `model: self`: no two operations that change something have overlapped in any run. */
   | { readonly type: 'never-collided' }

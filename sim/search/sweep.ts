@@ -6,6 +6,7 @@ import { hasLostService } from '../run/reason.ts';
 import type { Scenario } from '../scenario/index.ts';
 import { isMaelstromNode, protocolsOf } from '../scenario/machines/spec.ts';
 import { isOpen } from '../scenario/open.ts';
+import { isComparedSerially } from '../scenario/serial.ts';
 import type { FaultKind } from '../world/spec.ts';
 import { combinedAvailability, median, metricsOf } from './statistics.ts';
 import type { Medians, Sweep, SweepReason } from './sweep-result.ts';
@@ -52,12 +53,9 @@ export function judgeSweep(
   const aborted = abortedReasons(outcomes);
   if (isInterrupted && failed.length === 0) aborted.push({ type: 'interrupted' });
   const isDecided = failed.length + aborted.length > 0 || isPart;
-  // Runs that end at an accepted finding have no chance to show much.
   const inconclusive = isDecided
     ? aborted
-    : inconclusiveReasons(scenario, outcomes, medians, sometimes).filter(
-        ({ type }) => type === 'inconclusive-seeds' || 2 * ended.length <= outcomes.length,
-      );
+    : despiteAccepted(inconclusiveReasons(scenario, outcomes, medians, sometimes), scenario, outcomes, ended);
   const verdict = failed.length > 0 ? 'failed' : inconclusive.length > 0 ? 'inconclusive' : 'passed';
   const isStillMissing = isPart && verdict === 'passed';
   const unexpected = isStillMissing ? [] : unexpectedReasons(scenario, failed, verdict);
@@ -71,6 +69,23 @@ export function judgeSweep(
     sometimes,
     metrics: metricsOf(outcomes),
   };
+}
+
+/** Runs that end at an accepted finding have no chance to show much. But a sweep in which none gets past it has not looked for races. */
+function despiteAccepted(
+  reasons: SweepReason[],
+  { workload }: Scenario,
+  outcomes: readonly Outcome[],
+  ended: readonly Outcome[],
+): SweepReason[] {
+  if (ended.length === 0) return reasons;
+  const isSearch = isComparedSerially(workload) && workload.script === undefined && outcomes.length > 1;
+  if (isSearch && outcomes.every(({ notCompared }) => notCompared === undefined))
+    return [{ type: 'never-compared' }];
+  const cutShort = ended.filter(({ toAvoid }) => toAvoid === undefined);
+  return 2 * cutShort.length <= outcomes.length
+    ? reasons
+    : reasons.filter(({ type }) => type === 'inconclusive-seeds');
 }
 
 function abortedReasons(outcomes: readonly Outcome[]): SweepReason[] {

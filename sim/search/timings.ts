@@ -43,8 +43,8 @@ export function timingSeeds(scenario: Scenario, { events, raceCoverage }: Outcom
   }
   const { accessesMax = 0 } = raceCoverage ?? {};
   const hasCrash = scenario.workload.script!.some(isCutOff);
-  // An operation that is cut off does not show how many writes would have followed.
-  const accesses = hasCrash ? accessesMax + randomTimings.withInterleavings : accessesMax;
+  // An operation that is cut off or refused does not show how many accesses would have followed.
+  const accesses = hasCrash ? accessesMax + randomTimings.withInterleavings : accessesMax && accessesMax + 2;
   const systematic = upTo(accesses).flatMap((after) =>
     hasCrash ? [3 * after - 2] : [3 * after - 2, 3 * after - 1],
   );
@@ -166,7 +166,14 @@ function shifted(scenario: Scenario, random: RandomStream): Scenario {
       const startUs = moved.get(atUs)!;
       const lengthUs =
         forUs && (moved.get(atUs + forUs) ?? Math.max(startUs + forUs, toUs + tailUs)) - startUs;
-      return { ...line, atUs: startUs + strayUs(), ...(lengthUs && { forUs: lengthUs }) };
+      // Its end stays, so that faults which followed each other never overlap. A clock must not drift further than it did.
+      const lateUs = lengthUs ? strayUs() % lengthUs : 0;
+      const mostUs = line.fault.kind === 'clock' ? forUs! : Number.POSITIVE_INFINITY;
+      return {
+        ...line,
+        atUs: startUs + lateUs,
+        ...(lengthUs && { forUs: Math.min(mostUs, lengthUs - lateUs) }),
+      };
     }),
     workload: {
       ...workload,

@@ -39,7 +39,7 @@ function outdated(
   outcomes: readonly Outcome[],
 ): SweepReason[] {
   if (faults.length > 0 || outcomes.length < 2) return [];
-  const racing = script.filter(({ interrupt }) => interrupt?.by === 'others').map(({ f }) => f);
+  const racing = script.filter(({ interrupt }) => interrupt !== undefined).map(({ f }) => f);
   return [...new Set(racing)].flatMap((f) => {
     const counts = outcomes.flatMap(({ exercised }) => exercised?.kinds[f] ?? []);
     return counts.length === 0

@@ -95,3 +95,17 @@ test('a mistake in the baseline is reported with its line', async () => {
     error: expect.stringContaining('skerry-baseline.yaml:3'),
   });
 });
+
+test('an accepted crash that ends every run makes the sweep inconclusive', async () => {
+  write('skerry-baseline.yaml', '');
+  write(
+    'api.mjs',
+    read('api.mjs').replace('  const isUsed', "  if (url === '/gift') throw new Error('no gifts');\n$&"),
+  );
+  expect(await run('--no-shrink', '--reporter', 'json:out.json')).toMatchObject({ code: 1 });
+  await skerry('keep', 'out.json', '--accept', 'nobody wants one');
+  expect(await run()).toMatchObject({
+    code: 2,
+    report: { sweeps: [{ reasons: [{ type: 'never-compared' }] }] },
+  });
+});

@@ -185,6 +185,7 @@ describe('the life of a bug', slow, () => {
     expect(accepted).toMatchObject({ code: 0, out: 'accepted: linearizable, after a crash\n' });
     expect(await signal('run', 'store.yaml', '--seed', '2')).toBe(green);
     expect(await signal('replay', failure)).toBe(red);
+    expect(await signal('run', kept)).toBe(red);
     rmSync(join(folder, 'skerry-baseline.yaml'));
   });
 });

@@ -72,7 +72,11 @@ test('the server gets exactly the bytes that the workload has sent, also in seri
     target: 'http://api',
     run: join(folder, 'client.mjs'),
   };
-  const scenario = { machines: { api: join(folder, 'server.mjs') }, atLeast: { operations: 0 }, workload } as ScenarioValue;
+  const scenario = {
+    machines: { api: join(folder, 'server.mjs') },
+    atLeast: { operations: 0 },
+    workload,
+  } as ScenarioValue;
   const { text, outcomes } = await check(scenario, { seeds: 1, shrink: false });
   expect(text).toBe('');
   expect(outcomes[0]).toMatchObject({ verdict: 'passed', operations: { ok: 121 }, serialRuns: 1 });

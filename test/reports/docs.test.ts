@@ -80,7 +80,7 @@ function run(command: string, folder: string) {
  * down does not.
  */
 const outline = (text: string): string[] =>
-  [...text.matchAll(/^(?:[✓✗?] [^\s:]+| {2}(?!down:)[a-z]+(?: [a-z]+)?:|[a-z]\S*)/gm)].map(
+  [...text.matchAll(/^(?:[✓✗?●] [^\s:]+| {2}(?!down:)[A-Za-z][a-z]+(?: [a-z]+)?:|[a-z]\S*)/gm)].map(
     ([start]) => start,
   );
 

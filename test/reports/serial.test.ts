@@ -17,7 +17,9 @@ const booking = (client: number): Call => {
     route: title,
     footprint: statements.flatMap(([connection, , , line], seq) => {
       const [atUs, writes] = [2_000 + 1_000 * seq, line === 13 ? ['db/booking'] : []];
-      return connection === client ? { reads: ['db/booking'], writes, atUs, ...(line === 13 && { committedUs: atUs }) } : [];
+      return connection === client
+        ? { reads: ['db/booking'], writes, atUs, ...(line === 13 && { committedUs: atUs }) }
+        : [];
     }),
     operation: {
       process: client,

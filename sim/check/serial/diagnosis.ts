@@ -6,6 +6,7 @@ import type { Cause } from '../cause.ts';
 import type { Conflict } from '../evidence.ts';
 import { type Call, type ConcurrentRun, isUnknown, routeOf, wasCrashed } from './calls.ts';
 import { changedBy, type Footprint, intersect, kindOfData, readBy } from './conflicts.ts';
+import { scalarsIn } from './fields.ts';
 
 export interface Diagnosis {
   readonly cause: Cause;
@@ -27,6 +28,12 @@ const listed = (names: readonly string[]): string => [...new Set(names)].sort().
 /** Without the ids in keys, and without the numbers by which the copies of a program differ. */
 const dataNames = (names: readonly string[]): string =>
   listed(names.map((name) => kindOfData(name).replace(/^([^/]*?)\d+\//, '$1/')));
+
+/** `cache/seat-#` for a request that has sent the `f` of `cache/seat-f`. */
+function withoutValuesOf({ operation: { client, key, value } }: Call, name: string): string {
+  const sent = new Set(scalarsIn([client, key, value]));
+  return name.replace(/(?<=\/.*)[^/_.-]+/g, (word) => (sent.has(word) ? '#' : word));
+}
 
 const marked = ({ id }: Call, accesses: Footprint, role: Conflict['role']): Conflict[] =>
   accesses.map(({ atUs, reads, writes }) => ({ operation: id, atUs, reads, writes, role }));
@@ -173,7 +180,9 @@ function raceOf(group: readonly Call[], broken: Call | undefined): Diagnosis {
   const found = early[0] ?? all.find(({ call }) => call === broken) ?? all.toSorted(byLastAccess).at(-1);
   if (found !== undefined) {
     const { call, rival, names, conflicts } = found;
-    const cause = causeOf(`${routeOf(call)} on ${dataNames(names)}`);
+    const cause = causeOf(
+      `${routeOf(call)} on ${dataNames(names.map((name) => withoutValuesOf(call, name)))}`,
+    );
     return { cause, conflicts, culprits: [call, rival] };
   }
   // Next to two writes, a read is a bystander.

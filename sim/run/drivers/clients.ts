@@ -108,7 +108,7 @@ export class Clients {
         const { incarnation } = world.machine(id);
         if (incarnation !== undefined) this.readers.set(incarnation, reader);
       },
-      avoidsDisturbing: (f) => this.run.seed.avoided.includes(disturbanceKey(f)),
+      avoidsDisturbing: (f) => this.run.seed.avoided.includes(disturbanceKey(f, 'retry')),
       fresh: () => {
         values += 1;
         return values;

@@ -10,8 +10,8 @@ const keyOf = (...parts: readonly string[]): string =>
 /** For the collisions in which `second` goes ahead in the middle of `first`. Both are names of operations. */
 export const collisionKey = (first: string, second: string): string => keyOf(first, second);
 
-/** For the crashes in the middle of an operation, and the attempts that its client gives up. */
-export const disturbanceKey = (f: string): string => keyOf(f);
+/** For the crashes in the middle of an operation, or for the attempts that its client gives up. */
+export const disturbanceKey = (f: string, by: 'crash' | 'retry'): string => keyOf(by, 'in', f);
 
 /** Operations that take turns go ahead of each other in both ways. */
 export const avoidsCollision = (

@@ -2,6 +2,7 @@
 import type { Interruption } from '../../../check/index.ts';
 import { Permissions } from '../../../world/faults/permissions.ts';
 import { isCrashPoint } from '../interruptions.ts';
+import { disturbanceKey } from './avoided.ts';
 import type { Profile } from './profiles.ts';
 import type { Rounds } from './rounds.ts';
 
@@ -23,7 +24,7 @@ export async function playCrashes(rounds: Rounds): Promise<void> {
   await rounds.introduceActions((round, part) => round.playAlone(part));
   while (!rounds.areOver) {
     const open = profiles.usable
-      .filter(({ f }) => !clients.context.avoidsDisturbing!(f))
+      .filter(({ f }) => !clients.run.seed.avoided.includes(disturbanceKey(f, 'crash')))
       .flatMap((profile) => crashPointsOf(rounds, profile))
       .filter(({ key }) => !tried.has(key));
     if (open.length === 0) return;
