@@ -31,6 +31,11 @@ import { reasonOf } from './watched.ts';
 /** The machine of a migration program. */
 export const migrator = 'skerry-init';
 const migrationTimeMax = '10m';
+/**
+ * Tools such as TypeORM import many files at once, and a cycle among them may work in only some orders. The migration is not what is
+ * being tested, so it gets further attempts with other seeds.
+ */
+const importCycle = { error: /before initialization|Class extends value undefined/, attemptsMax: 5 };
 
 export const serviceRole = (name: string, plan: ServicePlan): Role => ({
   prefix: name,
@@ -61,6 +66,7 @@ export async function migrate(
   seed: string,
   services: ReadonlyMap<string, ImageBuilder>,
   context: MigrationContext,
+  attempt = 1,
 ): Promise<void> {
   // A run may start again, so these variables belong to its last attempt.
   const instances = new Map<string, Instance>();
@@ -111,11 +117,13 @@ export async function migrate(
     throw error instanceof LoopError ? failure(reasonOf({ cause: 'hang', error })) : error;
   });
   const reason = failureOf(outcome, machine?.output.exitStatus);
-  if (reason !== undefined)
-    throw failure(
-      reason,
-      machine && evidenceLines(healthOf(machine, outcome.violations), 'the "env" of this step'),
-    );
+  if (reason !== undefined) {
+    const evidence =
+      machine && evidenceLines(healthOf(machine, outcome.violations), 'the "env" of this step');
+    if (attempt === importCycle.attemptsMax || !importCycle.error.test(String(evidence)))
+      throw failure(reason, evidence);
+    return migrate({ program, role }, `${seed}00`, services, context, attempt + 1);
+  }
   for (const [name, image] of images) services.get(name)!.image = image;
 }
 
@@ -154,13 +162,10 @@ const untilExit = (
   },
 });
 
-function failureOf({
-  verdict,
-  violations,
-  reasons,
-  unsupported,
-  nondeterminismSource,
-}: Outcome, exitStatus = 0): string | undefined {
+function failureOf(
+  { verdict, violations, reasons, unsupported, nondeterminismSource }: Outcome,
+  exitStatus = 0,
+): string | undefined {
   if (unsupported !== undefined)
     return `it needs ${unsupported.capability}, which is not simulated; ${unsupported.instead}`;
   if (nondeterminismSource !== undefined)

@@ -123,3 +123,13 @@ test.skipIf(!hasServers)(
     expect(existsSync(join(folder, 'written'))).toBe(false);
   },
 );
+
+test.skipIf(!hasServers)('a migration whose imports work in only one order gets further attempts', () => {
+  const folder = projectOf({
+    'migrate.mjs': `await import(Math.random() < 0.6 ? './user.mjs' : './post.mjs');`,
+    'user.mjs': `import { post } from './post.mjs'; export const user = post;`,
+    'post.mjs': `import './user.mjs'; export const post = 1;`,
+  });
+  const cache = { service: 'redis', init: Array(5).fill(join(folder, 'migrate.mjs')) } as const;
+  return assertBody('a cycle', { machines: { cache }, seeds: 1 }, (world) => world.sleep('1s'));
+});

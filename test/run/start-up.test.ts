@@ -1,7 +1,9 @@
 /** A program that cannot start is a mistake in the scenario, not a finding. */
+
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { startUpLines } from '../../reports/unhealthy.ts';
+import { environmentOf } from '../../sim/cli/init/service/environment.ts';
 import { runGuarded } from '../../sim/load/guarded.ts';
 import { loadScenario } from '../../sim/load/load.ts';
 import { projectOf, simulated } from '../process/projects.ts';
@@ -18,6 +20,13 @@ async function outcomeOf(main: string, entry?: string, isTrial = true) {
   if (!loading.ok) throw new Error(loading.problems[0]!.message);
   return runGuarded(loading.loaded.scenario, '1', loading.loaded.catalogue, { isTrial });
 }
+
+test('init gives Redis a login that is not empty if the program takes one', () => {
+  const { env } = environmentOf({ REDISUSER: '', REDISPASSWORD: '' }, '', [
+    { name: 'cache', service: 'redis', init: [] },
+  ]);
+  expect(env).toEqual({ REDISUSER: 'default', REDISPASSWORD: 'unused' });
+});
 
 describe('start-up', { timeout: 60_000 }, () => {
   test.each([

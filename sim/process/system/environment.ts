@@ -4,7 +4,7 @@ export type ProcessEnvironment = Record<string, string | undefined>;
 
 /** Variables that Node and common libraries ask for, and that no application needs in order to start. */
 const incidental =
-  /^(_|NODE|UNDICI|JEST|YARGS|ESBUILD|PG|NEXT|OTEL|TS|CI$|SHELL|ZSH|TERM|LC_|LANG|TZ$|TE?MP|USER$|DOTENV)|DEBUG|COLOR|PROXY|TEST|[a-z]/;
+  /^(_|NODE|UNDICI|JEST|YARGS|ESBUILD|PG|NEXT|OTEL|TS|CI$|SHELL|ZSH|TERM|LC_|LANG|TZ$|TE?MP|USER$|DOTENV|ELECTRON|LAMBDA|LIBC$|ARM_)|PREBUILD|DEBUG|COLOR|PROXY|TEST|[a-z]/;
 
 /**
  * Tells the variables that concern an application from the many that its packages ask for.

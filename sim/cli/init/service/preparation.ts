@@ -35,7 +35,9 @@ export async function choosePreparation(
     // If no migration has worked, the tables of a session store or a queue would pass for the schema.
     if (init.length === 0 && loaded === undefined) break;
     const databases = project.databases.map((found) =>
-      found === postgres ? { ...found, init, rejected: postgres.init } : found,
+      found === postgres
+        ? { ...found, init, rejected: postgres.init.filter((step) => !init.includes(step)) }
+        : found,
     );
     last = await tryDraft({ ...last.project, databases });
     if (init.length > 0) loaded ??= last.trial && last;

@@ -68,7 +68,9 @@ function databaseLines({ name, init, rejected, service, user, database }: Databa
     entry('service', service),
     ...entries(Object.fromEntries(login)),
     ...section('init:', steps),
-    ...(rejected ? [`# TODO: check that the database is complete without ${rejected.join(' and ')}`] : []),
+    ...(rejected?.length
+      ? [`# TODO: check that the database is complete without ${rejected.join(' and ')}`]
+      : []),
   ]);
 }
 

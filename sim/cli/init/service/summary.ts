@@ -31,7 +31,7 @@ export function summaryOf(project: ServiceProject, trial: TrialResult, palette: 
   return [
     ...(project.machines === undefined
       ? project.databases.map((database) => databaseLine(database, trial, palette))
-      : [`${good} the machines of the draft are kept`]),
+      : [`${good} the machines of the draft are kept`, ...keptDatabaseLines(trial, palette)]),
     `${trouble ? doubt : good} ${programName}: ${project.program.run} ${trouble ?? `listens on port ${trial.port}`}`,
     ...(trial.mocks ?? []).map((mock) => `${good} ${mockText(mock)}`),
     ...attempts.map((attempt) => `${marks[attempt.role]} ${attemptLine(attempt)}`),
@@ -39,6 +39,13 @@ export function summaryOf(project: ServiceProject, trial: TrialResult, palette: 
     ...gaps.map((gap) => `${doubt} ${gap}`),
     ...(explains && trial.health ? startUpLines([trial.health]) : []),
   ];
+}
+
+function keptDatabaseLines({ tables }: TrialResult, palette: Palette): string[] {
+  if (tables === undefined) return [];
+  return tables === 0
+    ? [`${palette.doubt('?')} Postgres has no tables: put your migrations under "init"`]
+    : [`${palette.good('✓')} Postgres has ${tables} ${tables === 1 ? 'table' : 'tables'}`];
 }
 
 /** Only tables show that migrations have worked. */

@@ -82,9 +82,10 @@ async function tryOnce(
     found.port = port;
     const columns =
       plan.postgres === undefined ? [] : await world.query<Column[]>(plan.postgres, columnsQuery);
-    found.tables = new Set(
-      columns.map(({ table }) => table).filter((name) => !/(?<!im|e)migration|^SequelizeMeta$/.test(name)),
-    ).size;
+    if (plan.postgres !== undefined)
+      found.tables = new Set(
+        columns.map(({ table }) => table).filter((name) => !/(?<!im|e)migration|^SequelizeMeta$/.test(name)),
+      ).size;
     found.findings = await discover(
       world,
       plan.candidates(columns),
