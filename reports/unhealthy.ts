@@ -59,8 +59,10 @@ export function startUpLines(
         ? [`To reach it, write ${url.protocol}//${host}:${open.port}.`]
         : [];
     const ending =
-      exitStatus === 0 && listened.length === 0
-        ? ['Does "run" name the program that starts the server?']
+      !exitStatus && !program.crash && listened.length === 0 && (exitStatus === 0 || shown.length === 1)
+        ? [
+            'Does "run" name the program that starts the server? Does that depend on a setting, such as NODE_ENV?',
+          ]
         : [];
     return [`${host} ${fateOf(program)}.`, ...evidence, ...address, ...ending];
   });

@@ -81,18 +81,18 @@ export class Absences {
     }
   }
 
-  /** Returns a function to call with the status of the response, or without one if the caller has left. */
-  watchRequest(host: string, task: Task): (status?: number) => void {
+  /** Returns a function to call when the request has ended. If the caller has left, it counts as failed. */
+  watchRequest(host: string, task: Task): (end: 'succeeded' | 'rejected' | 'failed') => void {
     const request: OpenRequest = { host, task, encounters: new Set() };
     this.#open.add(request);
-    return (status = 500) => {
+    return (end) => {
       if (!this.#open.delete(request)) return;
       const route = guessRoute(task);
-      if (status < 400) this.#successfulRoutes.add(route);
+      if (end === 'succeeded') this.#successfulRoutes.add(route);
       for (const encounter of request.encounters) {
         const pair = `${route} ${encounter.name}`;
         // A call that a mock has accepted, and that only failing requests make, is a report of the error.
-        if (status < 500 || (encounter.kind === 'route' && this.#successfulRoutes.has(route)))
+        if (end !== 'failed' || (encounter.kind === 'route' && this.#successfulRoutes.has(route)))
           this.#tolerated.add(pair);
         else if (!this.#tolerated.has(pair) && this.explainsRequests()) this.onFailure?.(encounter);
       }

@@ -66,7 +66,7 @@ test('after a fault, a missing command is not blamed for a request that fails', 
     await world.sleep('1s');
     await world.fetch('http://app/');
   });
-  expect(outcomes[0]!.reasons).toEqual([]);
+  expect(outcomes[0]!.unsupported).toBeUndefined();
 });
 
 test('files replace packages, built-in modules and other files, also inside packages', async () => {

@@ -12,7 +12,7 @@ const incidental =
  */
 export function relevantVariables(sources: readonly string[]): (name: string) => boolean {
   const named = new Set(sources.flatMap((text) => text.match(/\b[A-Z][A-Z\d_]+\b/g) ?? []));
-  return (name) => (sources.length === 0 ? !incidental.test(name) : named.has(name));
+  return (name) => (sources.length === 0 ? !incidental.test(name) : named.has(name) && name !== 'USER');
 }
 
 /** @param note is told when a variable is read that is not set, and when one is set */

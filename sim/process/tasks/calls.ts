@@ -44,9 +44,9 @@ export function followRequest(
   if (operation !== undefined && accesses.isFollowing)
     accesses.open.set(task, { host: host.id, sinceUs: host.run.nowUs, socket: socketBelow(request.socket) });
   const ended = host.run.absences.watchRequest(host.id, task);
-  response.once('close', () => ended());
+  response.once('close', () => ended('failed'));
   response.once('prefinish', () => {
-    ended(response.statusCode);
+    ended(response.statusCode >= 500 ? 'failed' : response.statusCode >= 400 ? 'rejected' : 'succeeded');
     accesses.open.delete(task);
     if (operation === undefined || !accesses.isFollowing) return;
     accesses.answeredUs.set(operation, host.run.nowUs);
