@@ -114,7 +114,10 @@ export async function migrate(
   if (reason !== undefined)
     throw failure(
       reason,
-      machine && evidenceLines(healthOf(machine, outcome.violations), 'the "env" of this step'),
+      // If the cause is a limit of skerry, the output and the variables would only hide it.
+      outcome.unsupported
+        ? []
+        : machine && evidenceLines(healthOf(machine, outcome.violations), 'the "env" of this step'),
     );
   for (const [name, image] of images) services.get(name)!.image = image;
 }
@@ -154,13 +157,10 @@ const untilExit = (
   },
 });
 
-function failureOf({
-  verdict,
-  violations,
-  reasons,
-  unsupported,
-  nondeterminismSource,
-}: Outcome, exitStatus = 0): string | undefined {
+function failureOf(
+  { verdict, violations, reasons, unsupported, nondeterminismSource }: Outcome,
+  exitStatus = 0,
+): string | undefined {
   if (unsupported !== undefined)
     return `it needs ${unsupported.capability}, which is not simulated; ${unsupported.instead}`;
   if (nondeterminismSource !== undefined)

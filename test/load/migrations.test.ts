@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { choosePreparation } from '../../sim/cli/init/service/preparation.ts';
 import type { ServiceProject } from '../../sim/cli/init/service/project.ts';
+import { loadScenario } from '../../sim/load/load.ts';
 import { upFiles, upPart } from '../../sim/services/sql-migrations.ts';
 import { assertBody } from '../../sim/testing/body.ts';
 import { hasPackages, inPackages } from '../packages/installed.ts';
@@ -45,6 +46,25 @@ test.each([
   }));
   expect(chosen.project.databases[0]!.init).toEqual(expected);
 });
+
+test.skipIf(!hasServers)(
+  'the output of a migration does not hide that it needs an addon',
+  { timeout: 120_000 },
+  async () => {
+    const folder = projectOf({
+      'skerry.yaml': {
+        schema: 1,
+        name: 'addon',
+        machines: { cache: { service: 'redis', init: 'node seed.js' } },
+      },
+      'seed.js': `console.log(process.env.REGION); require('./zip.node').compress();`,
+      'zip.node': '',
+    });
+    expect(await loadScenario(join(folder, 'skerry.yaml'))).toMatchObject({
+      problems: [{ message: expect.stringContaining('zip.node'), notes: [] }],
+    });
+  },
+);
 
 test.skipIf(!hasPackages || !hasServers)(
   'migrations and seeds reach all services, with the variables of the application',

@@ -3,6 +3,7 @@ import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
 import { assertBody, check, type ScenarioValue } from '../../sim/main.ts';
+import { followed } from './followed.ts';
 
 const folder = fileURLToPath(new URL('fixtures/machines/', import.meta.url));
 const machines = { pages: `${folder}forgets.cjs` };
@@ -23,6 +24,17 @@ test('a program reads the files of its project, and changes only a copy', async 
     expect(frames.join()).toContain('forgets.cjs:10');
   });
   expect(existsSync(`${folder}pages/home.html`)).toBe(true);
+});
+
+test('the record of a run leaves out the files that a program has only read', async () => {
+  const main = `const fs = require('fs'); fs.readFileSync('a.txt'); fs.appendFileSync('b.txt', '!'); fs.renameSync('c.txt', 'd.txt');`;
+  const run = await followed(
+    { machines: { app: './app.js' } },
+    { 'app.js': main, 'a.txt': 'a', 'b.txt': 'b', 'c.txt': 'c' },
+  );
+  const { outcome } = await run({ record: true });
+  const names = outcome.record!.states.flatMap(({ files = {} }) => Object.keys(files));
+  expect(new Set(names.filter((name) => name.endsWith('.txt')))).toEqual(new Set(['/b.txt', '/d.txt']));
 });
 
 test('a program that loads a JSON file sees what it has written to it before', () =>
