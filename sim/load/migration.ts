@@ -118,6 +118,8 @@ export async function migrate(
   });
   const reason = failureOf(outcome, machine?.output.exitStatus);
   if (reason !== undefined) {
+    // If the cause is a limit of skerry, the output and the variables would only hide it.
+    if (outcome.unsupported) throw failure(reason);
     const evidence =
       machine && evidenceLines(healthOf(machine, outcome.violations), 'the "env" of this step');
     if (attempt === importCycle.attemptsMax || !importCycle.error.test(String(evidence)))
