@@ -70,7 +70,7 @@ function timeline({ columns, rows }: RequestTable, style: Style): string[] {
 
 /** A path would fill a column, so only the list of marks has it. */
 const cellText = ({ mark, text, outcome, where }: RequestRow): string =>
-  [mark && `[${mark}]`, text, outcome, where && `(${where.replace(/.*\//, '')})`].filter(Boolean).join(' ');
+  [mark && `<${mark}>`, text, outcome, where && `(${where.replace(/.*\//, '')})`].filter(Boolean).join(' ');
 
 function comparison({ serial, differences }: RequestTable, style: Style): string[] {
   const { palette, columns } = style;
@@ -95,7 +95,7 @@ function markLines(marks: readonly ConflictMark[], { palette, columns = columnsD
       marks.findIndex((other) => other.where === where) === at &&
       source?.lines[line - source.firstLine]?.trim();
     return [
-      `  ${palette.doubt(`[${at + 1}]`)} ${note}${where === undefined ? '' : `: ${palette.command(where)}`}${code && caller ? palette.faint(`, called from ${caller}`) : ''}`,
+      `  ${palette.doubt(`<${at + 1}>`)} ${note}${where === undefined ? '' : `: ${palette.command(where)}`}${code && caller ? palette.faint(`, called from ${caller}`) : ''}`,
       ...(code
         ? [palette.faint(`      ${code.length > columns - 6 ? `${code.slice(0, columns - 7)}…` : code}`)]
         : []),

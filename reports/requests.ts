@@ -3,6 +3,7 @@ import type {
   CounterexampleStep,
   DifferingPart,
   Operation,
+  Pattern,
   SerialEvidence,
   StatementRole,
   TraceEventOf,
@@ -87,6 +88,13 @@ const notes: Readonly<Record<StatementRole, string>> = {
   waits: 'waits here',
 };
 
+const withoutTheRest = { committed: ', but not the writes that belong with it' };
+const consequences: Partial<Record<Pattern, Partial<typeof notes>>> = {
+  'missing transaction': withoutTheRest,
+  'dual write': withoutTheRest,
+  'lock that is never released': { 'takes the lock': ', and never commits, rolls back or unlocks' },
+};
+
 const statementOf = (step: CounterexampleStep): Statement | undefined =>
   step.type === 'event' && step.event.type === 'statement' ? step.event : undefined;
 
@@ -94,11 +102,12 @@ const roleOf = (step: CounterexampleStep) => (step.type === 'event' ? step.role 
 
 const distinct = <T>(values: readonly T[]): T[] => [...new Set(values)];
 
-/** The lines of the user's code whose statements conflict: `api.ts:12`. */
-export const conflictingLines = ({ counterexample, sources }: Explainable): string[] =>
-  distinct(
-    (counterexample?.steps ?? []).filter(roleOf).flatMap((step) => lineOf(statementOf(step)!, sources) ?? []),
-  );
+/** The lines of the user's code whose statements conflict, or else those that have answered the requests: `api.ts:12`. */
+export function conflictingLines(finding: Explainable): string[] {
+  const { marks = [], rows = [] } = requestTable(finding) ?? {};
+  const telling = marks.length > 0 ? marks : rows.filter(({ kind }) => kind === 'response');
+  return distinct(telling.flatMap(({ where }) => where ?? []));
+}
 
 /** The line that has sent a statement. A caller whose code spells it out is better than a helper that only passes it on. */
 function lineOf(
@@ -132,7 +141,12 @@ export function requestTable({ counterexample, sources = {}, guide }: Explainabl
   const statements = steps.flatMap((step) => statementOf(step) ?? []);
   if (statements.length === 0 && serial === undefined && pattern === undefined) return undefined;
 
-  const told = steps.filter(({ type }) => type !== 'violation');
+  // Of what was seen by looking into a machine, only the differences are worth showing.
+  const told = steps.filter(
+    (step) =>
+      step.type !== 'violation' &&
+      !(step.type === 'operation' && step.isFinalRead && step.operation.callUs === undefined),
+  );
   const ownerOf = (step: CounterexampleStep): string | undefined => {
     const statement = statementOf(step);
     if (statement !== undefined)
@@ -163,7 +177,7 @@ export function requestTable({ counterexample, sources = {}, guide }: Explainabl
     if (statement === undefined) {
       const isWrong = step.type === 'operation' && (step.isFinalRead || step.operation.call === wrong?.call);
       return step.type === 'operation' && column >= 0
-        ? { atUs, column, kind: 'response', text: responseText(step.operation), isWrong }
+        ? { atUs, column, kind: 'response', text: responseText(step.operation), where: step.where, isWrong }
         : { atUs, kind: 'other', text: withShortTokens(stepText(step, false)), isWrong };
     }
     const brief = briefly(statement, written);
@@ -191,11 +205,15 @@ export function requestTable({ counterexample, sources = {}, guide }: Explainabl
     const { callers = [] } = statementOf(step)!;
     const where = lineOf(statementOf(step)!, sources);
     const caller = callers[callers.indexOf(where!) + 1];
-    const note = `${columns[owners.indexOf(ownerOf(step)!)]!.name} ${notes[roleOf(step)!]}`;
+    const note = `${columns[owners.indexOf(ownerOf(step)!)]!.name} ${notes[roleOf(step)!]}${(pattern && consequences[pattern]?.[roleOf(step)!]) ?? ''}`;
     return { note, where, caller, source: sources[where ?? ''], line: Number(where?.replace(/.*:/, '')) };
   });
   const nameOf = (operation: Operation) =>
     columns[owners.indexOf(ownerOf({ type: 'operation', atUs: 0, operation })!)]?.name;
+  // Writes that rest on no read show no check, so that was made in memory.
+  const isInMemory = marked.every(
+    ([, step]) => roleOf(step) === 'write' && pattern !== 'missing transaction',
+  );
   const { about, fix, elsewhere } = (pattern && remedies[pattern]) ?? {};
   return {
     columns,
@@ -207,7 +225,7 @@ export function requestTable({ counterexample, sources = {}, guide }: Explainabl
       advice: {
         pattern,
         about: about!,
-        fix: elsewhere?.[storeOf(marked[0] && statementOf(marked[0][1]))] ?? fix!,
+        fix: elsewhere?.[storeOf(isInMemory ? undefined : statementOf(marked[0]![1]))] ?? fix!,
         link: guide && `${guide}#${pattern.replaceAll(' ', '-')}`,
       },
     }),

@@ -14,7 +14,7 @@ export function sizes(before: Size, after: Size): string {
     change(before.operations, after.operations, 'operation'),
     change(before.nodes, after.nodes, 'server'),
     change(before.clients, after.clients, 'client'),
-    before.virtualUs <= after.virtualUs
+    before.virtualUs <= after.virtualUs * 1.01
       ? undefined
       : `${virtual(before.virtualUs)} → ${moment(after.virtualUs)}`,
   ].filter((part) => part !== undefined);

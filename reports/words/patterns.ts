@@ -12,7 +12,7 @@ interface Remedy {
 }
 
 const inMemory =
-  'No statements conflict, so look at state in memory: read and change it without an await in between, or hold a mutex. Copies of a program do not share their memory or their mutexes.';
+  'No read of a database is out of date, so look at the state in memory: read and change it without an await in between, or hold a mutex. Copies of a program do not share their memory or their mutexes.';
 const onFiles =
   'Hold a lock from the read to the write. To create a file only once, open it with the flag "wx".';
 
@@ -123,7 +123,7 @@ export function hangText({ waitsFor, host, peer, request, connection, holders }:
   const although = holder?.isAbandoned
     ? ', which its program has lost'
     : holder?.hasAnswered
-      ? ', although it has been answered'
+      ? ', even after its own response'
       : '';
   const awaited = {
     lock: `on ${place} for a lock that ${isSelf ? 'the same request' : other} holds on ${peer}#${holder?.connection}${although}`,

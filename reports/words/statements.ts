@@ -44,7 +44,10 @@ export function briefly(
 ): TraceEventOf<'statement'> {
   const { text, result } = statement;
   const isSql = /^(select|insert|update|delete|with) /i.test(text);
-  const short = text.length > briefMax ? text.replace(columnList, '$1 …') : text;
+  const short =
+    text.length > briefMax
+      ? text.replace(columnList, '$1 …').replace(/"(\w+)"\."(\w+)" AS "\1_\2"/g, '$2')
+      : text;
   const unquoted = short.replace(/'[^']*'|(?:"public"\.)?"(\w+)"/g, (whole, word) => word ?? whole);
   const isLong = result !== undefined && result.length > briefMax && statement.isError !== true;
   return {

@@ -23,7 +23,13 @@ export type CounterexampleStep = { readonly atUs: number } & (
     }
   /** A packet that was lost, duplicated or late, and that mattered. */
   | { readonly type: 'packet'; readonly event: TraceEventOf<PacketEventType>; readonly underWayUs: number }
-  | { readonly type: 'operation'; readonly operation: Operation; readonly isFinalRead?: true }
+  | {
+      readonly type: 'operation';
+      readonly operation: Operation;
+      readonly isFinalRead?: true;
+      /** The line of the program that has answered it. */
+      readonly where?: string;
+    }
   | { readonly type: 'violation'; readonly violation: Violation }
 );
 

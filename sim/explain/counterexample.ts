@@ -1,5 +1,6 @@
 /** Explains a failure: selects, from the record of a run, the few events that show how the violation came about. */
 import { addTo } from '../check/collections.ts';
+import { labelOf } from '../run/attribution.ts';
 import type { Outcome } from '../run/outcome.ts';
 import { type Candidate, type CounterexampleStep, candidatesIn, score } from './candidates.ts';
 import { hangSteps } from './hang.ts';
@@ -61,7 +62,10 @@ export function buildCounterexample(
         : [...events, ...statementsAround(events, scene)]
   ).sort((left, right) => left.step.atUs - right.step.atUs || left.seq - right.seq);
   const { guarantee } = options;
-  const steps = chosen.map(({ step }) => step);
+  const steps = chosen.map(({ step }) => {
+    const where = step.type === 'operation' && record.responseLines?.[labelOf(step.operation) ?? ''];
+    return where ? { ...step, where } : step;
+  });
   const pattern = patternOf(violation, steps);
   return {
     check: violation.check,

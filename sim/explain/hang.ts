@@ -23,10 +23,10 @@ export function hangSteps(
     evidence.type === 'hang' ? [evidence.request, evidence.holders[0]] : [undefined, evidence];
   const waiting = sent.filter(({ task }) => waiter !== undefined && task.operation === waiter.operation);
   const holding = sent.filter(
-    ({ task, connection, unanswered }) =>
+    ({ task, connection, stage }) =>
       holder !== undefined &&
       task.operation === holder.operation &&
-      !unanswered &&
+      stage === 'done' &&
       (!('connection' in holder) || connection === holder.connection),
   );
   const hung = waiting.findLast(({ unanswered }) => unanswered);

@@ -74,7 +74,8 @@ function ofRace({ differences }: SerialEvidence, statementsIn: StatementsIn): Pa
   // One at a time, a request would have been refused, or would have found that the thing exists.
   const isDecision = differences.every(({ serial }) => serial === undefined);
   if (writes.length === 0) {
-    if (statementsIn('write').length > 2 && !isDecision) return 'missing transaction';
+    if (statementsIn('write').filter(({ connection }) => connection !== undefined).length > 2 && !isDecision)
+      return 'missing transaction';
     return isDecision ? 'check-then-act' : statementsIn().length === 0 ? 'lost update' : undefined;
   }
   if (writes.every(({ task }) => task.name === 'background')) return 'job taken twice';

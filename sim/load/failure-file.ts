@@ -5,10 +5,12 @@ import { dirname, join, resolve } from 'node:path';
 import { z } from 'zod';
 import { jsonTape } from '../../reports/json.ts';
 import { parseTape } from '../../reports/stored.ts';
+import { bySeverity } from '../check/index.ts';
 import type { Finding } from '../explain/finding.ts';
 import { version } from '../installation.ts';
 import { near } from '../loader/module-error.ts';
 import { writeWhole } from '../loader/whole-file.ts';
+import { causeOf } from '../run/causes.ts';
 import type { Outcome } from '../run/outcome.ts';
 import type { Scenario } from '../scenario/scenario.ts';
 import { withoutAvoided } from '../search/seed.ts';
@@ -230,12 +232,11 @@ export async function ownFailurePath(
   { name, file, hash, set, owner }: FailureSource,
   { seed: whole, violations }: Pick<Outcome, 'seed' | 'violations'>,
 ): Promise<string> {
-  // One run may show several bugs, and what a seed avoids would make a long name.
-  const hasSeveral = new Set(violations.map(({ cause }) => cause?.name)).size > 1;
+  // One run may show several bugs, of which the worst gets the plain name. And what a seed avoids would make a long name.
+  const [cause, ...others] = violations.map(causeOf);
+  const hasSeveral = others.some((other) => other.name !== cause!.name && bySeverity(other, cause!) <= 0);
   const mark =
-    hasSeveral || whole !== withoutAvoided(whole)
-      ? `-${hashOf([whole, violations[0]?.cause?.name]).slice(0, 4)}`
-      : '';
+    hasSeveral || whole !== withoutAvoided(whole) ? `-${hashOf([whole, cause?.name]).slice(0, 4)}` : '';
   const seed = withoutAvoided(whole).replace(/(?=\+)|$/, mark);
   const specific = failurePath(name, seed, owner ?? [near(resolve(file)), set ?? hash]);
   if (owner !== undefined || set?.length) return specific;

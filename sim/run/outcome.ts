@@ -139,6 +139,8 @@ export interface RunRecord {
   readonly history: History;
   /** What was done to operations between their accesses, by their `call`. */
   readonly interruptions?: Readonly<Record<number, Interruption>>;
+  /** The line of the program that has answered each request, by the id of its operation: `api.ts:12`. */
+  readonly responseLines?: Readonly<Record<string, string>>;
   /** Absent if the run had no final reads. */
   readonly readBack?: ReadBackRecord;
   /** What the seed has drawn or chosen in place of the scenario's values. */

@@ -21,8 +21,9 @@ export interface RaceCoverage {
   readonly pairs: Readonly<Record<string, boolean>>;
   /** For each write or commit of each operation, such as `book #2`: whether its program was cut off right after it. */
   readonly crashPoints: Readonly<Record<string, boolean>>;
-  /** The largest number of accesses that one operation has made. */
+  /** The largest number of accesses that one operation has made, and (below) the longest that one has taken. */
   readonly accessesMax: number;
+  readonly longestUs: number;
 }
 
 const isSuccessfulWrite = ({ operation, isRead, footprint }: Call): boolean =>
@@ -64,5 +65,9 @@ export function raceCoverageOf(calls: readonly Call[], judged: readonly Call[]):
   for (const { operation, interruption } of judged.filter(wasCrashed))
     crashPoints[`${operation.f} #${interruption!.after ?? 1}`] = true;
   const accessesMax = Math.max(0, ...calls.map(({ footprint = [] }) => footprint.length));
-  return { collisions: collisions.length, pairs, crashPoints, accessesMax };
+  const longestUs = Math.max(
+    0,
+    ...calls.map(({ operation: { callUs = 0, returnUs } }) => (returnUs ?? 0) - callUs),
+  );
+  return { collisions: collisions.length, pairs, crashPoints, accessesMax, longestUs };
 }

@@ -58,9 +58,11 @@ export class Recording {
       'history' | 'interruptions' | 'readBack' | 'settings' | 'phases' | 'checks' | 'core'
     >,
   ): RunRecord {
+    const { responseLines } = world.accesses;
     return {
       trace: attributed(this.trace, known.history),
       ...known,
+      ...(Object.keys(responseLines).length > 0 && { responseLines }),
       tape: world.choices.tape(),
       faults: started.map(({ line }) => line),
       hits: started.map(({ line, hosts, tookEffect }) => ({

@@ -174,13 +174,27 @@ export async function sweep(loaded: Loaded, options: SweepOptions): Promise<Swee
     if (isComparedSerially(scenario.workload))
       for (const round of afterFirstSeeds(options)) yield* withRepetitions(round);
     else yield* branches === undefined ? [seeds] : inRounds(seeds);
-    const pinned = triesTimings && hasTimings(scenario) ? results[0]?.outcome : undefined;
-    const reserve = [...(pinned ? timingSeeds(scenario, pinned) : []), ...(options.reserve ?? [])];
-    if (reserve.length === 0 || results.some((result) => result && endsSweep(result.outcome, isTolerated)))
-      return;
-    bail = true;
-    total += reserve.length;
-    yield reserve;
+    const tried = new Set<string>();
+    while (
+      results.length > 0 &&
+      last >= results.length &&
+      !results.some((result) => endsSweep(result!.outcome, isTolerated))
+    ) {
+      const timings =
+        triesTimings && hasTimings(scenario)
+          ? timingSeeds(
+              scenario,
+              results.map((result) => result!.outcome),
+            )
+          : [];
+      const reserve = [...timings, ...(options.reserve ?? [])].filter(
+        (seed) => !tried.has(seed) && tried.add(seed),
+      );
+      if (reserve.length === 0) return;
+      bail = true;
+      total += reserve.length;
+      yield reserve;
+    }
   }
   try {
     const job = (seed: string, index: number): Job => ({

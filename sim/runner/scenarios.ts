@@ -209,7 +209,7 @@ async function sweepScenario(
   // A regression test has only passed after all of its timings.
   const needsTimings =
     options.triesTimings && hasTimings(scenario) && outcomes[0] !== undefined && result.verdict !== 'failed';
-  const due = needsTimings ? [...seeds, ...timingSeeds(scenario, outcomes[0]!)] : seeds;
+  const due = needsTimings ? [...seeds, ...timingSeeds(scenario, outcomes)] : seeds;
   const tried = new Set(outcomes.map(({ seed }) => withoutAvoided(seed)));
   const seedsAsked =
     changesMax === undefined

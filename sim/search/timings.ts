@@ -19,6 +19,9 @@ export const timing: Strategy = {
 
 /** How many random timings are tried: besides all interleavings, and for other programs. */
 const randomTimings = { withInterleavings: 12, ofPrograms: 40 };
+/** Operations without accesses cannot be held. Instead, the seeds after `first` give each a growing head start. */
+const headStarts = { first: 1000, stepUs: 3_000, countMax: 200 };
+const accessesTriedMax = 200;
 /** Protocols get as many timings as fit into so many events, within bounds. */
 const ofProtocols = { events: 1_000_000, min: 20, max: 2_000 };
 
@@ -31,25 +34,32 @@ const isInterleaved = ({ workload, faults }: Scenario): boolean =>
 
 /**
  * The seeds that must pass before the bug of a regression test counts as fixed.
- * @param outcome of its pinned seed, which shows how long its operations are in the program as it is now
+ * @param outcomes its runs so far, at least one. They show how long its operations now are, so further runs may add to the list.
  */
-export function timingSeeds(scenario: Scenario, { events, raceCoverage }: Outcome): string[] {
+export function timingSeeds(scenario: Scenario, outcomes: readonly Outcome[]): string[] {
   const upTo = (count: number) => Array.from({ length: count }, (_, index) => index + 1);
   const seedsOf = (numbers: readonly number[]) => numbers.map((number) => `${number}+${timing.name}`);
   if (!isInterleaved(scenario)) {
     const { min, max } = ofProtocols;
-    const fitting = Math.min(max, Math.max(min, Math.floor(ofProtocols.events / events)));
+    const fitting = Math.min(max, Math.max(min, Math.floor(ofProtocols.events / outcomes[0]!.events)));
     return seedsOf(upTo(runsProcesses(scenario.machines) ? randomTimings.ofPrograms : fitting));
   }
-  const { accessesMax = 0 } = raceCoverage ?? {};
+  const accessesMax = Math.max(...outcomes.map(({ raceCoverage }) => raceCoverage?.accessesMax ?? 0));
   const hasCrash = scenario.workload.script!.some(isCutOff);
-  // An operation that is cut off or refused does not show how many accesses would have followed.
-  const accesses = hasCrash ? accessesMax + randomTimings.withInterleavings : accessesMax && accessesMax + 2;
+  // An operation that is cut off does not show whether more accesses would have followed.
+  const accesses = Math.min(accessesTriedMax, accessesMax + Number(hasCrash));
   const systematic = upTo(accesses).flatMap((after) =>
     hasCrash ? [3 * after - 2] : [3 * after - 2, 3 * after - 1],
   );
-  const random = upTo(hasCrash ? 0 : randomTimings[accesses > 0 ? 'withInterleavings' : 'ofPrograms']);
-  return seedsOf([...systematic, ...random.map((number) => 3 * number)].sort((left, right) => left - right));
+  const random = upTo(hasCrash ? 0 : randomTimings.withInterleavings).map((number) => 3 * number);
+  const { first, stepUs, countMax } = headStarts;
+  const steps =
+    accesses > 0 ? 0 : Math.min(countMax, Math.ceil((outcomes[0]!.raceCoverage?.longestUs ?? 0) / stepUs));
+  return seedsOf(
+    [...systematic, ...random, ...upTo(2 * steps).map((number) => first + number)].sort(
+      (left, right) => left - right,
+    ),
+  );
 }
 
 /** The scenario and the random choices that a seed `N+timing` stands for. */
@@ -70,8 +80,6 @@ const isCutOff = ({ interrupt }: ScriptedOperation): boolean =>
 /** Operations of a script that begin within this time of each other were meant to overlap. */
 const togetherUs = 80_000;
 const spreadsUs = [0, 1_000, 5_000, 20_000, 50_000, 120_000];
-/** A program may have become slower at starting and at answering. */
-const slackUs = 5_000_000;
 
 /** Splits a script into the operations that are meant to overlap. */
 function roundsOf(script: readonly ScriptedOperation[]): ScriptedOperation[][] {
@@ -106,6 +114,13 @@ function interleaved(scenario: Scenario, number: number, random: RandomStream): 
       round,
       overlaps: true,
     }));
+    if (number > headStarts.first) {
+      const lateUs = atUs + headStarts.stepUs * Math.ceil((number - headStarts.first) / 2);
+      return [
+        { ...plain[number % 2]!, atUs },
+        ...plain.toSpliced(number % 2, 1).map((operation) => ({ ...operation, atUs: lateUs })),
+      ];
+    }
     if (leader < 2)
       return [
         { ...plain[leader]!, atUs, interrupt: { by: 'others', after } },
@@ -124,7 +139,7 @@ function interleaved(scenario: Scenario, number: number, random: RandomStream): 
   });
   return {
     ...scenario,
-    durationUs: scenario.durationUs + slackUs,
+
     workload: { ...scenario.workload, script },
   };
 }

@@ -165,6 +165,10 @@ export class Accesses {
   readonly answeredUs = new Map<string, number>();
   /** The same for each task. An operation has several if it is retried, or if one program calls another. */
   readonly taskAnsweredUs = new WeakMap<Task, number>();
+  /** The operations that were answered at the instant of their arrival. */
+  readonly instant = new Set<string>();
+  /** The line of the user's code that has ended the response to each operation. Only in recorded runs. */
+  readonly responseLines: Record<string, string> = {};
   /** The task of all that no request has caused. */
   readonly background: Task = { name: 'background' };
   readonly dialled: Dialled[] = [];

@@ -104,6 +104,8 @@ function updated(printed: string, shown: string): string {
     : shown;
 }
 
+/** `test/packages/findings.test.ts` runs this program, from which the guide to fixes quotes. */
+const fixes = readFileSync(inPackages('patterns/api.js'), 'utf8');
 const folders = new Map(pages.map((page) => [page, workshop()]));
 const examples = new Set(docstringExamples().map((code) => code.trim()));
 
@@ -149,7 +151,8 @@ describe.each(pages)('%s', (page) => {
   test('every fence is tested', () => {
     write(fences.length);
     const idle = fences.filter(
-      ({ language, file }) => file === undefined && !['console', 'ts', 'text'].includes(language),
+      ({ language, file, body }) =>
+        file === undefined && !['console', 'ts', 'text'].includes(language) && !fixes.includes(body.trim()),
     );
     expect(idle.map(({ body }) => body.split('\n')[0])).toEqual([]);
   });

@@ -86,13 +86,13 @@ test('says who collided, with their statements side by side and the serial order
 
               A: POST /bookings                      │ B: POST /bookings
               c1 → api → db#1                        │ c2 → api → db#2
-      0.002s  [1] select count(*) from booking →     │
+      0.002s  <1> select count(*) from booking →     │
                 (count: 0) (api.ts:12)               │
       0.003s                                         │ select count(*) from booking → (count:
                                                      │   0) (api.ts:12)
-      0.004s                                         │ [2] insert into booking default values
+      0.004s                                         │ <2> insert into booking default values
                                                      │   → INSERT 1 (api.ts:13)
-      0.005s  [3] insert into booking default values │
+      0.005s  <3> insert into booking default values │
                 → INSERT 1 (api.ts:13)               │
       0.009s  responds 201                           │
       0.010s                                         │ responds 201
@@ -101,9 +101,9 @@ test('says who collided, with their statements side by side and the serial order
         B: POST /bookings → 201
       ≠ A: POST /bookings → 409
 
-      [1] A reads data that is about to change: api.ts:12
-      [2] B changes that data: api.ts:13
-      [3] A acts on what it has read, which is out of date: api.ts:13
+      <1> A reads data that is about to change: api.ts:12
+      <2> B changes that data: api.ts:13
+      <3> A acts on what it has read, which is out of date: api.ts:13
 
       Pattern: check-then-act. A request checks something and then acts on it, but another
       request changes it in between.

@@ -41,7 +41,7 @@ const routes = {
   async book(seat) {
     if ((await rowsOf('select from booking where seat = $1', [seat])).length > 0) return 409;
     const { rowCount } = await pool.query(
-      `insert into booking values ($1) ${FIXED ? 'on conflict do nothing' : ''}`,
+      FIXED ? 'insert into booking values ($1) on conflict do nothing' : 'insert into booking values ($1)',
       [seat],
     );
     return rowCount === 1 ? 201 : 409;
@@ -57,7 +57,9 @@ const routes = {
   leave: (id) =>
     inTransaction(async (client) => {
       const onCall = await rowsOf(
-        `select id from doctor where on_call order by id ${FIXED ? 'for update' : ''}`,
+        FIXED
+          ? 'select id from doctor where on_call order by id for update'
+          : 'select id from doctor where on_call',
         [],
         client,
       );
@@ -66,7 +68,11 @@ const routes = {
     }),
   transfer: (id) =>
     inTransaction(async (client) => {
-      if (FIXED) await client.query('select id from account order by id for update');
+      if (FIXED)
+        await client.query('select id from account where id in ($1, $2) order by id for update', [
+          id,
+          3 - id,
+        ]);
       await add(client, id, -1);
       await add(client, 3 - id, 1);
     }),

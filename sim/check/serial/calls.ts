@@ -61,6 +61,8 @@ export interface Call extends OperationTraits {
   readonly footprint?: Footprint;
   /** When the program has answered, in virtual microseconds. */
   readonly answeredUs?: number | undefined;
+  /** Whether the program has answered it without waiting for anything, so that nothing can have got in between. */
+  readonly isInstant?: boolean;
   /** If its outcome is unknown: the position in the history after which it can no longer take effect, if there is one. */
   readonly end?: number | undefined;
   readonly interruption?: Interruption | undefined;

@@ -197,7 +197,15 @@ function raceOf(group: readonly Call[], broken: Call | undefined): Diagnosis {
       'write',
     );
   });
-  return { cause: causeOf(listed(culprits.map(routeOf))), conflicts, culprits };
+  const waiting = culprits.filter(({ isInstant }) => !isInstant);
+  // Without any data to tell them apart, two kinds of requests to one route may well run different code.
+  const nameOf = (call: Call) =>
+    routeOf(call).includes(call.operation.f) ? routeOf(call) : `${routeOf(call)} (${call.operation.f})`;
+  return {
+    cause: causeOf(listed((waiting.length > 0 ? waiting : culprits).map(nameOf))),
+    conflicts,
+    culprits,
+  };
 }
 
 interface Interference {

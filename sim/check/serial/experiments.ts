@@ -91,6 +91,11 @@ export class Experiments {
     );
   }
 
+  /** New experiments with the same system, which have learnt nothing yet. */
+  withRun(run: ConcurrentRun): Experiments {
+    return new Experiments(run, this.#runSerially);
+  }
+
   /** The verdict for an order that fits. If it only does so up to an answer that depends on timing, the verdict says that. */
   accept({ order, fit }: Attempt): SerialVerdict {
     if (this.#disagreement !== undefined) return disagreeing(this.#disagreement);

@@ -21,6 +21,7 @@ import { findOrder } from './orders.ts';
 
 /** Looking for sequences takes serial runs, too, so this many orders are tried first. */
 const quickOrders = 3;
+const excusedOrdersMax = 12;
 /** With up to so many groups of overlapping operations, trying all orders is cheaper than cutting a group out. */
 const shortRunSuspectsMax = 2;
 
@@ -44,10 +45,7 @@ export async function serialEquivalence(
     differsInStatusOnly(fit.wrong!.call, fit.wrong!.answer, run.calls),
   );
   if (!mayBeHarmless || run.storedData === undefined) return failureOf(strict, experiments, cutOuts);
-  const lenient = new Experiments(
-    { ...run, finalReads: [...run.finalReads, ...run.storedData] },
-    runSerially,
-  );
+  const lenient = experiments.withRun({ ...run, finalReads: [...run.finalReads, ...run.storedData] });
   for (const call of run.calls) lenient.tolerate(call);
   const rest = await judgeShortRun(lenient, ordersMax);
   if (!('verdict' in rest)) return failureOf(rest, lenient, cutOuts);
@@ -80,7 +78,16 @@ async function failureOf(
 ): Promise<SerialVerdict> {
   const closest = closestOf(attempts);
   const isolated = cutOuts && (await new LongRun(experiments, cutOuts).isolate(closest));
-  return isolated ?? failed(violationIn(closest, experiments, attempts.length));
+  if (isolated !== undefined) return isolated;
+  const violation = violationIn(closest, experiments, attempts.length);
+  if (violation.cause!.severity !== 'error') return failed(violation);
+  // The server error is the first wrong answer, but it may not be the worst.
+  const excusing = experiments.withRun({ ...experiments.run, isUnreliable: true });
+  const rest = await judgeShortRun(excusing, excusedOrdersMax);
+  if ('verdict' in rest) return failed(violation);
+  const message = `${violation.message}. It also leaves wrong data: ${violationIn(closestOf(rest.attempts), excusing, 0).message}`;
+  const name = `${violation.cause!.name}, that leaves wrong data`;
+  return failed({ ...violation, message, cause: { ...violation.cause!, name, severity: 'data' } });
 }
 
 function violationIn(attempt: Attempt, { run, obligations }: Experiments, orders: number): Violation {

@@ -7,6 +7,7 @@ import type { ProcessHost } from '../../world/process-host.ts';
 import type { StreamSocket } from '../../world/sockets/api.ts';
 import type { SocketProcess } from '../net/system.ts';
 import type { Untyped } from '../node-library.ts';
+import { callersHere } from './causes.ts';
 import { reportAccess } from './report.ts';
 
 /** The socket of the world below a socket of `net` or `tls`. */
@@ -38,17 +39,21 @@ export function followRequest(
   const { operation, sender } = callOn(request.socket) ?? {};
   const { accesses } = host.run;
   const task = { name: `${request.method} ${request.url}`, operation };
+  const sinceUs = host.run.nowUs;
   tasks.enter({ task });
   // The body arrives in the async context of the connection, and body parsers go on from there.
   Object.defineProperty(request, 'emit', hidden(tasks.bind(request.emit)));
   if (operation !== undefined && accesses.isFollowing)
-    accesses.open.set(task, { host: host.id, sinceUs: host.run.nowUs, socket: socketBelow(request.socket) });
+    accesses.open.set(task, { host: host.id, sinceUs, socket: socketBelow(request.socket) });
   const ended = host.run.absences.watchRequest(host.id, task);
   response.once('close', () => ended(true));
   response.once('prefinish', () => {
     ended(response.statusCode >= 500);
     accesses.open.delete(task);
     if (operation === undefined || !accesses.isFollowing) return;
+    if (host.run.nowUs === sinceUs && sender === undefined) accesses.instant.add(operation);
+    const [line] = host.run.isTraced ? callersHere()() : [];
+    if (line !== undefined) accesses.responseLines[operation] = line;
     accesses.answeredUs.set(operation, host.run.nowUs);
     accesses.taskAnsweredUs.set(task, host.run.nowUs);
   });

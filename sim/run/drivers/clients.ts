@@ -74,12 +74,12 @@ export class Clients {
   }
 
   async #setUp(): Promise<SetUpFailure | undefined> {
-    const { workload, world, scenario } = this.run;
+    const { workload, world, scenario, phases } = this.run;
     for (const client of this.hasSetUp ? clientIds(this.context.clients) : []) {
       const failure = await this.on(client, (host) => workload.setUp?.(this.context, host));
       if (failure !== undefined) return failure;
     }
-    return world.nowUs >= scenario.durationUs ? slowSetUp : undefined;
+    return world.nowUs >= Math.max(scenario.durationUs, phases.safetyEndUs) ? slowSetUp : undefined;
   }
 
   #createContext(): WorkloadContext {

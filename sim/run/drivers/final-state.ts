@@ -5,6 +5,7 @@ import {
   answerOf,
   type Call,
   type ConcurrentRun,
+  changedBy,
   followsFault,
   isThrottled,
   isUnknown,
@@ -168,7 +169,13 @@ function callsOf(clients: Clients, faults: ConcurrentRun['faults']): Call[] {
   const calls = recorder
     .history()
     .map((operation) => callOf(clients, operation))
-    .map((call): Call => ({ ...call, answeredUs: answersUs.get(call.id!) }));
+    .map(
+      (call): Call => ({
+        ...call,
+        answeredUs: answersUs.get(call.id!),
+        isInstant: world.accesses.instant.has(call.id!),
+      }),
+    );
   return calls.map((call) => {
     const { operation, footprint = [], answeredUs } = call;
     // If the client has timed out after some program answered, that was an inner call or an earlier attempt.
@@ -192,6 +199,10 @@ function effectsOf(world: World, machine: string): Operation | undefined {
 
 /** The contents of the databases and disks to which operations have written. Undefined if one of them cannot be read. */
 function storedDataOf(world: World, calls: readonly Call[]): Call[] | undefined {
+  // Unlike a mock, a program keeps no record of its calls that could be compared.
+  const called = calls.flatMap(({ idempotence, footprint }) => (idempotence ? changedBy(footprint) : []));
+  if (world.machines.some(({ id }) => called.includes(id) && effectsOf(world, id) === undefined))
+    return undefined;
   const owners = calls
     .flatMap(({ footprint = [] }) => footprint as readonly Access[])
     .flatMap(({ host, writes }) =>
@@ -208,8 +219,10 @@ function contentsOf(world: World, machine: string): Operation | undefined {
   const textOf = (name: string) => new TextDecoder().decode(files.read(name, 0, files.size(name)));
   try {
     const contents = service?.contents() ?? {
-      tables: world.sqlite.contentsOn(machine),
-      files: files.list('').map((name) => ({ name, text: textOf(name) })),
+      ...world.sqlite.contentsOn(machine),
+      ...Object.fromEntries(
+        files.list('').flatMap((name) => (name.endsWith('/') ? [] : [[name, textOf(name)]])),
+      ),
     };
     return observation(machine, storedDataName, `the data in ${machine}`, contents);
   } catch {

@@ -9,6 +9,8 @@ import type { Driver } from '../driver.ts';
 import { Clients } from './clients.ts';
 import { driveClients } from './workload.ts';
 
+const regressionUsMax = 120_000_000;
+
 /** Starting it throws a `TypeError` if the workload does not support scripts. */
 export const scriptDriver = (script: readonly ScriptedOperation[]): Driver => ({
   controlsRun: false,
@@ -27,6 +29,15 @@ export const scriptDriver = (script: readonly ScriptedOperation[]): Driver => ({
     const usual = isTimed && isComparedSerially(scenario.workload) ? ({ by: 'others' } as const) : undefined;
     const rounds = new ScriptRounds(script, world);
     if (script.some(({ round }) => round !== undefined)) interruptions.bePatient();
+    let finished = 0;
+    // A program may have become slower since its regression test was kept.
+    if (
+      scenario.regression !== undefined &&
+      clients.hasSetUp &&
+      scenario.faults.length === 0 &&
+      !scenario.nemesis
+    )
+      run.phases.isBusy = () => finished < scenario.workload.clients && world.nowUs < regressionUsMax;
     return driveClients(clients, async (host: Host<never>) => {
       const { incarnation, boots } = world.machine(host.id);
       // Operations that were due while the client was down are skipped. Those that were due during the set-up are only late.
@@ -47,6 +58,7 @@ export const scriptDriver = (script: readonly ScriptedOperation[]): Driver => ({
         running.push(round === undefined ? performed : performed.then(() => rounds.noteEnd()));
       }
       await Promise.all(running);
+      finished += 1;
     });
   },
 });

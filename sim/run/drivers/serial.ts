@@ -163,11 +163,11 @@ export const serialDriver = (plan: SerialPlan, answers: SerialAnswer[]): Driver 
   });
 
 /** Lets the workload look for mistakes in a scenario. They become the run's `setUpFailure`. */
-export const trialDriver = ({ durationUs }: Scenario): Driver =>
+export const trialDriver = ({ durationUs, regression }: Scenario): Driver =>
   driverWith(async (clients) => {
     const { workload, world } = clients.run;
     clients.setUpFailure =
-      world.nowUs >= durationUs
+      world.nowUs >= durationUs && regression === undefined
         ? slowSetUp
         : await clients.on('c1', (host) => workload.tryOut?.(clients.context, host));
   });

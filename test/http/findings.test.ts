@@ -1,0 +1,67 @@
+/** How races on state in memory are told apart, ranked and kept. */
+import { expect, test } from 'vitest';
+import { check, type ScenarioValue } from '../../sim/main.ts';
+import { projectOf } from '../process/projects.ts';
+
+const program = `
+  const sleep = require('node:timers/promises').setTimeout;
+  let [count, isBusy, isCold] = [0, false, process.env.COLD];
+  const actions = {
+    async add() { const before = count; await sleep(10); count = before + 1; },
+    async double() { const before = count; await sleep(10); count = 2 * before + 1; },
+    bonus() { count += 10; },
+    async fail() { if (isBusy) return 500; isBusy = true; await sleep(10); isBusy = false; },
+    async corrupt() { if (isBusy) count = -1; return actions.fail(); },
+    async refund() { if (count > 0) return 404; await fetch('http://other/?bonus', { method: 'POST' }); count = 1; },
+  };
+  const server = require('node:http').createServer(async ({ method, url }, response) => {
+    if (method === 'GET') return response.end(JSON.stringify({ count }));
+    if (isCold) await sleep(((isCold = false), 40));
+    response.writeHead((await actions[url.slice(2)]()) ?? 200).end();
+  });
+  setTimeout(() => server.listen(80), process.env.COLD ? 3000 : 0);`;
+
+/** The findings if a second action begins during the first. All actions have one route. */
+async function findingsOf(actions: readonly string[], { method = 'POST', env = {}, ...more } = {}) {
+  const run = `${projectOf({ 'api.cjs': program })}/api.cjs`;
+  const requests = {
+    read: 'GET /',
+    ...Object.fromEntries(actions.map((name) => [name, `${method} /?${name}`])),
+  };
+  const script = actions.map((f, at) => ({ client: `c${at + 1}`, at: `${1000 + at}ms`, f }));
+  const scenario = {
+    machines: { api: { run, env }, other: run },
+    network: { latency: '1ms' },
+    workload: { model: 'self', target: 'http://api', requests, script },
+    ...more,
+  };
+  const { findings } = await check(scenario as ScenarioValue, {
+    seeds: 2,
+    shrink: false,
+    twice: false,
+    bail: true,
+  });
+  return findings.map(({ severity, title }) => `${severity}: ${title}`);
+}
+
+test('a race is named after the request that waits, even if others share its route', async () => {
+  expect(await findingsOf(['add', 'add'])).toEqual(['data: race condition in POST / (add)']);
+  expect(await findingsOf(['add', 'bonus'])).toEqual(['data: race condition in POST / (add)']);
+  expect(await findingsOf(['double', 'double'])).toEqual(['data: race condition in POST / (double)']);
+});
+
+test('a server error that also leaves wrong data is a worse finding than one that does not', async () => {
+  expect(await findingsOf(['fail', 'fail'])).toEqual([expect.stringMatching(/^error: /)]);
+  expect(await findingsOf(['corrupt', 'corrupt'])).toEqual([expect.stringMatching(/^data: /)]);
+});
+
+test('a second deletion that calls another program again is not harmless', async () => {
+  expect(await findingsOf(['refund', 'refund'], { method: 'DELETE' })).toEqual([
+    expect.stringMatching(/^data: /),
+  ]);
+});
+
+test('a regression test finds its race in a program that starts after its duration, and whose first request is slow', async () => {
+  const kept = { env: { COLD: '1' }, duration: '2s', regression: 'serial-equivalence' };
+  expect(await findingsOf(['add', 'add'], kept)).toEqual(['data: race condition in POST / (add)']);
+});
