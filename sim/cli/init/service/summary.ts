@@ -27,12 +27,14 @@ export function summaryOf(project: ServiceProject, trial: TrialResult, palette: 
     ...project.otherImages.map((image) => `${image} from the Compose file is not simulated`),
   ];
   const trouble = troubleOf(trial);
+  // The user may have named another program in the draft.
+  const subject = project.machines === undefined ? `${programName}: ${project.program.run}` : programName;
   const explains = trouble !== undefined || attempts.some(({ result }) => /^(5|no response)/.test(result));
   return [
     ...(project.machines === undefined
       ? project.databases.map((database) => databaseLine(database, trial, palette))
       : [`${good} the machines of the draft are kept`, ...keptDatabaseLines(trial, palette)]),
-    `${trouble ? doubt : good} ${programName}: ${project.program.run} ${trouble ?? `listens on port ${trial.port}`}`,
+    `${trouble ? doubt : good} ${subject} ${trouble ?? `listens on port ${trial.port}`}`,
     ...(trial.mocks ?? []).map((mock) => `${good} ${mockText(mock)}`),
     ...attempts.map((attempt) => `${marks[attempt.role]} ${attemptLine(attempt)}`),
     ...absenceLines([trial.outside ?? {}]).map((line) => palette.faint(`- ${line}`)),
