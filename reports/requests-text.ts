@@ -1,6 +1,6 @@
 /** A `RequestTable` for the terminal. */
 import { moment } from './numbers.ts';
-import type { ConflictMark, RequestRow, RequestTable } from './requests.ts';
+import { type ConflictMark, listingsOf, type RequestRow, type RequestTable } from './requests.ts';
 import { indented, type Style, wrapped } from './style.ts';
 
 /** The width for files and pipes. */
@@ -90,17 +90,21 @@ function comparison({ serial, differences }: RequestTable, style: Style): string
 }
 
 function markLines(marks: readonly ConflictMark[], { palette, columns = columnsDefault }: Style): string[] {
-  return marks.flatMap(({ note, where, caller, source, line }, at) => {
-    const code =
-      marks.findIndex((other) => other.where === where) === at &&
-      source?.lines[line - source.firstLine]?.trim();
-    return [
-      `  ${palette.doubt(`<${at + 1}>`)} ${note}${where === undefined ? '' : `: ${palette.command(where)}`}${code && caller ? palette.faint(`, called from ${caller}`) : ''}`,
-      ...(code
-        ? [palette.faint(`      ${code.length > columns - 6 ? `${code.slice(0, columns - 7)}…` : code}`)]
-        : []),
-    ];
+  const notes = marks.map(({ note, where, caller }, at) => {
+    const isNew = caller !== undefined && marks.findIndex((other) => other.caller === caller) === at;
+    const place = where === undefined ? '' : `: ${palette.command(where)}`;
+    return `  ${palette.doubt(`<${at + 1}>`)} ${note}${place}${isNew ? palette.faint(`, called from ${caller}`) : ''}`;
   });
+  const code = listingsOf(marks, 0, 2).flatMap(({ file, lines }, _, all) => [
+    ...(all.length > 1 ? [palette.faint(`      ${file}`)] : []),
+    ...lines.map(({ number, text, marks: here }) => {
+      const line =
+        `    ${here.length > 0 ? '>' : ' '} ${String(number).padStart(3)} | ${text.replaceAll('\t', '  ')}`.trimEnd();
+      const cut = line.length > columns ? `${line.slice(0, columns - 1)}…` : line;
+      return here.length > 0 ? cut : palette.faint(cut);
+    }),
+  ]);
+  return [...notes, ...code];
 }
 
 function adviceLines({ advice }: RequestTable, { palette, columns = columnsDefault }: Style): string[] {

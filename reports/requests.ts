@@ -59,7 +59,9 @@ export interface RequestRow {
   readonly outcome?: string;
   readonly where?: string | undefined;
   readonly mark?: number;
+  /** Whether no serial order gives this answer, and (below) whether it is an error, a hang or a fault. */
   readonly isWrong?: boolean;
+  readonly isFailure?: boolean;
 }
 
 export interface ConflictMark {
@@ -92,7 +94,6 @@ const withoutTheRest = { committed: ', but not the writes that belong with it' }
 const consequences: Partial<Record<Pattern, Partial<typeof notes>>> = {
   'missing transaction': withoutTheRest,
   'dual write': withoutTheRest,
-  'lock that is never released': { 'takes the lock': ', and never commits, rolls back or unlocks' },
 };
 
 const statementOf = (step: CounterexampleStep): Statement | undefined =>
@@ -172,13 +173,34 @@ export function requestTable({ counterexample, sources = {}, guide }: Explainabl
   const marked = [...new Map(told.filter(roleOf).map((step) => [markOf(step), step]))];
   const written = marked.map(([, step]) => statementOf(step)!).filter(({ writes }) => writes.length > 0);
   const wrong = serial?.rows.find(({ place }) => place === serial.wrongPlace)?.operation;
+  // A request that keeps a lock or a connection has usually taken a wrong way out of its handler.
+  const keeper =
+    evidence?.type === 'leak' ? evidence : evidence?.type === 'hang' ? evidence.holders[0] : undefined;
+  const exit = told
+    .filter((step) => step.type === 'operation')
+    .find((step) => step.where && keeper?.operation && ownerOf(step) === keeper.operation);
   const rows = told.map((step): RequestRow => {
     const [{ atUs }, statement, column] = [step, statementOf(step), owners.indexOf(ownerOf(step)!)];
     if (statement === undefined) {
       const isWrong = step.type === 'operation' && (step.isFinalRead || step.operation.call === wrong?.call);
       return step.type === 'operation' && column >= 0
-        ? { atUs, column, kind: 'response', text: responseText(step.operation), where: step.where, isWrong }
-        : { atUs, kind: 'other', text: withShortTokens(stepText(step, false)), isWrong };
+        ? {
+            atUs,
+            column,
+            kind: 'response',
+            text: responseText(step.operation),
+            where: step.where,
+            ...(step === exit && { mark: marked.length + 1 }),
+            isFailure: step.operation.type !== 'ok',
+            isWrong,
+          }
+        : {
+            atUs,
+            kind: 'other',
+            isFailure: step.type === 'event' && ['kill', 'fault', 'halt'].includes(step.event.type),
+            text: withShortTokens(stepText(step, false)),
+            isWrong,
+          };
     }
     const brief = briefly(statement, written);
     const isElsewhere = told.some(
@@ -192,6 +214,7 @@ export function requestTable({ counterexample, sources = {}, guide }: Explainabl
       atUs,
       column,
       kind: 'statement',
+      isFailure: (statement.isError ?? statement.unanswered) !== undefined,
       text,
       outcome: withShortTokens(outcomeText(brief)),
       // These mostly come from a helper, whose line says nothing.
@@ -208,6 +231,16 @@ export function requestTable({ counterexample, sources = {}, guide }: Explainabl
     const note = `${columns[owners.indexOf(ownerOf(step)!)]!.name} ${notes[roleOf(step)!]}${(pattern && consequences[pattern]?.[roleOf(step)!]) ?? ''}`;
     return { note, where, caller, source: sources[where ?? ''], line: Number(where?.replace(/.*:/, '')) };
   });
+  if (exit !== undefined) {
+    const note = `${columns[owners.indexOf(keeper!.operation!)]!.name} responds here, without having released it`;
+    marks.push({
+      note,
+      where: exit.where,
+      caller: undefined,
+      source: sources[exit.where!],
+      line: Number(exit.where!.replace(/.*:/, '')),
+    });
+  }
   const nameOf = (operation: Operation) =>
     columns[owners.indexOf(ownerOf({ type: 'operation', atUs: 0, operation })!)]?.name;
   // Writes that rest on no read show no check, so that was made in memory.
@@ -230,6 +263,30 @@ export function requestTable({ counterexample, sources = {}, guide }: Explainabl
       },
     }),
   };
+}
+
+/** The code around the marks, file by file. `isAfterGap`: the line before is left out. */
+export function listingsOf(marks: readonly ConflictMark[], before: number, after: number) {
+  const fileOf = ({ where }: ConflictMark) => where?.replace(/:\d+$/, '');
+  const listed = marks.filter(({ source }) => source !== undefined);
+  return distinct(listed.map(fileOf)).map((file) => {
+    const inFile = listed.filter((mark) => fileOf(mark) === file);
+    const texts = new Map(
+      inFile.flatMap(({ source }) =>
+        source!.lines.map((text, at) => [source!.firstLine + at, text] as const),
+      ),
+    );
+    const numbers = [...texts.keys()]
+      .filter((number) => inFile.some(({ line }) => line - before <= number && number <= line + after))
+      .sort((left, right) => left - right);
+    const lines = numbers.map((number, at) => ({
+      number,
+      text: texts.get(number)!,
+      marks: inFile.filter(({ line }) => line === number),
+      isAfterGap: at > 0 && numbers[at - 1] !== number - 1,
+    }));
+    return { file, lines };
+  });
 }
 
 function columnOf(steps: readonly CounterexampleStep[], index: number): RequestColumn {
@@ -289,7 +346,14 @@ function serialRows(
         ? answerText(hasBody ? serial : { answer: serial.answer })
         : 'no answer';
     const who = row === finalRead ? 'in the end' : (nameOf(operation) ?? operation.client);
-    return { request: `${who}: ${withShortTokens(invocationText(operation))}`, answer, differs };
+    const label = operation.answer?.label;
+    const contrast =
+      differs && label !== undefined && label !== serial.answer?.label ? `, where this run got ${label}` : '';
+    return {
+      request: `${who}: ${withShortTokens(invocationText(operation))}`,
+      answer: answer + contrast,
+      differs,
+    };
   });
 }
 

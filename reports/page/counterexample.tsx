@@ -1,6 +1,6 @@
 /** The first screen: the guarantee, what happened instead, the counterexample, and how to repeat it. */
 import { violationText } from '../counterexample.ts';
-import { requestTable } from '../requests.ts';
+import { conflictingLines, requestTable } from '../requests.ts';
 import { spoken } from '../style.ts';
 import { faultName } from '../words/faults.ts';
 import { plainViolation } from '../words/plain.ts';
@@ -82,11 +82,18 @@ function Verdict({ run, hosts }: { readonly run: PageRun; readonly hosts: readon
     );
   }
   if (violation.cause?.kind !== undefined) {
+    const [headline, ...rest] = violationText(violation).split('; ');
     return (
-      <h1 class="headline">
-        <span class="sign">{violation.cause.severity === 'warning' ? '!' : '✕'}</span>{' '}
-        {violationText(violation)}
-      </h1>
+      <>
+        <h1 class="headline">
+          <span class="sign">{violation.cause.severity === 'warning' ? '!' : '✕'}</span> {headline}
+        </h1>
+        <p>
+          {capitalized(rest.join('; '))}
+          {rest.length > 0 && '. '}
+          <code>{conflictingLines(run).join(', ')}</code>
+        </p>
+      </>
     );
   }
   const guarantee = run.counterexample?.guarantee;

@@ -1,5 +1,5 @@
 /** A `RequestTable` for the page: the requests side by side, next to the code that has sent their statements. */
-import type { ConflictMark, RequestRow, RequestTable } from '../requests.ts';
+import { type ConflictMark, listingsOf, type RequestRow, type RequestTable } from '../requests.ts';
 import { capitalized, seconds } from './text.tsx';
 
 type Props = { readonly table: RequestTable };
@@ -11,7 +11,7 @@ export function RequestsView({ table }: Props) {
       <section aria-label="The run">
         <h2>The requests</h2>
         <p class="faint">
-          Time runs downwards.{' '}
+          Time runs downwards. Below each request are its client, its program and its numbered connections.{' '}
           {table.marks.length > 0 && 'The numbered statements cause the failure; their code follows below.'}
         </p>
         <Timeline table={table} />
@@ -64,7 +64,7 @@ function Timeline({ table: { columns, rows } }: Props) {
   return (
     // biome-ignore lint/a11y/noNoninteractiveTabindex: on a narrow screen it scrolls, which must be possible with the keyboard.
     <div class="requests" tabIndex={0}>
-      <table style={{ minWidth: `${5 + 13 * columns.length}rem` }}>
+      <table style={{ minWidth: `${5 + 9 * columns.length}rem` }}>
         <tbody>
           {rows.slice(0, Math.max(0, first)).map(rowOf)}
           <tr>
@@ -83,21 +83,24 @@ function Timeline({ table: { columns, rows } }: Props) {
   );
 }
 
-function Cell({ row: { kind, text, outcome, where, mark, isWrong } }: { readonly row: RequestRow }) {
+function Cell({
+  row: { kind, text, outcome, where, mark, isWrong, isFailure },
+}: {
+  readonly row: RequestRow;
+}) {
   return (
-    <div class={`cell is-${kind}${mark ? ' is-marked' : ''}${isWrong ? ' is-wrong' : ''}`}>
+    <div class={`cell is-${kind}${mark ? ' is-marked' : ''}${isWrong || isFailure ? ' is-wrong' : ''}`}>
       {where !== undefined && <small title={where}>{where.replace(/.*\//, '')}</small>}
       {mark !== undefined && <span class="number">{mark}</span>}
       <code>{text}</code>
       {outcome && <samp>{outcome}</samp>}
-      {isWrong && <em> No serial order gives this.</em>}
+      {isWrong && <em> This never happens one at a time.</em>}
     </div>
   );
 }
 
 /** One listing for each file, with the notes below their lines. */
 function Code({ marks }: { readonly marks: readonly ConflictMark[] }) {
-  const fileOf = ({ where }: ConflictMark) => where?.replace(/:\d+$/, '');
   const noteOf = (mark: ConflictMark) => (
     <p class="remark">
       <span class="number">{marks.indexOf(mark) + 1}</span> {mark.note}
@@ -105,40 +108,26 @@ function Code({ marks }: { readonly marks: readonly ConflictMark[] }) {
       {mark.caller !== undefined && <span class="faint"> (called from {mark.caller})</span>}
     </p>
   );
-  const listed = marks.filter(({ source }) => source !== undefined);
   if (marks.length === 0) return null;
   return (
     <section aria-label="The code">
       <h2>The code</h2>
-      {[...new Set(listed.map(fileOf))].map((file) => {
-        const inFile = listed.filter((mark) => fileOf(mark) === file);
-        const lines = new Map(
-          inFile.flatMap(({ source }) =>
-            source!.lines.map((text, at) => [source!.firstLine + at, text] as const),
-          ),
-        );
-        return (
-          <figure key={file} class="listing">
-            <figcaption>{file}</figcaption>
-            {[...lines.keys()]
-              .sort((left, right) => left - right)
-              .map((number, at) => {
-                const here = inFile.filter(({ line }) => line === number);
-                return (
-                  <div
-                    key={number}
-                    class={`${here.length > 0 ? 'is-marked' : ''} ${at > 0 && !lines.has(number - 1) ? 'after-gap' : ''}`}
-                  >
-                    <span class="faint">{number}</span>
-                    <code>{lines.get(number)}</code>
-                    {here.map(noteOf)}
-                  </div>
-                );
-              })}
-          </figure>
-        );
-      })}
-      {marks.filter((mark) => !listed.includes(mark)).map(noteOf)}
+      {listingsOf(marks, 3, 3).map(({ file, lines }) => (
+        <figure key={file} class="listing">
+          <figcaption>{file}</figcaption>
+          {lines.map(({ number, text, marks: here, isAfterGap }) => (
+            <div
+              key={number}
+              class={`${here.length > 0 ? 'is-marked' : ''} ${isAfterGap ? 'after-gap' : ''}`}
+            >
+              <span class="faint">{number}</span>
+              <code>{text}</code>
+              {here.map(noteOf)}
+            </div>
+          ))}
+        </figure>
+      ))}
+      {marks.filter(({ source }) => source === undefined).map(noteOf)}
     </section>
   );
 }
@@ -156,7 +145,7 @@ function Serial({ table: { serial, differences } }: Props) {
         {serial.map(({ request, answer, differs }, at) => (
           <li key={at}>
             <code>{answer === '' ? request : `${request} → ${answer}`}</code>
-            {differs && <em> This differs.</em>}
+            {differs && <b> ← what the run should have given</b>}
           </li>
         ))}
       </ol>

@@ -1,5 +1,6 @@
 /** What follows the safety phase. One loop takes step after step, until nothing is left to wait for or something ends the run. */
 import type { Pump, Stop } from '../kernel/loop.ts';
+import { runsProcesses } from '../scenario/machines/spec.ts';
 import { isComparedSerially } from '../scenario/serial.ts';
 import { finishedRun, type Run } from './build.ts';
 import type { Step } from './driver.ts';
@@ -60,6 +61,9 @@ function* stepsOf(run: Run, onRecovered: () => void): Generator<Step> {
 }
 
 function beginRecovery(run: Run): void {
+  // A process that has left its last request unanswered may have no further turn in which the checks could see that.
+  if (runsProcesses(run.scenario.machines))
+    for (const machine of run.world.serverMachines) run.checks.observe(machine, run.world);
   run.recovery.begin(run.phases.recoveryEndUs - run.world.nowUs);
   if (run.scenario.shortRunEvents !== undefined) endWhenRecovered(run);
 }

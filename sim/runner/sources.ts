@@ -17,7 +17,7 @@ export function sourcesOf({ counterexample }: Finding): Pick<ReportedFinding, 's
   const places = (counterexample?.steps ?? []).flatMap((step) =>
     step.type === 'event' && step.event.type === 'statement'
       ? [step.event.where ?? [], step.event.callers?.slice(0, callersMax) ?? []].flat()
-      : [],
+      : (step.type === 'operation' && step.where) || [],
   );
   const excerpts = [...new Set(places)].flatMap((place) => {
     const excerpt = excerptAt(place);

@@ -52,7 +52,7 @@ describe.runIf(hasPackages && hasServers)(`findings (${withoutPackages}; ${witho
       'check-then-act',
       twice('POST /withdraw/1'),
       'race condition in POST /withdraw/{id} on db/account',
-      /<1> \w reads .*api\.js:\d+\n.*select balance/,
+      /<1> \w reads .*api\.js:\d+.*> +\d+ \| [^\n]*select balance/s,
     ],
     [
       'check-then-act',
@@ -110,14 +110,14 @@ describe.runIf(hasPackages && hasServers)(`findings (${withoutPackages}; ${witho
     [
       'on a lock that POST /freeze/{id} holds',
       ['POST /freeze/1', ['POST /bonus/1', { at: '2s' }]],
-      /waits for ever on connection db#2 for a lock that .* holds on db#1, even after its own response.*A takes a lock.*for update.*B waits here/s,
+      /waits for ever on connection db#2 for a lock that .* holds on db#1, even after its own response.*A takes a lock.*B waits here.*A responds here.*for update/s,
     ],
     [
       'on the pool of api, which POST /nested/{id} has emptied',
       twice('POST /nested/1'),
       /keeps 2 connections.*select 2 … never returns/s,
     ],
-    ['of POST /silent/{id} within api', twice('POST /silent/1'), /Pattern: missing response/],
+    ['of POST /silent/{id} within api', ['POST /silent/1'], /Pattern: missing response/],
   ])('a hang %s', async (name, requests, explanation) => {
     const { findings, text } = await once(
       scenarioOf(requests, {}, { checks: ['serial-equivalence', { 'requests-answered': { grace: '1s' } }] }),
@@ -127,12 +127,8 @@ describe.runIf(hasPackages && hasServers)(`findings (${withoutPackages}; ${witho
   });
 
   test('a hang does not hide a race of the same run, which comes first', async () => {
-    // Some clients hang up, and are then owed no response.
     const { findings } = await once(
-      scenarioOf([
-        ...twice('POST /deposit/1'),
-        ...['c1', 'c2', 'c3'].map((client): [string, object] => ['POST /silent/1', { at: '2s', client }]),
-      ]),
+      scenarioOf([...twice('POST /deposit/1'), ['POST /silent/1', { at: '2s', client: 'c2' }]]),
     );
     expect(findings.map(({ severity }) => severity)).toEqual(['data', 'error']);
   });

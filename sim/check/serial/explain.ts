@@ -203,9 +203,11 @@ function readText({ call, mismatches }: Wrong, writes: readonly Call[], all: rea
   const mismatch = mismatches[0]!;
   const [got, gets] = [sideText(mismatch, 'observed') + errorText(call), sideText(mismatch, 'serial')];
   const unknown = writes.filter(({ operation }) => operation.type === 'info');
-  const either = unknown.every((write) => wasCrashed(write) && write.route !== undefined)
-    ? ''
-    : `; no outcome of ${namesOf(unknown)} explains that`;
+  const isPartial = unknown.every((write) => wasCrashed(write) && write.route !== undefined);
+  const excuse = isPartial
+    ? 'the request was neither finished nor undone'
+    : `no outcome of ${namesOf(unknown)} explains that`;
+  const either = unknown.length === 0 ? '' : `; ${excuse}`;
   // What is seen by looking into a machine has no time.
   const [past, present] =
     call.operation.title && call.operation.callUs === undefined ? ['had', 'has'] : ['returned', 'returns'];
