@@ -3,6 +3,7 @@ import type {
   CounterexampleStep,
   DifferingPart,
   Operation,
+  Pattern,
   SerialEvidence,
   StatementRole,
   TraceEventOf,
@@ -58,7 +59,9 @@ export interface RequestRow {
   readonly outcome?: string;
   readonly where?: string | undefined;
   readonly mark?: number;
+  /** Whether no serial order gives this answer, and (below) whether it is an error, a hang or a fault. */
   readonly isWrong?: boolean;
+  readonly isFailure?: boolean;
 }
 
 export interface ConflictMark {
@@ -87,6 +90,12 @@ const notes: Readonly<Record<StatementRole, string>> = {
   waits: 'waits here',
 };
 
+const withoutTheRest = { committed: ', but not the writes that belong with it' };
+const consequences: Partial<Record<Pattern, Partial<typeof notes>>> = {
+  'missing transaction': withoutTheRest,
+  'dual write': withoutTheRest,
+};
+
 const statementOf = (step: CounterexampleStep): Statement | undefined =>
   step.type === 'event' && step.event.type === 'statement' ? step.event : undefined;
 
@@ -94,11 +103,12 @@ const roleOf = (step: CounterexampleStep) => (step.type === 'event' ? step.role 
 
 const distinct = <T>(values: readonly T[]): T[] => [...new Set(values)];
 
-/** The lines of the user's code whose statements conflict: `api.ts:12`. */
-export const conflictingLines = ({ counterexample, sources }: Explainable): string[] =>
-  distinct(
-    (counterexample?.steps ?? []).filter(roleOf).flatMap((step) => lineOf(statementOf(step)!, sources) ?? []),
-  );
+/** The lines of the user's code whose statements conflict, or else those that have answered the requests: `api.ts:12`. */
+export function conflictingLines(finding: Explainable): string[] {
+  const { marks = [], rows = [] } = requestTable(finding) ?? {};
+  const telling = marks.length > 0 ? marks : rows.filter(({ kind }) => kind === 'response');
+  return distinct(telling.flatMap(({ where }) => where ?? []));
+}
 
 /** The line that has sent a statement. A caller whose code spells it out is better than a helper that only passes it on. */
 function lineOf(
@@ -132,7 +142,12 @@ export function requestTable({ counterexample, sources = {}, guide }: Explainabl
   const statements = steps.flatMap((step) => statementOf(step) ?? []);
   if (statements.length === 0 && serial === undefined && pattern === undefined) return undefined;
 
-  const told = steps.filter(({ type }) => type !== 'violation');
+  // Of what was seen by looking into a machine, only the differences are worth showing.
+  const told = steps.filter(
+    (step) =>
+      step.type !== 'violation' &&
+      !(step.type === 'operation' && step.isFinalRead && step.operation.callUs === undefined),
+  );
   const ownerOf = (step: CounterexampleStep): string | undefined => {
     const statement = statementOf(step);
     if (statement !== undefined)
@@ -158,13 +173,34 @@ export function requestTable({ counterexample, sources = {}, guide }: Explainabl
   const marked = [...new Map(told.filter(roleOf).map((step) => [markOf(step), step]))];
   const written = marked.map(([, step]) => statementOf(step)!).filter(({ writes }) => writes.length > 0);
   const wrong = serial?.rows.find(({ place }) => place === serial.wrongPlace)?.operation;
+  // A request that keeps a lock or a connection has usually taken a wrong way out of its handler.
+  const keeper =
+    evidence?.type === 'leak' ? evidence : evidence?.type === 'hang' ? evidence.holders[0] : undefined;
+  const exit = told
+    .filter((step) => step.type === 'operation')
+    .find((step) => step.where && keeper?.operation && ownerOf(step) === keeper.operation);
   const rows = told.map((step): RequestRow => {
     const [{ atUs }, statement, column] = [step, statementOf(step), owners.indexOf(ownerOf(step)!)];
     if (statement === undefined) {
       const isWrong = step.type === 'operation' && (step.isFinalRead || step.operation.call === wrong?.call);
       return step.type === 'operation' && column >= 0
-        ? { atUs, column, kind: 'response', text: responseText(step.operation), isWrong }
-        : { atUs, kind: 'other', text: withShortTokens(stepText(step, false)), isWrong };
+        ? {
+            atUs,
+            column,
+            kind: 'response',
+            text: responseText(step.operation),
+            where: step.where,
+            ...(step === exit && { mark: marked.length + 1 }),
+            isFailure: step.operation.type !== 'ok',
+            isWrong,
+          }
+        : {
+            atUs,
+            kind: 'other',
+            isFailure: step.type === 'event' && ['kill', 'fault', 'halt'].includes(step.event.type),
+            text: withShortTokens(stepText(step, false)),
+            isWrong,
+          };
     }
     const brief = briefly(statement, written);
     const isElsewhere = told.some(
@@ -178,6 +214,7 @@ export function requestTable({ counterexample, sources = {}, guide }: Explainabl
       atUs,
       column,
       kind: 'statement',
+      isFailure: (statement.isError ?? statement.unanswered) !== undefined,
       text,
       outcome: withShortTokens(outcomeText(brief)),
       // These mostly come from a helper, whose line says nothing.
@@ -191,11 +228,25 @@ export function requestTable({ counterexample, sources = {}, guide }: Explainabl
     const { callers = [] } = statementOf(step)!;
     const where = lineOf(statementOf(step)!, sources);
     const caller = callers[callers.indexOf(where!) + 1];
-    const note = `${columns[owners.indexOf(ownerOf(step)!)]!.name} ${notes[roleOf(step)!]}`;
+    const note = `${columns[owners.indexOf(ownerOf(step)!)]!.name} ${notes[roleOf(step)!]}${(pattern && consequences[pattern]?.[roleOf(step)!]) ?? ''}`;
     return { note, where, caller, source: sources[where ?? ''], line: Number(where?.replace(/.*:/, '')) };
   });
+  if (exit !== undefined) {
+    const note = `${columns[owners.indexOf(keeper!.operation!)]!.name} responds here, without having released it`;
+    marks.push({
+      note,
+      where: exit.where,
+      caller: undefined,
+      source: sources[exit.where!],
+      line: Number(exit.where!.replace(/.*:/, '')),
+    });
+  }
   const nameOf = (operation: Operation) =>
     columns[owners.indexOf(ownerOf({ type: 'operation', atUs: 0, operation })!)]?.name;
+  // Writes that rest on no read show no check, so that was made in memory.
+  const isInMemory = marked.every(
+    ([, step]) => roleOf(step) === 'write' && pattern !== 'missing transaction',
+  );
   const { about, fix, elsewhere } = (pattern && remedies[pattern]) ?? {};
   return {
     columns,
@@ -207,11 +258,35 @@ export function requestTable({ counterexample, sources = {}, guide }: Explainabl
       advice: {
         pattern,
         about: about!,
-        fix: elsewhere?.[storeOf(marked[0] && statementOf(marked[0][1]))] ?? fix!,
+        fix: elsewhere?.[storeOf(isInMemory ? undefined : statementOf(marked[0]![1]))] ?? fix!,
         link: guide && `${guide}#${pattern.replaceAll(' ', '-')}`,
       },
     }),
   };
+}
+
+/** The code around the marks, file by file. `isAfterGap`: the line before is left out. */
+export function listingsOf(marks: readonly ConflictMark[], before: number, after: number) {
+  const fileOf = ({ where }: ConflictMark) => where?.replace(/:\d+$/, '');
+  const listed = marks.filter(({ source }) => source !== undefined);
+  return distinct(listed.map(fileOf)).map((file) => {
+    const inFile = listed.filter((mark) => fileOf(mark) === file);
+    const texts = new Map(
+      inFile.flatMap(({ source }) =>
+        source!.lines.map((text, at) => [source!.firstLine + at, text] as const),
+      ),
+    );
+    const numbers = [...texts.keys()]
+      .filter((number) => inFile.some(({ line }) => line - before <= number && number <= line + after))
+      .sort((left, right) => left - right);
+    const lines = numbers.map((number, at) => ({
+      number,
+      text: texts.get(number)!,
+      marks: inFile.filter(({ line }) => line === number),
+      isAfterGap: at > 0 && numbers[at - 1] !== number - 1,
+    }));
+    return { file, lines };
+  });
 }
 
 function columnOf(steps: readonly CounterexampleStep[], index: number): RequestColumn {
@@ -271,7 +346,14 @@ function serialRows(
         ? answerText(hasBody ? serial : { answer: serial.answer })
         : 'no answer';
     const who = row === finalRead ? 'in the end' : (nameOf(operation) ?? operation.client);
-    return { request: `${who}: ${withShortTokens(invocationText(operation))}`, answer, differs };
+    const label = operation.answer?.label;
+    const contrast =
+      differs && label !== undefined && label !== serial.answer?.label ? `, where this run got ${label}` : '';
+    return {
+      request: `${who}: ${withShortTokens(invocationText(operation))}`,
+      answer: answer + contrast,
+      differs,
+    };
   });
 }
 
