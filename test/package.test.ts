@@ -131,6 +131,7 @@ describe('in an empty project', () => {
       'LICENSE',
       'README.md',
       'dist',
+      'docs',
       'package.json',
       'report.schema.json',
       'scenarios',

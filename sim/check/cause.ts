@@ -6,7 +6,7 @@
  * - `error`: an error, a hang or a crash.
  * - `warning`: a race that changes nothing but a status.
  */
-export const severities = ['data', 'error', 'warning'] as const;
+const severities = ['data', 'error', 'warning'] as const;
 
 export type Severity = (typeof severities)[number];
 

@@ -34,7 +34,6 @@ export type {
   Holder,
   LeakEvidence,
   SerialEvidence,
-  SerialRow,
 } from './evidence.ts';
 export { formatFinding } from './formats/findings.ts';
 export { readHistory } from './formats/read.ts';

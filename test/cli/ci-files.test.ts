@@ -49,7 +49,7 @@ describe('GitHub Actions', () => {
     const groups = ['new', 'open', 'kept'].map((title) => ({
       ...group,
       title,
-      ...(title === 'kept' && { known: 'x' }),
+      state: title === 'kept' ? 'accepted' : 'new',
     }));
     const created: string[] = [];
     const issues = {

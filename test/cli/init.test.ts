@@ -310,7 +310,7 @@ describe('skerry init', slow, () => {
         init: ['./tables'],
       });
       const { code, out, error } = await skerry('run', '--bail', '--no-shrink', '--jobs', '1');
-      expect(out, error).toContain('serial equivalence');
+      expect(out, error).toContain('Race condition');
       expect(code).toBe(1);
     },
   );

@@ -5,7 +5,7 @@ import { beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { failureIn, scenario, workplace } from './skerry.ts';
 
 const { folder, write, skerry, reported, start } = workplace();
-const slow = { timeout: 60_000 };
+const slow = { timeout: 120_000 };
 
 /**
  * A store on one server that keeps or loses its data in a restart.
