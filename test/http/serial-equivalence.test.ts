@@ -167,7 +167,8 @@ describe('a transfer between two accounts in a store', () => {
   });
 
   test('may be lost or complete if it is one write', async () => {
-    expect(await verdictOf(transfers('one-write'), 6)).toBe('passed');
+    // With one client no writes overlap, which a sweep would otherwise demand.
+    expect(await verdictOf({ ...transfers('one-write'), atLeast: { operations: 0 } } as ScenarioValue, 6)).toBe('passed');
   });
 
   test('proves nothing if no response shows any data', async () => {
