@@ -168,7 +168,9 @@ describe('a transfer between two accounts in a store', () => {
 
   test('may be lost or complete if it is one write', async () => {
     // With one client no writes overlap, which a sweep would otherwise demand.
-    expect(await verdictOf({ ...transfers('one-write'), atLeast: { operations: 0 } } as ScenarioValue, 6)).toBe('passed');
+    expect(
+      await verdictOf({ ...transfers('one-write'), atLeast: { operations: 0 } } as ScenarioValue, 6),
+    ).toBe('passed');
   });
 
   test('proves nothing if no response shows any data', async () => {

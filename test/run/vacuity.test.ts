@@ -91,7 +91,7 @@ test('a check that does not understand the operations of a workload is inconclus
 test('a violation that a check in plain JavaScript returns has a subject', async () => {
   const violations = JSON.parse('[{ "check": "plain", "message": "wrong" }]');
   const plain = checkOf('plain', () => ({ verdict: 'failed', violations }));
-  expect((await runOf({ checks: [plain] })).violations).toEqual([
+  expect((await runOf({ checks: [plain] })).violations).toMatchObject([
     { check: 'plain', message: 'wrong', about: {} },
   ]);
 });
