@@ -57,7 +57,7 @@ export async function loadCommand(spec: ProgramSpec, folder: string, path: Path)
       onStop,
       ...(index > 0 && { pid: nextPid(host) }),
       ...endingOf(spec),
-      ...(nextAfterFailure && { nextAfterFailure, mayCrash: true }),
+      ...(nextAfterFailure && { nextAfterFailure }),
     });
   };
   return {

@@ -48,7 +48,8 @@ const hasStarted = (health: UnhealthyProgram): boolean =>
   health.listened.length > 0 &&
   !namesVariable(health) &&
   !/ENOTFOUND|ECONNREFUSED|ENOENT|AggregateError|AUTH|authentication|does not exist|SSL/.test(
-    [health.crash, health.stderr, health.stdout.at(-1)].join(),
+    // What a program has logged only matters if it has exited without an error of its own.
+    (health.crash ?? [...health.stderr, health.stdout.at(-1)]).join(),
   );
 
 type RunWith = (seed: string, driver: Driver) => Promise<{ readonly run: Run; readonly outcome: Outcome }>;

@@ -2,7 +2,7 @@
 
 const undoFolder = /(^|\/)(down|undo|revert|rollback|verify)\//;
 const undoFile = /(^|[/.])(down|undo|rollback)\.\w+$|\d\.(down|undo)\.|(^|\/)U[\d._]+__/;
-const undoSuffix = /([_-])(down|undo|rollback)(?=\.\w+$)/;
+const undoSuffix = /([._-])(down|undo|rollback)(?=(\.\w+)+$)/;
 
 /** Pads numbers, so that `2_b.sql` comes before `10_a.sql`. Flyway's `V1__` precedes `V1.1__`, and its `R__` comes last. */
 const sortKey = (name: string): string =>
@@ -21,6 +21,7 @@ export function upFiles(names: readonly string[]): string[] {
       (other) =>
         other === name.replace(undoSuffix, '') ||
         other === name.replace(undoSuffix, '$1up') ||
+        other === name.replace(undoSuffix, '$1do') ||
         (/[_-](up|do)\.\w+$/.test(other) && versionOf(other) === versionOf(name)),
     );
   return names

@@ -209,6 +209,10 @@ class SimulatedHost<W extends Wire> implements Host<W>, Omit<ProcessHost, keyof 
     return this.#incarnation.machine.unsetVariables;
   }
 
+  get hasListened(): boolean {
+    return this.#incarnation.hasListened;
+  }
+
   readonly printedUs: ProcessHost['printedUs'] = {};
 
   print(stream: OutputStream, line: string): void {

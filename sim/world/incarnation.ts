@@ -20,6 +20,7 @@ export class Incarnation {
   /** The zero of `host.clock.elapsed()`, by the monotonic clock of the machine. */
   readonly bootedUs: number;
   alive = true;
+  hasListened = false;
   diskOperationsBegun = 0;
   diskOperationsEnded = 0;
   /** How many more effects the program may have before it is killed; -1 if no kill is planned. */
@@ -81,6 +82,7 @@ export class Incarnation {
 
   listens(address: string, port: number): void {
     const isEverywhere = address === '::' || address === '0.0.0.0';
+    this.hasListened = true;
     const { listened } = this.machine;
     const added: ListeningPlace = isEverywhere ? { port } : { port, address };
     if (!listened.some((known) => known.port === port && known.address === added.address))

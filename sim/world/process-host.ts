@@ -63,6 +63,8 @@ export interface ProcessHost extends Host<never> {
   /** Draws the order in which a thread handles what has arrived while it was blocked. */
   orderAfterStall<T extends Ready>(ready: T[]): T[];
   readonly output: ProgramOutput;
+  /** Whether a program has listened since the machine started. */
+  readonly hasListened: boolean;
   /** When each stream was last written to since the machine started, in virtual time. */
   readonly printedUs: Partial<Record<OutputStream, number>>;
   /** Adds a line to the output of the machine. */

@@ -13,6 +13,8 @@ const workspace = {
   'pnpm-workspace.yaml': '',
   'apps/api/package.json': { name: '@shop/api', scripts: { start: 'node main.js' } },
   'entry.sh': 'node $1; exec node "$@"',
+  'url.sh': `node a.js "--url=$1" '$1' \${2:-prod}`,
+  'steps.sh': 'node b.js\nnode a.js',
   'start.sh': '#!/bin/sh\nset -e\nnode b.js\nexec node a.js',
   'node_modules/.bin/tool': '#!/bin/sh\nexec node  "$basedir/../tool/cli.js" "$@"',
   ...Object.fromEntries(
@@ -37,6 +39,8 @@ test.each([
   ['./entry.sh a.js -x', 'a.js; a.js -x'],
   [`sh -ec 'A="-r ./b.js"; node $A $B a.js'`, 'a.js'],
   ['./start.sh', 'b.js; a.js'],
+  ['./url.sh postgres://db test', 'a.js --url=postgres://db $1 test'],
+  ['node a.js; rm -f a.pid', 'a.js'],
 ])('%s runs %s', (command, expected) => {
   const folder = projectOf(workspace);
   const programs = launchesOf(command, folder).map(({ file, args = [] }) =>
@@ -62,6 +66,16 @@ test.each([
   ['echo done', 'no Node program'],
 ])('%s is refused', (command, reason) => {
   expect(() => launchesOf(command, projectOf(workspace))).toThrow(reason);
+});
+
+test.each([
+  ['sh steps.sh', 1],
+  ['sh -e steps.sh', undefined],
+  ['node b.js &&\n  node a.js', undefined],
+  ['set -x -e; node b.js; node a.js', undefined],
+  ['node b.js || false && node a.js', undefined],
+])('%j treats a failure as a shell does', (command, steps) => {
+  expect(launchesOf(command, projectOf(workspace))[0]!.stepsAfterFailure).toBe(steps);
 });
 
 test('a command keeps its folder when its scenario is extended or saved elsewhere', () => {
@@ -116,6 +130,13 @@ describe('in a simulation', { timeout: 60_000 }, () => {
         { kind: 'process', name: '/bad.js' },
       ],
     });
+  });
+
+  test('the crash of a server is a failure, although its command would go on', async () => {
+    const folder = projectOf({ 'main.js': `require('net').createServer().listen(80, () => null.x);` });
+    expect((await simulated(`cd ${folder} && node main.js; node -p 1`)).outcome.violations).toMatchObject([
+      { check: 'no-uncaught-error' },
+    ]);
   });
 
   test('an option that is not simulated is also refused in NODE_OPTIONS', async () => {

@@ -25,6 +25,13 @@ test.each([
   ]);
 });
 
+test.each([
+  ['001_init.up.pg.sql', '001_init.down.pg.sql'],
+  ['users_do.sql', 'users_undo.sql'],
+])('%s runs without %s', (up, down) => {
+  expect(upFiles([down, up])).toEqual([up]);
+});
+
 test('files that undo a migration are left out', () => {
   const up = [
     '1-a-up.sql',

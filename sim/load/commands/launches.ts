@@ -32,7 +32,7 @@ import {
   takeOption,
   withArguments,
 } from './shell.ts';
-import { fileCommand, replacements } from './tools.ts';
+import { fileCommand, isFileCommand, replacements } from './tools.ts';
 
 /** What a command inherits from those around it. */
 interface Shell {
@@ -41,15 +41,20 @@ interface Shell {
   /** The variables from files and from the package manager, which all others override. */
   readonly defaults: ShellVariables;
   readonly depth: number;
+  /** The next script is run with `sh -e`. */
+  readonly stopsAtFailure?: boolean;
 }
 
 const depthMax = 20;
 const assignment = /^([A-Za-z_]\w*)=(.*)$/s;
+/** A line break within a command. */
+const continuation = /\\\n|(?<=^[^#\n]*(?:&&|\|))[ \t]*\n\s*/gm;
 const build =
   /^(tsc|tsc-alias|tsup|swc|babel|esbuild|webpack|rollup|(nest|next|vite|turbo( run)?) build)( |$)/;
 /** Commands that prepare a developer's computer, and that a simulation does not need. */
 const chore = /^(sleep|rimraf|rm|wait-on|wait-port|docker[ -]compose up|(prisma|drizzle-kit) generate)( |$)/;
 const trivial = /^(echo|true|:|set|clear)$/;
+const failing = /^(exit|false)$/;
 /** Files that only a build or a real shell could make sense of. */
 const builtOrPattern = /\*|^(\.\/)?(dist|build|lib|out|\.next|node_modules)\b/;
 const formatter = /^(npx )?(\S*\/)?(pino-\w+|bunyan|roarr|tee|jq|cat)( |$)/;
@@ -79,6 +84,8 @@ export function launchesOf(
     throw missingFile(run, folder);
   const shell = { folder: realpathSync(folder), env: {}, defaults: {}, depth: 0 };
   const launches = new Interpreter(env, absences).lines(run, shell);
+  // What tidies up after the last program must not receive its arguments or hide its exit status.
+  while (launches.length > 1 && isFileCommand(launches.at(-1)!.text)) launches.pop();
   if (launches.length === 0) throw new CommandError(`"${run}" starts no Node program`);
   return launches;
 }
@@ -94,27 +101,29 @@ class Interpreter {
     this.#given = given;
   }
 
-  lines(text: string, outer: Shell): NodeLaunch[] {
+  /** @param parameters the values of `$1` and so on */
+  lines(text: string, outer: Shell, parameters: readonly string[] = []): NodeLaunch[] {
     if (outer.depth > depthMax) throw new CommandError(`"${text}" calls itself endlessly`);
-    let shell = { ...outer, depth: outer.depth + 1 };
+    let shell: Shell = { ...outer, depth: outer.depth + 1, stopsAtFailure: false };
+    const numbered = Object.fromEntries(parameters.map((value, at) => [at + 1, value]));
     const launches: NodeLaunch[] = [];
     /** The programs since the last operator other than `&&`. */
     const chain: NodeLaunch[] = [];
-    let stopsAtFailure = /^#!.* -\w*e/.test(text);
-    for (const { operator, words } of text.replaceAll('\\\n', ' ').split('\n').flatMap(commandsIn)) {
-      const all = words({ PWD: '.', ...shell.defaults, ...shell.env, ...this.#given });
+    let stopsAtFailure = outer.stopsAtFailure || /^#!.* -\w*e/.test(text);
+    for (const { operator, words } of text.replace(continuation, ' ').split('\n').flatMap(commandsIn)) {
+      const all = words({ PWD: '.', ...shell.defaults, ...shell.env, ...this.#given, ...numbered });
       const [name, ...args] = all;
       const line = all.join(' ');
       if (name === undefined) continue;
       if (operator === '|' && !formatter.test(line))
         throw new CommandError(`the pipe to "${line}" needs a real shell`, 'write the command without it');
       if (operator === ';' || operator === '||') {
-        const goesOn = operator === ';' ? !stopsAtFailure : name !== 'exit';
+        const goesOn = operator === ';' ? !stopsAtFailure : !failing.test(name);
         launches.push(...(goesOn ? optional(chain.splice(0)) : chain.splice(0)));
       }
-      stopsAtFailure ||= /^set (-\w*e|.*errexit)/.test(line);
+      stopsAtFailure ||= /^set (.* )?(-\w*e|-\w*o errexit)/.test(line);
       if (operator.startsWith('|')) {
-        if (!trivial.test(name) && name !== 'exit') this.#leaveOut(`${operator} ${line}`);
+        if (!trivial.test(name) && !failing.test(name)) this.#leaveOut(`${operator} ${line}`);
       } else if (name === 'cd') shell = inFolder(shell, args[0] ?? '.');
       else if (name === 'export' || all.every((word) => assignment.test(word))) shell = assigning(shell, all);
       else chain.push(...this.#command(all, shell));
@@ -156,10 +165,15 @@ class Interpreter {
     if (/^(npm|pnpm|yarn|turbo)$/.test(name)) return this.#packageManager(name, args, shell);
     if (/^(dotenvx?|env-cmd)$/.test(name))
       return this.#withEnvFiles(args.slice(Number(args[0] === 'run')), shell);
-    if (/^(ba)?sh$/.test(name))
-      return /^-\w*c$/.test(args[0] ?? '')
-        ? this.lines(`set ${args[0]}\n${args[1] ?? ''}`, shell)
-        : this.#command(afterOptions(args), shell);
+    if (/^(ba)?sh$/.test(name)) {
+      const rest = afterOptions(args);
+      const options = args
+        .slice(0, args.length - rest.length)
+        .filter((word) => !word.startsWith('--'))
+        .join();
+      const inner = { ...shell, stopsAtFailure: options.includes('e') };
+      return options.includes('c') ? this.lines(rest[0] ?? '', inner) : this.#command(rest, inner);
+    }
     if (/^(concurrently|run-p|npm-run-all.* (-p|--parallel))( |$)/.test(line))
       throw new CommandError(`${name} runs several programs at once`, separateMachines);
     if (/^(run-s|npm-run-all)$/.test(name))
@@ -302,7 +316,8 @@ class Interpreter {
     const text = file === undefined ? '' : textIn(file);
     if (/\.[cm]?[jt]s$/.test(file ?? '') || /^#!.*\b(node|tsx)\b/.test(text))
       return this.#node('node', [file!, ...args], shell);
-    if (name.endsWith('.sh') || /^#!.*sh\b/.test(text)) return this.lines(withArguments(text, args), shell);
+    if (name.endsWith('.sh') || /^#!.*sh\b/.test(text))
+      return this.lines(withArguments(text, args), shell, args);
     throw new CommandError(
       `"${name}" is not a Node program that the project has installed`,
       "install the project's packages, or write the command without it; for migrations, name the folder of SQL files",

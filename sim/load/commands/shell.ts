@@ -67,12 +67,9 @@ function tokensOf(line: string, env: ShellVariables) {
   }
 }
 
-/** A script with its arguments in place of `$@` and `$1`. */
+/** A script with its arguments in place of each `$@` that stands alone. */
 export const withArguments = (script: string, args: readonly string[]): string =>
-  script.replace(/("?)\$(?:([@*1-9])|\{([@*1-9])\})\1/g, (_all, _quote, name, braced) => {
-    const position = Number(name ?? braced);
-    return quote(position ? args.slice(position - 1, position) : [...args]);
-  });
+  script.replace(/(?<!\S)("?)\$(?:[@*]|\{[@*]\})\1(?![^\s;])/g, () => quote([...args]));
 
 /** Separates the options that match from the other words. Each takes a value, as `--port 80` or `--port=80`. */
 export function takeOption(words: readonly string[], name: RegExp): { values: string[]; rest: string[] } {

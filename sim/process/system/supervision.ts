@@ -118,9 +118,15 @@ export class Supervision implements Ending {
     this.#loop.poll(() => this.#receive(number));
   }
 
+  /** A step that prepares the start may fail if its command goes on without it. A server may not. */
+  get #mayCrash(): boolean {
+    const { mayCrash = false, nextAfterFailure } = this.#options;
+    return mayCrash || (nextAfterFailure !== undefined && !this.#host.hasListened);
+  }
+
   exited(status: number, decision: Error): void {
-    const { restartMs, mayCrash } = this.#options;
-    const isFailure = status !== 0 && restartMs === undefined && !mayCrash && !this.#isStopping;
+    const { restartMs } = this.#options;
+    const isFailure = status !== 0 && restartMs === undefined && !this.#mayCrash && !this.#isStopping;
     const { id, run, output, printedUs } = this.#host;
     const sinceUs = Math.max(...Object.values(printedUs)) - lastWordsUs;
     const streams = (['stdout', 'stderr'] as const).filter((stream) => printedUs[stream]! >= sinceUs);
@@ -134,7 +140,7 @@ export class Supervision implements Ending {
   }
 
   crashed(status: number, error: unknown): void {
-    const { mayCrash = false } = this.#options;
+    const mayCrash = this.#mayCrash;
     this.#isCrash = true;
     this.#host.run.absences.crashed(this.#host.id, error);
     if (mayCrash) {
@@ -158,7 +164,8 @@ export class Supervision implements Ending {
 
   #exit(status: number, error?: Error, signal?: string): void {
     const { pid = 1, parent, argv } = this.#options;
-    const next = status === 0 ? this.#options.next : this.#options.nextAfterFailure;
+    const afterFailure = this.#mayCrash ? this.#options.nextAfterFailure : undefined;
+    const next = status === 0 ? this.#options.next : afterFailure;
     for (const task of this.#cleanUps) task();
     if (parent !== undefined || (next !== undefined && !this.#isStopping)) {
       if (status !== 0 && signal === undefined)
