@@ -184,11 +184,13 @@ export class DataInvariants {
     return ({ query }) => {
       const rows = query(this.#serviceOf(spec), sql);
       const values = rows.flatMap((row) => Object.values(row));
-      // SQLite has no booleans, but names a column without an alias after its expression.
-      const isCondition = /[=<>][^)]*$|^(not|exists)\b|\) *[!=<>]+ *\(/i.test(
-        Object.keys(rows[0] ?? {}).join(),
-      );
-      if (isCondition && values.length === 1 && (values[0] === 0 || values[0] === 1)) return values[0] === 1;
+      const columns = Object.keys(rows[0] ?? {});
+      if (
+        columns.length === 1 &&
+        isCondition(columns[0]!) &&
+        values.every((value) => value === 0 || value === 1)
+      )
+        return !values.includes(0);
       return values.length === 1 && typeof values[0] === 'boolean' ? values[0] : rows;
     };
   }
@@ -208,6 +210,12 @@ export class DataInvariants {
     const spec = this.#scenario.machines[id];
     return spec !== undefined && machineKindOf(spec, this.#catalogue).recordsCalls === true;
   }
+}
+
+/** SQLite has no booleans, but names a column without an alias after its expression, whose outermost operator this looks at. */
+function isCondition(expression: string): boolean {
+  const outer = expression.replace(/'[^']*'|"[^"]*"|\([^()']*\)|\bcase\b.*?\bend\b|->>?|<<|>>/is, ' _ ');
+  return outer === expression ? /[=<>]|^(not|exists)\b/i.test(outer) : isCondition(outer);
 }
 
 const isPromise = (value: unknown): value is PromiseLike<unknown> =>

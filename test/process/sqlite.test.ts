@@ -118,6 +118,18 @@ function suite(library: string): void {
     expect(outcomes[0]?.verdict, text).toBe('passed');
   });
 
+  test.each([
+    ['select sum(n) = count(*) from a', 'passed'],
+    ['select 0 = count(*) from a', 'failed'],
+    ["select json_object('id', n)->>'id' from a", 'failed'],
+  ])('the invariant "%s" has %s', async (holds, verdict) => {
+    const api = programOf(
+      `db.exec('create table a (n); insert into a values (1)'); setInterval(() => {}, 500);`,
+    );
+    const { outcomes, text } = await sweepOf({ machines: { api }, duration: '1s', invariants: { holds } }, 1);
+    expect(outcomes[0]?.verdict, text).toBe(verdict);
+  });
+
   test('a race is found, and explained with its statements', async () => {
     const api = programOf(`db.exec('create table likes (n); insert into likes values (0)');
       require('http').createServer(async ({ method }, response) => {
