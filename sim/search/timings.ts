@@ -19,8 +19,8 @@ export const timing: Strategy = {
 
 /** How many random timings are tried: besides all interleavings, and for other programs. */
 const randomTimings = { withInterleavings: 12, ofPrograms: 40 };
-/** Operations without accesses cannot be held. Instead, the seeds after `first` give each a growing head start. */
-const headStarts = { first: 1000, stepUs: 3_000, countMax: 200 };
+/** An operation cannot be held between its uses of memory. Instead, the seeds after `first` give each a growing head start. */
+const headStarts = { first: 1000, stepUs: 3_000, stepsMax: 200, besidesHolds: 8 };
 const accessesTriedMax = 200;
 /** Protocols get as many timings as fit into so many events, within bounds. */
 const ofProtocols = { events: 1_000_000, min: 20, max: 2_000 };
@@ -52,14 +52,14 @@ export function timingSeeds(scenario: Scenario, outcomes: readonly Outcome[]): s
     hasCrash ? [3 * after - 2] : [3 * after - 2, 3 * after - 1],
   );
   const random = upTo(hasCrash ? 0 : randomTimings.withInterleavings).map((number) => 3 * number);
-  const { first, stepUs, countMax } = headStarts;
-  const steps =
-    accesses > 0 ? 0 : Math.min(countMax, Math.ceil((outcomes[0]!.raceCoverage?.longestUs ?? 0) / stepUs));
-  return seedsOf(
-    [...systematic, ...random, ...upTo(2 * steps).map((number) => first + number)].sort(
-      (left, right) => left - right,
-    ),
+  const { first, stepUs, stepsMax, besidesHolds } = headStarts;
+  const longestUs = hasCrash ? 0 : (outcomes[0]!.raceCoverage?.longestUs ?? 0);
+  const steps = Math.min(stepsMax, Math.ceil(longestUs / stepUs));
+  const stride = accesses === 0 ? 1 : Math.ceil(steps / besidesHolds);
+  const ahead = upTo(steps).flatMap((step) =>
+    step % stride === 0 ? [first + 2 * step - 1, first + 2 * step] : [],
   );
+  return seedsOf([...systematic, ...random, ...ahead].sort((left, right) => left - right));
 }
 
 /** The scenario and the random choices that a seed `N+timing` stands for. */

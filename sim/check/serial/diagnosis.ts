@@ -29,10 +29,10 @@ const listed = (names: readonly string[]): string => [...new Set(names)].sort().
 const dataNames = (names: readonly string[]): string =>
   listed(names.map((name) => kindOfData(name).replace(/^([^/]*?)\d+\//, '$1/')));
 
-/** `cache/seat-#` for a request that has sent the `f` of `cache/seat-f`. */
+/** `cache/seat-#` for a request that has sent the `f` of `cache/seat-f`. The first word stays, so a role `user` does not rename that table. */
 function withoutValuesOf({ operation: { client, key, value } }: Call, name: string): string {
   const sent = new Set(scalarsIn([client, key, value]));
-  return name.replace(/(?<=\/.*)[^/_.-]+/g, (word) => (sent.has(word) ? '#' : word));
+  return name.replace(/(?<=\/.*[/_.-])[^/_.-]+/g, (word) => (sent.has(word) ? '#' : word));
 }
 
 const marked = ({ id }: Call, accesses: Footprint, role: Conflict['role']): Conflict[] =>
