@@ -21,7 +21,7 @@ export function occurrenceText(
 ): string {
   const doubt =
     state === 'accepted' && unexamined > 0
-      ? `, of which ${unexamined} only resemble it and were not shrunk`
+      ? `, of which ${unexamined} only resemble it and were not fully shrunk`
       : '';
   const where = namesScenarios
     ? ` of ${scenarios.length > 3 ? counted(scenarios.length, 'scenario') : scenarios.join(', ')}`

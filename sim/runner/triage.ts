@@ -210,7 +210,9 @@ async function findingsIn(
   }
   const owners = rest.map((outcome) => found.find((finding) => explains(finding, outcome)) ?? found[0]);
   return found.map((finding) => {
-    const unexamined = owners.filter((owner) => owner === finding).length;
-    return { ...finding, seeds: 1 + unexamined, ...(unexamined > 0 && { unexamined }) };
+    const others = owners.filter((owner) => owner === finding).length;
+    // A run that was only shrunk in part may need more faults than the entry that accepts it.
+    const unexamined = others + Number(Boolean(finding.accepted && finding.shrunk?.isCutShort));
+    return { ...finding, seeds: 1 + others, ...(unexamined > 0 && { unexamined }) };
   });
 }

@@ -99,7 +99,7 @@ test('says who collided, with their statements side by side and the serial order
 
       One at a time, in the order that comes closest:
         B: POST /bookings → 201
-      ≠ A: POST /bookings → 409
+      ≠ A: POST /bookings → 409, where this run got 201
 
       <1> A reads data that is about to change: api.ts:12
       <2> B changes that data: api.ts:13

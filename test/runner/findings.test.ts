@@ -49,12 +49,13 @@ async function examine(
   baseline?: Baseline,
   failures = outcomes,
   what: 'unexpected' | 'nothing' = 'unexpected',
+  runs = 20,
 ) {
   const shrunk: string[] = [];
   const shrinking = (_: unknown, seed: string) => ({ show() {}, stop: () => void shrunk.push(seed) });
   const options = {
     pool: callingThread,
-    shrink: { what, budget: { runs: 20 } },
+    shrink: { what, budget: { runs } },
     baseline,
     listener: { shrinking },
   };
@@ -112,9 +113,14 @@ describe('with an accepted finding', () => {
   const baseline = accepting(['crash', 'power loss']);
 
   test('eight more runs are shrunk, and the rest is counted as unexamined', async () => {
-    const { shrunk, findings } = await examine(baseline);
+    const { shrunk, findings } = await examine(baseline, outcomes, 'unexpected', 500);
     expect(shrunk).toHaveLength(9);
     expect(findings).toMatchObject([{ accepted: { reason: 'old' }, seeds: 12, unexamined: 3 }]);
+  });
+
+  test('a run whose shrinking was cut short counts as unexamined', async () => {
+    const { findings } = await examine(accepting(['crash']), outcomes.slice(0, 1));
+    expect(findings).toMatchObject([{ accepted: { reason: 'old' }, seeds: 1, unexamined: 1 }]);
   });
 
   test('a run that lacks one of its faults comes first', async () => {
@@ -130,7 +136,7 @@ describe('with an accepted finding', () => {
   });
 
   test('a failure that needs other faults, or is of another program, is new', async () => {
-    expect((await examine(accepting(['crash']))).reported).toEqual(['1']);
+    expect((await examine(accepting(['crash']), outcomes, 'unexpected', 500)).reported).toEqual(['1']);
     expect((await examine(accepting(['crash', 'power loss'], 'raft'))).reported).toEqual(['1']);
   });
 });
