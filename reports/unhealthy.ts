@@ -73,12 +73,15 @@ export function startUpLines(
  * @param place where these can be set
  */
 export function evidenceLines(program: UnhealthyProgram, place: string): string[] {
-  const { stdout, stderr, crash = [] } = program;
+  const { stdout, stderr, crash = [], missed = [] } = program;
   const quoted = (title: string, lines: readonly string[]) =>
     lines.length === 0 ? [] : [title, ...lines.map((line) => `  │ ${printable(line)}`)];
   return [
     ...quoted('It printed:', [...stdout, ...stderr]),
     ...quoted('It crashed with:', crash.join().includes('the process exited with status') ? [] : crash),
+    ...missed.map(({ capability, instead }) =>
+      printable(`It did not find ${capability}. If it needs that, ${instead}.`),
+    ),
     ...variableLines(program, place),
   ];
 }

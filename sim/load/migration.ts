@@ -116,7 +116,7 @@ export async function migrate(
   ).catch((error) => {
     throw error instanceof LoopError ? failure(reasonOf({ cause: 'hang', error })) : error;
   });
-  const reason = failureOf(outcome, machine?.output.exitStatus);
+  const reason = failureOf(outcome, machine?.output.exitStatus) ?? swallowedIn(outcome, machine);
   if (reason !== undefined) {
     // If the cause is a limit of skerry, the output and the variables would only hide it.
     if (outcome.unsupported) throw failure(reason);
@@ -163,6 +163,17 @@ const untilExit = (
     };
   },
 });
+
+/** Many seeds log their error and exit with 0. If it is about a command that only the simulation lacks, the data would be incomplete. */
+function swallowedIn({ absences = [] }: Outcome, machine: Machine | undefined): string | undefined {
+  const logged = machine?.output.stderr.join('\n') ?? '';
+  const command = absences.find(
+    ({ kind, name }) =>
+      kind === 'command' &&
+      [`Command failed: ${name}`, `${name} ENOENT`].some((sign) => logged.includes(sign)),
+  );
+  return command && `it could not run ${command.name}, which is not simulated`;
+}
 
 function failureOf(
   { verdict, violations, reasons, unsupported, nondeterminismSource }: Outcome,

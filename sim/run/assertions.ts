@@ -116,7 +116,10 @@ function thrown(error: unknown): Pick<Violation, 'evidence'> & { readonly text: 
     const name = typeof error;
     return { text: `a thrown ${name}: ${formatThrown(error)}`, evidence: { type: 'error', name } };
   }
-  const { name, message: ownMessage, stack, cause } = error as Error;
+  const { name, message: given, stack, cause, errors } = error as AggregateError;
+  // If all addresses of a host refuse a connection, only the parts of the error have a message.
+  const ownMessage =
+    given === '' && Array.isArray(errors) ? errors.map((part) => part?.message).join('; ') : given;
   // `fetch` says only that it failed.
   const message = cause instanceof Error ? `${ownMessage}: ${cause.message}` : ownMessage;
   const frame = stack

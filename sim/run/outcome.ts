@@ -279,6 +279,8 @@ export interface UnhealthyProgram {
   readonly stderr: readonly string[];
   /** The lines of the error that it did not catch, if that has ended the run. */
   readonly crash?: readonly string[];
+  /** The commands and outside servers that it has not found, each with how to supply it. */
+  readonly missed?: readonly { readonly capability: string; readonly instead: string }[];
   /** The environment variables that it has read and not found, each with whether its output or its error names it. */
   readonly unset?: readonly { readonly name: string; readonly isMentioned: boolean }[];
 }

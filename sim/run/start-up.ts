@@ -44,13 +44,15 @@ const namesVariable = ({ unset = [], crash = [], stderr }: UnhealthyProgram): bo
   unset.some(({ name, isMentioned }) => isMentioned && [...crash, ...stderr].join().includes(name));
 
 /** A program that has listened has started, unless it then finds something wrong with its surroundings. */
-const hasStarted = (health: UnhealthyProgram): boolean =>
-  health.listened.length > 0 &&
-  !namesVariable(health) &&
-  !/ENOTFOUND|ECONNREFUSED|ENOENT|AggregateError|AUTH|authentication|does not exist|SSL/.test(
-    // What a program has logged only matters if it has exited without an error of its own.
-    (health.crash ?? [...health.stderr, health.stdout.at(-1)]).join(),
+function hasStarted(health: UnhealthyProgram): boolean {
+  const { listened, crash = [], stdout, stderr, missed } = health;
+  // A thrown error speaks for itself. A program that decides to exit may do so because of anything that came before.
+  const hasGivenUp = crash.join().includes('the process exited with status');
+  if (listened.length === 0 || namesVariable(health) || (hasGivenUp && missed !== undefined)) return false;
+  return !/ENOTFOUND|ECONNREFUSED|ENOENT|AggregateError|AUTH|authentication|does not exist|SSL/.test(
+    (hasGivenUp ? [...stderr, stdout.at(-1)] : crash).join(),
   );
+}
 
 type RunWith = (seed: string, driver: Driver) => Promise<{ readonly run: Run; readonly outcome: Outcome }>;
 

@@ -34,7 +34,7 @@ export const crashOf = (host: string, violations: readonly Violation[]): Violati
 
 /** What the program on a machine has shown of itself. */
 export function healthOf(
-  { id, output, listened, unsetVariables }: Machine,
+  { id, output, listened, unsetVariables, world }: Machine,
   violations: readonly Violation[],
 ): UnhealthyProgram {
   const limit = listened.length === 0 ? limits.unstarted : limits.started;
@@ -46,11 +46,13 @@ export function healthOf(
     const isMentioned = words.has(name) && name !== 'DEBUG' && (isRelevant || name.includes('_'));
     return isRelevant || isMentioned ? [{ name, isMentioned }] : [];
   });
+  const missed = world.absences.missedOn(id);
   return {
     host: id,
     ...(output.exitStatus !== undefined && { exitStatus: output.exitStatus }),
     ...{ listened: [...listened], stdout, stderr },
     ...(crash.length > 0 && { crash }),
+    ...(missed.length > 0 && { missed }),
     ...(unset.length > 0 && {
       unset: unset.filter(({ isMentioned }, at) => isMentioned || at >= unset.length - variablesMax),
     }),

@@ -117,6 +117,15 @@ export class Absences {
     if (cause !== undefined) this.onFailure?.(cause);
   }
 
+  /** The commands and servers that the programs of a machine have not found, each with how to supply it. */
+  missedOn(host: string): { capability: string; instead: string }[] {
+    return this.#on(host).flatMap(({ kind, refusal }) =>
+      refusal && ['command', 'host', 'mail'].includes(kind)
+        ? [{ capability: refusal.capability, instead: refusal.instead }]
+        : [],
+    );
+  }
+
   #on(host: string): Encounter[] {
     return [...this.#encounters.values()].filter((encounter) => encounter.host === host);
   }

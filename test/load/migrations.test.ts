@@ -160,3 +160,13 @@ test.skipIf(!hasServers)('a migration whose imports work in only one order gets 
   const cache = { service: 'redis', init: Array(5).fill(join(folder, 'migrate.mjs')) } as const;
   return assertBody('a cycle', { machines: { cache }, seeds: 1 }, (world) => world.sleep('1s'));
 });
+
+test.skipIf(!hasServers)('a seed that only logs that a command is missing has failed', async () => {
+  const folder = projectOf({
+    'seed.js': `try { require('child_process').execSync('psql -f seed.sql') } catch (error) { console.error(error) }`,
+  });
+  const cache = { service: 'redis', init: join(folder, 'seed.js') } as const;
+  await expect(
+    assertBody('a seed', { machines: { cache }, seeds: 1 }, (world) => world.sleep('1s')),
+  ).rejects.toThrow('could not run psql');
+});

@@ -38,6 +38,17 @@ describe('start-up', { timeout: 60_000 }, () => {
       /x{500}.*the end.*REGION.*machines.app.env/,
     ],
     ['crashes once it listens', `${server()}.listen(80); require('net').connect(5432, 'db')`, /ENOTFOUND/],
+    ['is refused by localhost', `require('net').connect(3306, 'localhost')`, /ECONNREFUSED 127.0.0.1:3306/],
+    [
+      'gives up without an outside host',
+      `${server()}.listen(80); fetch('https://auth.example.com').catch(() => process.exit(1))`,
+      /host: auth.example.com/,
+    ],
+    [
+      'gives up without a command',
+      `require('child_process').spawnSync('ffmpeg'); process.exit(1)`,
+      /commands: . ffmpeg/,
+    ],
   ])('a program that %s is diagnosed', async (_, main, expected) => {
     const { reasons, unhealthy } = await outcomeOf(main);
     expect(
@@ -54,7 +65,10 @@ describe('start-up', { timeout: 60_000 }, () => {
   });
 
   test('a crash of a timer in a program that listens is a bug', async () => {
-    expect((await outcomeOf(`${server()}.listen(80); setTimeout(() => null.x, 500)`)).verdict).toBe('failed');
+    expect(
+      (await outcomeOf(`${server()}.listen(80); console.log('SSL is off'); setTimeout(() => null.x, 500)`))
+        .verdict,
+    ).toBe('failed');
   });
 
   test('a crash that takes two copies is still a bug', async () => {

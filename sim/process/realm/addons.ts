@@ -117,7 +117,7 @@ export class Addons {
 
   /** @param file its real path */
   load(file: string): object {
-    const holder = packageOf(file) ?? basename(file);
+    const holder = packageOf(file) ?? `.${this.#project.pathOf(file)}`;
     if (holder === 'better-sqlite3') return betterSqlite3(file, this.#system);
     const known = computing[holder];
     if (known !== undefined) return known(file, this.#system.loop);

@@ -37,7 +37,8 @@ const open = (file: string) => nativeOf(new (realClass())(file));
 
 /** Reads a path or a URI (https://sqlite.org/uri.html). */
 function parseLocation(location: string): { readonly name: string; readonly mode?: string | null } {
-  const [, path, query] = /^file:(?:\/\/[^/]*)?([^?#]*)([^#]*)/.exec(location) ?? [];
+  // The project's folder is the root, so a path that is joined to `__dirname` may begin with two slashes.
+  const [, path, query] = /^file:(?:\/\/(?:localhost)?(?=\/))?([^?#]*)([^#]*)/.exec(location) ?? [];
   if (path === undefined) return { name: location };
   const parameters = new URLSearchParams(query);
   if (parameters.get('cache') === 'shared') refuseInSqlite('a shared cache');
