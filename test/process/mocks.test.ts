@@ -31,6 +31,15 @@ const images = {
     module.exports = addon;`,
 };
 
+test("the advice for a project's own addon names it by its path", async () => {
+  const files = {
+    'own.node': '',
+    'use.cjs': `require('./own.node').go();`,
+    'main.mjs': `import './use.cjs';`,
+  };
+  expect((await run(files)).unsupported?.instead).toContain('modules: { "./own.node"');
+});
+
 test('an addon may be set up by its package, and is refused when the program uses it', async () => {
   const main = `import { resize } from 'images';`;
   const imported = await run({ ...images, 'main.mjs': main });

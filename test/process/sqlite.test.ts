@@ -104,6 +104,14 @@ function suite(library: string): void {
     expect(text).not.toContain('db-journal');
   });
 
+  if (library.includes('node:sqlite')) {
+    test('a URI that is joined to __dirname names the same database', async () => {
+      const program = programOf(`db.exec('create table a (n); insert into a values (7)');
+        db = new Database('file:' + __dirname + '/app.db'); show('select n from a');`);
+      expect(await printedBy(program)).toEqual(['7']);
+    });
+  }
+
   test('the real path stays hidden', async () => {
     expect(await printedBy(programOf(`show('select file as f from pragma_database_list')`))).toEqual([
       '/app.db',

@@ -1,7 +1,8 @@
 /** Starts the children that are not Node. Each ignores its input, writes its output and exits. */
-import { constants } from 'node:os';
+
 import type { StreamSocket } from '../../world/sockets/api.ts';
 import { attempt, type SocketProcess, statusOf } from '../net/system.ts';
+import { signalNames } from '../system/supervision.ts';
 import type { CommandOutput, Commands } from './commands.ts';
 import { type ChildStdio, isPipe, type Launcher, nextPid, wordsOf } from './launcher.ts';
 
@@ -36,7 +37,7 @@ export function commandLauncher({ host, loop, library }: SocketProcess, commands
       return {
         pid,
         kill(number) {
-          signal ??= Object.entries(constants.signals).find(([, value]) => value === number)?.[0];
+          signal ??= signalNames(number)[0];
         },
       };
     },

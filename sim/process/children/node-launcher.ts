@@ -1,5 +1,4 @@
 /** Starts the children that run Node. Each is one more process on the machine of its parent, and ends when the machine's program does. */
-import { constants } from 'node:os';
 import { posix } from 'node:path';
 import { unsupported } from '../../guards/unsupported.ts';
 import type { StreamSocket } from '../../world/sockets/api.ts';
@@ -7,7 +6,7 @@ import type { StreamHandle } from '../net/stream-handle.ts';
 import { attempt, type SocketProcess } from '../net/system.ts';
 import { type NodeArguments, parseNodeArguments } from '../node-arguments.ts';
 import type { Runtime } from '../runtime.ts';
-import { type ProcessOptions, signalProcess } from '../system/supervision.ts';
+import { type ProcessOptions, signalNames, signalProcess } from '../system/supervision.ts';
 import type { Outputs } from '../system/thread.ts';
 import { carryConnections, connectToParent } from './channel.ts';
 import {
@@ -103,7 +102,7 @@ class NodeChild implements RunningChild {
 
   kill(signal: number): void {
     if (this.#startedMs !== undefined) signalProcess(this.#parent.host, this.pid, signal);
-    else this.#earlySignal ??= Object.entries(constants.signals).find(([, value]) => value === signal)?.[0];
+    else this.#earlySignal ??= signalNames(signal)[0];
   }
 
   #start({ path, text, args, execArgv, envFiles }: NodeArguments, directory: string): void {

@@ -105,7 +105,7 @@ export class Supervision implements Ending {
   signal(number: number, pid: number): boolean {
     const receiver = processTables.get(this.#host)!.get(pid);
     if (receiver === undefined || number === 0) return receiver !== undefined;
-    if (receiver !== this || namesOf(number).some((name) => this.#process.listenerCount(name) > 0)) {
+    if (receiver !== this || signalNames(number).some((name) => this.#process.listenerCount(name) > 0)) {
       receiver.deliver(number);
       return true;
     }
@@ -155,7 +155,7 @@ export class Supervision implements Ending {
   }
 
   #receive(number: number): void {
-    const names = namesOf(number);
+    const names = signalNames(number);
     const handled = names.filter((name) => name !== 'SIGKILL' && this.#process.emit(name, name, number));
     if (handled.length > 0 || names.some((name) => harmless.has(name))) return;
     this.#isCrash = this.#options.graceMs === undefined;
@@ -181,5 +181,5 @@ export class Supervision implements Ending {
   }
 }
 
-const namesOf = (number: number): string[] =>
+export const signalNames = (number: number): string[] =>
   Object.entries(constants.signals).flatMap(([name, value]) => (value === number ? [name] : []));
