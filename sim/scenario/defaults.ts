@@ -12,8 +12,12 @@ import { type DataMap, isMap } from './source.ts';
 
 /** Turns the short form into an entry of `machines`, and fills in what suits the entries. */
 export function withDefaults(parsed: Sections, written: DataMap, catalogue: Catalogue): Sections {
-  const given =
-    'regression' in written && !('atLeast' in written) ? { ...parsed, atLeast: nothingRequired } : parsed;
+  const given: Sections = {
+    ...parsed,
+    ...('regression' in written && !('atLeast' in written) && { atLeast: nothingRequired }),
+    // The race that a team has kept may be a harmless one.
+    ...(parsed.regression === 'serial-equivalence' && { warnings: parsed.warnings ?? 'fail' }),
+  };
   const machines = given.protocol === undefined ? given.machines : shortForm(given.protocol);
   if (machines === undefined) return given;
   const { protocol } = soleProtocol(machines) ?? {};

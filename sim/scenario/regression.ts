@@ -20,6 +20,8 @@ export function asRegression(scenario: Scenario, check: string, catalogue: Catal
     ...withExistingHosts(scenario, systemOf(scenario, catalogue)),
     checks: scenario.checks.filter(({ name }) => kept.includes(name) || checks.get(name)?.kind === 'always'),
     regression: check,
+    // The fix of a harmful race may leave a harmless one.
+    ...(check === 'serial-equivalence' && { warnings: scenario.warnings ?? 'pass' }),
     atLeast: nothingRequired,
     expect: { verdict: 'passed' },
   };

@@ -357,7 +357,7 @@ export const scenarioFile = map({
   warnings: nameOf('setting', ['pass', 'fail'])
     .optional()
     .describe(
-      'Whether a sweep fails if it only finds harmless races, in which nothing but the status of an unconditional PUT or DELETE differs. Default: `pass`.',
+      'Whether a sweep fails if it only finds harmless races, in which nothing but the status of an unconditional PUT or DELETE differs. Default: `pass`, but `fail` in the regression test of a race.',
     ),
   limits: limits.prefault({}).describe('A run ends when it exceeds one of these limits.'),
   ties: nameOf('order', ['random', 'fifo'])

@@ -1,5 +1,5 @@
 /** A team adopts skerry: it lists the findings of its service, accepts them, and hears only of new ones. */
-import { readFileSync } from 'node:fs';
+import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, expect, test } from 'vitest';
 import { workplace } from './skerry.ts';
@@ -86,6 +86,13 @@ test('a warning only fails if the scenario says so', async () => {
   writeService(['/draft']);
   expect(await run('--bail')).toMatchObject({ code: 0, report: { sweeps: [{ seeds: 2 }] } });
   expect(await run('--bail', '--set', 'warnings=fail')).toMatchObject({ code: 1 });
+});
+
+test('a harmless race that was kept fails its regression test, without any setting', async () => {
+  await skerry('keep', 'skerry.yaml', 'draft', '--seed', '1');
+  expect(read('regressions/draft.yaml')).not.toContain('warnings:');
+  expect(await skerry('run', 'regressions/draft.yaml')).toMatchObject({ code: 1 });
+  rmSync(join(folder, 'regressions'), { recursive: true });
 });
 
 test('a mistake in the baseline is reported with its line', async () => {
