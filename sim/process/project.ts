@@ -121,7 +121,8 @@ export class Project {
 
   /** Whether the program says that it can do without a package. */
   isOptional(name: string): boolean {
-    return name in (this.sources.resolver.packageAround(this.#package)?.manifest.optionalDependencies ?? {});
+    const enclosing = unguarded(() => this.sources.resolver.packageAround(this.#package));
+    return name in (enclosing?.manifest.optionalDependencies ?? {});
   }
 
   #pathOf(file: string): string {
