@@ -5,6 +5,7 @@ import type { Absences } from './absences.ts';
 import type { Accesses } from './accesses.ts';
 import type { Disturbances } from './disturbances.ts';
 import type { StatementFacts } from './events.ts';
+import type { ProgramInspector } from './inspector.ts';
 import type { SetUp } from './set-up.ts';
 import type { ShutdownPolicy } from './shutdown.ts';
 import type { Sockets } from './sockets/api.ts';
@@ -20,6 +21,7 @@ export interface SharedRunState {
   readonly accesses: Accesses;
   readonly absences: Absences;
   readonly sqlite: SqliteDatabases;
+  readonly inspectors: ProgramInspector[];
   /** Virtual time since the start of the run. */
   readonly nowUs: number;
   /** Whether someone looks at the trace. The run must be the same either way. */

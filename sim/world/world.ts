@@ -29,6 +29,7 @@ import type {
 import { HandlerSites } from './handler-sites.ts';
 import type { SimulatedTimer } from './host.ts';
 import type { PendingDiskOperation } from './host-disk.ts';
+import type { ProgramInspector } from './inspector.ts';
 import { Links } from './link.ts';
 import { Machine } from './machine.ts';
 import type { Membership } from './membership.ts';
@@ -138,6 +139,7 @@ export class World implements WorldContext, NetworkContext, EventHandler {
   readonly disturbances = new Disturbances(() => this.nowUs);
   readonly accesses = new Accesses();
   readonly absences = new Absences();
+  readonly inspectors: ProgramInspector[] = [];
   readonly sqlite = new SqliteDatabases();
   readonly freezer = new MessageFreezer();
   readonly handlerSites: HandlerSites;

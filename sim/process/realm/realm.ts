@@ -113,6 +113,9 @@ export class Realm {
   /** Like `run`, after the modules that `--require` and `--import` name. */
   runMain(file: string, text: string | undefined, hasTypeScript = false): Promise<unknown> | undefined {
     const { process } = this.#simulated.runtime;
+    const { id, run } = this.#simulated.host;
+    for (const inspector of run.inspectors)
+      inspector.started?.({ host: id, global: this.global, builtin: (name) => this.builtin(name) });
     if (hasTypeScript) announceTypeScript(this.#loader, process);
     let pending: Promise<unknown> | undefined;
     const { NODE_OPTIONS } = { ...process.env };
@@ -163,6 +166,7 @@ export class Realm {
       loaded: (file, exports) => {
         drivers.adapt(file, exports);
         addons.loaded(file, exports);
+        for (const inspector of host.run.inspectors) inspector.loaded?.(file, exports);
       },
       outside: (file) =>
         file === nodeHostFile()

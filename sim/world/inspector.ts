@@ -1,0 +1,16 @@
+/** Lets `skerry init` look inside the programs of a run. An inspector may change how they behave, so runs that are judged have none. */
+
+/** A thread of a program, before any of its code has run. */
+export interface InspectedThread {
+  /** The machine of the program. */
+  readonly host: string;
+  readonly global: typeof globalThis;
+  /** What `require` returns there for a built-in module. */
+  builtin(name: string): unknown;
+}
+
+export interface ProgramInspector {
+  started?(thread: InspectedThread): void;
+  /** Called when a module has run, with its real path. */
+  loaded?(file: string, exports: () => unknown): void;
+}
