@@ -179,7 +179,7 @@ function brokenReference(document: Document, complaint: string): number | undefi
 
 const methods = ['get', 'post', 'put', 'patch', 'delete'];
 
-function operationsOf({ paths = {}, servers, basePath }: Api): ApiOperation[] {
+export function operationsOf({ paths = {}, servers, basePath }: Api): ApiOperation[] {
   const base = (basePath ?? servers?.[0]?.url.replace(/^[^/]*\/\/[^/]*/, '') ?? '').replace(/\/$/, '');
   return Object.entries(paths).flatMap(([path, item]) =>
     methods.flatMap((verb): ApiOperation[] => {

@@ -1,0 +1,35 @@
+/** tRPC 10 and 11. */
+import { bodyOf, mountPoints, type RouteReader, type Untyped } from '../reader.ts';
+import type { ServiceRoute } from '../route.ts';
+import { defined, schemaOf } from '../schemas.ts';
+
+export const trpc: RouteReader = {
+  name: 'tRPC',
+  async read(service) {
+    // The root has the procedures of all other routers, under longer names.
+    const size = ({ procedures }: Untyped) => Object.keys(procedures).join().length;
+    const [root] = service
+      .objectsWith('procedures', '_config')
+      .sort((left, right) => size(right) - size(left));
+    if (root === undefined) return [];
+    for (const base of mountPoints(service, /rpc$/i, ['/trpc', '/api/trpc', ''])) {
+      const error = bodyOf(await service.ask('GET', `${base}/noSuchProcedure`))?.error;
+      if (!/"noSuchProcedure"/.test((error?.json ?? error)?.message)) continue;
+      const encoding = { kind: 'trpc', isWrapped: 'json' in error } as const;
+      return Object.entries<Untyped>(root.procedures).flatMap(([name, { _def }]): ServiceRoute[] => {
+        if (_def.subscription || _def.type === 'subscription') return [];
+        const method = _def.mutation || _def.type === 'mutation' ? 'POST' : 'GET';
+        const allOf = _def.inputs.flatMap((input: unknown) => schemaOf(input) ?? []);
+        return [
+          {
+            method,
+            path: `${base}/${name}`,
+            encoding,
+            ...defined({ body: allOf.length > 1 ? { allOf } : allOf[0] }),
+          },
+        ];
+      });
+    }
+    return [];
+  },
+};

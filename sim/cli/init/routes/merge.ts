@@ -1,0 +1,39 @@
+import { parametersIn, shapeOf } from './paths.ts';
+import { type ServiceRoute, titleOf } from './route.ts';
+
+const methods = ['GET', 'POST', 'PUT', 'PATCH', 'DELETE'];
+const staticFile = /\.(html?|css|m?js|map|ico|png|svg|txt|xml|ya?ml|webmanifest)$/;
+
+/** Each route that can be tried, once. It keeps the path of its first mention, and the schemas that have the most fields. */
+export function mergeRoutes(routes: readonly ServiceRoute[]): ServiceRoute[] {
+  const pathsOf = (some: readonly ServiceRoute[]) => new Set(some.map(({ path }) => shapeOf(path)));
+  const withMethods = pathsOf(routes.filter(({ method }) => methods.includes(method)));
+  const withOperations = pathsOf(routes.filter(({ operation }) => operation !== undefined));
+  const merged = new Map<string, ServiceRoute>();
+  for (const route of routes) {
+    const path = shapeOf(route.path);
+    if (path.includes('*') || (route.operation === undefined && withOperations.has(path))) continue;
+    // Beside handlers for single methods, one for all of them is middleware.
+    const isForAll = route.method === 'ALL' && !withMethods.has(path);
+    for (const method of methods.filter((name) => isForAll || name === route.method)) {
+      if (method === 'GET' && route.encoding === undefined && staticFile.test(path)) continue;
+      const key = titleOf({ ...route, method, path });
+      merged.set(key, combined(merged.get(key) ?? { ...route, method }, route));
+    }
+  }
+  return [...merged.values()];
+}
+
+function combined(first: ServiceRoute, second: ServiceRoute): ServiceRoute {
+  const result = { ...second, ...first };
+  const size = (schema: ServiceRoute['body']) => Object.keys(schema?.properties ?? {}).length;
+  for (const part of ['body', 'query', 'headers'] as const)
+    if (size(second[part]) > size(first[part])) result[part] = second[part]!;
+  if (first.parameters === undefined && second.parameters !== undefined) {
+    const schemas = parametersIn(second.path).map((name) => second.parameters!.properties?.[name] ?? {});
+    const required = parametersIn(first.path);
+    const properties = Object.fromEntries(required.map((name, index) => [name, schemas[index]!]));
+    result.parameters = { type: 'object', properties, required };
+  }
+  return result;
+}

@@ -1,0 +1,24 @@
+/** Translates the path patterns of routers. */
+import type { ServiceRoute } from './route.ts';
+
+/** `/shows/:id(\d+)?` becomes `/shows/{id}`. Optional parts are kept, and a wildcard ends the path with `/*`. */
+export const pathOf = (pattern: string): string =>
+  `/${pattern}`
+    .replace(/\/:\w+(\(\.[*+]\)|\{\.[*+]\}|[*+]).*/, '/*')
+    .replace(/(:\w+)(\((?:[^()]|\([^()]*\))*\)|\{(?![/.]:?\w)(?:[^{}]|\{[^{}]*\})*\})/g, '$1')
+    .replace(/[{}?$^]/g, '')
+    .replace(/(\(|\.?\*).*/, '/*')
+    .replace(/(?<![:\\]):(\w+)/g, '{$1}')
+    .replace(/[:\\]:/g, ':')
+    .replace(/\/+/g, '/');
+
+export const routesAt = (methods: string | readonly string[], pattern: string): ServiceRoute[] => {
+  const all = [methods].flat().map((method) => method.toUpperCase());
+  // Several routers register a handler for any method under each of them.
+  return (all.includes('TRACE') ? ['ALL'] : all).map((method) => ({ method, path: pathOf(pattern) }));
+};
+
+export const parametersIn = (path: string): string[] => path.match(/(?<=\{)[^}]+/g) ?? [];
+
+/** The same for paths that differ only in the names of their parameters or in a final slash. */
+export const shapeOf = (path: string): string => path.replace(/\{[^}]+\}/g, '{}').replace(/\/$/, '');
