@@ -1,4 +1,5 @@
 /** Finds the objects of a running program as a debugger does. Routers are recognised by their shape, so bundled ones are found too. */
+import { EventEmitter } from 'node:events';
 import { Session } from 'node:inspector';
 import { unguarded } from '../../../guards/guards.ts';
 import type { Untyped } from '../../../process/node-library.ts';
@@ -40,12 +41,17 @@ function inspect(global: Untyped, value: unknown, lookUp: (post: Post, id: strin
 }
 
 /** The live objects and functions of a thread. It costs a full garbage collection. */
-export const objectsOf = (global: typeof globalThis): object[] =>
-  inspect(
-    global,
-    global.Object.prototype,
-    (post, prototypeObjectId) => post('queryObjects', { prototypeObjectId })?.objects.objectId,
-  ) ?? [];
+export function objectsOf(global: typeof globalThis): object[] {
+  const query = (post: Post, prototypeObjectId: string) =>
+    post('queryObjects', { prototypeObjectId })?.objects.objectId;
+  // Programs share this class with skerry, so its instances would otherwise need a second query.
+  Object.setPrototypeOf(EventEmitter.prototype, global.Object.prototype);
+  try {
+    return inspect(global, global.Object.prototype, query) ?? [];
+  } finally {
+    Object.setPrototypeOf(EventEmitter.prototype, Object.prototype);
+  }
+}
 
 /** The variables of enclosing scopes that a function mentions, by their names. */
 export function capturedBy(closure: unknown): Record<string, Untyped> {
