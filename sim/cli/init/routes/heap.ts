@@ -1,5 +1,4 @@
 /** Finds the objects of a running program as a debugger does. Routers are recognised by their shape, so bundled ones are found too. */
-import { EventEmitter } from 'node:events';
 import { Session } from 'node:inspector';
 import { unguarded } from '../../../guards/guards.ts';
 import type { Untyped } from '../../../process/node-library.ts';
@@ -40,18 +39,13 @@ function inspect(global: Untyped, value: unknown, lookUp: (post: Post, id: strin
   });
 }
 
-/** The live objects and functions of a thread. It costs a full garbage collection. */
-export function objectsOf(global: typeof globalThis): object[] {
-  const query = (post: Post, prototypeObjectId: string) =>
-    post('queryObjects', { prototypeObjectId })?.objects.objectId;
-  // Programs share this class with skerry, so its instances would otherwise need a second query.
-  Object.setPrototypeOf(EventEmitter.prototype, global.Object.prototype);
-  try {
-    return inspect(global, global.Object.prototype, query) ?? [];
-  } finally {
-    Object.setPrototypeOf(EventEmitter.prototype, Object.prototype);
-  }
-}
+/** The live objects and functions of a thread, except event emitters, whose class it shares with skerry. It costs a full garbage collection. */
+export const objectsOf = (global: typeof globalThis): object[] =>
+  inspect(
+    global,
+    global.Object.prototype,
+    (post, prototypeObjectId) => post('queryObjects', { prototypeObjectId })?.objects.objectId,
+  ) ?? [];
 
 /** The variables of enclosing scopes that a function mentions, by their names. */
 export function capturedBy(closure: unknown): Record<string, Untyped> {

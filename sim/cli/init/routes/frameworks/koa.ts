@@ -7,36 +7,29 @@ import type { ServiceRoute } from '../route.ts';
 export const koa: RouteReader = {
   name: 'Koa',
   read({ objectsWith }) {
-    const mounted = new Set<unknown>();
-    const walk = (middleware: Untyped, base: string, depth: number): ServiceRoute[] => {
-      if (depth > 0) mounted.add(middleware);
-      if (Array.isArray(middleware))
-        return readEach(
-          middleware.filter((item) => typeof item === 'function'),
-          (item) => walk(item, base, depth + 1),
-        );
-      if (typeof middleware !== 'function' || depth > 6) return [];
-      if (middleware.router) return routesOf(middleware.router, base);
-      const captured = capturedBy(middleware);
-      if (captured.downstream) {
-        const mount = base + (captured.prefix ?? capturedBy(captured.match).prefix);
-        return [...routesAt('ALL', `${mount}/*`), ...walk(captured.downstream, mount, depth)];
-      }
-      const inner = Object.values(captured).filter((value) => Array.isArray(value) || value?.router);
-      return readEach(inner, (value) => walk(value, base, depth + 1));
-    };
-    const stacks = objectsWith('subdomainOffset', 'middleware').map(({ middleware }) => middleware);
-    const routes = stacks
-      .map((stack) => walk(stack, '', 0))
-      .flatMap((found, index) => (mounted.has(stacks[index]) ? [] : found));
-    if (stacks.length === 0 || routes.some(({ method }) => method !== 'ALL')) return routes;
+    const routers = objectsWith('stack', 'methods', 'params');
+    if (routers.length === 0) return [];
+    // What `app.callback()` returns.
+    const listeners = objectsWith('name').filter(({ name }) => name === 'handleRequest');
+    const routes = readEach(listeners, (listener) => walk(capturedBy(listener).fn, '', []));
+    if (routes.some(({ method }) => method !== 'ALL')) return routes;
     // The application calls its routers in some other way.
-    return [
-      ...routes,
-      ...readEach(objectsWith('stack', 'methods', 'params'), (router) => routesOf(router, '')),
-    ];
+    return [...routes, ...readEach(routers, (router) => routesOf(router, ''))];
   },
 };
+
+function walk(middleware: Untyped, base: string, above: readonly unknown[]): ServiceRoute[] {
+  if (typeof middleware !== 'function' || above.includes(middleware)) return [];
+  if (middleware.router) return routesOf(middleware.router, base);
+  const captured = capturedBy(middleware);
+  const path = [...above, middleware];
+  if (captured.downstream) {
+    const mount = base + captured.prefix;
+    return [...routesAt('ALL', `${mount}/*`), ...walk(captured.downstream, mount, path)];
+  }
+  const inner = Object.values(captured).filter((value) => Array.isArray(value) || value?.router);
+  return readEach(inner.flat(), (value) => walk(value, base, path));
+}
 
 const routesOf = ({ stack }: Untyped, base: string): ServiceRoute[] =>
   stack.flatMap(({ methods, path }: Untyped) =>
