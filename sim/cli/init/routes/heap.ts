@@ -1,6 +1,7 @@
 /** Finds the objects of a running program as a debugger does. Routers are recognised by their shape, so bundled ones are found too. */
 import { Session } from 'node:inspector';
 import { unguarded } from '../../../guards/guards.ts';
+import { expectSlowEvent } from '../../../guards/pump.ts';
 import type { Untyped } from '../../../process/node-library.ts';
 
 type Post = (method: string, parameters?: object) => Untyped;
@@ -10,6 +11,7 @@ const slot = '__skerryInspected';
 
 /** `lookUp` gets the inspector's id for `value`, and returns its id for the result. */
 function inspect(global: Untyped, value: unknown, lookUp: (post: Post, id: string) => string | undefined) {
+  expectSlowEvent();
   return unguarded((): Untyped => {
     const session = new Session();
     // A session that is connected to its own thread answers synchronously.
