@@ -71,9 +71,8 @@ export class RouteFinder implements ProgramInspector {
         const found = structuredClone(await read(service));
         if (mergeRoutes(found).length > 0) sources.push(name);
         routes.push(...found);
-      } catch (error) {
+      } catch {
         // A version of a framework that its reader does not understand must not hide what the others find.
-        (globalThis as Untyped).DBG?.(name, error);
       }
     }
     return { routes: mergeRoutes(routes), sources };

@@ -9,10 +9,13 @@ export function mergeRoutes(routes: readonly ServiceRoute[]): ServiceRoute[] {
   const pathsOf = (some: readonly ServiceRoute[]) => new Set(some.map(({ path }) => shapeOf(path)));
   const withMethods = pathsOf(routes.filter(({ method }) => methods.includes(method)));
   const withOperations = pathsOf(routes.filter(({ operation }) => operation !== undefined));
+  const procedures = routes.filter(({ encoding }) => encoding?.kind === 'trpc');
+  const dispatchers = new Set(procedures.map(({ path }) => path.replace(/[^/]+$/, '{}')));
   const merged = new Map<string, ServiceRoute>();
   for (const route of routes) {
     const path = shapeOf(route.path);
-    if (path.includes('*') || (route.operation === undefined && withOperations.has(path))) continue;
+    if (path.includes('*') || dispatchers.has(path)) continue;
+    if (route.operation === undefined && withOperations.has(path)) continue;
     // Beside handlers for single methods, one for all of them is middleware.
     const isForAll = route.method === 'ALL' && !withMethods.has(path);
     for (const method of methods.filter((name) => isForAll || name === route.method)) {
