@@ -60,6 +60,7 @@ async function bundlePackage() {
       'embedded-worker': 'sim/services/embedded/worker.ts',
       'migration-job': 'sim/load/migration-job.ts',
       'trial-job': 'sim/cli/init/service/trial-job.ts',
+      sandbox: 'sim/cli/init/recording/sandbox.ts',
       'judging-job': 'sim/cli/check/histories/judging-job.ts',
     },
     // Every command needs this package, and Node takes 70 ms to load its 41 files.

@@ -27,7 +27,10 @@ export const betterAuth: RouteReader = {
         ...readEach(endpoints, ({ path, options }: Untyped) => {
           if (typeof path !== 'string' || options.metadata?.SERVER_ONLY) return [];
           const schemas = defined({ body: schemaOf(options.body), query: schemaOf(options.query) });
-          return routesAt([options.method].flat().at(options.body ? -1 : 0), base + path).map((route) => ({ ...route, ...schemas }));
+          return routesAt([options.method].flat().at(options.body ? -1 : 0), base + path).map((route) => ({
+            ...route,
+            ...schemas,
+          }));
         }),
       ];
     }

@@ -1,0 +1,146 @@
+/**
+ * The first process in the namespaces of a recorded command. Their network has only a loopback interface, and their files are overlays,
+ * which discard all writes and do not connect Unix sockets. Nothing crosses the border but the listening sockets that it trades with skerry.
+ */
+import { execFileSync, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import {
+  copyFileSync,
+  existsSync,
+  lstatSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  readlinkSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
+import { connect, createServer, type Server } from 'node:net';
+import { hostname } from 'node:os';
+import { join } from 'node:path';
+import { pipeline } from 'node:stream';
+
+export interface SandboxPlan {
+  readonly command: string;
+  readonly env: NodeJS.ProcessEnv;
+  /** The only folder in which writes last. */
+  readonly folder: string;
+  /** The names and ports of the servers that skerry provides. */
+  readonly hosts: readonly string[];
+  readonly ports: readonly number[];
+}
+
+/** `serve` comes with a listener inside. The reply to `publish` is the port, with a listener outside. */
+export type SandboxMessage =
+  | { readonly kind: 'serve' | 'publish'; readonly port: number }
+  | { readonly kind: 'started' };
+
+/** Keeps swap files and the like out of memory. */
+const copyBytesMax = 2 ** 26;
+
+const [plan] = (await once(process, 'message')) as [SandboxPlan];
+const scratch = join(plan.folder, 'scratch');
+const root = join(scratch, 'root');
+const send = (message: SandboxMessage, listener?: Server) =>
+  new Promise((done) => process.send!(message, listener, undefined, done));
+const run = (tool: string, args: readonly string[], cwd = '/') =>
+  execFileSync(tool, args, { cwd, stdio: 'pipe', env: { PATH: `${process.env.PATH}:/usr/sbin:/sbin` } });
+
+// The kernel ends all other processes of the namespace together with this one.
+process.on('disconnect', () => process.exit(1));
+try {
+  run('ip', ['link', 'set', 'lo', 'up']);
+  buildRoot();
+  const inside = [`--root=${root}`, `--wd=${process.cwd()}`, 'sh', '-c'];
+  run('unshare', [...inside, 'true']);
+  for (const port of plan.ports) {
+    const listener = createServer().listen(port);
+    await once(listener, 'listening');
+    await send({ kind: 'serve', port }, listener);
+    listener.close();
+  }
+  await send({ kind: 'started' });
+  publishPorts();
+  spawn('unshare', [...inside, plan.command], { env: plan.env, stdio: ['pipe', 1, 1] }).on('exit', (status) =>
+    process.exit(status ?? 1),
+  );
+} catch (error) {
+  const { code, path, stderr, message } = Object(error);
+  process.stderr.write(code === 'ENOENT' ? `${path} is missing` : (stderr ?? message));
+  process.exit(1);
+}
+
+function buildRoot(): void {
+  mkdirSync(scratch);
+  run('mount', ['-t', 'tmpfs', 'tmpfs', scratch]);
+  const mountPoints = readFileSync('/proc/mounts', 'utf8')
+    .split('\n')
+    .map((line) => (line.split(' ')[1] ?? '').replaceAll('\\040', ' '))
+    .filter((path) => path !== scratch);
+  mirror('/', mountPoints);
+  // This overlay must not fail silently, and it is writable even if the folders above belong to somebody else.
+  if (!mountPoints.some((path) => path.startsWith(`${process.cwd()}/`))) overlay(process.cwd());
+  mkdirSync(`${root}/dev/shm`, { recursive: true });
+  for (const name of ['null', 'zero', 'random', 'urandom']) bind(`/dev/${name}`);
+  for (const [name, target] of Object.entries({ fd: '', stdin: 0, stdout: 1, stderr: 2 }))
+    symlinkSync(`/proc/self/fd/${target}`, `${root}/dev/${name}`);
+  bind('/proc');
+  bind(plan.folder);
+  writeFileSync(`${scratch}/hosts`, `127.0.0.1 localhost ${hostname()} ${plan.hosts.join(' ')}\n`);
+  bind(`${scratch}/hosts`, '/etc/hosts');
+}
+
+/** An overlay cannot span mount points, so the folders above them are rebuilt entry by entry. */
+function mirror(path: string, mountPoints: readonly string[]): void {
+  if (['/proc', '/sys', '/dev'].includes(path)) return;
+  try {
+    const stats = lstatSync(path);
+    if (stats.isSymbolicLink()) symlinkSync(readlinkSync(path), root + path);
+    else if (stats.isFile() && stats.size < copyBytesMax) copyFileSync(path, root + path);
+    else if (!stats.isDirectory()) return;
+    else if (!mountPoints.some((point) => point.startsWith(join(path, '/')))) overlay(path);
+    else {
+      mkdirSync(root + path);
+      for (const name of readdirSync(path)) mirror(join(path, name), mountPoints);
+    }
+  } catch {
+    // The command does not see what cannot be mirrored.
+  }
+}
+
+function overlay(path: string): void {
+  const layer = join(scratch, String(readdirSync(scratch).length));
+  for (const folder of [`${layer}/upper`, `${layer}/work`, root + path])
+    mkdirSync(folder, { recursive: true });
+  // A link spares the path from the syntax of options.
+  symlinkSync(path, `${layer}/lower`);
+  run(
+    'mount',
+    ['-t', 'overlay', 'overlay', '-o', 'lowerdir=lower,upperdir=upper,workdir=work,userxattr', root + path],
+    layer,
+  );
+}
+
+function bind(source: string, path = source): void {
+  if (lstatSync(source).isDirectory()) mkdirSync(root + path, { recursive: true });
+  else if (!existsSync(root + path)) writeFileSync(root + path, '');
+  run('mount', ['--bind', source, root + path]);
+}
+
+/** Lets a browser reach the command's servers. Those on ephemeral ports belong to tests. */
+function publishPorts(): void {
+  const seen = new Set(plan.ports);
+  process.on('message', (port: number, listener) =>
+    (listener as Server).on('connection', (socket) =>
+      pipeline(socket, connect(port, 'localhost'), socket, () => {}),
+    ),
+  );
+  setInterval(() => {
+    const tables = ['/proc/net/tcp', '/proc/net/tcp6'].filter(existsSync).map((file) => readFileSync(file));
+    for (const [, hex] of tables.join().matchAll(/:([0-7]\w{3}) 0+:0000 0A/g)) {
+      const port = Number.parseInt(hex!, 16);
+      if (!seen.has(port)) void send({ kind: 'publish', port });
+      seen.add(port);
+    }
+  }, 200);
+}
