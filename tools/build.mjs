@@ -64,13 +64,26 @@ async function bundlePackage() {
     },
     // Every command needs this package, and Node takes 70 ms to load its 41 files.
     alias: Object.fromEntries([jsonPath, `${jsonPath}/parser`].map((name) => [name, fileOf(name)])),
+    // `skerry init` generates values in projects that have no fast-check. Everything else must use the project's copy.
+    plugins: [
+      {
+        name: 'fast-check for init',
+        setup: ({ onResolve }) =>
+          onResolve({ filter: /^(fast-check|pure-rand)/ }, ({ importer, path }) =>
+            /cli.init.learning|node_modules.fast-check/.test(importer)
+              ? { path: fileOf(path), sideEffects: false }
+              : undefined,
+          ),
+      },
+    ],
     outdir: 'dist',
     splitting: true,
     // Not linked: only reports of internal errors read them.
     sourcemap: 'external',
     sourcesContent: false,
   });
-  copyFileSync(`node_modules/${jsonPath}/LICENSE`, `dist/LICENSE.${jsonPath}`);
+  for (const name of [jsonPath, 'fast-check', 'pure-rand'])
+    copyFileSync(`node_modules/${name}/LICENSE`, `dist/LICENSE.${name}`);
   for (const file of Object.values(manifest.bin)) chmodSync(file, 0o755);
 }
 

@@ -4,6 +4,7 @@ import { counted, grouped } from '../numbers.ts';
 import type { Result } from '../result.ts';
 
 const namesMax = 6;
+const routesMax = 3;
 
 /** How many of some things any run has tried, and which ones none has. */
 function tally(records: readonly Readonly<Record<string, boolean>>[], noun: string) {
@@ -27,7 +28,7 @@ const successesIn = ({ exercised }: Outcome): Record<string, boolean> =>
     ),
   );
 
-/** A line that begins with `covered:`, and one with `not covered:`. Empty for other kinds of scenarios. */
+/** A line that begins with `covered:`, followed by what was not. Empty for other kinds of scenarios. */
 export function coveredLines({ sweep: { outcomes }, scenario, findings, replay }: Result): string[] {
   const timings = outcomes.filter(({ seed }) => seed.endsWith('+timing')).length;
   if (replay !== undefined) return [];
@@ -55,6 +56,7 @@ export function coveredLines({ sweep: { outcomes }, scenario, findings, replay }
   const cutShort = outcomes.filter(
     ({ verdict, notCompared, toAvoid }) => verdict === 'failed' && !notCompared && !toAvoid,
   ).length;
+  const leftOut = Object.entries((scenario.workload.settings?.leftOut ?? {}) as Record<string, string[]>);
   const left = [
     requests.missing && `the requests ${requests.missing}`,
     pairs.missing && `the pairs ${pairs.missing}`,
@@ -64,10 +66,14 @@ export function coveredLines({ sweep: { outcomes }, scenario, findings, replay }
     findings.some(({ accepted, cause }) => accepted && cause?.severity !== 'warning') &&
       'further bugs in the very collisions that have an accepted finding',
     cutShort > 0 && `the rest of ${counted(cutShort, 'run')} that ended at an accepted finding`,
-    'routes that the scenario does not request',
+    leftOut.length === 0 && 'routes that the scenario does not request',
   ];
   return [
     `covered: ${covered.filter(Boolean).join(', ')}`,
-    `not covered: ${left.filter(Boolean).join('; ')}`,
+    ...(left.some(Boolean) ? [`not covered: ${left.filter(Boolean).join('; ')}`] : []),
+    ...leftOut.map(([reason, routes]) => {
+      const more = routes.length > routesMax ? `, and ${routes.length - routesMax} more` : '';
+      return `left out because ${reason}: ${routes.slice(0, routesMax).join(', ')}${more}`;
+    }),
   ];
 }

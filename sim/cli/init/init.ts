@@ -2,7 +2,7 @@
 import { realpathSync } from 'node:fs';
 import { mkdir, stat, writeFile } from 'node:fs/promises';
 import { basename, dirname, join, relative, resolve } from 'node:path';
-import { quoted } from '../arguments.ts';
+import { milliseconds, quoted } from '../arguments.ts';
 import type { Command, CommandContext, ParsedArgs } from '../command.ts';
 import { type ExitCode, exitCodes } from '../exit.ts';
 import { defaultScenario } from '../targets.ts';
@@ -13,18 +13,25 @@ import { serviceFolders } from './service/workspaces.ts';
 import { starterProtocol, starterScenario, starterTest } from './starter.ts';
 
 const nameDefault = 'my-protocol';
+const budgetDefault = '3m';
 
 export const init: Command = {
   name: 'init',
   takes: '[program|name]',
-  options: {},
+  options: {
+    budget: {
+      value: 'TIME',
+      example: '10m',
+      about: `Stop trying requests after this real time. Default: ${budgetDefault}`,
+    },
+  },
   examples: [
     ['skerry init', `${defaultScenario} for the service that npm start runs; without one, a new protocol`],
     ['skerry init src/server.ts', `${defaultScenario} for the service in this file`],
     ['skerry init stores/ledger', 'a new protocol: ledger.yaml, ledger.ts and ledger.test.ts in stores'],
   ],
-  details: `For a service, it reads package.json, the code, the Compose file, .env.example, migrations and an OpenAPI document, \
-but not .env. It then runs the service in a simulation, and tries each request once.`,
+  details: `For a service, it reads package.json, the code, the Compose file, .env.example and migrations, but not .env. \
+It then runs the service in a simulation, signs in, and finds a request that works for each route. Run it again to add new routes: your edits are kept.`,
   run: initCommand,
 };
 
@@ -34,7 +41,8 @@ async function initCommand(given: ParsedArgs, { terminal }: CommandContext): Pro
   const service = path === undefined ? findService() : { program: programAt(path), folder: '.' };
   if (service.program === undefined) return initProtocol(path ?? nameDefault, terminal);
   const { initService } = await import('./service/service.ts');
-  return initService(service.program, service.folder, terminal);
+  const budgetMs = milliseconds('budget', given.text('budget') ?? budgetDefault)!;
+  return initService(service.program, service.folder, terminal, { budgetMs });
 }
 
 /**

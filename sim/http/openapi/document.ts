@@ -17,6 +17,7 @@ export interface Schema {
   readonly anyOf?: readonly Schema[];
   readonly enum?: readonly unknown[];
   readonly const?: unknown;
+  readonly default?: unknown;
   readonly example?: unknown;
   readonly examples?: readonly unknown[];
   readonly readOnly?: boolean;

@@ -140,6 +140,12 @@ export const requestKeys = {
   observe: steps
     .optional()
     .describe('With `model: self`: reads of the final state, besides the reads among `requests`.'),
+  leftOut: z
+    .record(z.string(), z.array(z.string()))
+    .optional()
+    .describe(
+      'The routes that are not tested, by the reason. `skerry init` writes them, and reports repeat them.',
+    ),
 };
 
 type Fields = Readonly<Record<string, string | number | boolean>>;
@@ -182,4 +188,5 @@ export interface RequestSettings {
   readonly setup?: readonly WrittenStep[];
   readonly login?: readonly WrittenStep[];
   readonly observe?: readonly WrittenStep[];
+  readonly leftOut?: Readonly<Record<string, readonly string[]>>;
 }

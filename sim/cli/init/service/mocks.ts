@@ -34,28 +34,34 @@ export function watchOutsideCalls(world: World, calls: OutsideCalls): void {
 /** Each call that is answered may lead to another one. */
 const roundsMax = 6;
 
+export const needsMock = ({ kind, name }: Absence, knownHosts: readonly string[]): boolean =>
+  ['host', 'mail'].includes(kind) && !knownHosts.includes(name);
+
 /**
- * Repeats a trial until it shows no further calls. A mock that is never reached is dropped again: its host speaks another protocol.
+ * Repeats a trial until it shows no further hosts. A mock that is never reached is dropped again: its host speaks another protocol.
  * @param taken the names of the other machines
+ * @param attempt gets the hosts that have been dealt with, or undefined in the last round
  */
 export async function tryWithMocks<Trial extends { readonly outside?: OutsideCalls }>(
   taken: readonly string[],
-  attempt: (mocks: readonly DraftMock[]) => Promise<Trial>,
+  attempt: (mocks: readonly DraftMock[], knownHosts: readonly string[] | undefined) => Promise<Trial>,
 ): Promise<Trial & { readonly mocks: readonly DraftMock[] }> {
-  const tried = new Set<string>();
+  const [known, active]: [string[], string[]] = [[], []];
   let mocks: DraftMock[] = [];
   for (let round = 0; ; round += 1) {
-    const trial = await attempt(mocks);
+    const trial = await attempt(mocks, round < roundsMax ? known : undefined);
     const { outside } = trial;
-    if (outside === undefined || round === roundsMax) return { ...trial, mocks };
-    let next = mocks.map((mock) => withRoutes(mock, outside));
+    if (outside === undefined) return { ...trial, mocks };
+    active.push(...new Set(outside.active));
+    mocks = mocks.map((mock) => withRoutes(mock, outside));
+    let next = [...mocks];
     for (const absence of outside.absences) {
-      if (!['host', 'mail'].includes(absence.kind) || tried.has(absence.name)) continue;
-      tried.add(absence.name);
+      if (!needsMock(absence, known)) continue;
+      known.push(absence.name);
       next.push({ name: nameFor(absence, [...taken, ...next.map(({ name }) => name)]), absence, routes: [] });
     }
-    if (next.length === mocks.length) next = next.filter(({ name }) => outside.active.includes(name));
-    if (JSON.stringify(next) === JSON.stringify(mocks)) return { ...trial, mocks };
+    if (next.length === mocks.length) next = next.filter(({ name }) => active.includes(name));
+    if (next.length === mocks.length || round === roundsMax) return { ...trial, mocks };
     mocks = next;
   }
 }

@@ -23,7 +23,7 @@ export async function choosePreparation(
 ): Promise<TriedDraft & { readonly notes: readonly string[] }> {
   const first = await tryDraft(project);
   const postgres = project.databases.find(({ init }) => init.length > 0);
-  if (postgres === undefined || project.machines !== undefined) return { ...first, notes: [] };
+  if (postgres === undefined || postgres.isChosen) return { ...first, notes: [] };
   let last = first;
   let loaded = first.trial && first;
   // A service that migrates itself needs an empty database.

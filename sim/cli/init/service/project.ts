@@ -3,33 +3,22 @@
 import { readdirSync } from 'node:fs';
 import { foldersBelow } from '../../../load/commands/files.ts';
 import { Code } from './code.ts';
-import { asRelative, isFile, type NodeCommand } from './commands.ts';
+import { isFile, type NodeCommand } from './commands.ts';
 import { exampleVariables, readContainers } from './compose.ts';
 import { findDatabases } from './databases.ts';
 import { type Database, environmentOf } from './environment.ts';
 
 export interface ServiceProject {
   readonly program: NodeCommand;
-  readonly code: Code;
   readonly databases: readonly Database[];
   /** The variables that the program reads, and for which no value was found. */
   readonly unset: readonly string[];
   /** The images in the Compose file that no machine stands for. */
   readonly otherImages: readonly string[];
-  /** The path of the service's OpenAPI document. */
-  readonly openapi: string | undefined;
-  /** The section `machines` of an earlier draft, as the user has corrected it. It replaces what was found. */
-  readonly machines?: string;
 }
 
 /** The machine of the service. */
 export const programName = 'app';
-
-const documents = ['.', 'docs', 'api', 'spec', 'src', 'src/docs'].flatMap((folder) =>
-  ['openapi', 'swagger'].flatMap((name) =>
-    ['yaml', 'yml', 'json'].map((ending) => asRelative(`${folder}/${name}.${ending}`)),
-  ),
-);
 
 /** @throws UsageError one of its files is invalid */
 export function readProject(start: NodeCommand): ServiceProject {
@@ -42,7 +31,6 @@ export function readProject(start: NodeCommand): ServiceProject {
   const { env, unset } = environmentOf(given, code.source, databases);
   return {
     program: { ...start, env },
-    code,
     databases,
     unset,
     otherImages: containers
@@ -53,12 +41,11 @@ export function readProject(start: NodeCommand): ServiceProject {
           !/postg|timescale|redis|valkey|admin/.test(container.image),
       )
       .map(({ image }) => image),
-    openapi: documents.find(isFile),
   };
 }
 
 /** A framework such as Next.js finds the project's files by itself, so they are all read. */
-export function codeOf({ entry }: NodeCommand): Code {
+function codeOf({ entry }: NodeCommand): Code {
   if (entry !== undefined) return new Code(entry);
   const files = foldersBelow(process.cwd(), 6).flatMap((folder) =>
     readdirSync(folder).map((name) => `${folder}/${name}`),
@@ -66,16 +53,4 @@ export function codeOf({ entry }: NodeCommand): Code {
   return new Code(
     ...files.filter((file) => /(?<!\.(d|min|test|spec))\.[cm]?[jt]s$/.test(file) && isFile(file)),
   );
-}
-
-/** The headers in which the code may expect a token, the likeliest first. */
-export function credentialsOf({ source: text }: Code): Record<string, string>[] {
-  const tokenHeader = /["'](x-(?:access|auth)-token|auth-token)["']/i.exec(text)?.[1];
-  const cookie = /cookies\??\.(\w*(?:token|jwt))\b/i.exec(text)?.[1];
-  const values = ['Bearer {token}', 'Token {token}', 'JWT {token}', '{token}'];
-  return [
-    ...(tokenHeader === undefined ? [] : [{ [tokenHeader.toLowerCase()]: '{token}' }]),
-    ...values.map((authorization) => ({ authorization })),
-    ...(cookie === undefined ? [] : [{ cookie: `${cookie}={token}` }]),
-  ];
 }

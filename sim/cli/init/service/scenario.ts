@@ -2,92 +2,95 @@
 
 import { stringify } from 'yaml';
 import type { FullStep } from '../../../http/requests/notation.ts';
-import type { RequestAttempt } from './discovery.ts';
+import type { LearntWorkload } from '../learning/workload.ts';
+import { titleOf } from '../routes/route.ts';
+import { installed } from './commands.ts';
+import type { RouteCoverage } from './coverage.ts';
 import type { Database } from './environment.ts';
 import { mockLines } from './mocks.ts';
 import { programName, type ServiceProject } from './project.ts';
 import type { TrialResult } from './trial.ts';
 
-const portDefault = 3000;
+interface Findings extends Pick<TrialResult, 'port' | 'mocks'> {
+  readonly workload?: LearntWorkload;
+  readonly coverage?: RouteCoverage;
+}
 
-/** The text of the scenario. Without the result of a trial, it is a draft that can be loaded to run one. */
+const portDefault = 3000;
+/** A step that would be longer gets a line for each of its keys. */
+const lineMax = 110;
+
+/** The text of the scenario. Without the findings of a trial, it is a draft that can be loaded to run one. */
 export function scenarioText(
   project: ServiceProject,
-  { port = portDefault, findings, mocks = [] }: Partial<TrialResult> = {},
+  { port = portDefault, mocks = [], workload, coverage }: Findings = {},
 ): string {
-  const { attempts = [], setup = [], headers = {}, guessed = {} } = findings ?? {};
-  const { openapi } = project;
-  const requests = attempts.flatMap(openapi === undefined ? ownRequest : generatedRequest);
-  const isIdle = openapi === undefined && !attempts.some(({ role }) => role === 'request');
+  const { requests = {}, setup = [], login = [], headers = {} } = workload ?? {};
+  const flows = Object.entries(requests).flatMap(([name, steps]) => {
+    const lines = steps.length > 1 ? listOf(steps) : stepLines(steps[0]!);
+    return lines.length > 1 ? section(`${inLine(name)}:`, lines) : `${inLine(name)}: ${lines[0]}`;
+  });
+  // Names must last for a whole run, in which each request creates what it needs many times.
+  const keys = Object.values(requests)
+    .flat()
+    .some(({ capture }) => capture)
+    ? 200
+    : 8;
   return [
+    `# yaml-language-server: $schema=${installed('skerry/schema.json') ?? './node_modules/skerry/schema.json'}`,
     '# Run it: skerry run --bail',
+    '',
     'schema: 1',
     'name: concurrent requests behave as if they came one at a time',
-    ...(project.machines?.trimEnd().split('\n') ??
-      section('machines:', [...programLines(project), ...project.databases.flatMap(databaseLines)])),
+    ...section('machines:', [...programLines(project), ...project.databases.flatMap(databaseLines)]),
     ...mockLines(mocks),
-    'workload:',
-    ...indented([
+    ...section('workload:', [
       'model: self',
-      'keys: 8 # the values of {key}',
+      `keys: ${keys} # how many values {key} has`,
       `target: http://${programName}:${port}`,
-      ...(openapi === undefined ? [] : [entry('openapi', openapi)]),
       ...section('headers:', entries(headers)),
-      ...section('variables: # TODO: no response had these, so they are guesses', entries(guessed)),
+      ...section('setup: # once, before the clients begin', listOf(setup)),
+      ...section('login: # once for each client', listOf(login)),
+      ...section('requests:', flows.length > 0 ? flows : ['home: GET / # TODO: list your requests']),
       ...section(
-        'setup: # once, before the clients begin',
-        setup.map((step) => `- ${inLine(short(step))}`),
+        'leftOut: # the routes that are not tested, and why',
+        (coverage?.leftOut ?? []).map(({ reason, routes }) => entry(reason, routes.map(titleOf))),
       ),
-      ...section('requests:', [...requests, ...(isIdle ? ['home: GET / # TODO: list your requests'] : [])]),
     ]),
+    '',
     '# Once this passes, look for writes that a crash tears or loses:',
     '# nemesis: { faults: [kill, restart, pause] }',
     '',
   ].join('\n');
 }
 
-const machinesSection = /^machines:.*\n(?:(?:[ #].*)?\n)*/m;
-
-/** The section `machines` of a text that is otherwise the project's draft. Undefined if anything else differs. */
-export function machinesOfDraft(text: string, project: ServiceProject): string | undefined {
-  const rest = (yaml: string) => yaml.replace(machinesSection, '');
-  const drafts = [project, { ...project, openapi: undefined }].map((variant) => rest(scenarioText(variant)));
-  return drafts.includes(rest(text)) ? machinesSection.exec(text)?.[0] : undefined;
-}
-
-function programLines({ program: { run, args, env }, unset }: ServiceProject): string[] {
-  const todo = unset.length === 0 ? [] : [`# TODO: if it needs them, set ${unset.join(', ')}`];
+function programLines({ program: { run, args, env } }: ServiceProject): string[] {
   const lines = [entry('run', run), ...(args.length > 0 ? [entry('args', args)] : [])];
-  return section(`${programName}:`, [...lines, 'restart: 1s', ...section('env:', entries(env)), ...todo]);
+  return section(`${programName}:`, [...lines, 'restart: 1s', ...section('env:', entries(env))]);
 }
 
 function databaseLines({ name, init, rejected, service, user, database }: Database): string[] {
   const login = Object.entries({ user, database }).filter(([, value]) => value && value !== 'postgres');
-  const steps = init.map((step) => `- ${inLine(step)}`);
+  const todo = rejected?.length
+    ? ` # TODO: check that the database is complete without ${rejected.join(' and ')}`
+    : '';
   return section(`${name}:`, [
-    entry('service', service),
+    entry('service', service) + todo,
     ...entries(Object.fromEntries(login)),
-    ...section('init:', steps),
-    ...(rejected?.length
-      ? [`# TODO: check that the database is complete without ${rejected.join(' and ')}`]
-      : []),
+    ...section(
+      'init:',
+      init.map((step) => `- ${inLine(step)}`),
+    ),
   ]);
 }
 
-function ownRequest({ name, step, role, result }: RequestAttempt): string[] {
-  const line = entry(name, short(step));
-  if (role === 'broken') return [`# TODO: this got ${result}`, `# ${line}`];
-  return role === 'request' ? [line] : [];
+function stepLines(step: FullStep): string[] {
+  if (Object.keys(step).length === 1) return [inLine(step.request)];
+  return inLine(step).length > lineMax ? entries(step) : [inLine(step)];
 }
 
-/** Only what differs from the document is written. */
-function generatedRequest({ name, role, result }: RequestAttempt): string[] {
-  const reason =
-    role === 'broken' ? `TODO: this got ${result}` : role === 'login' ? 'part of the set-up' : result;
-  return role === 'request' ? [] : [`${entry(name, null)} # ${reason}`];
-}
-
-const short = (step: FullStep) => (Object.keys(step).length === 1 ? step.request : step);
+const listOf = (steps: readonly FullStep[]): string[] =>
+  steps.flatMap((step) => stepLines(step).map((line, at) => `${at === 0 ? '-' : ' '} ${line}`));
 
 const indented = (lines: readonly string[]): string[] => lines.map((line) => `  ${line}`);
 

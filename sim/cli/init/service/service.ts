@@ -6,97 +6,181 @@ import { join } from 'node:path';
 import { parse } from 'yaml';
 import { loadScenario } from '../../../load/load.ts';
 import { performWatched } from '../../../load/watched.ts';
-import { MissingPackageError } from '../../../loader/optional-packages.ts';
 import { shellWord } from '../../../runner/shell.ts';
 import { type ExitCode, exitCodes } from '../../exit.ts';
 import { defaultScenario } from '../../targets.ts';
 import type { Terminal } from '../../terminal.ts';
 import { badScenarios, fileTrouble, UsageError } from '../../usage-error.ts';
-import { asRelative, type NodeCommand } from './commands.ts';
+import { noKnowledge } from '../learning/knowledge.ts';
+import { isWrite } from '../learning/names.ts';
+import { passwordsInProject } from '../learning/seeded-accounts.ts';
+import { workloadOf } from '../learning/workload.ts';
+import type { ServiceRoute } from '../routes/route.ts';
+import type { NodeCommand } from './commands.ts';
+import { coverageOf } from './coverage.ts';
+import { UserEdits } from './edits.ts';
 import { tryWithMocks } from './mocks.ts';
 import { choosePreparation, type TriedDraft } from './preparation.ts';
 import { programName, readProject, type ServiceProject } from './project.ts';
-import { machinesOfDraft, scenarioText } from './scenario.ts';
+import { scenarioText } from './scenario.ts';
 import { summaryOf } from './summary.ts';
 import type { TrialResult } from './trial.ts';
 import type { TrialJob } from './trial-job.ts';
+import { writtenRequests, writtenSignIn } from './written.ts';
+
+export interface ServiceOptions {
+  /** The real time after which learning stops. */
+  readonly budgetMs: number;
+}
 
 /** A request with a wrong guess in it may crash the program. The trial goes on. */
-const forTrial = [`machines.${programName}.mayCrash=true`, `machines.${programName}.restart=100ms`];
+const forTrial = [
+  `machines.${programName}.mayCrash=true`,
+  `machines.${programName}.restart=100ms`,
+  'limits.events=1000000000',
+];
+/** Where lines cannot be rewritten, progress is shown this often. */
+const progressMs = 20_000;
 
 /**
  * @param folder the working directory, as the user would name it
- * @throws UsageError the project cannot be read, it has a scenario already, or the draft of its scenario cannot be loaded
+ * @throws UsageError the project cannot be read, it has a scenario of its own, or the draft of its scenario cannot be loaded
  */
-export async function initService(start: NodeCommand, folder: string, terminal: Terminal): Promise<ExitCode> {
+export async function initService(
+  start: NodeCommand,
+  folder: string,
+  terminal: Terminal,
+  options: ServiceOptions,
+): Promise<ExitCode> {
   const { palette, print } = terminal;
   const file = join(folder, defaultScenario);
   const run = folder === '.' ? 'skerry run' : `skerry run ${shellWord(file)}`;
-  const { project, trial, problems, notes } = await choosePreparation(
-    await withCorrections(readProject(start), file),
-    (draft) => tryDraft(draft, terminal),
+  const edits = await readEdits(file);
+  const first = withEdits(readProject(start), edits);
+  const recorded: ServiceRoute[] = [];
+  const deadlineMs = Date.now() + options.budgetMs;
+  const { project, trial, problems, notes } = await showingProgress(terminal, (channel) =>
+    choosePreparation(first, (draft) => tryDraft(draft, edits, { recorded, deadlineMs, channel })),
   );
-  await write(scenarioText(project, trial));
   if (trial === undefined) {
-    print(`Wrote a draft of ${file}. Fix what follows, in the project or under "machines", and try again.`);
+    await write(edits.applyTo(scenarioText(project), true));
+    print(`Wrote a draft of ${file}. Fix what follows, in the project or in that file, and try again.`);
     throw badScenarios(problems);
   }
-  for (const line of notes) print(line.startsWith(' ') ? line : `${palette.doubt('?')} ${line}`);
-  for (const line of summaryOf(project, trial, palette)) print(line);
-  print('');
-  const roles = trial.findings?.attempts.map(({ role }) => role) ?? [];
-  if (!roles.includes('request')) {
-    const next =
-      trial.findings === undefined
-        ? `Correct its machines, then: ${palette.command('skerry init')}`
-        : `Complete it, then: ${palette.command(run)}`;
-    print(`Wrote ${file}, but no request works yet. ${next}`);
-    return trial.unsupported ? exitCodes.unsupported : exitCodes.inconclusive;
-  }
-  const todo = roles.includes('broken') ? ' Requests that did not work are marked TODO.' : '';
-  print(`Wrote ${file}.${todo} Next: ${palette.command(`${run} --bail`)}`);
-  return exitCodes.ok;
-}
-
-/** Continues from an earlier draft, whose machines the user may have corrected. Any other scenario belongs to the user. */
-async function withCorrections(project: ServiceProject, file: string): Promise<ServiceProject> {
-  if (!existsSync(defaultScenario)) return project;
-  const machines = machinesOfDraft(await readFile(defaultScenario, 'utf8').catch(() => ''), project);
-  if (machines !== undefined) return { ...project, machines };
-  throw new UsageError(`${file} exists already, and is left alone`, 'Delete it to start again.');
-}
-
-/** An OpenAPI document that cannot be used is reported, and the routes in the code take its place. */
-async function tryDraft(project: ServiceProject, terminal: Terminal): Promise<TriedDraft> {
-  const { openapi } = project;
-  const withoutDocument = (reason: string) => {
-    terminal.print(`${terminal.palette.doubt('?')} ${openapi} is not used. ${reason}`);
-    return tryDraft({ ...project, openapi: undefined }, terminal);
+  const { knowledge = noKnowledge() } = trial;
+  const written = writtenRequests(edits);
+  const coverage = coverageOf(
+    knowledge,
+    written.map(({ method, url }) => `${method} ${url}`),
+  );
+  const workload = workloadOf(
+    knowledge,
+    written.flatMap(({ variables }) => variables),
+  );
+  const text = edits.applyTo(
+    scenarioText(project, { ...trial, workload, coverage }),
+    knowledge.signIn === undefined,
+  );
+  await write(text);
+  const summary = {
+    project,
+    trial,
+    coverage,
+    notes,
+    machines: parse(text).machines,
+    edits: edits.at().length,
   };
-  await write(scenarioText(project));
-  const loading = await loadScenario(defaultScenario, { set: forTrial }).catch((error) => {
-    if (error instanceof MissingPackageError && openapi !== undefined) return error;
-    throw error;
-  });
-  if (loading instanceof MissingPackageError) return withoutDocument(`It needs: ${loading.command}`);
-  if (loading.ok) {
-    const trial = await tryWithMocks(Object.keys(parse(scenarioText(project)).machines), async (mocks) => {
-      await write(scenarioText(project, { mocks }));
-      return tryInWorker(project);
-    });
-    return { project, problems: [], trial };
+  for (const line of summaryOf(summary, terminal)) print(line);
+  print('');
+  const loading = await loadScenario(defaultScenario);
+  if (!loading.ok) throw badScenarios(loading.problems);
+  const writes = [...knowledge.requests.values()].some(({ route }) => isWrite(route));
+  if (writes && !knowledge.signIn?.isUnrepeatable) {
+    print(`Wrote ${file}. Next: ${palette.command(`${run} --bail`)}`);
+    return exitCodes.ok;
   }
-  const invalid = loading.problems.find((problem) => asRelative(problem.file) === openapi);
-  if (invalid !== undefined)
-    return withoutDocument(`${[invalid.file, invalid.line ?? []].flat().join(':')}: ${invalid.message}`);
-  return { project, problems: loading.problems };
+  const next = trial.port === undefined ? 'Correct its machines' : 'Add what is missing';
+  print(
+    `Wrote ${file}, but no write works yet, so no race can show. ${next}, then: ${palette.command('skerry init')}`,
+  );
+  return trial.unsupported ? exitCodes.unsupported : exitCodes.inconclusive;
+}
+
+/** A scenario that `skerry init` has not written belongs to the user. */
+async function readEdits(file: string): Promise<UserEdits> {
+  if (!existsSync(defaultScenario)) return new UserEdits('');
+  const text = await readFile(defaultScenario, 'utf8').catch(() => '');
+  if (!UserEdits.recognises(text))
+    throw new UsageError(`${file} exists already, and is left alone`, 'Delete it to start again.');
+  const edits = new UserEdits(text);
+  const loading = edits.document.errors.length > 0 ? await loadScenario(defaultScenario) : undefined;
+  if (loading?.ok === false) throw badScenarios(loading.problems);
+  if (edits.document.hasIn(['machines', programName, 'run'])) return edits;
+  throw new UsageError(
+    `${file} has no machine "${programName}" with "run", so it is left alone`,
+    'Give the service that name, or delete the file to start again.',
+  );
+}
+
+/** No other migrations are tried in place of those that the user has chosen. */
+function withEdits(project: ServiceProject, edits: UserEdits): ServiceProject {
+  const isChosen = (name: string) =>
+    edits.at('machines', name, 'init').length > 0 || edits.isDeleted('machines', name, 'init');
+  return {
+    ...project,
+    databases: project.databases.map((database) => ({ ...database, isChosen: isChosen(database.name) })),
+  };
 }
 
 /** @throws WorkerError */
-async function tryInWorker({ program, openapi }: ServiceProject): Promise<TrialResult> {
-  const job: TrialJob = { program, openapi, file: defaultScenario, set: forTrial };
-  const watched = await performWatched<TrialResult>('trial-job', import.meta.url, job);
-  return 'result' in watched ? watched.result : { failure: watched.reason };
+async function tryDraft(
+  project: ServiceProject,
+  edits: UserEdits,
+  shared: Pick<TrialJob, 'recorded' | 'deadlineMs' | 'channel'>,
+): Promise<TriedDraft> {
+  await write(edits.applyTo(scenarioText(project), true));
+  const loading = await loadScenario(defaultScenario, { set: forTrial });
+  if (!loading.ok) return { project, problems: loading.problems };
+  const given = {
+    ...shared,
+    file: defaultScenario,
+    set: forTrial,
+    signIn: writtenSignIn(edits),
+    passwords: passwordsInProject(),
+  };
+  let knowledge = noKnowledge();
+  const trial = await tryWithMocks(
+    Object.keys(loading.loaded.scenario.machines),
+    async (mocks, knownHosts): Promise<TrialResult> => {
+      await write(edits.applyTo(scenarioText(project, { mocks }), true));
+      const job: TrialJob = { ...given, knowledge, knownHosts };
+      const watched = await performWatched<TrialResult>('trial-job', import.meta.url, job);
+      if (!('result' in watched)) return { failure: watched.reason };
+      knowledge = watched.result.knowledge ?? knowledge;
+      return watched.result;
+    },
+  );
+  return { project, problems: [], trial };
+}
+
+/** @param work gets the name of a `BroadcastChannel` for lines of progress */
+async function showingProgress<T>(terminal: Terminal, work: (channel: string) => Promise<T>): Promise<T> {
+  const channel = new BroadcastChannel('skerry init');
+  let latest = '';
+  const show = (text: string) => {
+    latest = text;
+    terminal.rewrite(text.slice(0, terminal.sayColumns - 1));
+  };
+  channel.onmessage = (event) => show((event as MessageEvent).data);
+  show('preparing the databases');
+  const timer = setInterval(() => terminal.isLive || terminal.say(latest), progressMs);
+  try {
+    return await work(channel.name);
+  } finally {
+    clearInterval(timer);
+    channel.close();
+    show('');
+  }
 }
 
 const write = (text: string): Promise<void> =>

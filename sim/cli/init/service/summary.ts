@@ -1,60 +1,143 @@
-/** Tells the user what a trial has shown to work, and what they must fill in. */
+/** Tells the user on one screen what a trial has shown to work, and what they must fill in. */
 
+import { counted } from '../../../../reports/numbers.ts';
 import type { Palette } from '../../../../reports/palette.ts';
 import { startUpLines } from '../../../../reports/unhealthy.ts';
 import { absenceLines } from '../../../../reports/words/absences.ts';
-import type { RequestAttempt } from './discovery.ts';
-import type { Database } from './environment.ts';
+import type { Terminal } from '../../terminal.ts';
+import type { Knowledge, LearntRequest, SignIn } from '../learning/knowledge.ts';
+import { isWrite } from '../learning/names.ts';
+import { titleOf } from '../routes/route.ts';
+import type { RouteCoverage } from './coverage.ts';
 import { mockText } from './mocks.ts';
 import { programName, type ServiceProject } from './project.ts';
 import type { TrialResult } from './trial.ts';
 
-const titles = { postgres: 'Postgres', redis: 'Redis' };
-const detailMax = 300;
+export interface InitSummary {
+  readonly project: ServiceProject;
+  readonly trial: TrialResult;
+  readonly coverage: RouteCoverage;
+  /** Why a likelier way to prepare the database was given up. */
+  readonly notes: readonly string[];
+  /** As the scenario has them, with the user's edits, and (below) the number of those edits. */
+  readonly machines: Readonly<
+    Record<
+      string,
+      { readonly run?: string; readonly service?: string; readonly init?: unknown; readonly env?: object }
+    >
+  >;
+  readonly edits: number;
+}
 
-export function summaryOf(project: ServiceProject, trial: TrialResult, palette: Palette): string[] {
-  const { attempts = [], guessed = {} } = trial.findings ?? {};
+/** So many routes that were left out are shown with their responses. */
+const examplesMax = 8;
+const columnsDefault = 200;
+
+export function summaryOf(summary: InitSummary, { palette, columns = columnsDefault }: Terminal): string[] {
+  const { project, trial, coverage, notes, machines, edits } = summary;
+  const { knowledge } = trial;
   const [good, doubt] = [palette.good('✓'), palette.doubt('?')];
-  const marks = { request: good, login: good, broken: doubt, 'left out': palette.faint('-') };
-  const gaps = [
-    ...(trial.findings && attempts.length === 0
-      ? ['no routes were found: list your requests, or add an openapi.yaml']
-      : []),
-    ...(project.unset.length > 0 && project.machines === undefined
-      ? [`the program reads ${project.unset.join(', ')}; no value was found`]
-      : []),
-    ...Object.keys(guessed).map((name) => `no response had a value for {${name}}, so it is a guess`),
-    ...project.otherImages.map((image) => `${image} from the Compose file is not simulated`),
-  ];
+  const cut = (line: string) => (line.length > columns ? `${line.slice(0, columns - 1)}…` : line);
   const trouble = troubleOf(trial);
-  // The user may have named another program in the draft.
-  const subject = project.machines === undefined ? `${programName}: ${project.program.run}` : programName;
-  const explains = trouble !== undefined || attempts.some(({ result }) => /^(5|no response)/.test(result));
+  const hasFailed = coverage.leftOut.some(({ kind }) => kind === 'error');
+  const unset =
+    trouble || hasFailed ? project.unset.filter((name) => !(name in (machines[programName]!.env ?? {}))) : [];
+  const gaps = [
+    ...(unset.length > 0 ? [`the program reads ${unset.join(', ')}; no value was found`] : []),
+    ...project.otherImages.map((image) => `${image} from the Compose file is not simulated`),
+    ...(trial.isThrottled
+      ? ['a rate limit of the service will refuse many requests: raise it under "env"']
+      : []),
+  ];
+  const explains = trouble !== undefined || (hasFailed && !coverage.working.some(isWrite));
   return [
-    ...(project.machines === undefined
-      ? project.databases.map((database) => databaseLine(database, trial, palette))
-      : [`${good} the machines of the draft are kept`, ...keptDatabaseLines(trial, palette)]),
-    `${trouble ? doubt : good} ${subject} ${trouble ?? `listens on port ${trial.port}`}`,
+    ...signInTrouble(knowledge, coverage).map((line, at) =>
+      at === 0 ? `${palette.bad('✗')} ${line}` : cut(line),
+    ),
+    ...notes.map((line) => (line.startsWith(' ') ? line : `${doubt} ${line}`)),
+    ...(edits > 0 ? [`${good} kept ${counted(edits, 'edit')} of yours`] : []),
+    ...Object.entries(machines).flatMap(
+      ([name, machine]) => databaseLine(name, machine, trial, palette) ?? [],
+    ),
+    `${trouble ? doubt : good} ${programName}: ${machines[programName]!.run} ${trouble ?? `listens on port ${trial.port}`}`,
     ...(trial.mocks ?? []).map((mock) => `${good} ${mockText(mock)}`),
-    ...attempts.map((attempt) => `${marks[attempt.role]} ${attemptLine(attempt)}`),
-    ...absenceLines([trial.outside ?? {}]).map((line) => palette.faint(`- ${line}`)),
+    ...accountLines(knowledge?.signIn).map((line) => `${good} ${line}`),
+    ...(knowledge ? routeLines(knowledge, coverage, palette, cut) : []),
+    ...absenceLines([trial.outside ?? {}]).map((line) => palette.faint(cut(`- ${line}`))),
     ...gaps.map((gap) => `${doubt} ${gap}`),
     ...(explains && trial.health ? startUpLines([trial.health]) : []),
   ];
 }
 
-function keptDatabaseLines({ tables }: TrialResult, palette: Palette): string[] {
-  if (tables === undefined) return [];
-  return tables === 0
-    ? [`${palette.doubt('?')} Postgres has no tables: put your migrations under "init"`]
-    : [`${palette.good('✓')} Postgres has ${tables} ${tables === 1 ? 'table' : 'tables'}`];
+function signInTrouble(knowledge: Knowledge | undefined, { leftOut }: RouteCoverage): string[] {
+  const { account, refusals = [], isUnrepeatable, guarded } = knowledge?.signIn ?? {};
+  const denied = leftOut.find(({ kind }) => kind === 'refused')?.routes.length ?? 0;
+  const isOutside = account === 'missing' || (account === 'written' && guarded === undefined);
+  if (!isUnrepeatable && !(isOutside && denied > 0)) return [];
+  return [
+    `could not sign in${denied > 0 ? `, and access to ${counted(denied, 'route')} was denied` : ''}`,
+    ...(refusals.length > 0 || account === 'written'
+      ? [...new Set(refusals)].slice(0, 3)
+      : ['No route for signing up or logging in was found.']
+    ).map((line) => `    ${line}`),
+    '  Describe the login under "workload", for an account that the seeds create, and run skerry init again:',
+    '    setup:',
+    '      - { request: POST /login, json: { email: ann@example.com, password: secret }, capture: { token: $.token } }',
+    "    headers: { authorization: 'Bearer {token}' } # or an API key; cookies need neither this nor the capture",
+  ];
+}
+
+function accountLines(signIn: SignIn | undefined): string[] {
+  if (signIn === undefined || signIn.isUnrepeatable) return [];
+  const { account, setup, login, adminHeaders, guarded } = signIn;
+  const titles = (steps: readonly LearntRequest[]) =>
+    steps.flatMap(({ route }) => (isWrite(route) ? titleOf(route) : [])).join(', then ');
+  if (account === 'own')
+    return [
+      `each client signs up: ${titles(login)}`,
+      ...(adminHeaders ? ['an administrator sends the requests that users may not'] : []),
+    ];
+  if (account === 'shared')
+    return [`all clients share ${titles(setup) ? `one account: ${titles(setup)}` : 'a key from "env"'}`];
+  return account === 'written' && guarded !== undefined ? ['clients sign in as the scenario says'] : [];
+}
+
+function routeLines(
+  { routes, origins, obstacles }: Knowledge,
+  { working, leftOut }: RouteCoverage,
+  palette: Palette,
+  cut: (line: string) => string,
+): string[] {
+  const doubt = palette.doubt('?');
+  if (routes.length === 0)
+    return [
+      `${doubt} no routes were found: add an openapi.yaml, or record requests with ${palette.command('skerry init --record "npm test"')}`,
+    ];
+  const [writes, workingWrites] = [routes, working].map((some) => some.filter(isWrite).length);
+  const shares = `${working.length} of ${counted(routes.length, 'route')} and ${workingWrites} of ${counted(writes!, 'write')} work`;
+  return [
+    `${workingWrites! > 0 ? palette.good('✓') : doubt} ${palette.strong(shares)} ${palette.faint(`(from ${origins.join(' and ')})`)}`,
+    ...leftOut.flatMap(({ kind, reason, routes: some }) => [
+      `${doubt} ${some.length} left out because ${reason}${kind === 'time' ? ': raise --budget' : ''}`,
+      ...some
+        .slice(0, kind === 'time' ? 0 : Math.max(1, Math.floor(examplesMax / leftOut.length)))
+        .map((route) => {
+          const detail = obstacles.get(titleOf(route))?.detail;
+          return palette.faint(cut(`    ${titleOf(route)}${detail ? ` → ${detail}` : ''}`));
+        }),
+    ]),
+  ];
 }
 
 /** Only tables show that migrations have worked. */
-function databaseLine({ name, service, init }: Database, { tables }: TrialResult, palette: Palette): string {
-  const line = `${name}: ${titles[service]}`;
-  const steps = init.join(' and ');
-  if (service === 'redis') return `${palette.good('✓')} ${line}`;
+function databaseLine(
+  name: string,
+  { service, init = [] }: InitSummary['machines'][string],
+  { tables }: TrialResult,
+  palette: Palette,
+): string | undefined {
+  if (service !== 'postgres') return service && `${palette.good('✓')} ${name}: Redis`;
+  const [line, steps] = [`${name}: Postgres`, [init].flat().join(' and ')];
   if (tables) return `${palette.good('✓')} ${line}, prepared by ${steps || 'the service itself'}`;
   if (tables === undefined) return `${palette.faint('-')} ${line}${steps && `, with ${steps}`}`;
   return `${palette.doubt('?')} ${line} has no tables${steps && ` after ${steps}`}: put your migrations under "init"`;
@@ -68,17 +151,3 @@ function troubleOf({ port, unsupported, failure }: TrialResult): string | undefi
   if (failure !== undefined) return `has failed: ${failure}`;
   return port === undefined ? 'does not accept requests' : undefined;
 }
-
-function attemptLine({ step, role, result, detail = '' }: RequestAttempt): string {
-  if (role === 'left out') return `${step.request} is left out: ${result}`;
-  // Error pages have their message between tags.
-  const said = cut(
-    detail
-      .replace(/<head>.*<\/head>|<[^>]*>|&nbsp;/gs, ' ')
-      .replace(/\s+/g, ' ')
-      .trim(),
-  );
-  return `${step.request} → ${result} ${said}`.trim();
-}
-
-const cut = (line: string): string => (line.length > detailMax ? `${line.slice(0, detailMax)}…` : line);

@@ -1,8 +1,7 @@
-/** Runs a service once, simulated and without faults, to find its port and to try its requests. */
+/** Runs a service, simulated and without faults, to find its port and to learn its requests. */
 
-import { programClients } from '../../../../protocols/clients.ts';
-import { CookieJar } from '../../../http/client/cookies.ts';
-import { send } from '../../../http/client/exchange.ts';
+import { unguarded } from '../../../guards/guards.ts';
+import type { MockSpec } from '../../../http/servers/notation.ts';
 import type { Heartbeat } from '../../../kernel/heartbeat.ts';
 import { runGuarded } from '../../../load/guarded.ts';
 import type { Loaded } from '../../../load/load.ts';
@@ -12,18 +11,36 @@ import type { TestWorld } from '../../../run/drivers/test-body/test-world.ts';
 import type { UnhealthyProgram, Unsupported } from '../../../run/outcome.ts';
 import { healthOf } from '../../../run/unhealthy.ts';
 import { faultFreeScenario } from '../../../scenario/fault-free.ts';
+import { postgresPrimaries } from '../../../scenario/invariants.ts';
+import type { ProgramSpec } from '../../../scenario/machines/spec.ts';
 import type { Machine } from '../../../world/machine.ts';
-import { type Candidates, type DiscoveredWorkload, Discovery } from './discovery.ts';
-import type { Column } from './guesses.ts';
-import { type DraftMock, type OutsideCalls, watchOutsideCalls } from './mocks.ts';
+import type { Knowledge, SignIn } from '../learning/knowledge.ts';
+import { Learner } from '../learning/learner.ts';
+import { Interrupted, type Probe } from '../learning/observation.ts';
+import { ReadWatcher } from '../learning/reads.ts';
+import { forget, rehearse } from '../learning/rehearsal.ts';
+import { TrialSession } from '../learning/session.ts';
+import { SignInSearch } from '../learning/sign-in.ts';
+import { postgresColumns, sqliteColumns } from '../learning/tables.ts';
+import { RouteFinder } from '../routes/finder.ts';
+import { mergeRoutes } from '../routes/merge.ts';
+import type { ServiceRoute } from '../routes/route.ts';
+import { type DraftMock, needsMock, type OutsideCalls, watchOutsideCalls } from './mocks.ts';
+import { RequestSender } from './probe.ts';
+import { programName } from './project.ts';
 
 export interface TrialPlan {
-  /** The machines of the service and of its Postgres. */
-  readonly program: string;
-  readonly postgres: string | undefined;
-  /** The port to prefer if the program listens on several. */
-  readonly port: number | undefined;
-  candidates(columns: readonly Column[]): Candidates;
+  /** What earlier trials of the same draft have learnt. */
+  readonly knowledge: Knowledge;
+  readonly recorded: readonly ServiceRoute[];
+  /** What the user's scenario says about signing in. */
+  readonly signIn: SignIn;
+  /** The passwords that the project's seeds may have used. */
+  readonly passwords: readonly string[];
+  /** A call to an outside host that is not among these ends the trial, so that it can get a mock. */
+  readonly knownHosts: readonly string[] | undefined;
+  /** When learning stops, in real milliseconds since 1970. */
+  readonly deadlineMs: number;
 }
 
 export interface TrialResult {
@@ -32,10 +49,12 @@ export interface TrialResult {
   readonly mocks?: readonly DraftMock[];
   /** The port of the service; absent if it has not listened where other machines can reach it. */
   readonly port?: number;
-  readonly findings?: DiscoveredWorkload;
+  readonly knowledge?: Knowledge;
   readonly health?: UnhealthyProgram;
   /** How many tables Postgres had once the service listened, without those in which tools record their migrations. */
   readonly tables?: number;
+  /** Whether the requests that were learnt have run into a rate limit. */
+  readonly isThrottled?: boolean;
   readonly unsupported?: Unsupported;
   /** Why the run ended early, if it was not because of something unsupported. */
   readonly failure?: string;
@@ -44,82 +63,180 @@ export interface TrialResult {
 const startMs = 60_000;
 /** A service that listens may still be creating its tables, or restarting. */
 const settleMs = 1_000;
-const timeoutMs = 5_000;
+/** Each request that ends a run costs another start. */
+const runsMax = 12;
 
-const columnsQuery = `select table_name as table, column_name as name, data_type as type,
-  column_default is not null or is_identity = 'YES' as "hasDefault"
-  from information_schema.columns where table_schema not in ('pg_catalog', 'information_schema')
-  order by table_name, ordinal_position`;
+const letterOf = (count: number): string => String.fromCharCode(97 + (count % 26));
+/** Keys have one to three characters in a scenario, and the rehearsal has the short ones. */
+const keysOf = {
+  learning: (count: number) => letterOf(count + 10) + (10 + Math.floor(count / 26)),
+  rehearsal: (count: number) => (count < 26 ? letterOf(count) : `k${count}`),
+};
 
-/** At most this many requests are left out because they need something that is not simulated. Each costs another run. */
-const excludedMax = 5;
+export class Trial {
+  readonly #loaded: Loaded;
+  readonly #plan: TrialPlan;
+  readonly #heartbeat: Heartbeat;
+  readonly #onProgress: (text: string) => void;
+  readonly #outside: OutsideCalls = { absences: [], inRequests: [], active: [] };
+  /** The route that is being tried, and (below) why the last run was given up. */
+  #route: string | undefined;
+  #interruption: Interrupted['reason'] | undefined;
+  #isSigningIn = false;
 
-export async function runTrial(loaded: Loaded, plan: TrialPlan, heartbeat: Heartbeat): Promise<TrialResult> {
-  const excluded = new Map<string, string>();
-  const candidates: TrialPlan['candidates'] = (columns) => ({ ...plan.candidates(columns), excluded });
-  const outside: OutsideCalls = { absences: [], inRequests: [], active: [] };
-  for (;;) {
-    const { lastRequest, ...trial } = await tryOnce(loaded, { ...plan, candidates }, heartbeat, outside);
-    if (trial.unsupported === undefined || lastRequest === undefined || excluded.size === excludedMax)
-      return { ...trial, outside };
-    excluded.set(lastRequest, `it needs ${trial.unsupported.capability}, which is not simulated`);
+  constructor(loaded: Loaded, plan: TrialPlan, heartbeat: Heartbeat, onProgress: (text: string) => void) {
+    this.#loaded = loaded;
+    this.#plan = plan;
+    this.#heartbeat = heartbeat;
+    this.#onProgress = onProgress;
+  }
+
+  async run(): Promise<TrialResult> {
+    const { knowledge } = this.#plan;
+    const learnt = await this.#persist('learning');
+    if (this.#isSigningIn) knowledge.signIn = undefined;
+    const isRehearsed = knowledge.requests.size > 0 && this.#interruption !== 'mock';
+    const result = isRehearsed ? await this.#persist('rehearsal') : learnt;
+    return { ...result, outside: this.#outside, ...(result.port !== undefined && { knowledge }) };
+  }
+
+  /** Starts the service again whenever a request has ended the run. */
+  async #persist(stage: keyof typeof keysOf): Promise<TrialResult> {
+    for (let runs = 1; ; runs += 1) {
+      const result = await this.#runOnce(stage);
+      const { unsupported, failure } = result;
+      if (this.#route === undefined || runs === runsMax) return result;
+      if (unsupported ?? failure) {
+        const detail = unsupported ? `it needs ${unsupported.capability}` : failure!;
+        forget(this.#plan.knowledge, this.#route, { kind: unsupported ? 'unsupported' : 'error', detail });
+      } else if (this.#interruption !== 'damage') return result;
+    }
+  }
+
+  async #runOnce(stage: keyof typeof keysOf): Promise<TrialResult> {
+    const { scenario, catalogue } = this.#loaded;
+    const { knowledge } = this.#plan;
+    const { env } = scenario.machines[programName] as ProgramSpec;
+    // A run may start again, so these variables belong to its last attempt.
+    let current: { machine: Machine; watcher: ReadWatcher; finder: RouteFinder } | undefined;
+    let found: { port?: number; tables?: number; isThrottled?: boolean } = {};
+    const body = async (world: TestWorld) => {
+      const { machine, watcher, finder } = current!;
+      const port = await awaitPort(world, machine, Number(env.PORT));
+      if (port === undefined) return;
+      found.port = port;
+      const [postgres] = postgresPrimaries(scenario.machines);
+      const columns =
+        postgres === undefined ? [] : await postgresColumns((text) => world.query(postgres, text));
+      if (postgres !== undefined)
+        found.tables = new Set(
+          columns
+            .map(({ table }) => table)
+            .filter((name) => !/(?<!im|e)migration|^SequelizeMeta$/.test(name)),
+        ).size;
+      for (const database of machine.world.sqlite.all) columns.push(...(await sqliteColumns(database)));
+      const sender = new RequestSender(world, machine, watcher);
+      const probe: Probe = {
+        ...{ env, columns, target: `http://${machine.id}:${port}`, banner: machine.output.stdout.join('\n') },
+        mailboxes: Object.entries(scenario.machines).flatMap(([name, spec]) =>
+          ((spec as MockSpec).smtp ?? (spec as MockSpec).host) === undefined ? [] : name,
+        ),
+        send: async (request, jar) => {
+          const seen = await sender.send(request, jar);
+          if (stage === 'learning') this.#checkInterruptions(machine);
+          return seen;
+        },
+      };
+      const session = new TrialSession(probe, knowledge, keysOf[stage], (title) =>
+        this.#turnTo(title, stage),
+      );
+      await (stage === 'learning' ? this.#learn(session, finder) : rehearse(session));
+      found.isThrottled = sender.wasThrottled;
+    };
+    let defect: unknown;
+    const usual = bodyDriver(
+      (world) =>
+        body(world).catch((error) => {
+          if (error instanceof Interrupted) this.#interruption = error.reason;
+          else defect = error;
+        }),
+      () => {},
+    );
+    const driver: Driver = {
+      ...usual,
+      start: (run) => {
+        const machine = run.world.serverMachines.find(({ id }) =>
+          [programName, `${programName}1`].includes(id),
+        )!;
+        current = { machine, watcher: new ReadWatcher(machine.id), finder: new RouteFinder() };
+        [found, this.#route, this.#interruption] = [{}, undefined, undefined];
+        if (stage === 'learning') run.world.inspectors.push(current.watcher, current.finder);
+        watchOutsideCalls(run.world, this.#outside);
+        return usual.start(run);
+      },
+    };
+    this.#onProgress('starting the service');
+    const seed = stage === 'learning' ? '1' : '2';
+    const { unsupported, violations } = await runGuarded(
+      faultFreeScenario(scenario),
+      seed,
+      catalogue,
+      { driver },
+      this.#heartbeat,
+    );
+    if (defect !== undefined) throw defect;
+    return {
+      ...found,
+      ...(current && { health: healthOf(current.machine, violations) }),
+      ...(unsupported && { unsupported }),
+      ...(violations[0] && { failure: violations[0].message }),
+    };
+  }
+
+  async #learn(session: TrialSession, finder: RouteFinder): Promise<void> {
+    const { knowledge, recorded, signIn, passwords } = this.#plan;
+    const findRoutes = async () => {
+      const { routes, sources } = await finder.find(
+        async (method, url, json) => (await session.sendExactly(method, url, json)).response,
+      );
+      knowledge.routes = mergeRoutes([...routes, ...recorded]);
+      knowledge.origins = [...sources, ...(recorded.length > 0 ? ['the recording'] : [])];
+    };
+    if (knowledge.signIn === undefined || this.#isSigningIn) {
+      this.#isSigningIn = true;
+      knowledge.signIn = structuredClone(signIn);
+      knowledge.sources.length = 0;
+      await findRoutes();
+      await new SignInSearch(session).run(passwords);
+      this.#route = undefined;
+      // The description of an API may be for its users only.
+      if (knowledge.signIn.guarded !== undefined) await findRoutes();
+      this.#isSigningIn = false;
+    } else {
+      await session.setUp();
+      await session.logIn();
+    }
+    await new Learner(session).run();
+  }
+
+  #turnTo(title: string, stage: keyof typeof keysOf): void {
+    const activity = stage === 'learning' ? 'trying' : 'repeating';
+    const { requests, routes } = this.#plan.knowledge;
+    const working = new Set([...requests.keys()].map((id) => id.split(' #')[0])).size;
+    this.#route = title;
+    unguarded(() => this.#onProgress(`${working} of ${routes.length} routes work; ${activity} ${title}`));
+  }
+
+  #checkInterruptions({ world }: Machine): void {
+    const { deadlineMs, knownHosts, knowledge } = this.#plan;
+    if (knowledge.routes.length > 0 && unguarded(() => Date.now()) > deadlineMs)
+      throw new Interrupted('time');
+    if (knownHosts && world.absences.list().some((absence) => needsMock(absence, knownHosts)))
+      throw new Interrupted('mock');
   }
 }
 
-async function tryOnce(
-  { scenario, catalogue }: Loaded,
-  plan: TrialPlan,
-  heartbeat: Heartbeat,
-  outside: OutsideCalls,
-): Promise<TrialResult & { readonly lastRequest?: string }> {
-  // A run may start again, so these variables belong to its last attempt.
-  let machine: Machine | undefined;
-  let found: { port?: number; tables?: number; findings?: DiscoveredWorkload; lastRequest?: string } = {};
-  const body = async (world: TestWorld) => {
-    found = {};
-    const port = await awaitPort(world, machine!, plan.port);
-    if (port === undefined) return;
-    found.port = port;
-    const columns =
-      plan.postgres === undefined ? [] : await world.query<Column[]>(plan.postgres, columnsQuery);
-    if (plan.postgres !== undefined)
-      found.tables = new Set(
-        columns.map(({ table }) => table).filter((name) => !/(?<!im|e)migration|^SequelizeMeta$/.test(name)),
-      ).size;
-    found.findings = await discover(
-      world,
-      plan.candidates(columns),
-      `http://${plan.program}:${port}`,
-      (name) => {
-        found.lastRequest = name;
-      },
-    );
-  };
-  const usual = bodyDriver(body, () => {});
-  const driver: Driver = {
-    ...usual,
-    start(run) {
-      machine = run.world.machine(plan.program);
-      watchOutsideCalls(run.world, outside);
-      return usual.start(run);
-    },
-  };
-  const { unsupported, violations } = await runGuarded(
-    faultFreeScenario(scenario),
-    '1',
-    catalogue,
-    { driver },
-    heartbeat,
-  );
-  return {
-    ...found,
-    ...(machine && { health: healthOf(machine, violations) }),
-    ...(unsupported && { unsupported }),
-    ...(violations[0] && { failure: violations[0].message }),
-  };
-}
-
-async function awaitPort(world: TestWorld, machine: Machine, preferred: number | undefined) {
+async function awaitPort(world: TestWorld, machine: Machine, preferred: number) {
   const isSettled = () => machine.listened.length > 0 || machine.output.exitStatus !== undefined;
   await world.until(isSettled, { within: startMs }).catch(() => {});
   if (machine.listened.length === 0) return undefined;
@@ -128,18 +245,4 @@ async function awaitPort(world: TestWorld, machine: Machine, preferred: number |
   if (machine.boots > boots + 1) return undefined;
   const ports = machine.listened.flatMap(({ port, address }) => (address === undefined ? [port] : []));
   return ports.find((port) => port === preferred) ?? ports[0];
-}
-
-async function discover(
-  world: TestWorld,
-  candidates: Candidates,
-  target: string,
-  onSend: (name: string) => void,
-): Promise<DiscoveredWorkload> {
-  const [host, jar] = [await world.on('c1', (client) => client), new CookieJar()];
-  return new Discovery(candidates, target, async (request, name) => {
-    await world.sleep(settleMs);
-    onSend(name);
-    return world.use(programClients, (client) => send({ host, client, jar, timeoutMs }, request));
-  }).run();
 }

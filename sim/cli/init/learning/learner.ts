@@ -1,0 +1,347 @@
+/**
+ * Works out a request for each route. What one creates makes others possible, so it goes over them until nothing new works (after
+ * Atlidakis et al., *RESTler: Stateful REST API Fuzzing*, ICSE 2019, §III).
+ */
+import type { Received } from '../../../http/messages.ts';
+import { type ServiceRoute, titleOf } from '../routes/route.ts';
+import { RequestFields } from './fields.ts';
+import { SessionGate, tokensIn } from './gate.ts';
+import type { LearntRequest } from './knowledge.ts';
+import { fetchMail } from './mail.ts';
+import { isLogout, isRemoval, isWrite, nounOf, routeSubject, routeWords } from './names.ts';
+import { effectsOf, hasSucceeded, Interrupted, isRefused, obstacleIn } from './observation.ts';
+import { type RequestAttempt, RequestSearch } from './search.ts';
+import type { TrialSession } from './session.ts';
+import { learntFrom, replaced, withCapture } from './sign-in.ts';
+import {
+  addMailSource,
+  addSources,
+  leavesOf,
+  looksLikeReference,
+  type Reference,
+  sourcesFor,
+} from './sources.ts';
+
+/** A route that has not worked yet. */
+interface Setback {
+  readonly attempt: RequestAttempt;
+  readonly references: readonly Reference[];
+  /** The values that were on offer for those. It is tried again when there are better ones. */
+  readonly offer: string;
+  /** The writes that have been tried before it. */
+  readonly helpers: Set<string>;
+}
+
+const passesMax = 6;
+const helpersMax = 4;
+
+const creates = (route: ServiceRoute): boolean =>
+  isWrite(route) &&
+  route.method === 'POST' &&
+  !isRemoval(route) &&
+  !/\b(update|edit|set)\b/.test(routeWords(route));
+
+/** Lists show what the seeds have made. Parents are created before their children, and deleted after them. */
+function rankOf(route: ServiceRoute): number {
+  const depth = 10 * route.path.split('{').length + routeWords(route).split(' ').length;
+  if (isLogout(route)) return 5_000;
+  return isRemoval(route) ? 4_000 - depth : depth + (creates(route) ? 0 : isWrite(route) ? 2_000 : 1_000);
+}
+
+export class Learner {
+  readonly #session: TrialSession;
+  readonly #setbacks = new Map<string, Setback>();
+
+  constructor(session: TrialSession) {
+    this.#session = session;
+  }
+
+  /** @throws Interrupted */
+  async run(): Promise<void> {
+    const { routes, requests, obstacles } = this.#session.knowledge;
+    const { setup, login } = this.#session.signIn;
+    const entrances = [...setup, ...login].map(({ route }) => titleOf(route));
+    // What an earlier run has given up on stays so, unless it only lacked something.
+    const open = routes
+      .filter(
+        (route) =>
+          !entrances.includes(titleOf(route)) &&
+          (obstacles.get(titleOf(route))?.kind ?? 'missing') === 'missing',
+      )
+      .sort((left, right) => rankOf(left) - rankOf(right));
+    await this.#repeatEntrances();
+    for (const stage of ['patient', 'all', 'removals']) {
+      for (let pass = 0, known = -1; pass < passesMax && known < requests.size; pass += 1) {
+        known = requests.size;
+        for (const route of open) {
+          const isDestructive = isRemoval(route) || isLogout(route);
+          if (!requests.has(titleOf(route)) && (stage === 'removals' || !isDestructive))
+            await this.#consider(route, stage === 'patient');
+        }
+      }
+    }
+  }
+
+  /** Two people may want the same name at once, and a user may log in twice. */
+  async #repeatEntrances(): Promise<void> {
+    const session = this.#session;
+    const { signIn, knowledge } = session;
+    const signUp = signIn.account === 'own' ? signIn.login.find(({ route }) => isWrite(route)) : undefined;
+    if (signUp === undefined || knowledge.requests.has(titleOf(signUp.route))) return;
+    const { capture: _, ...step } = replaced(signUp.step, 'client', '{key}');
+    session.onRoute(titleOf(signUp.route));
+    const jar = session.jar.copy();
+    const seen = await session.send(step);
+    session.jar = jar;
+    // Its cookies would make the client somebody else.
+    const logsOut = seen.response?.changesCookies === true;
+    if (hasSucceeded(seen) && !(logsOut && signIn.renewal.length === 0)) {
+      const request = { ...learntFrom(signUp.route, { step, seen }), logsOut };
+      if (logsOut) knowledge.requests.set(request.id, request);
+      else await this.#keep(request, seen.response!);
+    }
+    if (!(await session.isSignedIn())) await session.logIn();
+  }
+
+  /** @param isPatient whether a route waits until there are values for its references */
+  async #consider(route: ServiceRoute, isPatient: boolean): Promise<void> {
+    const { obstacles } = this.#session.knowledge;
+    const title = titleOf(route);
+    const setback = this.#setbacks.get(title);
+    if (route.encoding?.kind === 'multipart') return void obstacles.set(title, { kind: 'upload' });
+    if (obstacles.get(title)?.kind === 'locks-out') return;
+    if (setback === undefined) {
+      const fields = new RequestFields(route, this.#session);
+      if (!isPatient || !fields.sent.some(fields.isDangling)) await this.#learn(route);
+    } else if (setback.offer !== this.#offerFor(setback.references)) await this.#learn(route);
+    else if (!isPatient) await this.#tryHelpers(route, setback);
+  }
+
+  #offerFor(references: readonly Reference[]): string {
+    return references
+      .map((reference) => sourcesFor(reference, this.#session.knowledge.sources)[0]?.variable)
+      .join();
+  }
+
+  async #learn(route: ServiceRoute): Promise<void> {
+    const session = this.#session;
+    const { adminHeaders } = session.signIn;
+    const title = titleOf(route);
+    session.onRoute(title);
+    if (isWrite(route)) session.startAfresh();
+    // An earlier attempt may have used up the tokens of the session.
+    if (/refresh/.test(routeWords(route)) || isLogout(route)) await session.renew();
+    let search = new RequestSearch(route, session);
+    let attempt = await search.run();
+    const hasExpired = isRefused(attempt.seen) && !(await session.isSignedIn());
+    if (hasExpired) await this.#recover();
+    if (
+      hasExpired ||
+      (!attempt.works && (await new SessionGate(session).adaptHeaders(attempt.step, attempt.seen)))
+    ) {
+      search = new RequestSearch(route, session);
+      attempt = await search.run();
+    }
+    if (adminHeaders !== undefined && isRefused(attempt.seen) && !isLogout(route)) {
+      search = new RequestSearch(route, session, { headers: adminHeaders });
+      attempt = await search.run();
+    }
+    const isRedirect = isLogout(route) && attempt.seen.response?.answer.kind === 'success';
+    if (attempt.works || isRedirect) return this.#adopt(route, attempt);
+    const { fields } = search;
+    const references = fields.sent
+      .map((field) => fields.referenceOf(field))
+      .filter((reference) => looksLikeReference(reference) || obstacleIn(attempt.seen).kind === 'missing');
+    const setback = { attempt, references, offer: this.#offerFor(references), helpers: new Set<string>() };
+    this.#setbacks.set(title, setback);
+    session.knowledge.obstacles.set(title, obstacleIn(attempt.seen));
+    if (isRemoval(route)) await this.#tryHelpers(route, setback);
+  }
+
+  /** An order has to be paid before it can be refunded. */
+  async #tryHelpers(route: ServiceRoute, { attempt: { step, seen }, helpers }: Setback): Promise<void> {
+    const session = this.#session;
+    if (!isWrite(route) || hasSucceeded(seen) || !['invalid', 'missing'].includes(obstacleIn(seen).kind))
+      return;
+    const needed = session.sourcesIn(step);
+    const scoreOf = (other: LearntRequest) =>
+      Number(session.sourcesIn(other.step).some((source) => needed.includes(source))) +
+      Number(effectsOf(other).some((table) => [...seen.read.slice(-2), ...seen.written].includes(table))) +
+      Number(other.route.path === route.path);
+    const candidates = this.#writes().filter(
+      (other) => scoreOf(other) > 0 && !needed.some(({ request }) => request === other.id),
+    );
+    for (const helper of candidates
+      .sort((left, right) => scoreOf(right) - scoreOf(left))
+      .slice(0, helpersMax)) {
+      if (helpers.has(helper.id)) continue;
+      helpers.add(helper.id);
+      session.onRoute(titleOf(route));
+      session.startAfresh();
+      await session.perform(helper);
+      const next = await session.send(step, true);
+      if (hasSucceeded(next)) return this.#adopt(route, { step, seen: next }, helper.id);
+    }
+  }
+
+  #writes(): LearntRequest[] {
+    return [...this.#session.knowledge.requests.values()].filter(
+      ({ route, isAuxiliary, logsOut }) => isWrite(route) && !isAuxiliary && !logsOut,
+    );
+  }
+
+  /** Keeps a request that has worked, unless the clients cannot go on after it. */
+  async #adopt(
+    route: ServiceRoute,
+    attempt: Pick<RequestAttempt, 'step' | 'seen'>,
+    after?: string,
+  ): Promise<void> {
+    const session = this.#session;
+    const { signIn, knowledge } = session;
+    const response = attempt.seen.response!;
+    const request = { ...learntFrom(route, attempt), after };
+    if (!isWrite(route) && !isLogout(route) && !response.changesCookies) return this.#keep(request, response);
+    request.step = withCapture(request.step, this.#renewedBy(request, response));
+    session.capture(request, response);
+    const { key } = session.values;
+    request.logsOut = (isLogout(route) && signIn.guarded !== undefined) || !(await session.isSignedIn());
+    const ofAccounts = signIn.renewal.flatMap(({ read }) => read);
+    const mayLockOut =
+      request.changed.some((table) => ofAccounts.includes(table)) ||
+      /password|\b(me|user|account)\b/.test(routeWords(route));
+    // Clients that share a session would end it for each other.
+    const isTolerable = !request.logsOut || (signIn.login.length > 0 && signIn.renewal.length > 0);
+    if (isTolerable && (!(request.logsOut || mayLockOut) || (await session.renew()))) {
+      session.values.key = key;
+      return this.#keep(request, response);
+    }
+    knowledge.obstacles.set(request.id, { kind: 'locks-out' });
+    await this.#recover();
+  }
+
+  async #recover(): Promise<void> {
+    const session = this.#session;
+    const { account, setup } = session.signIn;
+    // The session of the administrator is as old as that of the client.
+    const { jar } = session;
+    session.jar = jar.copy();
+    if (account === 'own') await session.performAll(setup.filter(({ step }) => step.capture !== undefined));
+    session.jar = jar;
+    if (await session.renew()) return;
+    if (
+      session.signIn.login.length === 0 ||
+      (await session.logIn()) !== undefined ||
+      !(await session.isSignedIn())
+    )
+      throw new Interrupted('damage');
+  }
+
+  /** The captures with which a response replaces the tokens of the session. */
+  #renewedBy({ route, step }: LearntRequest, response: Received): Record<string, string> {
+    const session = this.#session;
+    const spent = session
+      .sourcesIn(step)
+      .filter(({ origin, field }) => origin === 'self' && field.endsWith('token'));
+    if (spent.length === 0 && !/refresh|renew/.test(routeWords(route))) return {};
+    const lastName = (capture: string) =>
+      nounOf(
+        capture
+          .split('.')
+          .slice(/\.token$/.test(capture) ? -2 : -1)
+          .join(),
+      );
+    const renewed = spent.flatMap(({ variable, capture }) =>
+      leavesOf(response.body)
+        .filter((leaf) => lastName(leaf.capture) === lastName(capture))
+        .slice(0, 1)
+        .map((leaf) => [variable, leaf.capture]),
+    );
+    const [token] = session.signIn.login.some((other) => other.step.capture?.token) ? tokensIn(response) : [];
+    return { ...Object.fromEntries(renewed), ...(token && { token }) };
+  }
+
+  async #keep(request: LearntRequest, response: Received): Promise<void> {
+    const session = this.#session;
+    const { knowledge, signIn } = session;
+    const { id, route, step } = request;
+    knowledge.requests.set(id, request);
+    knowledge.obstacles.delete(id);
+    if (!isWrite(route)) return this.#noteRead(request, response);
+    if (isRemoval(route) || request.logsOut || step.capture !== undefined) return;
+    const isNew = request.changed.length > 0 || request.read.length === 0;
+    if (isNew && (creates(route) || session.sourcesIn(step).length === 0))
+      addSources(knowledge, request, response, 'created');
+    // An action on a thing repeats its id.
+    const needed = session.sourcesIn(step).map(({ variable }) => session.values[variable]);
+    session.capture(request, response);
+    for (const source of knowledge.sources)
+      if (
+        source.request === id &&
+        typeof session.values[source.variable] === 'string' &&
+        needed.includes(session.values[source.variable])
+      )
+        source.isMain = false;
+    const addresses = [
+      ...leavesOf(step.json ?? step.form).map(({ value }) => value),
+      ...(/verif|confirm|send/.test(routeWords(route)) ? Object.values(signIn.identity) : []),
+    ];
+    const address = addresses.map(String).find((value) => /@.*\./.test(value));
+    const mail = address === undefined ? undefined : await fetchMail(session, address, id);
+    if (mail !== undefined) {
+      knowledge.requests.set(mail.request.id, { ...mail.request, after: id, isAuxiliary: true });
+      addMailSource(knowledge, mail.request.id, route.operation ?? route.path, mail.capture);
+    }
+    if (creates(route)) await this.#findInLists(request);
+  }
+
+  async #noteRead(request: LearntRequest, response: Received): Promise<void> {
+    const session = this.#session;
+    const isAboutSelf =
+      /\b(me|profile|session|current|user|whoami)$/.test(routeWords(request.route)) &&
+      !request.route.path.includes('{');
+    const isData = typeof response.body === 'object' && response.text.length < 50_000;
+    if (isData && !request.route.path.endsWith('}'))
+      addSources(session.knowledge, request, response, isAboutSelf ? 'self' : 'listed');
+    session.capture(request, response);
+    // Health checks, metrics and documentation show nothing of what the writes do.
+    const writes = this.#writes();
+    const mayShowMemory = isData && writes.some(({ read, changed }) => read.length + changed.length === 0);
+    if (request.read.length === 0)
+      request.isAuxiliary =
+        !mayShowMemory || (await session.send(request.step, true)).response?.text !== response.text;
+    for (const write of writes.filter(({ route }) => creates(route)))
+      await this.#findInLists(write, [request]);
+  }
+
+  /** If a write does not say what it has created, a list has to. */
+  async #findInLists(
+    write: LearntRequest,
+    reads = [...this.#session.knowledge.requests.values()],
+  ): Promise<void> {
+    const session = this.#session;
+    const { knowledge } = session;
+    if (knowledge.sources.some(({ request, isMain }) => request === write.id && isMain)) return;
+    const needed = session.sourcesIn(write.step).map(({ request }) => request);
+    const list = reads.find(
+      ({ id, route, after }) =>
+        !isWrite(route) &&
+        after === undefined &&
+        !needed.includes(id) &&
+        !route.path.endsWith('}') &&
+        routeSubject(route) === routeSubject(write.route),
+    );
+    if (list === undefined) return;
+    const request = {
+      ...list,
+      id: `${list.id} #new`,
+      after: write.id,
+      changed: write.changed,
+      isAuxiliary: true,
+    };
+    const seen = await session.perform(request);
+    if (!hasSucceeded(seen)) return;
+    knowledge.requests.set(request.id, request);
+    addSources(knowledge, request, seen.response!, 'created');
+    session.capture(request, seen.response!);
+  }
+}

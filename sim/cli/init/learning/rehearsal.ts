@@ -1,0 +1,64 @@
+/** Repeats what was learnt in a new run, without watching the program. A request may have owed its success to an earlier attempt, or to the seed. */
+import { find } from '../../../http/responses/captures.ts';
+import { titleOf } from '../routes/route.ts';
+import type { LearntRequest, Obstacle } from './knowledge.ts';
+import { isLogout, isWrite } from './names.ts';
+import { hasSucceeded, obstacleIn } from './observation.ts';
+import type { TrialSession } from './session.ts';
+import { neededRequests } from './workload.ts';
+
+/** Forgets the requests that fail, and those that depend on them. */
+export async function rehearse(session: TrialSession): Promise<void> {
+  const { knowledge, signIn } = session;
+  const failure =
+    (await session.setUp()) ??
+    (await session.logIn('c1')) ??
+    (await session.logIn('c2')) ??
+    (await session.logIn('c3'));
+  if (failure !== undefined) {
+    signIn.refusals.unshift(
+      `${titleOf(failure.request.route)} got ${obstacleIn(failure.seen).detail} when it was repeated for three clients`,
+    );
+    signIn.isUnrepeatable = true;
+    return;
+  }
+  const { requests, sources } = neededRequests(knowledge);
+  const problemOf = async (request: LearntRequest): Promise<string | undefined> => {
+    if (isWrite(request.route)) session.startAfresh();
+    if (
+      session
+        .sourcesIn(request.step)
+        .some(({ origin, field }) => origin === 'self' && field.endsWith('token'))
+    )
+      await session.renew();
+    const seen = await session.perform(request);
+    if (request.logsOut) await session.renew();
+    if (!hasSucceeded(seen) && !(isLogout(request.route) && seen.response?.answer.kind === 'success'))
+      return obstacleIn(seen).detail;
+    const lost = sources.find(
+      (source) => source.request === request.id && find(source.capture, seen.response!) === undefined,
+    );
+    return lost && `its response lacks ${lost.capture}`;
+  };
+  for (const request of requests) {
+    if (!knowledge.requests.has(request.id)) continue;
+    session.onRoute(request.id);
+    if ((await problemOf(request)) === undefined) continue;
+    await session.renew();
+    const detail = await problemOf(request);
+    if (detail !== undefined) forget(session.knowledge, request.id, { kind: 'unrepeatable', detail });
+  }
+}
+
+/** Leaves out a route, and the requests that need it. */
+export function forget(knowledge: TrialSession['knowledge'], id: string, obstacle: Obstacle): void {
+  const { requests, sources, obstacles } = knowledge;
+  obstacles.set(id, obstacle);
+  if (!requests.delete(id)) return;
+  const placeholders = sources.flatMap(({ request, variable }) => (request === id ? `{${variable}}` : []));
+  for (const other of requests.values()) {
+    const text = JSON.stringify(other.step);
+    if (other.after === id || placeholders.some((placeholder) => text.includes(placeholder)))
+      forget(knowledge, other.id, { kind: 'missing', detail: `it needs ${id}` });
+  }
+}

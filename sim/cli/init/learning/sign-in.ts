@@ -1,0 +1,358 @@
+/** Gets accounts: one for each client if anybody may sign up, and that of an administrator if the service has one. */
+import { CookieJar } from '../../../http/client/cookies.ts';
+import type { Received } from '../../../http/messages.ts';
+import type { FullStep } from '../../../http/requests/notation.ts';
+import { escapeTemplate } from '../../../http/template.ts';
+import { type ServiceRoute, titleOf } from '../routes/route.ts';
+import { type Credential, cookiesOf, SessionGate } from './gate.ts';
+import type { LearntRequest, SignIn } from './knowledge.ts';
+import { fetchMail } from './mail.ts';
+import { isPassword, isWrite, routeWords } from './names.ts';
+import { effectsOf, hasSucceeded, type Observation, obstacleIn } from './observation.ts';
+import { type RequestAttempt, RequestSearch, type RequestSearchOptions } from './search.ts';
+import { seededAccounts } from './seeded-accounts.ts';
+import type { TrialSession } from './session.ts';
+import { addSources, addWrittenSources, leavesOf } from './sources.ts';
+
+/** Patterns for the words of a route, the likeliest first. */
+const entrances = {
+  firstAdmin: [
+    /\b(setup|install|bootstrap|(create|register|init) admin|first (register|user))( (admin|owner|user|account))?$/,
+  ],
+  signUp: [
+    /\b(sign ?up|regist(er|ration))( (email|local|user|account|customer account))?$/,
+    /\b((users?|accounts?)( (create|new))?|join)$/,
+    /sign ?up|regist/,
+  ],
+  logIn: [
+    /\b(log ?in|sign ?in)( (email|local|user|password))?$/,
+    /\b(sessions?|tokens?|auth|authenticat(e|ion)|auth local|credentials)$/,
+    /log ?in|sign ?in|authenticate|callback/,
+  ],
+  confirm: [/\b(verif|confirm|activat)/],
+};
+const entrancesMax = 3;
+
+type Identity = SignIn['identity'];
+
+/** Steps that end with a session. */
+interface Entry {
+  readonly steps: LearntRequest[];
+  readonly renewal: LearntRequest[];
+  readonly credential: Credential;
+  readonly response: Received;
+  readonly identity: Identity;
+}
+
+export const learntFrom = (
+  route: ServiceRoute,
+  { step, seen }: Pick<RequestAttempt, 'step' | 'seen'>,
+  role?: string,
+): LearntRequest => ({
+  id: role === undefined ? titleOf(route) : `${titleOf(route)} #${role}`,
+  route,
+  step,
+  read: seen.read,
+  changed: seen.changed,
+});
+
+export const replaced = <T>(template: T, variable: string, text: string): T =>
+  JSON.parse(JSON.stringify(template).replaceAll(`{${variable}}`, text));
+
+const identityIn = ({ json, form }: FullStep): Identity =>
+  Object.fromEntries(leavesOf(json ?? form).map(({ steps, value }) => [steps.at(-1), value]));
+
+export class SignInSearch {
+  readonly #session: TrialSession;
+  readonly #gate: SessionGate;
+  readonly #responses = new Map<LearntRequest, Received>();
+
+  constructor(session: TrialSession) {
+    this.#session = session;
+    this.#gate = new SessionGate(session);
+  }
+
+  /**
+   * Fills in the `signIn` of the session, and leaves the session signed in if it can.
+   * @param passwords those that the project's seeds may have used
+   */
+  async run(passwords: readonly string[]): Promise<void> {
+    const [session, gate] = [this.#session, this.#gate];
+    const { signIn } = session;
+    await gate.survey();
+    if (signIn.account === 'written') return this.#checkWritten();
+    const admin = gate.isClosed
+      ? ((await this.#signUp('firstAdmin')) ?? (await this.#seededAdmin(passwords)))
+      : undefined;
+    const adminJar = session.jar;
+    const user = await this.#signUp('signUp');
+    if (user === undefined) session.jar = adminJar;
+    const entry = user ?? admin;
+    const key = admin === undefined && gate.isClosed ? await this.#configuredKey() : undefined;
+    const credential = entry?.credential ?? key;
+    signIn.account = user ? 'own' : credential ? 'shared' : gate.isClosed ? 'missing' : 'unneeded';
+    signIn.setup = admin?.steps ?? (user ? [] : await gate.fetchCsrf());
+    for (const request of entry?.steps ?? []) {
+      const response = this.#responses.get(request);
+      if (response === undefined) continue;
+      addSources(session.knowledge, request, response, 'self');
+      session.capture(request, response);
+    }
+    if (user !== undefined) {
+      if (admin ?? key) signIn.adminHeaders = admin ? this.#headersOf(admin) : key!.headers;
+      await this.#addGuest(user);
+    }
+    Object.assign(signIn, {
+      login: user?.steps ?? [],
+      renewal: entry?.renewal ?? [],
+      identity: entry?.identity ?? {},
+      headers: { ...signIn.headers, ...credential?.headers },
+      guarded: credential?.guarded,
+    });
+  }
+
+  async #checkWritten(): Promise<void> {
+    const session = this.#session;
+    const { signIn } = session;
+    for (const stage of ['setup', 'login'] as const) {
+      if (stage === 'setup' || signIn.login.length > 0) session.jar = new CookieJar();
+      for (const request of signIn[stage]) {
+        const seen = await session.perform(request);
+        if (seen.response?.answer.kind !== 'success') this.#noteRefusal(request.route, seen);
+        // The user's steps stay as they are, so only what they capture is available.
+        else
+          addWrittenSources(
+            session.knowledge,
+            request,
+            seen.response,
+            stage === 'login' || signIn.login.length === 0 ? 'self' : 'guest',
+          );
+      }
+    }
+    signIn.guarded = await this.#gate.opened({});
+    if (signIn.login.length > 0 && tokenOf('admin') in session.values)
+      signIn.adminHeaders = replaced(signIn.headers, tokenOf('user'), `{${tokenOf('admin')}}`);
+    const steps = signIn.login.length > 0 ? signIn.login : signIn.setup;
+    const at = steps.findLastIndex(({ route }) =>
+      entrances.logIn.some((pattern) => pattern.test(routeWords(route))),
+    );
+    if (at >= 0) Object.assign(signIn, { renewal: steps.slice(at), identity: identityIn(steps[at]!.step) });
+  }
+
+  #routesFor(purpose: keyof typeof entrances): ServiceRoute[] {
+    const routes = this.#session.knowledge.routes
+      .filter((route) => !this.#session.knowledge.obstacles.has(titleOf(route)))
+      .filter(
+        (route) =>
+          purpose === 'confirm' || (route.method === 'POST' && isWrite(route) && !route.path.includes('{')),
+      )
+      .filter(
+        (route) =>
+          !/\b(refresh|resend|send|google|facebook|apple|social|2fa|mfa|totp|delete|update)\b/.test(
+            routeWords(route),
+          ),
+      )
+      .sort((left, right) => titleOf(left).length - titleOf(right).length);
+    return [
+      ...new Set(
+        entrances[purpose].flatMap((pattern) => routes.filter((route) => pattern.test(routeWords(route)))),
+      ),
+    ].slice(0, entrancesMax);
+  }
+
+  #asStranger(): Promise<LearntRequest[]> {
+    this.#session.jar = new CookieJar();
+    return this.#gate.fetchCsrf();
+  }
+
+  async #search(route: ServiceRoute, options: RequestSearchOptions): Promise<RequestAttempt> {
+    this.#session.onRoute(titleOf(route));
+    const found = await new RequestSearch(route, this.#session, options).run();
+    const isRepeated = !found.works && (await this.#gate.adaptHeaders(found.step, found.seen));
+    return isRepeated ? new RequestSearch(route, this.#session, options).run() : found;
+  }
+
+  #noteRefusal(route: ServiceRoute, seen: Observation): void {
+    const answer = hasSucceeded(seen)
+      ? `${seen.response!.status}, but no session that other routes accept`
+      : obstacleIn(seen).detail;
+    this.#session.signIn.refusals.push(`${titleOf(route)} got ${answer}`);
+  }
+
+  async #signUp(purpose: 'firstAdmin' | 'signUp'): Promise<Entry | undefined> {
+    const session = this.#session;
+    const role = purpose === 'signUp' ? 'user' : 'admin';
+    for (const route of this.#routesFor(purpose)) {
+      const before = await this.#asStranger();
+      const isRedirect = ({ response }: Observation) =>
+        session.probe.columns.length === 0 && response?.answer.kind === 'success';
+      // A service without a validator would also make an account without a password.
+      const accepts = async (seen: Observation, step: FullStep) =>
+        (hasSucceeded(seen) || isRedirect(seen)) &&
+        (!seen.lookups.some((path) => isPassword(path.at(-1)!)) ||
+          Object.keys(identityIn(step)).some(isPassword));
+      const found = await this.#search(route, { accepts, isAboutAccount: true });
+      if (!found.works) {
+        this.#noteRefusal(route, found.seen);
+        continue;
+      }
+      session.values.client = found.key;
+      const step = replaced(found.step, 'key', role === 'user' ? '{client}' : found.key);
+      const [signUp, identity] = [learntFrom(route, { ...found, step }, role), identityIn(step)];
+      this.#responses.set(signUp, found.seen.response!);
+      const confirmation = await this.#confirm(identity, found.seen.response!, signUp);
+      const { jar } = session;
+      // A login is preferred to the session of the sign-up, since clients can repeat it.
+      const login = await this.#logIn([identity], role);
+      if (login !== undefined)
+        return { ...login, steps: [...before, signUp, ...confirmation, ...login.steps] };
+      session.jar = jar;
+      const credential = await this.#gate.credentialIn(found.seen, tokenOf(role));
+      if (credential === undefined) continue;
+      signUp.step = withCapture(signUp.step, credential.capture);
+      const steps = [...before, signUp, ...confirmation, ...(await this.#gate.fetchCsrf())];
+      return { steps, renewal: [], credential, identity, response: found.seen.response! };
+    }
+    return undefined;
+  }
+
+  /** The steps that confirm a new account with the code from a mail, or from the response of a service in development. */
+  async #confirm(identity: Identity, response: Received, signUp: LearntRequest): Promise<LearntRequest[]> {
+    const session = this.#session;
+    const address = Object.values(identity).find((value) => /@.*\./.test(String(value)));
+    const mail = address === undefined ? undefined : await fetchMail(session, String(address), signUp.id);
+    const capture =
+      mail?.capture ??
+      leavesOf(response.body).find((leaf) => /(verif|confirm|activat).*(token|code)|otp/i.test(leaf.capture))
+        ?.capture;
+    if (capture === undefined) return [];
+    const holder = mail?.request ?? signUp;
+    const step = withCapture(holder.step, { code: capture });
+    session.capture({ ...holder, step }, mail?.response ?? response);
+    const preferences = (name: string) =>
+      /^(?!.*csrf).*(token|code|hash|otp|key)$/i.test(name) ? ['{code}'] : [identity[name] ?? []].flat();
+    const accepts = async (seen: Observation, sent: FullStep) =>
+      JSON.stringify(sent).includes('{code}') &&
+      seen.response?.answer.kind === 'success' &&
+      (effectsOf(seen).length > 0 || (signUp.changed.length === 0 && hasSucceeded(seen)));
+    for (const route of [...this.#routesFor('confirm'), ...(mail?.link ? [mail.link] : [])]) {
+      const found = await this.#search(route, { preferences, accepts });
+      if (!found.works) continue;
+      holder.step = step;
+      return [...(mail ? [holder] : []), learntFrom(route, found, `after ${signUp.id}`)];
+    }
+    return [];
+  }
+
+  /** Logs in with the first identity that works. */
+  async #logIn(identities: readonly Identity[], role: 'user' | 'admin'): Promise<Entry | undefined> {
+    const gate = this.#gate;
+    for (const route of this.#routesFor('logIn')) {
+      let last: RequestAttempt | undefined;
+      for (const identity of identities) {
+        // With the cookies of a sign-up, any response would seem to start a session.
+        const before = await this.#asStranger();
+        let credential: Credential | undefined;
+        const accepts = async (seen: Observation) => {
+          credential = await gate.credentialIn(seen, tokenOf(role));
+          return credential !== undefined;
+        };
+        const valuesLike = (pattern: RegExp) =>
+          Object.entries(identity).flatMap(([name, value]) => (pattern.test(name) ? [value] : []));
+        const preferences = (name: string) =>
+          isPassword(name)
+            ? valuesLike(/pass|pwd/i).slice(0, 1)
+            : [
+                ...[identity[name] ?? []].flat(),
+                ...(/mail|user_?name|login|identi/i.test(name)
+                  ? valuesLike(/mail|user_?name/i)
+                  : /^strategy$/.test(name)
+                    ? ['local']
+                    : []),
+              ];
+        last = await this.#search(route, { preferences, accepts, isAboutAccount: true });
+        if (credential === undefined) continue;
+        const login = learntFrom(route, { ...last, step: withCapture(last.step, credential.capture) }, role);
+        this.#responses.set(login, last.seen.response!);
+        const steps = [...before, login, ...(await gate.fetchCsrf())];
+        // Some services only check the origin of a request that has cookies.
+        if (last.seen.response!.changesCookies) {
+          await gate.adaptHeaders(login.step, await this.#session.perform(login));
+          await gate.fetchCsrf();
+        }
+        return { steps, renewal: steps, credential, identity, response: last.seen.response! };
+      }
+      if (last !== undefined) this.#noteRefusal(route, last.seen);
+    }
+    return undefined;
+  }
+
+  async #seededAdmin(passwords: readonly string[]): Promise<Entry | undefined> {
+    const identities = seededAccounts(this.#session.probe, passwords).map(({ names, password }) => ({
+      ...Object.fromEntries(
+        names.map((name) => [name.includes('@') ? 'email' : 'username', escapeTemplate(name)]),
+      ),
+      password: escapeTemplate(password),
+    }));
+    // A service without a sign-up may have one account, or let anybody in.
+    const guess =
+      this.#routesFor('signUp').length === 0
+        ? [{ username: 'admin', email: 'admin@example.com', password: 'admin' }]
+        : [];
+    return this.#logIn([...identities, ...guess], 'admin');
+  }
+
+  /** A key that the scenario gives to the service as an environment variable. */
+  async #configuredKey(): Promise<Credential | undefined> {
+    const session = this.#session;
+    const { jar } = session;
+    const keys = Object.entries(session.probe.env).filter(([name]) =>
+      /(API|ADMIN|MASTER|AUTH|ACCESS)_?(KEY|TOKEN|SECRET)S?$/.test(name),
+    );
+    let credential: Credential | undefined;
+    session.jar = new CookieJar();
+    for (const key of new Set(
+      keys.map(([, value]) => value.split(',')[0]!).filter((value) => /^[!-~]+$/.test(value)),
+    ))
+      credential ??= await this.#gate.credentialOf(escapeTemplate(key));
+    session.jar = jar;
+    return credential;
+  }
+
+  /** Clients have cookies of their own, so those of the administrator travel in a header. */
+  #headersOf({ credential, steps, response }: Entry): SignIn['headers'] {
+    if (Object.keys(credential.headers).length > 0) return credential.headers;
+    const login = steps.find((request) => this.#responses.get(request) === response)!;
+    const cookies = cookiesOf(response).map((name, at) => ({ name, variable: `admin_cookie${at || ''}` }));
+    login.step = withCapture(
+      login.step,
+      Object.fromEntries(cookies.map(({ name, variable }) => [variable, `cookie ${name}`])),
+    );
+    this.#session.capture(login, response);
+    return { cookie: cookies.map(({ name, variable }) => `${name}={${variable}}`).join('; ') };
+  }
+
+  /** A further account, which clients can follow, invite or pay. */
+  async #addGuest({ steps }: Entry): Promise<void> {
+    const session = this.#session;
+    const { jar } = session;
+    const signUp = steps.find(({ route }) => isWrite(route))!;
+    const { capture: _, ...step } = replaced(signUp.step, 'client', 'guest');
+    const guest = { ...signUp, id: `${titleOf(signUp.route)} #guest`, step, isAuxiliary: true };
+    const before = await this.#asStranger();
+    const seen = await session.perform(guest);
+    if (hasSucceeded(seen)) {
+      addSources(session.knowledge, guest, seen.response!, 'guest');
+      session.capture(guest, seen.response!);
+      session.signIn.setup.push(...before, guest);
+    }
+    session.jar = jar;
+    await this.#gate.fetchCsrf();
+  }
+}
+
+const tokenOf = (role: 'user' | 'admin'): string => (role === 'user' ? 'token' : 'admin_token');
+
+export function withCapture(step: FullStep, capture: Readonly<Record<string, string>>): FullStep {
+  return Object.keys(capture).length === 0 ? step : { ...step, capture: { ...step.capture, ...capture } };
+}

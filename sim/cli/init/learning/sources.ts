@@ -1,0 +1,219 @@
+/** Finds the values in responses that other requests may need, and ranks them for a field. */
+import type { Received } from '../../../http/messages.ts';
+import { formatJsonPath } from '../../../scenario/json-path.ts';
+import { shapeOf } from '../routes/paths.ts';
+import type { RouteLink } from '../routes/route.ts';
+import type { Knowledge, LearntRequest, ValueSource } from './knowledge.ts';
+import { nounOf, routeSubject, wordsOf } from './names.ts';
+import { effectsOf } from './observation.ts';
+
+export interface Leaf {
+  readonly steps: readonly string[];
+  readonly capture: string;
+  readonly value: string | number;
+}
+
+const depthMax = 6;
+
+/** The texts and numbers in a value, the outermost first. A list stands for its first element. */
+export function leavesOf(value: unknown, steps: readonly string[] = []): Leaf[] {
+  if (typeof value === 'number' || (typeof value === 'string' && value !== ''))
+    return [{ steps, capture: formatJsonPath(steps), value }];
+  if (typeof value !== 'object' || value === null || steps.length === depthMax) return [];
+  return (Array.isArray(value) ? [['*', value[0]]] : Object.entries(value))
+    .flatMap(([key, part]) => leavesOf(part, [...steps, key]))
+    .sort((left, right) => left.steps.length - right.steps.length);
+}
+
+const idName = /^(.*?) ?\b(?:id|ids|uuid|uid)$/;
+const keyName =
+  /\b(id|uuid|uid|slug|key|code|token|secret|hash|name|username|email|handle|sku|number|version|revision|ref|reference|identifier|alias)$/;
+const wrapper = /^(\*|data|items|results?|records|rows|docs|json|nodes?|edges|payload|attributes)$/;
+const sourcesMax = 24;
+
+function add(knowledge: Knowledge, source: Omit<ValueSource, 'variable'>): ValueSource {
+  const { sources } = knowledge;
+  const known = sources.find(
+    ({ request, capture }) => request === source.request && capture === source.capture,
+  );
+  return known ?? sources[sources.push({ ...source, variable: `v${sources.length}` }) - 1]!;
+}
+
+/** Notes the values of a response that look as if they identify something, and those that a recording has shown to be used. */
+export function addSources(
+  knowledge: Knowledge,
+  request: LearntRequest,
+  { body, headers }: Received,
+  origin: ValueSource['origin'],
+): void {
+  const { id, route } = request;
+  const isAccount = origin === 'self' || origin === 'guest' || /sign ?up|regist/.test(wordsOf(id));
+  const subject = isAccount ? 'user' : routeSubject(route);
+  // The tables that a read begins with are mostly those of the session.
+  const tables = origin === 'listed' ? request.read.slice(-1) : effectsOf(request);
+  const common = { request: id, origin, path: route.operation ?? route.path, tables };
+  const nameOf = ({ steps }: Leaf) =>
+    wordsOf(steps.findLast((step) => !wrapper.test(step) && step !== route.operation) ?? 'id');
+  const leaves = leavesOf(body).filter(
+    (leaf) =>
+      keyName.test(nameOf(leaf)) &&
+      !/^((request|trace|correlation) id|status code)$/.test(nameOf(leaf)) &&
+      !/^(OK|Created|Accepted)$|[\n<]/.test(String(leaf.value)),
+  );
+  const ownerOf = ({ steps }: Leaf) => steps.slice(0, -1).join('.');
+  const main =
+    leaves.find(
+      (leaf) => /^(id|uu?id|slug)$/.test(nameOf(leaf)) || nounOf(nameOf(leaf)) === `${subject}id`,
+    ) ?? leaves[0];
+  for (const leaf of leaves.slice(0, sourcesMax)) {
+    const owner = leaf.steps.slice(0, -1).findLast((step) => !wrapper.test(step) && step !== route.operation);
+    const [isId, stem] = idName.exec(nameOf(leaf)) ?? [];
+    const refersToOther = stem && !/^(public|object|document|external|inserted)$/.test(stem);
+    const resource = refersToOther ? nounOf(stem) : owner === undefined ? subject : nounOf(owner);
+    const isMain =
+      ownerOf(leaf) === ownerOf(main!) && (!refersToOther || leaf === main || resource === subject);
+    add(knowledge, {
+      ...common,
+      capture: leaf.capture,
+      resource,
+      field: isId ? 'id' : nounOf(nameOf(leaf)),
+      isMain,
+    });
+  }
+  const linked = knowledge.routes
+    .flatMap(({ links = {} }) => Object.values(links))
+    .filter((link) => id.startsWith(link.route) && /^( #|$)/.test(id.slice(link.route.length)));
+  for (const capture of [
+    ...linked.map((link) => link.capture),
+    ...(headers.has('etag') && origin === 'created' ? ['header etag'] : []),
+  ])
+    add(knowledge, {
+      ...common,
+      capture,
+      resource: subject,
+      field: nounOf(/\w+(?=\W*$)/.exec(capture)?.[0] ?? 'value'),
+      isMain: false,
+    });
+}
+
+/** Like `addSources`, but only for the values that a step captures already, and under their names. */
+export function addWrittenSources(
+  knowledge: Knowledge,
+  request: LearntRequest,
+  response: Received,
+  origin: ValueSource['origin'],
+): void {
+  const sources: ValueSource[] = [];
+  addSources({ ...knowledge, sources }, request, response, origin);
+  for (const [variable, capture] of Object.entries(request.step.capture ?? {}))
+    knowledge.sources.push(
+      ...sources.filter((source) => source.capture === capture).map((source) => ({ ...source, variable })),
+    );
+}
+
+export function addMailSource(knowledge: Knowledge, request: string, path: string, capture: string): void {
+  add(knowledge, {
+    request,
+    capture,
+    path,
+    origin: 'mail',
+    resource: 'mail',
+    field: 'token',
+    isMain: true,
+    tables: [],
+  });
+}
+
+/** The same value of a second thing, for a request that needs two. Undefined for the values of an account. */
+export function twinOf(knowledge: Knowledge, source: ValueSource): ValueSource | undefined {
+  const request = knowledge.requests.get(source.request);
+  if (request === undefined) return undefined;
+  if (source.origin === 'listed')
+    return add(knowledge, { ...source, capture: source.capture.replace('[*]', '[1]') });
+  const id = `${request.id} #2`;
+  const step = JSON.parse(JSON.stringify(request.step).replaceAll('{key}', '{key}x'));
+  knowledge.requests.set(id, { ...request, id, step, isAuxiliary: true });
+  return add(knowledge, { ...source, request: id });
+}
+
+/** A field that may refer to something. */
+export interface Reference {
+  readonly name: string;
+  /** What a plain `id` would be the id of. */
+  readonly subject: string;
+  /** The path or operation of its route; for a parameter, only the part before it. */
+  readonly path: string;
+  readonly isParameter: boolean;
+  /** The tables that its foreign key leads to, or in which the handler has searched in vain. */
+  readonly tables: readonly string[];
+  readonly link?: RouteLink | undefined;
+}
+
+/** Whether a value that is made up is unlikely to do. */
+export const looksLikeReference = ({ name, isParameter, link }: Reference): boolean =>
+  isParameter ||
+  link !== undefined ||
+  /\b(id|ids|uuid|token|hash|otp|version|revision|if match)$/.test(wordsOf(name));
+
+const people =
+  /(user|member|owner|author|assignee|recipient|receiver|sender|friend|customer|profile|follow\w*)$/;
+const originScores = { created: 2, mail: 2, guest: 1.2, self: 1, listed: 0 };
+
+/** The sources that may suit a field, the likeliest first. */
+export function sourcesFor(reference: Reference, sources: readonly ValueSource[]): ValueSource[] {
+  const { name, subject, path, isParameter, tables, link } = reference;
+  const noun = nounOf(name).replace('ifmatch', 'etag');
+  const [isId, stem] = idName.exec(wordsOf(name)) ?? [];
+  const wanted = isId ? nounOf(stem!) || subject : noun;
+  const isSecret = /(token|code|hash|otp)$/.test(noun);
+  const routeStems = wordsOf(`${path} ${name}`)
+    .split(' ')
+    .map((word) => word.slice(0, 5));
+  const scoreOf = (source: ValueSource): number => {
+    const { resource, field, isMain } = source;
+    if (link?.capture === source.capture && source.request.split(' #')[0] === link.route) return 100;
+    if (isSecret && field.endsWith('token')) {
+      const words = wordsOf(`${source.path} ${resource} ${field}`);
+      return (
+        4 +
+        4 * Number([field, resource + field].includes(noun) && noun !== 'token') +
+        routeStems.filter((word) => words.includes(word)).length
+      );
+    }
+    const isNamed = (other: string) =>
+      other !== '' &&
+      resource !== '' &&
+      (other.endsWith(resource) ||
+        resource.endsWith(other) ||
+        resource.startsWith(other) ||
+        (resource === 'user' && people.test(other)));
+    const kinship =
+      (resource === wanted
+        ? 5
+        : isNamed(wanted) || noun.endsWith(resource + field)
+          ? 4
+          : (isParameter || field === noun) && isNamed(subject)
+            ? 3
+            : 0) +
+      (isMain && isParameter && shapeOf(source.path) === shapeOf(path) ? 5 : 0) +
+      (isMain && source.tables.some((table) => tables.includes(table)) ? 3 : 0);
+    if (isId ? field === 'id' : noun.endsWith(field))
+      return kinship > 0 ? kinship + 6 : field === noun && !/^(id|name)$/.test(noun) ? 4 : 0;
+    // `/shows/{show}` may take the id or any other key.
+    return isMain &&
+      (field === 'id' || ((isParameter || resource === wanted) && !/token|version/.test(field))) &&
+      kinship > 0
+      ? kinship + Number(field === 'id')
+      : 0;
+  };
+  return sources
+    .filter(({ request, capture }) => !request.endsWith(' #2') && !capture.includes('[1]'))
+    .map((source) => ({ source, score: scoreOf(source) }))
+    .filter(({ score }) => score > 0)
+    .map(({ source, score }) => ({
+      source,
+      score: score + originScores[source.origin] + 3 * Number(source.isMain),
+    }))
+    .sort((left, right) => right.score - left.score)
+    .map(({ source }) => source);
+}

@@ -1,0 +1,106 @@
+/** Turns what was learnt into the keys of a workload. */
+import type { FullStep } from '../../../http/requests/notation.ts';
+import { variablesIn } from '../../../http/template.ts';
+import type { HeaderTemplates, Knowledge, LearntRequest, ValueSource } from './knowledge.ts';
+import { isWrite, routeSubject, wordsOf } from './names.ts';
+
+export interface LearntWorkload {
+  readonly headers: HeaderTemplates;
+  readonly setup: readonly FullStep[];
+  readonly login: readonly FullStep[];
+  /** Each is a single step or a flow. */
+  readonly requests: Readonly<Record<string, readonly FullStep[]>>;
+}
+
+const nameOf = ({ variable, origin, resource, field }: ValueSource): string =>
+  !/^v\d+$/.test(variable)
+    ? variable
+    : `${origin === 'self' ? 'my' : origin === 'guest' ? 'guest' : resource.replace(/^(?![a-z])/, 'item')}_${field}`;
+
+/**
+ * The requests that belong in the scenario, and the values that they need from each other.
+ * @param wanted the variables that the user's own requests have
+ */
+export function neededRequests({ requests, sources }: Knowledge, wanted: readonly string[] = []) {
+  const needed = new Set([...requests.values()].filter(({ isAuxiliary }) => !isAuxiliary));
+  const used = new Set<ValueSource>();
+  const use = (source: ValueSource | undefined) => {
+    if (source === undefined) return;
+    used.add(source);
+    if (requests.has(source.request)) needed.add(requests.get(source.request)!);
+  };
+  const complete = () => {
+    for (const { step } of needed)
+      for (const name of variablesIn(step)) use(sources.find(({ variable }) => variable === name));
+  };
+  complete();
+  for (const name of wanted) use([...used, ...sources].find((source) => nameOf(source) === name));
+  complete();
+  return {
+    requests: [...requests.values()].filter((request) => needed.has(request)),
+    sources: sources.filter((source) => used.has(source)),
+  };
+}
+
+/** The first of `stem`, `stem-2`, `stem-3` … that is not taken. */
+function freeName(stem: string, taken: Iterable<string>): string {
+  const names = new Set(taken);
+  let name = stem;
+  for (let number = 2; names.has(name); number += 1) name = `${stem}-${number}`;
+  return name;
+}
+
+/** It depends on the route alone, so that it stays the same when routes are added. */
+function requestName({ route }: LearntRequest): string {
+  const { method, path, operation, encoding } = route;
+  const parts = path.split('/').filter((part) => !/^(api|v\d+|)$/.test(part));
+  const words = parts.map((part, at) =>
+    parts[at + 1]?.startsWith('{') ? routeSubject({ method, path: part }) : part.replace(/\{.*\}/, ''),
+  );
+  return wordsOf(
+    operation ?? (encoding?.kind === 'trpc' ? parts.at(-1)! : [method, ...words].join(' ')),
+  ).replaceAll(' ', '-');
+}
+
+export function workloadOf(knowledge: Knowledge, wanted: readonly string[] = []): LearntWorkload {
+  const { setup = [], login = [], renewal = [], headers = {} } = knowledge.signIn ?? {};
+  const { requests, sources } = neededRequests(knowledge, wanted);
+  const names = new Map<string, string>();
+  for (const source of sources) names.set(source.variable, freeName(nameOf(source), names.values()));
+  const stepOf = ({ id, step: { capture: fixed = {}, ...step } }: LearntRequest): FullStep => {
+    const captures = [
+      ...Object.entries(fixed),
+      ...sources.flatMap(({ request, variable, capture }) =>
+        request === id ? [[variable, capture] as const] : [],
+      ),
+    ];
+    const capture = Object.fromEntries(captures.map(([name, query]) => [names.get(name) ?? name, query]));
+    const text = JSON.stringify(step).replace(
+      /(?<=\{)v\d+(?=\})/g,
+      (variable) => names.get(variable) ?? variable,
+    );
+    return { ...JSON.parse(text), ...(captures.length > 0 && { capture }) };
+  };
+  // A run finds out by itself which write must precede another, and first tries the one that is listed before it.
+  const withFollowers = (request: LearntRequest): LearntRequest[] => [
+    request,
+    ...requests.filter(({ after }) => after === request.id).flatMap(withFollowers),
+  ];
+  const flows: Record<string, FullStep[]> = {};
+  const logsIn = login.length > 0 ? renewal.find(({ route }) => isWrite(route)) : undefined;
+  if (logsIn !== undefined && requests.length > 0) flows[requestName(logsIn)] = renewal.map(stepOf);
+  for (const request of requests.filter(({ after }) => after === undefined).flatMap(withFollowers)) {
+    const before = isWrite(request.route) ? undefined : knowledge.requests.get(request.after ?? '');
+    const stem = before === undefined ? requestName(request) : `${requestName(before)}-and-read`;
+    flows[freeName(stem, Object.keys(flows))] = [before ?? [], request, request.logsOut ? renewal : []]
+      .flat()
+      .map(stepOf);
+  }
+  const hasGuest = JSON.stringify([flows, wanted]).includes('guest');
+  return {
+    headers,
+    setup: setup.filter(({ isAuxiliary }) => hasGuest || !isAuxiliary).map(stepOf),
+    login: login.map(stepOf),
+    requests: flows,
+  };
+}

@@ -1,0 +1,62 @@
+/** Which routes of a service work, and why the others are left out. */
+import type { Knowledge, Obstacle } from '../learning/knowledge.ts';
+import { isWrite } from '../learning/names.ts';
+import { shapeOf } from '../routes/paths.ts';
+import { type ServiceRoute, titleOf } from '../routes/route.ts';
+
+/** Each completes the sentence "These routes were left out because …". */
+const reasons: Readonly<Record<Obstacle['kind'], string>> = {
+  refused: 'access was denied',
+  invalid: 'no accepted input was found',
+  missing: 'they need something that no working request creates',
+  error: 'the service failed',
+  unsupported: 'they need something that is not simulated',
+  upload: 'they take a file',
+  'locks-out': 'they would lock the clients out',
+  unrepeatable: 'they failed in a second run',
+  time: 'the time ran out',
+};
+
+export interface RouteCoverage {
+  readonly working: readonly ServiceRoute[];
+  /** The largest group comes first, and in each the writes. */
+  readonly leftOut: readonly {
+    readonly kind: Obstacle['kind'];
+    readonly reason: string;
+    readonly routes: readonly ServiceRoute[];
+  }[];
+}
+
+/** @param written the first lines of the user's own requests. Their routes are neither tried nor left out */
+export function coverageOf(
+  { routes, requests, obstacles, signIn }: Knowledge,
+  written: readonly string[],
+): RouteCoverage {
+  const entrances = [...(signIn?.setup ?? []), ...(signIn?.login ?? [])].map(({ route }) => titleOf(route));
+  const working = routes.filter(
+    (route) => requests.has(titleOf(route)) || entrances.includes(titleOf(route)),
+  );
+  const isWritten = (route: ServiceRoute) => {
+    const parts = shapeOf(titleOf(route)).split('/');
+    return written
+      .map((line) => shapeOf(/^\S+ [^\s?]*/.exec(line)?.[0] ?? '').split('/'))
+      .some(
+        (other) =>
+          other.length === parts.length && parts.every((part, at) => part === '{}' || part === other[at]),
+      );
+  };
+  const others = routes
+    .filter((route) => !working.includes(route) && !isWritten(route))
+    .sort((left, right) => Number(isWrite(right)) - Number(isWrite(left)));
+  const leftOut = Object.entries(reasons).map(([kind, reason]) => ({
+    kind: kind as Obstacle['kind'],
+    reason,
+    routes: others.filter((route) => (obstacles.get(titleOf(route))?.kind ?? 'time') === kind),
+  }));
+  return {
+    working,
+    leftOut: leftOut
+      .filter((group) => group.routes.length > 0)
+      .sort((left, right) => right.routes.length - left.routes.length),
+  };
+}
