@@ -110,7 +110,7 @@ test('the requests of a HAR file become a workload', async () => {
 
 test('a command that cannot be isolated is not run', async () => {
   const { code, error } = await project('refused')('echo > ran', { PATH: '/nowhere' }).ended;
-  expect([code, existsSync(join(folder, 'refused/ran'))]).toEqual([2, false]);
+  expect([code, existsSync(join(folder, 'refused/ran'))]).toEqual([64, false]);
   expect(error).toContain('echo > ran');
 });
 

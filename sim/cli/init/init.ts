@@ -24,6 +24,11 @@ export const init: Command = {
       example: '10m',
       about: `Stop trying requests after this real time. Default: ${budgetDefault}`,
     },
+    record: {
+      value: 'COMMAND|FILE',
+      example: '"npm test"',
+      about: 'Also learn from the requests of a command, which runs in isolation, or of a .har file',
+    },
   },
   examples: [
     ['skerry init', `${defaultScenario} for the service that npm start runs; without one, a new protocol`],
@@ -38,11 +43,19 @@ It then runs the service in a simulation, signs in, and finds a request that wor
 async function initCommand(given: ParsedArgs, { terminal }: CommandContext): Promise<ExitCode> {
   given.atMost(1);
   const [path] = given.positional;
+  const source = given.text('record');
+  // Finding the service may change the working directory.
+  const record = source?.endsWith('.har') ? resolve(source) : source;
   const service = path === undefined ? findService() : { program: programAt(path), folder: '.' };
+  if (service.program === undefined && record !== undefined)
+    throw new UsageError(
+      '--record needs a service, but none was found',
+      'Name its program: skerry init src/main.ts',
+    );
   if (service.program === undefined) return initProtocol(path ?? nameDefault, terminal);
   const { initService } = await import('./service/service.ts');
   const budgetMs = milliseconds('budget', given.text('budget') ?? budgetDefault)!;
-  return initService(service.program, service.folder, terminal, { budgetMs });
+  return initService(service.program, service.folder, terminal, { budgetMs, record });
 }
 
 /**

@@ -53,8 +53,9 @@ export class RouteFinder implements ProgramInspector {
     const routes: ServiceRoute[] = [];
     const sources: string[] = [];
     let objects: object[] | undefined;
+    let lastAnswer: ReturnType<AskService> | undefined;
     const service: RunningService = {
-      ask,
+      ask: (...request) => (lastAnswer = ask(...request)),
       routes,
       objectsWith(...keys) {
         objects ??= threads.flatMap(objectsOf);
@@ -73,6 +74,8 @@ export class RouteFinder implements ProgramInspector {
         routes.push(...found);
       } catch {
         // A version of a framework that its reader does not understand must not hide what the others find.
+        // An error of `ask` is meant for the caller, though.
+        await lastAnswer;
       }
     }
     return { routes: mergeRoutes(routes), sources };

@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { parse } from 'yaml';
-import { loadScenario } from '../../../load/load.ts';
+import { type Loaded, loadScenario } from '../../../load/load.ts';
 import { performWatched } from '../../../load/watched.ts';
 import { shellWord } from '../../../runner/shell.ts';
 import { type ExitCode, exitCodes } from '../../exit.ts';
@@ -15,7 +15,7 @@ import { noKnowledge } from '../learning/knowledge.ts';
 import { isWrite } from '../learning/names.ts';
 import { passwordsInProject } from '../learning/seeded-accounts.ts';
 import { workloadOf } from '../learning/workload.ts';
-import type { ServiceRoute } from '../routes/route.ts';
+import { record } from '../recording/record.ts';
 import type { NodeCommand } from './commands.ts';
 import { coverageOf } from './coverage.ts';
 import { UserEdits } from './edits.ts';
@@ -31,6 +31,8 @@ import { writtenRequests, writtenSignIn } from './written.ts';
 export interface ServiceOptions {
   /** The real time after which learning stops. */
   readonly budgetMs: number;
+  /** A command, or the absolute path of a HAR file. */
+  readonly record: string | undefined;
 }
 
 /** A request with a wrong guess in it may crash the program. The trial goes on. */
@@ -57,7 +59,10 @@ export async function initService(
   const run = folder === '.' ? 'skerry run' : `skerry run ${shellWord(file)}`;
   const edits = await readEdits(file);
   const first = withEdits(readProject(start), edits);
-  const recorded: ServiceRoute[] = [];
+  const recorded =
+    options.record === undefined
+      ? undefined
+      : await record(options.record, () => loadDraft(first, edits, terminal), terminal);
   const deadlineMs = Date.now() + options.budgetMs;
   const { project, trial, problems, notes } = await showingProgress(terminal, (channel) =>
     choosePreparation(first, (draft) => tryDraft(draft, edits, { recorded, deadlineMs, channel })),
@@ -130,6 +135,23 @@ function withEdits(project: ServiceProject, edits: UserEdits): ServiceProject {
     ...project,
     databases: project.databases.map((database) => ({ ...database, isChosen: isChosen(database.name) })),
   };
+}
+
+/** The draft with whose migrations the service starts. No requests are learnt, and an earlier scenario stays as it is. */
+async function loadDraft(first: ServiceProject, edits: UserEdits, terminal: Terminal): Promise<Loaded> {
+  const earlier = await readFile(defaultScenario, 'utf8').catch(() => undefined);
+  const { project } = first.databases.some(({ init }) => init.length > 0)
+    ? await showingProgress(terminal, (channel) =>
+        choosePreparation(first, (draft) =>
+          tryDraft(draft, edits, { recorded: undefined, deadlineMs: 0, channel }),
+        ),
+      )
+    : { project: first };
+  await write(edits.applyTo(scenarioText(project), true));
+  const loading = await loadScenario(defaultScenario);
+  if (!loading.ok) throw badScenarios(loading.problems);
+  if (earlier !== undefined) await write(earlier);
+  return loading.loaded;
 }
 
 /** @throws WorkerError */

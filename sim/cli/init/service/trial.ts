@@ -22,9 +22,8 @@ import { forget, rehearse } from '../learning/rehearsal.ts';
 import { TrialSession } from '../learning/session.ts';
 import { SignInSearch } from '../learning/sign-in.ts';
 import { postgresColumns, sqliteColumns } from '../learning/tables.ts';
+import { type ServiceRecording, withRecording } from '../recording/routes.ts';
 import { RouteFinder } from '../routes/finder.ts';
-import { mergeRoutes } from '../routes/merge.ts';
-import type { ServiceRoute } from '../routes/route.ts';
 import { type DraftMock, needsMock, type OutsideCalls, watchOutsideCalls } from './mocks.ts';
 import { RequestSender } from './probe.ts';
 import { programName } from './project.ts';
@@ -32,7 +31,7 @@ import { programName } from './project.ts';
 export interface TrialPlan {
   /** What earlier trials of the same draft have learnt. */
   readonly knowledge: Knowledge;
-  readonly recorded: readonly ServiceRoute[];
+  readonly recorded: ServiceRecording | undefined;
   /** What the user's scenario says about signing in. */
   readonly signIn: SignIn;
   /** The passwords that the project's seeds may have used. */
@@ -199,8 +198,8 @@ export class Trial {
       const { routes, sources } = await finder.find(
         async (method, url, json) => (await session.sendExactly(method, url, json)).response,
       );
-      knowledge.routes = mergeRoutes([...routes, ...recorded]);
-      knowledge.origins = [...sources, ...(recorded.length > 0 ? ['the recording'] : [])];
+      knowledge.routes = recorded ? withRecording(routes, recorded) : routes;
+      knowledge.origins = [...sources, ...(recorded ? ['the recording'] : [])];
     };
     if (knowledge.signIn === undefined || this.#isSigningIn) {
       this.#isSigningIn = true;
