@@ -19,6 +19,13 @@ import type { SandboxMessage, SandboxPlan } from './sandbox.ts';
 import { ThrowawayServers } from './servers.ts';
 
 const namespaces = ['--map-root-user', '--net', '--ipc', '--pid', '--mount-proc', '--kill-child'];
+const sandboxVariables = {
+  // The mocks answer for any host with one certificate.
+  NODE_TLS_REJECT_UNAUTHORIZED: '0',
+  // The command sees itself as root, and would otherwise run into the caches of the real one.
+  TMPDIR: '/dev/shm',
+  npm_config_update_notifier: 'false',
+};
 
 /**
  * @param draft the scenario whose databases, mocks and variables the command gets
@@ -72,7 +79,7 @@ async function runIsolated(
     NODE_OPTIONS: _options,
     ...variables
   } = entriesOf(machines, 'program')[0]?.[1].env ?? {};
-  const env = { ...plan.env, ...variables, NODE_TLS_REJECT_UNAUTHORIZED: '0' };
+  const env = { ...plan.env, ...variables, ...sandboxVariables };
   const listeners: Server[] = [];
   let child: ChildProcess | undefined;
   const servers = new ThrowawayServers(({ message }) => {

@@ -12,7 +12,7 @@ interface Origin extends RouteLink {
 const isIndex = (key: string) => /^\d{1,2}$/.test(key);
 const nameOf = (keys: readonly string[]) => keys.findLast((key) => !isIndex(key)) ?? '';
 
-export class Origins {
+export class RecordedValues {
   readonly #vocabulary: Vocabulary;
   readonly #byValue = new Map<string, Origin[]>();
   readonly #sent = new Set<string>();

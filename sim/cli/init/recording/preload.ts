@@ -42,6 +42,7 @@ function observeServers(load: Require, log: string): void {
     const sent = bodies.get(request) ?? (request._lightMyRequest ?? request._shot)?.payload ?? '';
     const encoding = /^content-encoding: (br|gzip|deflate)/im.exec(head)?.[1];
     const bytes = bodies.get(response) ?? '';
+    const result = String(encoding ? (encoding === 'br' ? brotliDecompressSync : unzipSync)(bytes) : bytes);
     const entry = {
       request: {
         method: request.method,
@@ -52,12 +53,9 @@ function observeServers(load: Require, log: string): void {
       response: {
         status,
         headers: [...String(head).matchAll(/^(.+?): (.*)/gm)].map(([, name, value]) => ({ name, value })),
-        content: {
-          text: String(encoding ? (encoding === 'br' ? brotliDecompressSync : unzipSync)(bytes) : bytes),
-        },
+        content: { text: /^\s*[[{]/.test(result) ? result : '' },
       },
     };
-    if (!/^\s*[[{]/.test(entry.response.content.text)) entry.response.content.text = '';
     appendFileSync(log, `${JSON.stringify(entry)}\n`);
   });
 }

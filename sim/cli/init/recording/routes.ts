@@ -3,7 +3,7 @@ import { unescape as decoded } from 'node:querystring';
 import { parametersIn, shapeOf } from '../routes/paths.ts';
 import { type ServiceRoute, titleOf } from '../routes/route.ts';
 import type { RecordedExchange } from './har.ts';
-import { Origins } from './origins.ts';
+import { RecordedValues } from './origins.ts';
 import { isObject, Vocabulary } from './vocabulary.ts';
 
 export interface ServiceRecording {
@@ -25,7 +25,7 @@ export function withRecording(
   { exchanges, source }: ServiceRecording,
 ): ServiceRoute[] {
   const vocabulary = new Vocabulary(source);
-  const origins = new Origins(vocabulary);
+  const origins = new RecordedValues(vocabulary);
   const recorded = new Map<string, { route: ServiceRoute; samples: Parts[] }>();
   for (const exchange of ofService(exchanges, found, vocabulary)) {
     const request = requestOf(exchange, found, vocabulary);

@@ -14,7 +14,7 @@ export const trpc: RouteReader = {
     if (root === undefined) return [];
     for (const base of mountPoints(service, /rpc$/i, ['/trpc', '/api/trpc', ''])) {
       const error = bodyOf(await service.ask('GET', `${base}/noSuchProcedure`))?.error;
-      if (!/"noSuchProcedure"/.test((error?.json ?? error)?.message)) continue;
+      if ((error?.json ?? error)?.data?.path !== 'noSuchProcedure') continue;
       const encoding = { kind: 'trpc', isWrapped: 'json' in error } as const;
       return Object.entries<Untyped>(root.procedures).flatMap(([name, { _def }]): ServiceRoute[] => {
         if (_def.subscription || _def.type === 'subscription') return [];
