@@ -23,7 +23,7 @@ express()
     response.json({
       openapi: '3.0.0',
       servers: [{ url: '/wrong' }],
-      paths: { '/shows/{showId}': { patch } },
+      paths: { '/shows/{showId}': { patch, delete: {} }, '/shows/id': { patch } },
       Show,
     }),
   )

@@ -30,9 +30,19 @@ export const openApi: RouteReader = {
     ]);
     const stated = String(basePath ?? servers?.[0]?.url ?? '').replace(/^[^/]*(\/\/[^/]*)?|\/$/g, '');
     const base = await baseOf(routes, stated, service);
-    return routes.map((route) => ({ ...route, path: base + route.path }));
+    return routes
+      .map((route) => ({ ...route, path: base + route.path }))
+      .filter((route) => !isMistaken(route, service.routes));
   },
 };
+
+/** The router has this path only for other methods, or with braces that the document has forgotten. */
+function isMistaken({ method, path }: ServiceRoute, table: readonly ServiceRoute[]): boolean {
+  const alike = table.filter((route) => shapeOf(route.path) === shapeOf(path));
+  return alike.length > 0
+    ? !alike.some((route) => [method, 'ALL'].includes(route.method))
+    : table.some((route) => route.path.replace(/[{}]/g, '') === path);
+}
 
 const isDocument = (value: Untyped) =>
   (value?.openapi ?? value?.swagger) && Object.keys(value.paths ?? {}).length > 0;
