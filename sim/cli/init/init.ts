@@ -8,7 +8,7 @@ import { type ExitCode, exitCodes } from '../exit.ts';
 import { defaultScenario } from '../targets.ts';
 import type { Terminal } from '../terminal.ts';
 import { fileTrouble, UsageError } from '../usage-error.ts';
-import { asRelative, isFile, type NodeCommand, startProgram } from './service/commands.ts';
+import { asRelative, isFile, type NodeCommand, programOf, startProgram } from './service/commands.ts';
 import { serviceFolders } from './service/workspaces.ts';
 import { starterProtocol, starterScenario, starterTest } from './starter.ts';
 
@@ -28,6 +28,7 @@ export const init: Command = {
   examples: [
     ['skerry init', `${defaultScenario} for the service that npm start runs; without one, a new protocol`],
     ['skerry init src/server.ts', `${defaultScenario} for the service in this file`],
+    ['skerry init "npm run api"', `${defaultScenario} for the service that this command starts`],
     ['skerry init stores/ledger', 'a new protocol: ledger.yaml, ledger.ts and ledger.test.ts in stores'],
   ],
   details: `For a service, it reads package.json, the code, the Compose file, .env.example and migrations, but not .env. \
@@ -72,6 +73,7 @@ function findService(): { readonly program: NodeCommand | undefined; readonly fo
 /** Undefined if the path is the name of a new protocol. */
 function programAt(path: string): NodeCommand | undefined {
   if (isFile(path)) return { run: asRelative(path), entry: realpathSync(path), args: [], env: {} };
+  if (/^(node|npm|npx|pnpm|yarn|tsx) /.test(path)) return programOf(path);
   if (/\.[cm]?[jt]s$/.test(path)) throw new UsageError(`${path} could not be read: it does not exist`);
   return undefined;
 }

@@ -64,6 +64,8 @@ const computing: Readonly<Record<string, (file: string, loop: EventLoop) => obje
     return { ...real, gen_salt: later('gen_salt'), encrypt: later('encrypt'), compare: later('compare') };
   },
   argon2: (file, loop) => ({
+    // Versions before 0.28 get their constants from the addon.
+    ...load(file),
     hash: (...all: Untyped[]) =>
       new Promise((resolve, reject) => {
         // Versions before 0.40 take a callback.

@@ -131,14 +131,17 @@ export class RequestFields {
     const before = isParameter ? route.path.split(`{${name}}`)[0]! : (route.operation ?? route.path);
     const owner = path.slice(1, -1).findLast((key) => !/^(0|input|data|where|ids)$/.test(key));
     const foreign = this.#columnOf(name)?.references ?? this.#columnOf(`${name}Id`)?.references;
-    const link = route.links?.[path.join('.')];
+    const subject = subjectOf(owner ?? before);
+const wanted = nounOf(name).replace(/id$/, '') || subject;
+const named = this.#session.probe.columns.find(({ table }) => nounOf(table) === wanted)?.table;
+const tables = [foreign ?? named ?? this.tables[0] ?? []].flat();
+const link = route.links?.[path.join('.')];
     return {
       name,
       isParameter,
       link,
       path: before,
-      subject: subjectOf(owner ?? before),
-      tables: foreign ? [foreign] : this.tables.slice(0, 1),
+      subject, tables,
     };
   }
 

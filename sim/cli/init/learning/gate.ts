@@ -84,6 +84,14 @@ export class SessionGate {
       }
       if (isRefused(seen) && !aboutSessions.test(routeWords(route))) this.#guards.push({ step, seen });
     }
+    const lookups = this.#guards.map(({ seen }) => seen.lookups.map((path) => path.join('.')));
+    for (const field of lookups.flat().filter((name) => /^(body|query)\..*(key|token|jwt)$/i.test(name)))
+      if (
+        lookups.filter((some) => some.includes(field)).length > 2 &&
+        !csrf.test(field) &&
+        field !== 'body.token'
+      )
+        session.knowledge.ambient.add(field);
     // The first reads and the last writes.
     this.#guards.splice(surveyed.guards - 3, Math.max(0, this.#guards.length - surveyed.guards));
   }
@@ -92,6 +100,21 @@ export class SessionGate {
   async adaptHeaders(step: FullStep, seen: Observation): Promise<boolean> {
     const { signIn, probe, values } = this.#session;
     for (const path of seen.lookups) this.#lookups.add(path.join(' '));
+    const isText =
+      seen.response !== undefined && seen.response.status >= 300 && typeof seen.response.body === 'string';
+    if (
+      isText &&
+      !('accept' in signIn.headers) &&
+      this.#lookups.has('headers accept') &&
+      step.json !== undefined
+    ) {
+      const headers = { accept: 'application/json' };
+      const { response } = await this.#session.send({ ...step, headers: { ...step.headers, ...headers } });
+      if (response?.body instanceof Object) {
+        signIn.headers = { ...signIn.headers, ...headers };
+        return true;
+      }
+    }
     const misses = ({ response }: Observation) =>
       response !== undefined &&
       response.status >= 400 &&

@@ -11,6 +11,8 @@ export interface Knowledge {
   /** The requests that work, by their ids, in the order in which they were learnt. */
   readonly requests: Map<string, LearntRequest>;
   readonly sources: ValueSource[];
+  /** The fields that middleware looks for in any request: `body.apikey`. */
+  readonly ambient: Set<string>;
   /** Why the other routes are left out, by their titles. */
   readonly obstacles: Map<string, Obstacle>;
 }
@@ -20,6 +22,7 @@ export const noKnowledge = (): Knowledge => ({
   origins: [],
   requests: new Map(),
   sources: [],
+  ambient: new Set(),
   obstacles: new Map(),
 });
 
@@ -93,6 +96,7 @@ export interface Obstacle {
     | 'upload'
     | 'locks-out'
     | 'unrepeatable'
+    | 'no-data'
     | 'time';
   /** What the service has said. It may be private, so it is never written to a file. */
   readonly detail?: string;

@@ -4,6 +4,7 @@
  */
 import type { Received } from '../../../http/messages.ts';
 import { type ServiceRoute, titleOf } from '../routes/route.ts';
+import { complaintsIn } from './complaints.ts';
 import { RequestFields } from './fields.ts';
 import { SessionGate, tokensIn } from './gate.ts';
 import type { LearntRequest } from './knowledge.ts';
@@ -69,12 +70,13 @@ export class Learner {
           (obstacles.get(titleOf(route))?.kind ?? 'missing') === 'missing',
       )
       .sort((left, right) => rankOf(left) - rankOf(right));
-    await this.#repeatEntrances();
+    await this.#session.probe.spreadIds();
+await this.#repeatEntrances();
     for (const stage of ['patient', 'all', 'removals']) {
       for (let pass = 0, known = -1; pass < passesMax && known < requests.size; pass += 1) {
         known = requests.size;
         for (const route of open) {
-          const isDestructive = isRemoval(route) || isLogout(route);
+          const isDestructive = (isRemoval(route) && !this.#actsOnNewThing(route)) || isLogout(route);
           if (!requests.has(titleOf(route)) && (stage === 'removals' || !isDestructive))
             await this.#consider(route, stage === 'patient');
         }
@@ -117,6 +119,12 @@ export class Learner {
     else if (!isPatient) await this.#tryHelpers(route, setback);
   }
 
+  #actsOnNewThing(route: ServiceRoute): boolean {
+    return this.#session
+      .sourcesIn(new RequestFields(route, this.#session).step)
+      .some(({ origin }) => origin === 'created');
+  }
+
   #offerFor(references: readonly Reference[]): string {
     return references
       .map((reference) => sourcesFor(reference, this.#session.knowledge.sources)[0]?.variable)
@@ -142,13 +150,18 @@ export class Learner {
       search = new RequestSearch(route, session);
       attempt = await search.run();
     }
-    if (adminHeaders !== undefined && isRefused(attempt.seen) && !isLogout(route)) {
-      search = new RequestSearch(route, session, { headers: adminHeaders });
+    const refresh = session.knowledge.sources.find(({ origin, capture }) => origin === 'self' && /refresh/i.test(capture));
+const headers = /refresh/.test(routeWords(route)) ? refresh && { authorization: `Bearer {${refresh.variable}}` } : adminHeaders;
+if (headers !== undefined && isRefused(attempt.seen) && !isLogout(route)) { search = new RequestSearch(route, session, { headers });
       attempt = await search.run();
     }
     const isRedirect = isLogout(route) && attempt.seen.response?.answer.kind === 'success';
-    if (attempt.works || isRedirect) return this.#adopt(route, attempt);
     const { fields } = search;
+    const readsNothing =
+      !isWrite(route) &&
+      fields.sent.some(fields.isDangling) &&
+      /^\s*(<|null|$)/.test(attempt.seen.response?.text ?? '');
+    if ((attempt.works && !readsNothing) || isRedirect) return this.#adopt(route, attempt);
     const references = fields.sent
       .map((field) => fields.referenceOf(field))
       .filter((reference) => looksLikeReference(reference) || obstacleIn(attempt.seen).kind === 'missing');
@@ -163,6 +176,8 @@ export class Learner {
     const session = this.#session;
     if (!isWrite(route) || hasSucceeded(seen) || !['invalid', 'missing'].includes(obstacleIn(seen).kind))
       return;
+    // Another write only helps a request that has got past its validator.
+    if (complaintsIn(seen).some(({ subjects }) => subjects.length > 0) && seen.read.length < 2) return;
     const needed = session.sourcesIn(step);
     const scoreOf = (other: LearntRequest) =>
       Number(session.sourcesIn(other.step).some((source) => needed.includes(source))) +
@@ -242,7 +257,8 @@ export class Learner {
     const spent = session
       .sourcesIn(step)
       .filter(({ origin, field }) => origin === 'self' && field.endsWith('token'));
-    if (spent.length === 0 && !/refresh|renew/.test(routeWords(route))) return {};
+    const usesCookie = session.sourcesIn(step).length === 0 && /refresh|renew/.test(routeWords(route));
+    if (spent.length === 0 && !usesCookie) return {};
     const lastName = (capture: string) =>
       nounOf(
         capture
@@ -299,14 +315,17 @@ export class Learner {
     const isAboutSelf =
       /\b(me|profile|session|current|user|whoami)$/.test(routeWords(request.route)) &&
       !request.route.path.includes('{');
-    const isData = typeof response.body === 'object' && response.text.length < 50_000;
-    if (isData && !request.route.path.endsWith('}'))
+    const isData = !/^\s*</.test(response.text) && response.text !== 'OK' && response.text.length < 50_000;
+    if (isData && typeof response.body === 'object' && !request.route.path.endsWith('}'))
       addSources(session.knowledge, request, response, isAboutSelf ? 'self' : 'listed');
     session.capture(request, response);
     // Health checks, metrics and documentation show nothing of what the writes do.
     const writes = this.#writes();
     const mayShowMemory = isData && writes.some(({ read, changed }) => read.length + changed.length === 0);
-    if (request.read.length === 0)
+    const ofAccounts = session.signIn.renewal.flatMap(({ read, changed }) => [...read, ...changed]);
+    const isMerePage =
+      !isData && effectsOf({ changed: request.read }).every((table) => ofAccounts.includes(table));
+    if (request.read.length === 0 || isMerePage)
       request.isAuxiliary =
         !mayShowMemory || (await session.send(request.step, true)).response?.text !== response.text;
     for (const write of writes.filter(({ route }) => creates(route)))

@@ -29,7 +29,9 @@ export interface Probe {
   readonly mailboxes: readonly string[];
   /** What it has printed while it started. */
   readonly banner: string;
-  /** @throws Interrupted */
+  /** Makes each table count its ids from another number, so that the id of one thing cannot pass for that of another. */
+spreadIds(): Promise<unknown>;
+/** @throws Interrupted */
   send(request: Outgoing, jar: CookieJar): Promise<Observation>;
 }
 
@@ -104,13 +106,18 @@ export function obstacleIn(seen: Observation): Obstacle {
   const { response, lacks, errors, printed } = seen;
   if (lacks !== undefined) return { kind: 'unsupported', detail: `it needs ${lacks}` };
   const { status = 500, text = '', answer } = response ?? {};
-  const cause = status < 500 ? undefined : (errors[0] ?? printed.find((line) => /Error\b/.test(line)));
+  const message = status === 200 ? Object(response?.body).errors?.[0]?.message : undefined;
+const cause = status < 500 ? message && String(message) : (errors[0] ?? printed.find((line) => /Error\b/.test(line)));
   const detail =
     `${answer?.label ?? 'no response'} ${cause?.trim() ?? (locationOf(seen) || plainText(text))}`.trim();
   if (/multipart|no files? |\bfiles?\W+(is )?(required|expected)/i.test(detail))
     return { kind: 'upload', detail };
   if (isRefused(seen)) return { kind: 'refused', detail };
   if (status >= 500) return { kind: 'error', detail };
-  if (hasSucceeded(seen)) return { kind: 'missing', detail: `${status}, but nothing was changed` };
-  return { kind: answer?.kind === 'missing' || /not.found/i.test(text) ? 'missing' : 'invalid', detail };
+  if (hasSucceeded(seen))
+    return { kind: 'missing', detail: `${status}, but it has found or changed nothing` };
+  return {
+    kind: answer?.kind === 'missing' || /not.(found|find)/i.test(text) ? 'missing' : 'invalid',
+    detail,
+  };
 }

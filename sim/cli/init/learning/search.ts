@@ -20,7 +20,7 @@ import {
 import type { FieldPath } from './reads.ts';
 import type { TrialSession } from './session.ts';
 import { looksLikeReference } from './sources.ts';
-import { someList } from './values.ts';
+import { hintedValues, someList } from './values.ts';
 
 export interface RequestAttempt {
   readonly step: FullStep;
@@ -37,6 +37,11 @@ export interface RequestSearchOptions {
   readonly accepts?: (seen: Observation, step: FullStep) => Promise<boolean>;
   /** Whether an address and a password are worth trying if the service gives no clue. */
   readonly isAboutAccount?: boolean;
+}
+
+interface FieldChange {
+  readonly field: RequestField;
+  readonly before: unknown;
 }
 
 const attemptsMax = { write: 45, read: 10, optional: 8 };
@@ -68,7 +73,23 @@ export class RequestSearch {
     const { route } = this.fields;
     const found = await this.#search(attemptsMax[isWrite(route) ? 'write' : 'read']);
     if (!found.works || !isWrite(route) || isRemoval(route) || this.#options.accepts) return found;
-    return this.#withOptionalFields(found);
+    const guessed = this.fields.sent.filter(({ isRequired, value }) => !isRequired && !holdsFields(value));
+    return guessed.length > fieldsWanted ? this.#without(guessed, found) : this.#withOptionalFields(found);
+  }
+
+  /** Drops the guesses that a request can do without. Some would change its meaning, as `banned: true` does. */
+  async #without(guessed: readonly RequestField[], found: RequestAttempt): Promise<RequestAttempt> {
+    let best = found;
+    for (const field of guessed
+      .filter(({ path, name }) => !isContent(path) && !isPassword(name) && !/mail/i.test(name))
+      .slice(0, attemptsMax.optional)) {
+      const { value } = field;
+      field.value = undefined;
+      const next = await this.attempt();
+      if (next.works && effectsOf(next.seen).length >= effectsOf(found.seen).length) best = next;
+      else field.value = value;
+    }
+    return best;
   }
 
   async attempt(): Promise<RequestAttempt> {
@@ -98,11 +119,18 @@ export class RequestSearch {
     for (let count = 1, futile = 0; count < limit && futile < futileMax && !current.works; count += 1) {
       const { seen } = current;
       if (this.#isHopeless(seen)) break;
-      const isInformed = this.#repair(seen) || this.#addLookedFor(seen) || this.#addDeclared(seen);
-      const change = isInformed ? undefined : this.#changeOne(seen);
+      const hinted = this.#followHint(seen);
+      const isInformed =
+        hinted === undefined && (this.#repair(seen) || this.#addLookedFor(seen) || this.#addDeclared(seen));
+      const change = isInformed ? undefined : (hinted ?? this.#changeOne(seen));
       if (!isInformed && change === undefined) break;
       const next = await this.attempt();
-      if (change === undefined || next.works || this.#isFurther(next.seen, seen, change.field))
+      const isAnswered =
+        hinted !== undefined &&
+        progressOf(next.seen) >= progressOf(seen) &&
+        obstacleIn(next.seen).kind === obstacleIn(seen).kind &&
+        hintedValues(this.#vagueText(next.seen))[0] !== hinted.field.value;
+      if (change === undefined || next.works || isAnswered || this.#isFurther(next.seen, seen, change.field))
         [current, futile] = [next, 0];
       else [change.field.value, futile] = [change.before, futile + 1];
       if (current.works || progressOf(current.seen) >= progressOf(best.seen)) best = current;
@@ -162,12 +190,15 @@ export class RequestSearch {
         !holdsFields(field.value) &&
         looksLikeReference(this.fields.referenceOf(field)),
     );
-    return (
-      isRefused(seen) &&
-      !this.#options.accepts &&
-      !mayBeOwnership &&
-      !this.#lookups(seen).some(([part]) => part === 'body')
-    );
+    const usesBody = this.#lookups(seen).some(([part]) => part === 'body');
+    const isUnread =
+      seen.isParsed &&
+      !seen.isEnumerated &&
+      !usesBody &&
+      this.fields.route.encoding === undefined &&
+      seen.response?.status !== 500 &&
+      this.#vagueText(seen) !== '';
+    return !mayBeOwnership && (isUnread || (isRefused(seen) && !this.#options.accepts && !usesBody));
   }
 
   async #switchesToForm({ json, ...step }: FullStep, seen: Observation): Promise<boolean> {
@@ -188,7 +219,13 @@ export class RequestSearch {
       encoding?.kind === 'trpc' && encoding.isWrapped
         ? lookups.flatMap(([, key, ...rest]) => (key === 'json' ? [['body', ...rest]] : []))
         : lookups;
-    return inner.filter((path) => path.length > 1 && holdsFields(this.fields.at(path.slice(0, -1))?.value));
+    const { ambient } = this.#session.knowledge;
+    return inner.filter(
+      (path) =>
+        path.length > 1 &&
+        !ambient.has(path.join('.')) &&
+        holdsFields(this.fields.at(path.slice(0, -1))?.value),
+    );
   }
 
   /** The fields that are sent and that a complaint is about. */
@@ -395,8 +432,29 @@ export class RequestSearch {
     return objects.slice(-1).flatMap(({ path }) => names.map((name) => [...path, name]));
   }
 
+  /** What the service has said, unless that names a field. */
+  #vagueText(seen: Observation): string {
+    const complaints = complaintsIn(seen);
+    const isVague = complaints.every(
+      (complaint) => complaint.subjects.length === 0 && this.#blamedBy(complaint).length === 0,
+    );
+    return isVague ? complaints.map(({ text }) => text).join(' ') : '';
+  }
+
+  /** A message such as "URL is not valid" says what is wanted, but not where. */
+  #followHint(seen: Observation): FieldChange | undefined {
+    const [value] = obstacleIn(seen).kind === 'invalid' ? hintedValues(this.#vagueText(seen)) : [];
+    const field = this.fields.sent.find(
+      (other) => String(other.value).endsWith('-{key}') && !other.tried.includes(value),
+    );
+    if (value === undefined || field === undefined) return undefined;
+    const before = field.value;
+    this.fields.set(field, value);
+    return { field, before };
+  }
+
   /** Changes or drops the field that is likeliest to be wrong. */
-  #changeOne(seen: Observation): { readonly field: RequestField; readonly before: unknown } | undefined {
+  #changeOne(seen: Observation): FieldChange | undefined {
     const { fields } = this;
     const isAboutThings = obstacleIn(seen).kind !== 'invalid';
     const costOf = (field: RequestField) =>
@@ -404,7 +462,11 @@ export class RequestSearch {
       2 * Number(field.mismatches.length > 0) -
       2 * Number(isAboutThings && looksLikeReference(fields.referenceOf(field))) +
       3 * Number(holdsFields(field.value) || isPassword(field.name) || field.schema.type !== undefined);
-    for (const field of fields.sent.sort((left, right) => costOf(left) - costOf(right))) {
+    // No value that is made up will name a thing that exists.
+    const isSpent = (field: RequestField) => fields.isDangling(field) && field.tried.length > 3;
+    for (const field of fields.sent
+      .filter((other) => !isSpent(other))
+      .sort((left, right) => costOf(left) - costOf(right))) {
       const before = field.value;
       if (
         !field.isRequired &&

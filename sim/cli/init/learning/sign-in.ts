@@ -92,7 +92,8 @@ export class SignInSearch {
     const credential = entry?.credential ?? key;
     signIn.account = user ? 'own' : credential ? 'shared' : gate.isClosed ? 'missing' : 'unneeded';
     signIn.setup = admin?.steps ?? (user ? [] : await gate.fetchCsrf());
-    for (const request of entry?.steps ?? []) {
+    // Among equal sources the first is chosen, and the tokens of the login are the ones that count.
+for (const request of entry?.steps.toReversed() ?? []) {
       const response = this.#responses.get(request);
       if (response === undefined) continue;
       addSources(session.knowledge, request, response, 'self');

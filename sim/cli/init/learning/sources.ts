@@ -50,7 +50,8 @@ export function addSources(
   const isAccount = origin === 'self' || origin === 'guest' || /sign ?up|regist/.test(wordsOf(id));
   const subject = isAccount ? 'user' : routeSubject(route);
   // The tables that a read begins with are mostly those of the session.
-  const tables = origin === 'listed' ? request.read.slice(-1) : effectsOf(request);
+  const touched = origin === 'listed' ? request.read.toReversed() : effectsOf(request);
+const tables = [touched.find((table) => nounOf(table) === subject) ?? touched[0] ?? []].flat();
   const common = { request: id, origin, path: route.operation ?? route.path, tables };
   const nameOf = ({ steps }: Leaf) =>
     wordsOf(steps.findLast((step) => !wrapper.test(step) && step !== route.operation) ?? 'id');

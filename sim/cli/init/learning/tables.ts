@@ -61,3 +61,6 @@ async function withSamples(
     samples: rows.get(relation)!.map((row) => row[column.name]),
   }));
 }
+
+export const spreadSequences = `select setval(oid, nextval(oid) + 100 * row_number() over (order by relname))
+  from pg_class where relkind = 'S'`;

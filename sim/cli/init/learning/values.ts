@@ -33,7 +33,7 @@ const byName: Guesses = [
   [/e ?mail( address)?$/, emailTemplate],
   [/^(user ?name|login|handle|nick ?name)$/, 'tester{key}'],
   [/\b(first|last|full|given|family|sur) ?name$/, 'Taylor'],
-  [/\b(url|uri|link|image|avatar|website|href|photo)$/, 'https://example.com/{key}'],
+  [/\b(url|uri|link|image|avatar|website|homepage|endpoint|href|photo)$/, 'https://example.com/{key}'],
   [/\b(phone|mobile)\b/, '+14155552671', '4155552671'],
   [/\b(stock|balance|capacity|inventory)\b/, 3, 100],
   [
@@ -58,6 +58,14 @@ const byName: Guesses = [
 
 const matching = (guesses: Guesses, text: string): unknown[] =>
   guesses.flatMap(([pattern, ...values]) => (pattern.test(text) ? values : []));
+
+/** The values that the words of a message suggest. */
+export const hintedValues = (message: string): unknown[] =>
+  (
+    message
+      .toLowerCase()
+      .match(/\b(url|domain|email|phone|colou?r|currency|country|date|amount|number)\b/g) ?? []
+  ).flatMap((word) => (word === 'date' ? datesOn('2026-06-10') : matching(byName, word)));
 
 /** The likeliest comes first. */
 export function valuesFor({ name, schema, column, complaints, mismatches }: ValueClues): unknown[] {
@@ -157,7 +165,7 @@ export function valuesFor({ name, schema, column, complaints, mismatches }: Valu
     ...(limit < 20 ? ofLength(limit) : []),
     ...[pattern, ...mismatches.map((other) => Object(other).source)].flatMap(generated),
     ...(column?.samples ?? []).filter((value) => /^[a-z_]{1,12}$/i.test(String(value ?? ''))).slice(0, 1),
-    ...[1, 'samplevalue{key}', someList, {}, true, dates[0]],
+    ...[1, 'samplevalue{key}', 'https://example.com/{key}', someList, {}, true, dates[0]],
   ];
 }
 

@@ -1,4 +1,5 @@
 /** Chooses the scripts of a package.json that start a service, and that prepare its database. */
+import { existsSync } from 'node:fs';
 import { relative } from 'node:path';
 import { foldersBelow, isFile, manifestIn, sourceOf, textIn } from '../../../load/commands/files.ts';
 import { launchesOf } from '../../../load/commands/launches.ts';
@@ -22,10 +23,24 @@ export interface NodeCommand {
   readonly env: EnvironmentVariables;
 }
 
-const startScripts = ['start', 'start:prod', 'serve', 'server', 'start:dev', 'dev'];
+const startScripts = [
+  'start',
+  'start:prod',
+  'serve',
+  'server',
+  'start:server',
+  'start:api',
+  'start:dev',
+  'dev',
+  'develop',
+  'dev:server',
+  'dev:api',
+];
 const tool = '((db|database|prisma|drizzle|knex|typeorm|orm)[:-])?';
-const migrationScript = new RegExp(`^${tool}migrat(e|ions?)([:-](up|run|latest|deploy))?$|^db:push$`);
-const seedScript = new RegExp(`^${tool}seeds?([:-](run|all))?$`);
+const migrationScript = new RegExp(
+  `^${tool}migrat(e|ions?)([:-](up|run|latest|deploy|apply))?([:-](dev|prod|local))?$|^db[:-](push|setup|init|deploy)$`,
+);
+const seedScript = new RegExp(`^${tool}seeds?([:-](run|all|db|dev|up))?([:-](dev|relational|postgres|pg))?$`);
 /** The usual command that migrates a project which has such a file, but no script for it. */
 const usualMigrations: readonly (readonly [stem: string, command: string])[] = [
   ['knexfile', 'knex migrate:latest'],
@@ -35,7 +50,8 @@ const usualMigrations: readonly (readonly [stem: string, command: string])[] = [
   ['drizzle.config', 'drizzle-kit push --force'],
   ['mikro-orm.config', 'mikro-orm migration:up'],
   ['src/mikro-orm.config', 'mikro-orm migration:up'],
-  ['ace', 'node ace migration:run --force'],
+  ['ormconfig', 'typeorm migration:run'],
+['ace', 'node ace migration:run --force'],
 ];
 const endings = ['', '.ts', '.js', '.cjs', '.mjs', '.json'];
 
@@ -54,24 +70,42 @@ export const installed = (path: string): string | undefined =>
  * @throws UsageError package.json is invalid
  */
 export function startProgram(): NodeCommand | UsageError | undefined {
-  const { scripts = {}, main = 'index.js' } = readManifest();
+  const { scripts = {}, main = 'index.js', dependencies = {} } = readManifest();
   const commands = startScripts
     .filter((name) => name in scripts)
     .map((name) => (name === 'start' ? 'npm start' : `npm run ${name}`));
   // npm starts server.js unless a script says otherwise. The main file may be that of a library.
-  const servers = ['server.js', sourceOf(main, '.') ?? main].filter((file) =>
-    /\.listen\(/.test(textIn(file)),
+  const usual = ['', 'src/'].flatMap((folder) =>
+    ['server', 'app', 'index', 'main'].flatMap((name) =>
+      ['js', 'mjs', 'ts'].map((end) => `${folder}${name}.${end}`),
+    ),
   );
+  const servers = ['server.js', sourceOf(main, '.') ?? main, ...usual].filter((file) =>
+    /\.listen\(|\bserve\(/.test(textIn(file)),
+  );
+  const packages = Object.keys(dependencies).filter((name) => name !== 'skerry');
+  const others =
+    'To name the program or its command: skerry init src/main.ts. To write a new protocol instead: skerry init my-protocol';
   let refusal: UsageError | undefined;
   for (const command of [...commands, ...servers]) {
     const launches = tryLaunches(command);
     if (Array.isArray(launches)) return serviceOf(command, launches);
     const hint = launches.hint?.replace(/^./, (letter) => letter.toUpperCase()).replace(/[^?]$/, '$&.');
-    const others =
-      'To name the program: skerry init src/main.ts. To write a new protocol instead: skerry init my-protocol';
+
     refusal ??= new UsageError(`skerry cannot run "${command}": ${launches.message}`, hint, others);
   }
-  return refusal;
+  // A project that depends on packages may well have a server, so a new protocol would be a poor answer.
+  return (
+    refusal ??
+    (packages.length > 0 ? new UsageError('no script in package.json starts a service', others) : undefined)
+  );
+}
+
+/** @throws UsageError the command cannot be simulated */
+export function programOf(command: string): NodeCommand {
+  const launches = tryLaunches(command);
+  if (Array.isArray(launches)) return serviceOf(command, launches);
+  throw new UsageError(`skerry cannot run "${command}": ${launches.message}`, launches.hint);
 }
 
 /** Where a file says all that the command does, its source is named: a build may be out of date. */
@@ -106,7 +140,11 @@ export function migrationCommands(): string[] {
 }
 
 export const seedCommand = (): string | undefined =>
-  runnable([...scriptsLike(seedScript), 'prisma db seed'])[0];
+  runnable([
+    ...scriptsLike(seedScript),
+    'prisma db seed',
+    ...(existsSync('database/seeders') && isFile('ace.js') ? ['node ace db:seed'] : []),
+  ])[0];
 
 const scriptsLike = (pattern: RegExp): string[] =>
   Object.keys(readManifest().scripts ?? {})
@@ -130,7 +168,11 @@ function tryLaunches(command: string): NodeLaunch[] | CommandError {
   }
 }
 
-function readManifest(): { readonly main?: string; readonly scripts?: EnvironmentVariables } {
+function readManifest(): {
+  readonly main?: string;
+  readonly scripts?: EnvironmentVariables;
+  readonly dependencies?: object;
+} {
   try {
     return manifestIn('.');
   } catch (error) {

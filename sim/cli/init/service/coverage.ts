@@ -1,6 +1,7 @@
 /** Which routes of a service work, and why the others are left out. */
 import type { Knowledge, Obstacle } from '../learning/knowledge.ts';
 import { isWrite } from '../learning/names.ts';
+import { neededRequests } from '../learning/workload.ts';
 import { shapeOf } from '../routes/paths.ts';
 import { type ServiceRoute, titleOf } from '../routes/route.ts';
 
@@ -14,6 +15,7 @@ const reasons: Readonly<Record<Obstacle['kind'], string>> = {
   upload: 'they take a file',
   'locks-out': 'they would lock the clients out',
   unrepeatable: 'they failed in a second run',
+  'no-data': 'they work, but show no stored data',
   time: 'the time ran out',
 };
 
@@ -28,10 +30,8 @@ export interface RouteCoverage {
 }
 
 /** @param written the first lines of the user's own requests. Their routes are neither tried nor left out */
-export function coverageOf(
-  { routes, requests, obstacles, signIn }: Knowledge,
-  written: readonly string[],
-): RouteCoverage {
+export function coverageOf(knowledge: Knowledge, written: readonly string[]): RouteCoverage {
+  const { routes, requests, obstacles, signIn } = knowledge;
   const entrances = [...(signIn?.setup ?? []), ...(signIn?.login ?? [])].map(({ route }) => titleOf(route));
   const working = routes.filter(
     (route) => requests.has(titleOf(route)) || entrances.includes(titleOf(route)),
@@ -45,13 +45,16 @@ export function coverageOf(
           other.length === parts.length && parts.every((part, at) => part === '{}' || part === other[at]),
       );
   };
+  const included = [...entrances, ...neededRequests(knowledge).requests.map(({ route }) => titleOf(route))];
+  const kindOf = (route: ServiceRoute) =>
+    working.includes(route) ? 'no-data' : (obstacles.get(titleOf(route))?.kind ?? 'time');
   const others = routes
-    .filter((route) => !working.includes(route) && !isWritten(route))
+    .filter((route) => !included.includes(titleOf(route)) && !isWritten(route))
     .sort((left, right) => Number(isWrite(right)) - Number(isWrite(left)));
   const leftOut = Object.entries(reasons).map(([kind, reason]) => ({
     kind: kind as Obstacle['kind'],
     reason,
-    routes: others.filter((route) => (obstacles.get(titleOf(route))?.kind ?? 'time') === kind),
+    routes: others.filter((route) => kindOf(route) === kind),
   }));
   return {
     working,

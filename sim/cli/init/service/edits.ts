@@ -46,7 +46,7 @@ export class UserEdits {
   /** @param text empty if there is no scenario yet */
   constructor(text: string) {
     const sums =
-      markerLine.exec(text)?.[1]!.match(new RegExp(`\\S{${digits.path + digits.value}}`, 'g')) ?? [];
+      markerLine.exec(text)?.[1]?.match(new RegExp(`\\S{${digits.path + digits.value}}`, 'g')) ?? [];
     this.#generated = new Map(sums.map((sum) => [sum.slice(0, digits.path), sum.slice(digits.path)]));
     this.document = parseDocument(text.replace(markerLine, ''));
     this.#entries = entriesOf(this.document.contents);

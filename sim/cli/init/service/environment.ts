@@ -61,6 +61,9 @@ const settingsOf = ({ name, service, user = '', database = '' }: Database): Envi
         'postgres client': 'pg',
       };
 
+/** Clients send more requests than the usual rate limits allow. */
+const requestLimit = /(RATE_?LIMIT|THROTTL).*_(MAX|LIMIT|POINTS|REQUESTS)$/;
+const mailHost = /(SMTP|MAIL)\w*_HOST$/;
 const secretName = /SECRET|(^|_)(KEY|TOKEN|PASSWORD)$/;
 /** Long enough for libraries that insist on 32 characters. */
 const madeUpSecret = 'made-up-by-skerry-for-simulations';
@@ -89,7 +92,8 @@ export function environmentOf(
     const isNeeded = reads.get(name) !== 'has a default';
     const value =
       settings[setting ?? ''] ??
-      (name === 'HOST' ? '0.0.0.0' : given[name] || (isNeeded ? madeUp(name) : undefined));
+      override(name, given[name]) ??
+      (given[name] || (isNeeded ? madeUp(name) : undefined));
     if (setting?.endsWith(' ssl')) continue;
     if (value !== undefined) env[name] = value;
     else if (reads.get(name) === 'is needed' && name !== 'NODE_ENV') unset.push(name);
@@ -115,7 +119,42 @@ export function environmentOf(
 }
 
 const madeUp = (name: string): string | undefined =>
-  name === 'PORT' ? '3000' : secretName.test(name) ? madeUpSecret : undefined;
+  name === 'PORT' || secretName.test(name) || /(SMTP|MAIL)\w*_(HOST|PORT|FROM|USER|PASS)$|EXPIRES_IN$/.test(name) ? plausibleValue(name, undefined, []) : undefined;
+
+/** What a simulation needs, whatever the project's examples say. */
+function override(name: string, given: string | undefined): string | undefined {
+  if (name === 'HOST') return '0.0.0.0';
+  if (requestLimit.test(name)) return '10000';
+  // Such as the name of a container. Only a host with a domain gets a mock.
+  return mailHost.test(name) && given && !/^(localhost|[\w-]+\.[\w.-]+)$/.test(given) ? 'smtp.example.com' : undefined;
+}
+
+const byName: readonly (readonly [RegExp, string])[] = [
+  [mailHost, 'smtp.example.com'],
+  [/(SMTP|MAIL)\w*_PORT$/, '587'],
+  [/PORT$/, '3000'],
+  [/^((APP|API|SERVER|HTTP|LISTEN)_)?HOST$/, '0.0.0.0'],
+  [/^NODE_ENV$/, 'development'],
+  [/LEVEL$/, 'info'],
+  [/(URL|URI|ORIGINS?|ENDPOINT)$/, 'http://localhost:3000'],
+  [/(EMAIL|FROM|SENDER)$/, 'service@example.com'],
+  [/EXPIRES_IN$/, '1d'],
+  [/(ROUNDS|SIZE|MAX|LIMIT|COUNT)$/, '10'],
+  [/(AGE|TTL|TIMEOUT|SECONDS|MINUTES|DAYS|MS|EXPIR\w+)$/, '3600'],
+  [/ENABLED?|SECURE$/, 'false'],
+  [/REGION$/, 'us-east-1'],
+];
+
+/** A value for a variable that a program has rejected, or has not found. */
+export function plausibleValue(name: string, rejected: string | undefined, databases: readonly Database[]): string {
+  const ofDatabase = databases.map((database) => settingsOf(database)[settingOf(name, rejected) ?? '']).find((value) => value !== undefined);
+  if (ofDatabase !== undefined) return rejected ?? ofDatabase;
+  const usual = byName.find(([pattern]) => pattern.test(name))?.[1];
+  // Keys for encryption are mostly 32 bytes in hexadecimal.
+  if (usual === undefined && secretName.test(name)) return rejected === undefined ? madeUpSecret : '0123456789abcdef'.repeat(4);
+  const isPlaceholder = /^$|[<>]|\byour|change.?me/i.test(rejected ?? '');
+  return isPlaceholder ? (usual ?? 'made-up') : rejected!;
+}
 
 function variablesRead(code: string): Map<string, 'is needed' | 'has a default'> {
   const single = /process\.env(?:\.|\[["'])([A-Z][A-Z\d_]*)["'\])]*\s*(\|\||\?|[=!]=)?/g;

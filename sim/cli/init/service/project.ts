@@ -13,6 +13,8 @@ export interface ServiceProject {
   readonly databases: readonly Database[];
   /** The variables that the program reads, and for which no value was found. */
   readonly unset: readonly string[];
+/** All that its code and its examples have which looks like the name of a variable. */
+readonly variables: readonly string[];
   /** The images in the Compose file that no machine stands for. */
   readonly otherImages: readonly string[];
 }
@@ -32,7 +34,7 @@ export function readProject(start: NodeCommand): ServiceProject {
   return {
     program: { ...start, env },
     databases,
-    unset,
+    unset, variables: [...Object.keys(given), ...new Set(code.source.match(/\b[A-Z][A-Z\d_]{3,}\b/g))],
     otherImages: containers
       .filter(
         (container) =>

@@ -12,7 +12,7 @@ import { defaultScenario } from '../../targets.ts';
 import type { Terminal } from '../../terminal.ts';
 import { badScenarios, fileTrouble, UsageError } from '../../usage-error.ts';
 import { noKnowledge } from '../learning/knowledge.ts';
-import { isWrite } from '../learning/names.ts';
+import { isLogout, isWrite } from '../learning/names.ts';
 import { passwordsInProject } from '../learning/seeded-accounts.ts';
 import { workloadOf } from '../learning/workload.ts';
 import type { ServiceRoute } from '../routes/route.ts';
@@ -26,6 +26,7 @@ import { scenarioText } from './scenario.ts';
 import { summaryOf } from './summary.ts';
 import type { TrialResult } from './trial.ts';
 import type { TrialJob } from './trial-job.ts';
+import { tryWithVariables } from './variables.ts';
 import { writtenRequests, writtenSignIn } from './written.ts';
 
 export interface ServiceOptions {
@@ -60,7 +61,7 @@ export async function initService(
   const recorded: ServiceRoute[] = [];
   const deadlineMs = Date.now() + options.budgetMs;
   const { project, trial, problems, notes } = await showingProgress(terminal, (channel) =>
-    choosePreparation(first, (draft) => tryDraft(draft, edits, { recorded, deadlineMs, channel })),
+    choosePreparation(first, (prepared) => tryWithVariables(prepared, (draft) => tryDraft(draft, edits, { recorded, deadlineMs, channel }))),
   );
   if (trial === undefined) {
     await write(edits.applyTo(scenarioText(project), true));
@@ -94,8 +95,8 @@ export async function initService(
   print('');
   const loading = await loadScenario(defaultScenario);
   if (!loading.ok) throw badScenarios(loading.problems);
-  const writes = [...knowledge.requests.values()].some(({ route }) => isWrite(route));
-  if (writes && !knowledge.signIn?.isUnrepeatable) {
+  const writes = [...knowledge.requests.values()].some(({ route, read, changed }) => isWrite(route) && !isLogout(route) && (changed.length > 0 || read.length === 0));
+  if ((writes || (trial.port !== undefined && written.some(({ isRead }) => !isRead))) && !knowledge.signIn?.isUnrepeatable) {
     print(`Wrote ${file}. Next: ${palette.command(`${run} --bail`)}`);
     return exitCodes.ok;
   }

@@ -8,6 +8,7 @@ import type { Terminal } from '../../terminal.ts';
 import type { Knowledge, LearntRequest, SignIn } from '../learning/knowledge.ts';
 import { isWrite } from '../learning/names.ts';
 import { titleOf } from '../routes/route.ts';
+import { isFile } from './commands.ts';
 import type { RouteCoverage } from './coverage.ts';
 import { mockText } from './mocks.ts';
 import { programName, type ServiceProject } from './project.ts';
@@ -44,14 +45,15 @@ export function summaryOf(summary: InitSummary, { palette, columns = columnsDefa
     trouble || hasFailed ? project.unset.filter((name) => !(name in (machines[programName]!.env ?? {}))) : [];
   const gaps = [
     ...(unset.length > 0 ? [`the program reads ${unset.join(', ')}; no value was found`] : []),
-    ...project.otherImages.map((image) => `${image} from the Compose file is not simulated`),
+    ...(trial.tables === 0 && isFile('prisma/schema.prisma') ? ['without migrations, Prisma can write the tables down: npx prisma migrate diff --from-empty --to-schema prisma/schema.prisma --script --output schema.sql'] : []),
+...project.otherImages.map((image) => `${image} from the Compose file is not simulated`),
     ...(trial.isThrottled
       ? ['a rate limit of the service will refuse many requests: raise it under "env"']
       : []),
   ];
-  const explains = trouble !== undefined || (hasFailed && !coverage.working.some(isWrite));
+
   return [
-    ...signInTrouble(knowledge, coverage).map((line, at) =>
+    ...signInTrouble(trial, coverage).map((line, at) =>
       at === 0 ? `${palette.bad('✗')} ${line}` : cut(line),
     ),
     ...notes.map((line) => (line.startsWith(' ') ? line : `${doubt} ${line}`)),
@@ -65,11 +67,11 @@ export function summaryOf(summary: InitSummary, { palette, columns = columnsDefa
     ...(knowledge ? routeLines(knowledge, coverage, palette, cut) : []),
     ...absenceLines([trial.outside ?? {}]).map((line) => palette.faint(cut(`- ${line}`))),
     ...gaps.map((gap) => `${doubt} ${gap}`),
-    ...(explains && trial.health ? startUpLines([trial.health]) : []),
+    ...(trouble && trial.health ? startUpLines([trial.health]) : []),
   ];
 }
 
-function signInTrouble(knowledge: Knowledge | undefined, { leftOut }: RouteCoverage): string[] {
+function signInTrouble({ knowledge, tables }: TrialResult, { leftOut }: RouteCoverage): string[] {
   const { account, refusals = [], isUnrepeatable, guarded } = knowledge?.signIn ?? {};
   const denied = leftOut.find(({ kind }) => kind === 'refused')?.routes.length ?? 0;
   const isOutside = account === 'missing' || (account === 'written' && guarded === undefined);
@@ -80,10 +82,10 @@ function signInTrouble(knowledge: Knowledge | undefined, { leftOut }: RouteCover
       ? [...new Set(refusals)].slice(0, 3)
       : ['No route for signing up or logging in was found.']
     ).map((line) => `    ${line}`),
-    '  Describe the login under "workload", for an account that the seeds create, and run skerry init again:',
+    ...(tables === 0 ? [] : ['  Describe the login under "workload", for an account that the seeds create, and run skerry init again:',
     '    setup:',
     '      - { request: POST /login, json: { email: ann@example.com, password: secret }, capture: { token: $.token } }',
-    "    headers: { authorization: 'Bearer {token}' } # or an API key; cookies need neither this nor the capture",
+    "    headers: { authorization: 'Bearer {token}' } # or an API key; cookies need neither this nor the capture"]),
   ];
 }
 
@@ -116,16 +118,18 @@ function routeLines(
   const [writes, workingWrites] = [routes, working].map((some) => some.filter(isWrite).length);
   const shares = `${working.length} of ${counted(routes.length, 'route')} and ${workingWrites} of ${counted(writes!, 'write')} work`;
   return [
-    `${workingWrites! > 0 ? palette.good('✓') : doubt} ${palette.strong(shares)} ${palette.faint(`(from ${origins.join(' and ')})`)}`,
-    ...leftOut.flatMap(({ kind, reason, routes: some }) => [
-      `${doubt} ${some.length} left out because ${reason}${kind === 'time' ? ': raise --budget' : ''}`,
-      ...some
-        .slice(0, kind === 'time' ? 0 : Math.max(1, Math.floor(examplesMax / leftOut.length)))
-        .map((route) => {
-          const detail = obstacles.get(titleOf(route))?.detail;
-          return palette.faint(cut(`    ${titleOf(route)}${detail ? ` → ${detail}` : ''}`));
-        }),
-    ]),
+    `${workingWrites! > 0 ? palette.good('✓') : doubt} ${palette.strong(shares)} ${palette.faint(`(from ${new Intl.ListFormat('en-GB').format(origins)})`)}`,
+    ...leftOut
+      .filter(({ kind }) => kind !== 'no-data')
+      .flatMap(({ kind, reason, routes: some }) => [
+        `${doubt} ${some.length} left out because ${reason}${kind === 'time' ? ': raise --budget' : ''}`,
+        ...some
+          .slice(0, kind === 'time' ? 0 : Math.max(1, Math.floor(examplesMax / leftOut.length)))
+          .map((route) => {
+            const detail = obstacles.get(titleOf(route))?.detail;
+            return palette.faint(cut(`    ${titleOf(route)}${detail ? ` → ${detail}` : ''}`));
+          }),
+      ]),
   ];
 }
 

@@ -21,7 +21,7 @@ import { ReadWatcher } from '../learning/reads.ts';
 import { forget, rehearse } from '../learning/rehearsal.ts';
 import { TrialSession } from '../learning/session.ts';
 import { SignInSearch } from '../learning/sign-in.ts';
-import { postgresColumns, sqliteColumns } from '../learning/tables.ts';
+import { postgresColumns, spreadSequences, sqliteColumns } from '../learning/tables.ts';
 import { RouteFinder } from '../routes/finder.ts';
 import { mergeRoutes } from '../routes/merge.ts';
 import type { ServiceRoute } from '../routes/route.ts';
@@ -141,7 +141,8 @@ export class Trial {
         mailboxes: Object.entries(scenario.machines).flatMap(([name, spec]) =>
           ((spec as MockSpec).smtp ?? (spec as MockSpec).host) === undefined ? [] : name,
         ),
-        send: async (request, jar) => {
+        spreadIds: async () => postgres && world.query(postgres, spreadSequences).catch(() => {}),
+send: async (request, jar) => {
           const seen = await sender.send(request, jar);
           if (stage === 'learning') this.#checkInterruptions(machine);
           return seen;
