@@ -132,16 +132,17 @@ export class RequestFields {
     const owner = path.slice(1, -1).findLast((key) => !/^(0|input|data|where|ids)$/.test(key));
     const foreign = this.#columnOf(name)?.references ?? this.#columnOf(`${name}Id`)?.references;
     const subject = subjectOf(owner ?? before);
-const wanted = nounOf(name).replace(/id$/, '') || subject;
-const named = this.#session.probe.columns.find(({ table }) => nounOf(table) === wanted)?.table;
-const tables = [foreign ?? named ?? this.tables[0] ?? []].flat();
-const link = route.links?.[path.join('.')];
+    const wanted = nounOf(name).replace(/id$/, '') || subject;
+    const named = this.#session.probe.columns.find(({ table }) => nounOf(table) === wanted)?.table;
+    const tables = [foreign ?? named ?? this.tables[0] ?? []].flat();
+    const link = route.links?.[path.join('.')];
     return {
       name,
       isParameter,
       link,
       path: before,
-      subject, tables,
+      subject,
+      tables,
     };
   }
 

@@ -71,7 +71,7 @@ export class Learner {
       )
       .sort((left, right) => rankOf(left) - rankOf(right));
     await this.#session.probe.spreadIds();
-await this.#repeatEntrances();
+    await this.#repeatEntrances();
     for (const stage of ['patient', 'all', 'removals']) {
       for (let pass = 0, known = -1; pass < passesMax && known < requests.size; pass += 1) {
         known = requests.size;
@@ -150,9 +150,14 @@ await this.#repeatEntrances();
       search = new RequestSearch(route, session);
       attempt = await search.run();
     }
-    const refresh = session.knowledge.sources.find(({ origin, capture }) => origin === 'self' && /refresh/i.test(capture));
-const headers = /refresh/.test(routeWords(route)) ? refresh && { authorization: `Bearer {${refresh.variable}}` } : adminHeaders;
-if (headers !== undefined && isRefused(attempt.seen) && !isLogout(route)) { search = new RequestSearch(route, session, { headers });
+    const refresh = session.knowledge.sources.find(
+      ({ origin, capture }) => origin === 'self' && /refresh/i.test(capture),
+    );
+    const headers = /refresh/.test(routeWords(route))
+      ? refresh && { authorization: `Bearer {${refresh.variable}}` }
+      : adminHeaders;
+    if (headers !== undefined && isRefused(attempt.seen) && !isLogout(route)) {
+      search = new RequestSearch(route, session, { headers });
       attempt = await search.run();
     }
     const isRedirect = isLogout(route) && attempt.seen.response?.answer.kind === 'success';

@@ -30,8 +30,8 @@ export interface Probe {
   /** What it has printed while it started. */
   readonly banner: string;
   /** Makes each table count its ids from another number, so that the id of one thing cannot pass for that of another. */
-spreadIds(): Promise<unknown>;
-/** @throws Interrupted */
+  spreadIds(): Promise<unknown>;
+  /** @throws Interrupted */
   send(request: Outgoing, jar: CookieJar): Promise<Observation>;
 }
 
@@ -107,7 +107,8 @@ export function obstacleIn(seen: Observation): Obstacle {
   if (lacks !== undefined) return { kind: 'unsupported', detail: `it needs ${lacks}` };
   const { status = 500, text = '', answer } = response ?? {};
   const message = status === 200 ? Object(response?.body).errors?.[0]?.message : undefined;
-const cause = status < 500 ? message && String(message) : (errors[0] ?? printed.find((line) => /Error\b/.test(line)));
+  const cause =
+    status < 500 ? message && String(message) : (errors[0] ?? printed.find((line) => /Error\b/.test(line)));
   const detail =
     `${answer?.label ?? 'no response'} ${cause?.trim() ?? (locationOf(seen) || plainText(text))}`.trim();
   if (/multipart|no files? |\bfiles?\W+(is )?(required|expected)/i.test(detail))

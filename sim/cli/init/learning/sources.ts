@@ -51,7 +51,7 @@ export function addSources(
   const subject = isAccount ? 'user' : routeSubject(route);
   // The tables that a read begins with are mostly those of the session.
   const touched = origin === 'listed' ? request.read.toReversed() : effectsOf(request);
-const tables = [touched.find((table) => nounOf(table) === subject) ?? touched[0] ?? []].flat();
+  const tables = [touched.find((table) => nounOf(table) === subject) ?? touched[0] ?? []].flat();
   const common = { request: id, origin, path: route.operation ?? route.path, tables };
   const nameOf = ({ steps }: Leaf) =>
     wordsOf(steps.findLast((step) => !wrapper.test(step) && step !== route.operation) ?? 'id');

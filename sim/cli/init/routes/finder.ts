@@ -53,8 +53,9 @@ export class RouteFinder implements ProgramInspector {
     const routes: ServiceRoute[] = [];
     const sources: string[] = [];
     let objects: object[] | undefined;
+    let lastAnswer: ReturnType<AskService> | undefined;
     const service: RunningService = {
-      ask,
+      ask: (...request) => (lastAnswer = ask(...request)),
       routes,
       objectsWith(...keys) {
         objects ??= threads.flatMap(objectsOf);
@@ -71,9 +72,10 @@ export class RouteFinder implements ProgramInspector {
         const found = structuredClone(await read(service));
         if (mergeRoutes(found).length > 0) sources.push(name);
         routes.push(...found);
-      } catch (error) {
+      } catch {
         // A version of a framework that its reader does not understand must not hide what the others find.
-        (globalThis as Untyped).DBG?.(name, error);
+        // An error of `ask` is meant for the caller, though.
+        await lastAnswer;
       }
     }
     return { routes: mergeRoutes(routes), sources };

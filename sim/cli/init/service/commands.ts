@@ -51,7 +51,7 @@ const usualMigrations: readonly (readonly [stem: string, command: string])[] = [
   ['mikro-orm.config', 'mikro-orm migration:up'],
   ['src/mikro-orm.config', 'mikro-orm migration:up'],
   ['ormconfig', 'typeorm migration:run'],
-['ace', 'node ace migration:run --force'],
+  ['ace', 'node ace migration:run --force'],
 ];
 const endings = ['', '.ts', '.js', '.cjs', '.mjs', '.json'];
 

@@ -119,14 +119,20 @@ export function environmentOf(
 }
 
 const madeUp = (name: string): string | undefined =>
-  name === 'PORT' || secretName.test(name) || /(SMTP|MAIL)\w*_(HOST|PORT|FROM|USER|PASS)$|EXPIRES_IN$/.test(name) ? plausibleValue(name, undefined, []) : undefined;
+  name === 'PORT' ||
+  secretName.test(name) ||
+  /(SMTP|MAIL)\w*_(HOST|PORT|FROM|USER|PASS)$|EXPIRES_IN$/.test(name)
+    ? plausibleValue(name, undefined, [])
+    : undefined;
 
 /** What a simulation needs, whatever the project's examples say. */
 function override(name: string, given: string | undefined): string | undefined {
   if (name === 'HOST') return '0.0.0.0';
   if (requestLimit.test(name)) return '10000';
   // Such as the name of a container. Only a host with a domain gets a mock.
-  return mailHost.test(name) && given && !/^(localhost|[\w-]+\.[\w.-]+)$/.test(given) ? 'smtp.example.com' : undefined;
+  return mailHost.test(name) && given && !/^(localhost|[\w-]+\.[\w.-]+)$/.test(given)
+    ? 'smtp.example.com'
+    : undefined;
 }
 
 const byName: readonly (readonly [RegExp, string])[] = [
@@ -146,12 +152,19 @@ const byName: readonly (readonly [RegExp, string])[] = [
 ];
 
 /** A value for a variable that a program has rejected, or has not found. */
-export function plausibleValue(name: string, rejected: string | undefined, databases: readonly Database[]): string {
-  const ofDatabase = databases.map((database) => settingsOf(database)[settingOf(name, rejected) ?? '']).find((value) => value !== undefined);
+export function plausibleValue(
+  name: string,
+  rejected: string | undefined,
+  databases: readonly Database[],
+): string {
+  const ofDatabase = databases
+    .map((database) => settingsOf(database)[settingOf(name, rejected) ?? ''])
+    .find((value) => value !== undefined);
   if (ofDatabase !== undefined) return rejected ?? ofDatabase;
   const usual = byName.find(([pattern]) => pattern.test(name))?.[1];
   // Keys for encryption are mostly 32 bytes in hexadecimal.
-  if (usual === undefined && secretName.test(name)) return rejected === undefined ? madeUpSecret : '0123456789abcdef'.repeat(4);
+  if (usual === undefined && secretName.test(name))
+    return rejected === undefined ? madeUpSecret : '0123456789abcdef'.repeat(4);
   const isPlaceholder = /^$|[<>]|\byour|change.?me/i.test(rejected ?? '');
   return isPlaceholder ? (usual ?? 'made-up') : rejected!;
 }

@@ -45,8 +45,12 @@ export function summaryOf(summary: InitSummary, { palette, columns = columnsDefa
     trouble || hasFailed ? project.unset.filter((name) => !(name in (machines[programName]!.env ?? {}))) : [];
   const gaps = [
     ...(unset.length > 0 ? [`the program reads ${unset.join(', ')}; no value was found`] : []),
-    ...(trial.tables === 0 && isFile('prisma/schema.prisma') ? ['without migrations, Prisma can write the tables down: npx prisma migrate diff --from-empty --to-schema prisma/schema.prisma --script --output schema.sql'] : []),
-...project.otherImages.map((image) => `${image} from the Compose file is not simulated`),
+    ...(trial.tables === 0 && isFile('prisma/schema.prisma')
+      ? [
+          'without migrations, Prisma can write the tables down: npx prisma migrate diff --from-empty --to-schema prisma/schema.prisma --script --output schema.sql',
+        ]
+      : []),
+    ...project.otherImages.map((image) => `${image} from the Compose file is not simulated`),
     ...(trial.isThrottled
       ? ['a rate limit of the service will refuse many requests: raise it under "env"']
       : []),
@@ -82,10 +86,14 @@ function signInTrouble({ knowledge, tables }: TrialResult, { leftOut }: RouteCov
       ? [...new Set(refusals)].slice(0, 3)
       : ['No route for signing up or logging in was found.']
     ).map((line) => `    ${line}`),
-    ...(tables === 0 ? [] : ['  Describe the login under "workload", for an account that the seeds create, and run skerry init again:',
-    '    setup:',
-    '      - { request: POST /login, json: { email: ann@example.com, password: secret }, capture: { token: $.token } }',
-    "    headers: { authorization: 'Bearer {token}' } # or an API key; cookies need neither this nor the capture"]),
+    ...(tables === 0
+      ? []
+      : [
+          '  Describe the login under "workload", for an account that the seeds create, and run skerry init again:',
+          '    setup:',
+          '      - { request: POST /login, json: { email: ann@example.com, password: secret }, capture: { token: $.token } }',
+          "    headers: { authorization: 'Bearer {token}' } # or an API key; cookies need neither this nor the capture",
+        ]),
   ];
 }
 

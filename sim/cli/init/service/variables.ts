@@ -26,7 +26,12 @@ export async function tryWithVariables(
         return value === program.env[name] ? [] : [[name, value]];
       });
     // A library that is given no key throws an error which names no variable.
-    const changes = [named, read.filter((name) => unset.includes(name) || /SECRET|HOST$|(DATABASE|REDIS)_URL/.test(name))].map(changesTo).find(({ length }) => length > 0);
+    const changes = [
+      named,
+      read.filter((name) => unset.includes(name) || /SECRET|HOST$|(DATABASE|REDIS)_URL/.test(name)),
+    ]
+      .map(changesTo)
+      .find(({ length }) => length > 0);
     if (changes === undefined) break;
     const env = { ...program.env, ...Object.fromEntries(changes) };
     const next = await tryDraft({ ...last.project, program: { ...program, env } });
@@ -39,5 +44,10 @@ export async function tryWithVariables(
 function complaintIn({ trial, problems }: TriedDraft): string {
   const { stdout = [], stderr = [], crash = [] } = trial?.health ?? {};
   const ofMigrations = problems.flatMap(problemLines).map((line) => line.replace(/^\S+:\d+:\d+/, ''));
-  return [...stdout, ...stderr, ...crash, ...ofMigrations.filter((line) => !line.includes('found no value'))].join('\n');
+  return [
+    ...stdout,
+    ...stderr,
+    ...crash,
+    ...ofMigrations.filter((line) => !line.includes('found no value')),
+  ].join('\n');
 }
