@@ -21,13 +21,12 @@ import { ReadWatcher } from '../learning/reads.ts';
 import { forget, rehearse } from '../learning/rehearsal.ts';
 import { TrialSession } from '../learning/session.ts';
 import { SignInSearch } from '../learning/sign-in.ts';
-import { postgresColumns, sqliteColumns } from '../learning/tables.ts';
+import { postgresColumns, spreadSequences, sqliteColumns } from '../learning/tables.ts';
 import { type ServiceRecording, withRecording } from '../recording/routes.ts';
 import { RouteFinder } from '../routes/finder.ts';
 import { type DraftMock, needsMock, type OutsideCalls, watchOutsideCalls } from './mocks.ts';
 import { RequestSender } from './probe.ts';
 import { programName } from './project.ts';
-
 export interface TrialPlan {
   /** What earlier trials of the same draft have learnt. */
   readonly knowledge: Knowledge;
@@ -140,6 +139,7 @@ export class Trial {
         mailboxes: Object.entries(scenario.machines).flatMap(([name, spec]) =>
           ((spec as MockSpec).smtp ?? (spec as MockSpec).host) === undefined ? [] : name,
         ),
+        spreadIds: async () => postgres && world.query(postgres, spreadSequences).catch(() => {}),
         send: async (request, jar) => {
           const seen = await sender.send(request, jar);
           if (stage === 'learning') this.#checkInterruptions(machine);
