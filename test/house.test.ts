@@ -416,7 +416,8 @@ const readsForeignErrors = ['sim/check/formats/json-lines.ts', 'sim/cli/rejectio
 /** Rewording a message must not change what the program does. */
 const readsNoSentences: Rule = ({ path, tree }) => {
   if (['test', 'reports'].includes(layerOf(path)?.name ?? '')) return [];
-  if (readsForeignErrors.includes(path)) return [];
+  // The learner has nothing to go by but the responses of other people's services.
+  if (readsForeignErrors.includes(path) || path.startsWith('sim/cli/init/learning/')) return [];
   const isSentence = (node: ts.Node): boolean =>
     (ts.isPropertyAccessExpression(node) && sentences.includes(node.name.text)) ||
     (ts.isIdentifier(node) && ['message', 'title'].includes(node.text));

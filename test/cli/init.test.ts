@@ -6,7 +6,6 @@ import { parse } from 'yaml';
 import { Code } from '../../sim/cli/init/service/code.ts';
 import { findDatabases } from '../../sim/cli/init/service/databases.ts';
 import { environmentOf } from '../../sim/cli/init/service/environment.ts';
-import { guessRequests } from '../../sim/cli/init/service/guesses.ts';
 import { hasPackages, inPackages } from '../packages/installed.ts';
 import { hasServers } from '../services/servers.ts';
 import { workplace } from './skerry.ts';
@@ -22,110 +21,6 @@ function project(name: string, files: Readonly<Record<string, string>>) {
     scenario: () => readFileSync(join(folder, name, 'skerry.yaml'), 'utf8'),
   };
 }
-
-describe('requests are guessed', () => {
-  const guessed = (name: string, files: Record<string, string>) =>
-    Object.values(guessRequests(new Code(project(name, files).path(Object.keys(files)[0]!)), []));
-
-  test('from nested routers, and controllers in other files', () => {
-    const requests = guessed('express', {
-      'app.js': `app.use('/api', auth, require('./routes')); app.get('/health', ok); cache.get('/x');`,
-      'routes/index.js': `const carts = require('./carts'); router.use('/carts', carts);`,
-      'routes/carts.js': `const carts = require('../carts'); router.route('/:id').get(carts.show).put(wrap(carts.fill));`,
-      'carts.js': `
-        const add = ({ items }) => items.map((item) => [item.productId, item.quantity]);
-        exports.show = (req) => req.params.id;
-        exports.fill = (req) => { const { note } = req.body.gift; note.trim(); add(req.body); };`,
-    });
-    expect(requests).toEqual([
-      { request: 'GET /api/carts/{cart_id}' },
-      {
-        request: 'PUT /api/carts/{cart_id}',
-        json: { gift: { note: 'note-{key}' }, items: [{ productId: '{product_id}', quantity: 1 }] },
-      },
-    ]);
-  });
-
-  test('from the table if the schema is out of sight, without what the handler fills in', () => {
-    const { path } = project('koa', {
-      'app.js': `
-        const _ = require('lodash');
-        const users = {
-          get(ctx) { return ctx.query; },
-          post(ctx) {
-            const { user } = ctx.request.body;
-            user.id = uuid();
-            ctx.app.schemas.user.validate(user);
-            user.password = hash(user.password);
-            save(user.id, _.get(user, 'email'));
-          },
-        };
-        router.post('/users', users.post);`,
-    });
-    const columns = ['id', 'email'].map((name) => ({
-      table: 'users',
-      name,
-      type: 'text',
-      hasDefault: false,
-    }));
-    expect(guessRequests(new Code(path('app.js')), columns)['post-users']!.json).toEqual({
-      user: { email: '{key}@example.com', password: 'Correct-horse-1' },
-    });
-  });
-
-  test('from prefixes and validation schemas in TypeScript', () => {
-    const requests = guessed('fastify', {
-      'app.ts': `import users from './users.js'; app.register(users, { prefix: '/v1' });`,
-      'users.ts': `
-        const User = z.object({ email: z.string() });
-        export default (app: App) => app.post('/users', (request) => save(User.parse(request.body)));`,
-    });
-    expect(requests).toEqual([{ request: 'POST /v1/users', json: { email: '{key}@example.com' } }]);
-  });
-
-  test('from the options of a route, with constants and declared types', () => {
-    const requests = guessed('options', {
-      'app.ts': `import notes from './notes.js'; const root = 'api'; const options = { prefix: root }; app.register(notes, options);`,
-      'notes.ts': `
-        const base = '/notes';
-        const Note = z.object({ body: z.string(), pages: z.number().min(1), labels: z.string().array() });
-        const save = ({ size, owner }) => {};
-        export default (app: App) => app.route({
-          method: 'POST', url: \`\${base}/drafts\`, schema: { body: Note }, handler: (request) => save({ ...request.body, owner: 1 }),
-        });`,
-    });
-    const json = { body: 'body-{key}', pages: 1, labels: ['label-{key}'], size: 'size-{key}' };
-    expect(requests).toEqual([{ request: 'POST /api/notes/drafts', json }]);
-  });
-
-  test('from the decorators of NestJS, and the classes of bodies', () => {
-    const requests = guessed('nest', {
-      'main.ts': `import './orders'; app.setGlobalPrefix('shop'); app.enableVersioning();`,
-      'tsconfig.json':
-        '{ "compilerOptions": { "experimentalDecorators": true, "emitDecoratorMetadata": true } }',
-      'orders.ts': `
-        import { Change, Order } from './bodies';
-        @Controller({ path: 'orders', version: '2' })
-        export class Orders {
-          @Post() create(@Req() request: Request, @Body() order: Order) {}
-          @Patch(':id') change(@Body() change: Change) {}
-        }`,
-      'bodies.ts': `
-        class Line {
-          @IsInt() pieces: number;
-        }
-        export class Order {
-          @Type(() => Line) lines: Line[];
-          @IsOptional() gift?: boolean;
-        }
-        export class Change extends PartialType(Order) {}`,
-    });
-    expect(requests).toEqual([
-      { request: 'POST /shop/v2/orders', json: { lines: [{ pieces: 1 }] } },
-      { request: 'PATCH /shop/v2/orders/{order_id}', json: { lines: [{ pieces: 1 }], gift: true } },
-    ]);
-  });
-});
 
 test('variables lead to the simulated databases, and missing secrets are made up', () => {
   const code = 'const { DB_HOST, JWT_SECRET, REGION } = process.env; process.env.API_KEY ?? "none"';
@@ -175,15 +70,17 @@ describe('skerry init', slow, () => {
           .listen(Number(process.env.BASE) + 7);`,
       '.env.example': 'BASE=4000\nAPI_KEY=\nPEM=-----BEGIN KEY-----',
       '.env': 'BASE=5000\nAPI_KEY=very-secret',
-      'openapi.yaml': `{ openapi: 3.0.0, info: { title: t, version: '1' }, paths: { /items: { get: ${answer} }, /old: { get: ${answer} } } }`,
+      'openapi.yaml': `{ openapi: 3.0.0, info: { title: t, version: '1' }, paths: { /items: { post: ${answer} }, /old: { get: ${answer} } } }`,
     });
     const { code, out } = await skerry('init');
-    expect(out).toContain('./src/main.ts listens on port 4007\n✓ GET /items → 200\n? GET /old → 400 no');
+    expect(out).toContain('./src/main.ts listens on port 4007\n✓ 1 of 2 routes and 1 of 1 write work');
+    expect(out).toContain('? 1 left out because no accepted input was found\n    GET /old → 400 no');
     expect(code).toBe(0);
     expect(scenario()).not.toContain('very-secret');
     expect(parse(scenario()).machines.app.env).toMatchObject({ BASE: '4000', MODE: 'x' });
     expect(parse(scenario()).machines.app.args).toEqual(['--fast']);
     expect(await skerry('run', '--dry-run')).toMatchObject({ code: 0, error: '' });
+    write('plain/skerry.yaml', 'schema: 1');
     expect(await skerry('init')).toMatchObject({
       code: 64,
       error: expect.stringContaining('exists already'),
@@ -191,7 +88,7 @@ describe('skerry init', slow, () => {
   });
 
   test.skipIf(!hasServers)(
-    'gets past a workspace, a broken document, another kind of token and a request that is unsupported',
+    'gets past a workspace, an invalid document, another kind of token and a request that is unsupported',
     async () => {
       const { path, skerry } = project('workspace', {
         'package.json': '{ "workspaces": ["api"] }',
@@ -201,7 +98,7 @@ describe('skerry init', slow, () => {
           '{ "scripts": { "start": "MODE=x node main.js" }, "dependencies": { "koa": "*" } }',
         'node_modules/.bin/knex': 'exec node "$basedir/../knex/bin/cli.js" "$@"',
         'api/knexfile.js': '',
-        'api/openapi.yaml': `{ openapi: 3.0.0, info: { title: t, version: '1' }, paths: { /a: { fetch: 1 } } }`,
+        'api/openapi.yaml': `{ openapi: 3.0.0, info: { title: t, version: '1' }, paths: { /a: { fetch: 1 }, ${['/users', '/auth/signup', '/thumbnails', '/notes'].map((route) => `${route}: { post: {} }`)} } }`,
         'api/main.js': `
         const routes = {};
         const app = { post: (path, handler) => (routes[path] = handler) };
@@ -209,13 +106,12 @@ describe('skerry init', slow, () => {
         app.post('/auth/signup', (req) => req.body?.password ?? 201);
         app.post('/thumbnails', () => require('node:child_process').execSync('convert'));
         app.post('/notes', (req) => (req.headers.authorization === 'JWT t' ? 201 : 401));
-        require('node:http').createServer((req, res) => res.writeHead(routes[req.url](req)).end('{"token":"t"}')).listen(80);`,
+        require('node:http').createServer((req, res) => res.writeHead(routes[req.url]?.(req) ?? 404).end('{"token":"t"}')).listen(80);`,
       });
       const { out, error } = await skerry('init');
-      expect(out, error).toMatch(/openapi.yaml is not used. openapi.yaml:1: invalid/);
-      expect(out).toContain('? store: Postgres has no tables after knex migrate:latest');
-      expect(out).toContain('- POST /thumbnails is left out: it needs the command convert');
-      expect(out).toContain('✓ POST /notes → 201');
+      expect(out, error).toContain('? store: Postgres has no tables after knex migrate:latest');
+      expect(out).toContain('POST /thumbnails → it needs the command convert');
+      expect(readFileSync(path('api/skerry.yaml'), 'utf8')).toContain("authorization: 'JWT {token}'");
       expect(out).toContain('Next: skerry run api/skerry.yaml --bail');
       expect(readFileSync(path('api/skerry.yaml'), 'utf8')).toContain('- knex migrate:latest');
     },
@@ -263,21 +159,31 @@ describe('skerry init', slow, () => {
     );
   });
 
-  test('goes on from a draft whose machines were corrected, but leaves any other change alone', async () => {
-    const { skerry, scenario } = project('draft', {
-      'main.js': `
-        if (!Object.keys(process.env).includes('LICENCE')) throw new Error('no licence');
-        const app = { get: (path, handler) => require('node:http').createServer(handler).listen(4000) };
-        app.get('/items', (request, response) => response.end('[]'));`,
+  test('writes no protocol in a project that depends on packages', async () => {
+    const { skerry } = project('scriptless', { 'package.json': '{ "dependencies": { "some-cms": "*" } }' });
+    expect(await skerry('init')).toMatchObject({
+      code: 64,
+      error: expect.stringContaining('no script in package.json'),
     });
-    expect((await skerry('init', 'main.js')).out).toContain('Correct its machines, then: skerry init');
-    const corrected = scenario().replace('restart: 1s', 'env: { LICENCE: x } # mine');
-    write('draft/skerry.yaml', corrected.replace('GET /', 'GET /mine'));
-    expect((await skerry('init', 'main.js')).error).toContain('exists already');
-    write('draft/skerry.yaml', corrected);
-    expect((await skerry('init', 'main.js')).out).toContain('✓ GET /items → 200');
-    expect(scenario()).toContain('env: { LICENCE: x } # mine\nworkload:');
   });
+
+  test.skipIf(!hasServers || !hasPackages)(
+    'supplies the variables and the database that a program complains about',
+    async () => {
+      const { path, skerry, scenario } = project('demanding', {
+        'main.js': `
+        for (const name of ['PUBLIC_URL']) if (!process.env[name]) throw new Error(name + ' is required');
+        const { Client } = require(['p', 'g'].join(''));
+        new Client({ user: 'postgres', ['data' + 'base']: 'shop' }).connect().then(() => require('http').createServer((_, res) => res.end()).listen(80));`,
+      });
+      symlinkSync(inPackages('node_modules'), path('node_modules'), 'dir');
+      expect((await skerry('init', 'node main.js')).out).toContain('listens on port 80');
+      expect(parse(scenario()).machines).toMatchObject({
+        app: { env: { PUBLIC_URL: 'http://localhost:3000' } },
+        db: { database: 'shop' },
+      });
+    },
+  );
 
   test.skipIf(!hasPackages || !hasServers)(
     'leads to a race behind a login, in Postgres at localhost',
@@ -303,7 +209,7 @@ describe('skerry init', slow, () => {
         app.listen(3000);`,
       });
       symlinkSync(inPackages('node_modules'), path('node_modules'), 'dir');
-      expect((await skerry('init')).out).toContain('✓ POST /orders → 201');
+      expect((await skerry('init')).out).toContain('3 of 3 writes work');
       expect(parse(scenario()).machines.store).toEqual({
         service: 'postgres',
         database: 'shop',

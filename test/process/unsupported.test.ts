@@ -28,6 +28,7 @@ test('looking at what is refused, or extending it, is no use of it', async () =>
     import { promisify } from 'node:util';
     import { Session } from 'node:inspector';
     class Mine extends Session {}
+    new Mine().on('inspectorNotification', process.binding('tty_wrap').TTY);
     console.log(typeof promisify(all.exec), typeof Mine);`;
   expect(await printedBy(join(projectOf({ 'main.mjs': main }), 'main.mjs'))).toEqual(['function function']);
 });

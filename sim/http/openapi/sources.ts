@@ -45,7 +45,7 @@ const depthMax = 4;
 const fieldPath = (name: string): string => formatJsonPath([name]).slice(1);
 
 /** The plain values in a response of this shape, each with the query that finds it. */
-export function fieldsIn(
+function fieldsIn(
   given: Schema,
   query: string,
   resource: string,

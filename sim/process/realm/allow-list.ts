@@ -80,8 +80,8 @@ const util: AllowListEntry = {
 };
 
 const inspector: AllowListEntry = {
-  simulated: 'url close console',
-  refused: 'open waitForDebugger Session Network NetworkResources DOMStorage',
+  simulated: 'url close console Session',
+  refused: 'open waitForDebugger Network NetworkResources DOMStorage',
   instead: 'to debug a program, replay its seed with node --inspect-brk',
 };
 

@@ -1,12 +1,15 @@
 /** The modules with which a process looks at itself and at V8, or compares values. */
+import { EventEmitter } from 'node:events';
 import { builtinModules } from 'node:module';
 import { pathToFileURL } from 'node:url';
 import { format } from 'node:util';
 import v8 from 'node:v8';
 import { always } from '../../../protocols/assert.ts';
+import { unsupported } from '../../guards/unsupported.ts';
 import type { CommonJs } from '../../loader/commonjs.ts';
 import { commonJsNames } from '../../loader/sources.ts';
 import { type NodeLibrary, nodeInternals, type Untyped } from '../node-library.ts';
+import { modules as allowList } from './allow-list.ts';
 import type { Intrinsics } from './intrinsics.ts';
 
 interface Parts {
@@ -46,7 +49,19 @@ export function addIntrospection({
     });
     return util!;
   };
-  const inspector = () => ({ url: nothing, close: nothing, console: new Proxy({}, { get: () => nothing }) });
+  // Error trackers create a session when they are loaded, whether or not they use it.
+  class Session extends EventEmitter {
+    connect = () => unsupported('inspector.Session', allowList.inspector!.instead!);
+    connectToMainThread = this.connect;
+    post = this.connect;
+    disconnect = nothing;
+  }
+  const inspector = () => ({
+    Session,
+    url: nothing,
+    close: nothing,
+    console: new Proxy({}, { get: () => nothing }),
+  });
   return {
     assert: asserting('assert'),
     'assert/strict': asserting('assert/strict'),

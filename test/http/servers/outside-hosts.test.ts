@@ -38,6 +38,7 @@ test.each([
 });
 
 test('init writes mocks for the hosts that a service calls', { timeout: 120_000 }, async () => {
+  write('openapi.yaml', '{ openapi: 3.0.0, paths: { /orders: { post: {} } } }');
   write(
     'main.cjs',
     `const app = { post: (_, handler) => require('http').createServer(handler).listen(80) };

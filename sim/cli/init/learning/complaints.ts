@@ -1,8 +1,8 @@
 /** Finds out from error messages which fields a service objects to. A wrong reading only costs another attempt. */
 import { parsed } from '../../../http/messages.ts';
-import { type Observation, plainText } from './observation.ts';
+import { plainText, type Reaction } from './reaction.ts';
 
-export interface Complaint {
+export interface FieldComplaint {
   readonly text: string;
   /** The fields that it is about, each as the end of a path. Empty if it names none in a known way. */
   readonly subjects: readonly (readonly string[])[];
@@ -38,7 +38,7 @@ const stepsIn = (place: unknown): string[] =>
     )
     .filter((step, at) => at > 0 || step !== 'request');
 
-function inSentence(text: string): Complaint {
+function inSentence(text: string): FieldComplaint {
   // Ajv names the object and its missing property apart.
   const [, owner = '', missing] = /(\S*) ?(?:must|should) have required property '(.+?)'/.exec(text) ?? [];
   if (missing !== undefined) return { text, subjects: [stepsIn([owner, missing])] };
@@ -51,7 +51,7 @@ function inSentence(text: string): Complaint {
 }
 
 /** @param keys those above the value that may be the names of fields */
-function inValue(value: unknown, keys: readonly string[], depth: number): Complaint[] {
+function inValue(value: unknown, keys: readonly string[], depth: number): FieldComplaint[] {
   if (depth > 10) return [];
   if (typeof value === 'string') {
     const inner = parsed(value.replace(/^[\w :]*(?=[[{])/, ''));
@@ -98,7 +98,7 @@ export function complaintsIn({
   response,
   errors,
   printed,
-}: Pick<Observation, 'response' | 'errors' | 'printed'>): Complaint[] {
+}: Pick<Reaction, 'response' | 'errors' | 'printed'>): FieldComplaint[] {
   const said = [...errors.map(inSentence), ...inValue(response?.body, [], 0)];
   if (said.some(({ subjects }) => subjects.length > 0)) return said;
   const logged = printed.filter((line) => !/^\s+at /.test(line)).slice(0, 60);

@@ -4,14 +4,14 @@ import type { FullStep } from '../../../http/requests/notation.ts';
 import { asText, escapeTemplate, variablesIn } from '../../../http/template.ts';
 import type { ServiceRoute } from '../routes/route.ts';
 import { isPassword, isRemoval, nounOf, routeSubject, routeWords, subjectOf } from './names.ts';
-import type { FieldPath } from './reads.ts';
+import type { RequestPlace } from './reads.ts';
 import type { TrialSession } from './session.ts';
-import { looksLikeReference, type Reference, sourcesFor, twinOf } from './sources.ts';
+import { looksLikeReference, type ReferringField, sourcesFor, twinOf } from './sources.ts';
 import type { Column } from './tables.ts';
 import { emailTemplate, literal, someList, type ValueClues, valuesFor } from './values.ts';
 
 export interface RequestField extends Omit<ValueClues, 'column'> {
-  readonly path: FieldPath;
+  readonly path: RequestPlace;
   readonly complaints: string[];
   readonly mismatches: ValueClues['mismatches'][number][];
   /** Whether the service has asked for it. Other fields are dropped if they cause trouble. */
@@ -56,12 +56,12 @@ export class RequestFields {
   }
 
   /** Also finds a field that has been dropped. */
-  at(path: FieldPath): RequestField | undefined {
+  at(path: RequestPlace): RequestField | undefined {
     return this.#all.get(path.join('.'));
   }
 
   /** Adds a field with its likeliest value, and the fields above it. Undefined if it is known already. */
-  add(path: FieldPath, isRequired: boolean, complaint?: string): RequestField | undefined {
+  add(path: RequestPlace, isRequired: boolean, complaint?: string): RequestField | undefined {
     if (this.at(path) !== undefined || path.length > depthMax) return undefined;
     const [above, key] = [path.slice(0, -1), path.at(-1)!];
     const parent = above.length === 0 ? undefined : (this.at(above) ?? this.add(above, isRequired)!);
@@ -125,7 +125,7 @@ export class RequestFields {
     return [...named, ...this.tables.flatMap((table) => columns.filter((column) => column.table === table))];
   }
 
-  referenceOf({ path, name }: Pick<RequestField, 'path' | 'name'>): Reference {
+  referenceOf({ path, name }: Pick<RequestField, 'path' | 'name'>): ReferringField {
     const { route } = this;
     const isParameter = path[0] === 'parameters';
     const before = isParameter ? route.path.split(`{${name}}`)[0]! : (route.operation ?? route.path);
@@ -205,6 +205,12 @@ export class RequestFields {
     );
   }
 
+  isColumn(name: string): boolean {
+    return this.#session.probe.columns.some(
+      (column) => nounOf(column.name) === nounOf(name) && !/json|\[/.test(column.type),
+    );
+  }
+
   #columnOf(name: string): Column | undefined {
     const isMeant = (column: Column) => nounOf(column.name) === nounOf(name);
     const anywhere = this.#session.probe.columns.filter(isMeant);
@@ -279,7 +285,7 @@ export class RequestFields {
   }
 
   /** Values from responses, and then the keys of rows that the seeds have inserted. */
-  #referredValues(field: RequestField, reference: Reference): unknown[] {
+  #referredValues(field: RequestField, reference: ReferringField): unknown[] {
     const { knowledge, probe } = this.#session;
     const others = this.sent.filter((other) => other !== field).map(({ value }) => value);
     const deletesIt = isRemoval(this.route) && /^[^{]*\{[^{]*\}\/?$/.test(this.route.path);

@@ -4,10 +4,10 @@ import type { Received } from '../../../http/messages.ts';
 import type { FullStep } from '../../../http/requests/notation.ts';
 import { find } from '../../../http/responses/captures.ts';
 import { type ServiceRoute, titleOf } from '../routes/route.ts';
-import { RequestFields } from './fields.ts';
 import type { HeaderTemplates, LearntRequest } from './knowledge.ts';
 import { isLogout, isRemoval, isWrite, routeWords } from './names.ts';
-import { isRefused, type Observation } from './observation.ts';
+import { hasSucceeded, isRefused, type Reaction } from './reaction.ts';
+import { RequestSearch } from './search.ts';
 import type { TrialSession } from './session.ts';
 import { leavesOf } from './sources.ts';
 
@@ -19,7 +19,7 @@ export interface Credential {
   readonly guarded: FullStep | undefined;
 }
 
-const surveyed = { reads: 30, writes: 12, guards: 8 };
+const surveyed = { reads: 30, writes: 12, guards: 8, attempts: 3 };
 const csrf = /csrf|xsrf/i;
 /** These routes refuse a wrong body in the same way as others refuse a stranger. */
 const aboutSessions =
@@ -33,7 +33,7 @@ export const cookiesOf = ({ headers }: Received): string[] =>
 
 export class SessionGate {
   readonly #session: TrialSession;
-  readonly #guards: { readonly step: FullStep; readonly seen: Observation }[] = [];
+  readonly #guards: { readonly step: FullStep; readonly seen: Reaction }[] = [];
   /** The headers and cookies that the service has looked for. */
   readonly #lookups = new Set<string>();
   /** The requests that give a CSRF token, as `{csrf}`. */
@@ -63,8 +63,15 @@ export class SessionGate {
     ]) {
       if (session.knowledge.obstacles.has(titleOf(route))) continue;
       session.onRoute(titleOf(route));
-      const { step } = new RequestFields(route, session);
-      let seen = await session.send(step);
+      // A service may check the body, or a CSRF token in it, before it asks who has sent it.
+      const accepts = async (seen: Reaction, { json, form }: FullStep) =>
+        hasSucceeded(seen) ||
+        (isRefused(seen) &&
+          (csrf.test(JSON.stringify([json, form])) ||
+            !seen.lookups.some(([part, name]) => part === 'body' && csrf.test(name!))));
+      let { step, seen } = await new RequestSearch(route, session, { accepts }).run(
+        isWrite(route) ? surveyed.attempts : 1,
+      );
       if (await this.adaptHeaders(step, seen)) seen = await session.send(step);
       const capture = seen.response?.answer.kind === 'success' && !isWrite(route) && csrfIn(seen.response);
       if (capture) {
@@ -97,7 +104,7 @@ export class SessionGate {
   }
 
   /** Adds a header that browsers send, if the service has missed it. Returns whether it has. */
-  async adaptHeaders(step: FullStep, seen: Observation): Promise<boolean> {
+  async adaptHeaders(step: FullStep, seen: Reaction): Promise<boolean> {
     const { signIn, probe, values } = this.#session;
     for (const path of seen.lookups) this.#lookups.add(path.join(' '));
     const isText =
@@ -115,7 +122,7 @@ export class SessionGate {
         return true;
       }
     }
-    const misses = ({ response }: Observation) =>
+    const misses = ({ response }: Reaction) =>
       response !== undefined &&
       response.status >= 400 &&
       /\borigin\b|_origin|csrf|xsrf|cross-site/i.test(response.text);
@@ -135,6 +142,12 @@ export class SessionGate {
     return false;
   }
 
+  /** Like `fetchCsrf`, but empty if the token has stayed the same. */
+  async refreshCsrf(old: unknown): Promise<LearntRequest[]> {
+    const requests = await this.fetchCsrf();
+    return this.#session.values.csrf === old ? [] : requests;
+  }
+
   /** Gets a CSRF token for the current session. Returns the request that has done so, if the service has any. */
   async fetchCsrf(): Promise<LearntRequest[]> {
     for (const request of this.csrfRequests) {
@@ -146,7 +159,7 @@ export class SessionGate {
   }
 
   /** Finds out by experiment whether a response has started a session. */
-  async credentialIn({ response }: Observation, variable: string): Promise<Credential | undefined> {
+  async credentialIn({ response }: Reaction, variable: string): Promise<Credential | undefined> {
     if (response?.answer.kind !== 'success') return undefined;
     const tokens = tokensIn(response);
     const hasCookies = cookiesOf(response).length > 0;

@@ -2,7 +2,7 @@
 import type { FullStep } from '../../../http/requests/notation.ts';
 import type { ServiceRoute } from '../routes/route.ts';
 
-export interface Knowledge {
+export interface ServiceKnowledge {
   routes: ServiceRoute[];
   /** Where the routes have come from, in words. */
   origins: string[];
@@ -17,7 +17,7 @@ export interface Knowledge {
   readonly obstacles: Map<string, Obstacle>;
 }
 
-export const noKnowledge = (): Knowledge => ({
+export const noKnowledge = (): ServiceKnowledge => ({
   routes: [],
   origins: [],
   requests: new Map(),

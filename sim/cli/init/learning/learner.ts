@@ -10,7 +10,7 @@ import { SessionGate, tokensIn } from './gate.ts';
 import type { LearntRequest } from './knowledge.ts';
 import { fetchMail } from './mail.ts';
 import { isLogout, isRemoval, isWrite, nounOf, routeSubject, routeWords } from './names.ts';
-import { effectsOf, hasSucceeded, Interrupted, isRefused, obstacleIn } from './observation.ts';
+import { effectsOf, hasSucceeded, Interrupted, isRefused, obstacleIn } from './reaction.ts';
 import { type RequestAttempt, RequestSearch } from './search.ts';
 import type { TrialSession } from './session.ts';
 import { learntFrom, replaced, withCapture } from './sign-in.ts';
@@ -19,14 +19,14 @@ import {
   addSources,
   leavesOf,
   looksLikeReference,
-  type Reference,
+  type ReferringField,
   sourcesFor,
 } from './sources.ts';
 
 /** A route that has not worked yet. */
 interface Setback {
   readonly attempt: RequestAttempt;
-  readonly references: readonly Reference[];
+  readonly references: readonly ReferringField[];
   /** The values that were on offer for those. It is tried again when there are better ones. */
   readonly offer: string;
   /** The writes that have been tried before it. */
@@ -125,7 +125,7 @@ export class Learner {
       .some(({ origin }) => origin === 'created');
   }
 
-  #offerFor(references: readonly Reference[]): string {
+  #offerFor(references: readonly ReferringField[]): string {
     return references
       .map((reference) => sourcesFor(reference, this.#session.knowledge.sources)[0]?.variable)
       .join();

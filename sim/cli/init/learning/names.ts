@@ -22,6 +22,8 @@ export const routeWords = ({ path, operation }: ServiceRoute): string =>
 /** What a path or the name of an operation is about: `post` for `/posts/{id}/edit`, `post.create` and `createPost`. */
 export const subjectOf = (path: string): string =>
   path
+    // In `post.like`, the router says more than the procedure.
+    .replace(/\.[a-z]+$/, '')
     .split(/[/.]/)
     .map((part) => (part.startsWith('{') ? '' : nounOf(wordsOf(part).replace(verbs, ''))))
     .findLast(Boolean) ?? '';

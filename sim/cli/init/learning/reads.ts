@@ -6,11 +6,11 @@ import type { Untyped } from '../../../process/node-library.ts';
 import type { InspectedThread, ProgramInspector } from '../../../world/inspector.ts';
 
 /** Where a field is in a request: `['body', 'items', '0', 'id']`. It begins with `body`, `query`, `parameters`, `headers` or `cookies`. */
-export type FieldPath = readonly string[];
+export type RequestPlace = readonly string[];
 
 export interface WatchedReads {
   /** The fields that the program has looked for, in order, whether or not they were there. */
-  readonly lookups: readonly FieldPath[];
+  readonly lookups: readonly RequestPlace[];
   /** For each text in the body, the lists that it was not in, and the patterns that it did not match. */
   readonly mismatches: ReadonlyMap<string, readonly (readonly string[] | RegExp)[]>;
   /** Whether the program has understood the encoding of the body. */
@@ -21,14 +21,14 @@ export interface WatchedReads {
 
 /** What libraries ask any object for, in order to find out its type. */
 const typeProbe =
-  /^(then|catch|length|size|pipe|inspect|prototype|nodeType|buffer|byteLength|getSQL|to(JSON|Postgres|SQL|Object|Json|Date)|is(Joi|Raw\w*|Sequelize\w*|Luxon\w*|Immutable|Axios\w*)|[_$@].*|\d+|.*[^\w-].*|)$/;
+  /^(then|catch|length|size|pipe|inspect|prototype|nodeType|buffer|byteLength|getSQL|to(JSON|Postgres|SQL|Object|Json|Date)|is(Joi|Raw\w*|Sequelize\w*|Luxon\w*|Immutable|Axios\w*)|(?!_(csrf|token|id)$)[_$@].*|\d+|.*[^\w-].*|)$/;
 const optionsMax = 300;
 
 export class ReadWatcher implements ProgramInspector {
   readonly #host: string;
   readonly #originals = new WeakMap<object, object>();
   #body: string | undefined;
-  #lookups = new Map<string, FieldPath>();
+  #lookups = new Map<string, RequestPlace>();
   #mismatches = new Map<string, (string[] | RegExp)[]>();
   #isParsed = false;
   #isEnumerated = false;
@@ -126,7 +126,7 @@ export class ReadWatcher implements ProgramInspector {
     return this.#watched(value, ['body']);
   }
 
-  #watched(value: unknown, path: FieldPath): unknown {
+  #watched(value: unknown, path: RequestPlace): unknown {
     if (!isData(value) || this.#originals.has(value) || Object.isFrozen(value)) return value;
     const [lookups, children] = [this.#lookups, new Map<unknown, unknown>()];
     // A field that the program has set itself need not be sent.

@@ -3,7 +3,7 @@ import { find } from '../../../http/responses/captures.ts';
 import { titleOf } from '../routes/route.ts';
 import type { LearntRequest, Obstacle } from './knowledge.ts';
 import { isLogout, isWrite } from './names.ts';
-import { hasSucceeded, obstacleIn } from './observation.ts';
+import { hasSucceeded, obstacleIn } from './reaction.ts';
 import type { TrialSession } from './session.ts';
 import { neededRequests } from './workload.ts';
 

@@ -5,26 +5,19 @@
 import type { FullStep } from '../../../http/requests/notation.ts';
 import { fillText } from '../../../http/template.ts';
 import type { ServiceRoute } from '../routes/route.ts';
-import { type Complaint, complaintsIn } from './complaints.ts';
+import { complaintsIn, type FieldComplaint } from './complaints.ts';
 import { holdsFields, type Preferences, type RequestField, RequestFields } from './fields.ts';
 import type { HeaderTemplates } from './knowledge.ts';
 import { isPassword, isRemoval, isWrite, nounOf, routeSubject, wordsOf } from './names.ts';
-import {
-  effectsOf,
-  hasSucceeded,
-  isRefused,
-  type Observation,
-  obstacleIn,
-  progressOf,
-} from './observation.ts';
-import type { FieldPath } from './reads.ts';
+import { effectsOf, hasSucceeded, isRefused, obstacleIn, progressOf, type Reaction } from './reaction.ts';
+import type { RequestPlace } from './reads.ts';
 import type { TrialSession } from './session.ts';
 import { looksLikeReference } from './sources.ts';
 import { hintedValues, someList } from './values.ts';
 
 export interface RequestAttempt {
   readonly step: FullStep;
-  readonly seen: Observation;
+  readonly seen: Reaction;
   readonly works: boolean;
   /** The `{key}` with which it was sent. */
   readonly key: string;
@@ -34,7 +27,7 @@ export interface RequestSearchOptions {
   readonly preferences?: Preferences;
   readonly headers?: HeaderTemplates;
   /** Replaces the usual judgement of a response. */
-  readonly accepts?: (seen: Observation, step: FullStep) => Promise<boolean>;
+  readonly accepts?: (seen: Reaction, step: FullStep) => Promise<boolean>;
   /** Whether an address and a password are worth trying if the service gives no clue. */
   readonly isAboutAccount?: boolean;
 }
@@ -52,6 +45,8 @@ const futileMax = 16;
 const fieldsWanted = 4;
 const unwanted =
   /should not exist|not allowed(?! to)|unrecognized|unknown (key|field|arg|prop)|additional ?prop|not defined by type|does not exist in/i;
+/** Headers that belong to a single request, rather than to its client. */
+const requestHeader = /idempotency|^if-match$/;
 const listMethod = /^(map|forEach|length|reduce|filter|some|every|join|0)$/;
 
 export class RequestSearch {
@@ -69,9 +64,9 @@ export class RequestSearch {
   }
 
   /** Returns a request that works, or else the one that has got furthest. */
-  async run(): Promise<RequestAttempt> {
+  async run(limit?: number): Promise<RequestAttempt> {
     const { route } = this.fields;
-    const found = await this.#search(attemptsMax[isWrite(route) ? 'write' : 'read']);
+    const found = await this.#search(limit ?? attemptsMax[isWrite(route) ? 'write' : 'read']);
     if (!found.works || !isWrite(route) || isRemoval(route) || this.#options.accepts) return found;
     const guessed = this.fields.sent.filter(({ isRequired, value }) => !isRequired && !holdsFields(value));
     return guessed.length > fieldsWanted ? this.#without(guessed, found) : this.#withOptionalFields(found);
@@ -177,7 +172,7 @@ export class RequestSearch {
   }
 
   /** No other body will help. */
-  #isHopeless(seen: Observation): boolean {
+  #isHopeless(seen: Reaction): boolean {
     if (
       ['unsupported', 'upload'].includes(obstacleIn(seen).kind) ||
       [405, 429, 501].includes(seen.response?.status ?? 0)
@@ -190,18 +185,19 @@ export class RequestSearch {
         !holdsFields(field.value) &&
         looksLikeReference(this.fields.referenceOf(field)),
     );
-    const usesBody = this.#lookups(seen).some(([part]) => part === 'body');
+    const usesBody = this.#lookups(seen).some(([part, name]) => part === 'body' || requestHeader.test(name!));
     const isUnread =
       seen.isParsed &&
       !seen.isEnumerated &&
       !usesBody &&
+      !this.#lookups(seen).some(([part]) => part === 'query') &&
       this.fields.route.encoding === undefined &&
       seen.response?.status !== 500 &&
       this.#vagueText(seen) !== '';
     return !mayBeOwnership && (isUnread || (isRefused(seen) && !this.#options.accepts && !usesBody));
   }
 
-  async #switchesToForm({ json, ...step }: FullStep, seen: Observation): Promise<boolean> {
+  async #switchesToForm({ json, ...step }: FullStep, seen: Reaction): Promise<boolean> {
     const needsBody = !hasSucceeded(seen) || seen.lookups.some(([part]) => part === 'body');
     if (json === undefined || seen.isParsed || this.#hasTriedForm || this.fields.route.encoding || !needsBody)
       return false;
@@ -212,7 +208,7 @@ export class RequestSearch {
   }
 
   /** The fields that the program has looked for, as paths of this request. */
-  #lookups({ lookups }: Observation): FieldPath[] {
+  #lookups({ lookups }: Reaction): RequestPlace[] {
     const { encoding } = this.fields.route;
     if (encoding?.kind === 'graphql') return [];
     const inner =
@@ -229,7 +225,7 @@ export class RequestSearch {
   }
 
   /** The fields that are sent and that a complaint is about. */
-  #blamedBy({ text, subjects }: Complaint): RequestField[] {
+  #blamedBy({ text, subjects }: FieldComplaint): RequestField[] {
     const { sent } = this.fields;
     const named = subjects.flatMap((end) =>
       sent
@@ -237,7 +233,7 @@ export class RequestSearch {
         .sort((left, right) => left.path.length - right.path.length)
         .slice(0, 1),
     );
-    if (named.length > 0)
+    if (named.length > 0 || subjects.some(({ length }) => length > 1))
       return /each value/.test(text)
         ? named.map((field) => this.fields.at([...field.path, '0']) ?? field)
         : named;
@@ -252,7 +248,7 @@ export class RequestSearch {
   }
 
   /** Returns whether anything has changed. */
-  #repair(seen: Observation): boolean {
+  #repair(seen: Reaction): boolean {
     const { fields } = this;
     const before = JSON.stringify(fields.step);
     const blamed = new Set<RequestField>();
@@ -301,7 +297,7 @@ export class RequestSearch {
   }
 
   /** A handler without a validator shows by a `TypeError` that it expects an object or a list. */
-  #repairShape(text: string, seen: Observation): boolean {
+  #repairShape(text: string, seen: Reaction): boolean {
     const { fields } = this;
     const [, member] = /(?:undefined \(reading|destructure property) '(\w+)'/.exec(text) ?? [];
     const inBody = this.#lookups(seen).filter(([part]) => part === 'body');
@@ -316,13 +312,16 @@ export class RequestSearch {
           : undefined;
     const isText = member !== undefined && member in String.prototype;
     if (path === undefined || isText || (member ?? list) === undefined) return false;
+    // What is undefined may also be the row that a missing key has failed to find.
+    if (list === undefined && (fields.isColumn(path.at(-1)!) || /\bid$/.test(wordsOf(path.at(-1)!))))
+      return false;
     return (
       fields.add([...path, member === undefined || listMethod.test(member) ? '0' : member], true) !==
       undefined
     );
   }
 
-  #isMisplaced(field: RequestField, text: string, seen: Observation): boolean {
+  #isMisplaced(field: RequestField, text: string, seen: Reaction): boolean {
     const isLookedFor = this.#lookups(seen).some((path) => fieldKey(path) === fieldKey(field.path));
     return (
       this.#reasons.get(field) === text && !isLookedFor && /required|missing|empty|blank|null/i.test(text)
@@ -330,7 +329,7 @@ export class RequestSearch {
   }
 
   /** Messages often give only the name of a field, and in another spelling. Each place where it could be is tried in turn. */
-  #addNamed(end: FieldPath, text: string, seen: Observation, misplaced: RequestField | undefined): void {
+  #addNamed(end: RequestPlace, text: string, seen: Reaction, misplaced: RequestField | undefined): void {
     const { fields } = this;
     if (misplaced !== undefined) misplaced.value = undefined;
     const lookups = this.#lookups(seen);
@@ -372,9 +371,9 @@ export class RequestSearch {
     }
   }
 
-  #addLookedFor(seen: Observation): boolean {
+  #addLookedFor(seen: Reaction): boolean {
     const lookups = this.#lookups(seen).filter(
-      ([part, name]) => part !== 'headers' || /idempotency|^if-match$/.test(name!),
+      ([part, name]) => part !== 'headers' || requestHeader.test(name!),
     );
     // Middleware looks for many parameters, so they only come in when the body has had its turn.
     const parts = [
@@ -386,7 +385,7 @@ export class RequestSearch {
   }
 
   /** Schemas often fail to say what is required, and some bodies go into a table as they are. */
-  #addDeclared(seen: Observation): boolean {
+  #addDeclared(seen: Reaction): boolean {
     const { isAboutAccount } = this.#options;
     if (!isAboutAccount && !['invalid', 'error'].includes(obstacleIn(seen).kind)) return false;
     const lacksPassword = isAboutAccount && !this.fields.sent.some(({ name }) => isPassword(name));
@@ -407,11 +406,11 @@ export class RequestSearch {
     );
   }
 
-  #addAll(paths: readonly FieldPath[]): boolean {
+  #addAll(paths: readonly RequestPlace[]): boolean {
     return paths.map((path) => this.fields.add(path, false)).some(Boolean);
   }
 
-  #declaredPaths(): FieldPath[] {
+  #declaredPaths(): RequestPlace[] {
     return this.fields.objects.flatMap(({ path, schema }) =>
       Object.entries(schema.properties ?? {}).flatMap(([key, part]) =>
         part?.readOnly ? [] : [[...path, key]],
@@ -419,7 +418,7 @@ export class RequestSearch {
     );
   }
 
-  #columnPaths(onlyRequired: boolean): FieldPath[] {
+  #columnPaths(onlyRequired: boolean): RequestPlace[] {
     const { columns, objects } = this.fields;
     const names = columns
       .filter(
@@ -433,7 +432,7 @@ export class RequestSearch {
   }
 
   /** What the service has said, unless that names a field. */
-  #vagueText(seen: Observation): string {
+  #vagueText(seen: Reaction): string {
     const complaints = complaintsIn(seen);
     const isVague = complaints.every(
       (complaint) => complaint.subjects.length === 0 && this.#blamedBy(complaint).length === 0,
@@ -442,7 +441,7 @@ export class RequestSearch {
   }
 
   /** A message such as "URL is not valid" says what is wanted, but not where. */
-  #followHint(seen: Observation): FieldChange | undefined {
+  #followHint(seen: Reaction): FieldChange | undefined {
     const [value] = obstacleIn(seen).kind === 'invalid' ? hintedValues(this.#vagueText(seen)) : [];
     const field = this.fields.sent.find(
       (other) => String(other.value).endsWith('-{key}') && !other.tried.includes(value),
@@ -454,7 +453,7 @@ export class RequestSearch {
   }
 
   /** Changes or drops the field that is likeliest to be wrong. */
-  #changeOne(seen: Observation): FieldChange | undefined {
+  #changeOne(seen: Reaction): FieldChange | undefined {
     const { fields } = this;
     const isAboutThings = obstacleIn(seen).kind !== 'invalid';
     const costOf = (field: RequestField) =>
@@ -480,7 +479,7 @@ export class RequestSearch {
     return undefined;
   }
 
-  #isFurther(next: Observation, last: Observation, changed: RequestField): boolean {
+  #isFurther(next: Reaction, last: Reaction, changed: RequestField): boolean {
     const gain = progressOf(next) - progressOf(last);
     if (gain !== 0) return gain > 0;
     // A validator that stops at the first mistake now complains about another field.
@@ -491,13 +490,14 @@ export class RequestSearch {
   }
 }
 
-const fieldKey = (path: FieldPath): string => path.map((key) => wordsOf(key).replaceAll(' ', '')).join('.');
+const fieldKey = (path: RequestPlace): string =>
+  path.map((key) => wordsOf(key).replaceAll(' ', '')).join('.');
 
-const endsWith = (path: FieldPath, end: FieldPath): boolean =>
+const endsWith = (path: RequestPlace, end: RequestPlace): boolean =>
   fieldKey(path.slice(1).slice(-end.length)) === fieldKey(end) ||
   (end.length > 1 && fieldKey(path) === fieldKey(end));
 
-const isContent = (path: FieldPath): boolean =>
+const isContent = (path: RequestPlace): boolean =>
   /\b(name|title|description|text|content|body|bio|amount|quantity|stock|balance)$/.test(
     wordsOf(path.at(-1)!),
   );

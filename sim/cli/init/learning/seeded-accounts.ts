@@ -2,7 +2,7 @@
 import { readdirSync } from 'node:fs';
 import { foldersBelow, isFile, textIn } from '../../../load/commands/files.ts';
 import { isPassword } from './names.ts';
-import type { Probe } from './observation.ts';
+import type { ServiceProbe } from './reaction.ts';
 
 export interface SeededAccount {
   /** Its address and its user name, as far as they are known. */
@@ -35,7 +35,7 @@ const guessesMax = { accounts: 2, passwords: 8 };
 
 /** Administrators come first. */
 export function seededAccounts(
-  { columns, env, banner }: Probe,
+  { columns, env, banner }: ServiceProbe,
   mentioned: readonly string[],
 ): SeededAccount[] {
   const settings = Object.entries(env).filter(

@@ -6,13 +6,13 @@ import type { FullStep } from '../../../http/requests/notation.ts';
 import { planRequests } from '../../../http/requests/plan.ts';
 import { find } from '../../../http/responses/captures.ts';
 import { variablesIn } from '../../../http/template.ts';
-import type { Knowledge, LearntRequest, SignIn, ValueSource } from './knowledge.ts';
-import { hasSucceeded, isRefused, type Observation, type Probe } from './observation.ts';
+import type { LearntRequest, ServiceKnowledge, SignIn, ValueSource } from './knowledge.ts';
+import { hasSucceeded, isRefused, type Reaction, type ServiceProbe } from './reaction.ts';
 import { literal } from './values.ts';
 
 export class TrialSession {
-  readonly probe: Probe;
-  readonly knowledge: Knowledge;
+  readonly probe: ServiceProbe;
+  readonly knowledge: ServiceKnowledge;
   /** Is called before a route is tried, so that it can be left out if it ends the run. */
   readonly onRoute: (title: string) => void;
   jar = new CookieJar();
@@ -27,8 +27,8 @@ export class TrialSession {
 
   /** @param keyOf gives a new `{key}` for each number, so that no attempt conflicts with an earlier one */
   constructor(
-    probe: Probe,
-    knowledge: Knowledge,
+    probe: ServiceProbe,
+    knowledge: ServiceKnowledge,
     keyOf: (count: number) => string,
     onRoute: (title: string) => void,
   ) {
@@ -53,7 +53,7 @@ export class TrialSession {
   }
 
   /** @param keepsKey whether it continues the flow of the request before it */
-  async send(step: FullStep, keepsKey = false): Promise<Observation> {
+  async send(step: FullStep, keepsKey = false): Promise<Reaction> {
     const { values, probe, knowledge } = this;
     for (const { request } of this.sourcesIn(step)) {
       const producer = knowledge.requests.get(request);
@@ -72,12 +72,12 @@ export class TrialSession {
   }
 
   /** Sends a request that is no template. */
-  sendExactly(method: string, url: string, json: unknown): Promise<Observation> {
+  sendExactly(method: string, url: string, json: unknown): Promise<Reaction> {
     return this.send(literal({ request: `${method} ${url}`, json }) as FullStep);
   }
 
   /** Sends a request that has worked before. If it fails now, its variables keep their old values, as they do in a scenario. */
-  async perform(request: LearntRequest): Promise<Observation> {
+  async perform(request: LearntRequest): Promise<Reaction> {
     this.#fresh.add(request.id);
     const before = this.knowledge.requests.get(request.after ?? '');
     if (before !== undefined) await this.perform(before);

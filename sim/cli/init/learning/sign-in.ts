@@ -8,7 +8,7 @@ import { type Credential, cookiesOf, SessionGate } from './gate.ts';
 import type { LearntRequest, SignIn } from './knowledge.ts';
 import { fetchMail } from './mail.ts';
 import { isPassword, isWrite, routeWords } from './names.ts';
-import { effectsOf, hasSucceeded, type Observation, obstacleIn } from './observation.ts';
+import { effectsOf, hasSucceeded, obstacleIn, type Reaction } from './reaction.ts';
 import { type RequestAttempt, RequestSearch, type RequestSearchOptions } from './search.ts';
 import { seededAccounts } from './seeded-accounts.ts';
 import type { TrialSession } from './session.ts';
@@ -173,7 +173,7 @@ export class SignInSearch {
     return isRepeated ? new RequestSearch(route, this.#session, options).run() : found;
   }
 
-  #noteRefusal(route: ServiceRoute, seen: Observation): void {
+  #noteRefusal(route: ServiceRoute, seen: Reaction): void {
     const answer = hasSucceeded(seen)
       ? `${seen.response!.status}, but no session that other routes accept`
       : obstacleIn(seen).detail;
@@ -185,10 +185,10 @@ export class SignInSearch {
     const role = purpose === 'signUp' ? 'user' : 'admin';
     for (const route of this.#routesFor(purpose)) {
       const before = await this.#asStranger();
-      const isRedirect = ({ response }: Observation) =>
+      const isRedirect = ({ response }: Reaction) =>
         session.probe.columns.length === 0 && response?.answer.kind === 'success';
       // A service without a validator would also make an account without a password.
-      const accepts = async (seen: Observation, step: FullStep) =>
+      const accepts = async (seen: Reaction, step: FullStep) =>
         (hasSucceeded(seen) || isRedirect(seen)) &&
         (!seen.lookups.some((path) => isPassword(path.at(-1)!)) ||
           Object.keys(identityIn(step)).some(isPassword));
@@ -232,10 +232,10 @@ export class SignInSearch {
     session.capture({ ...holder, step }, mail?.response ?? response);
     const preferences = (name: string) =>
       /^(?!.*csrf).*(token|code|hash|otp|key)$/i.test(name) ? ['{code}'] : [identity[name] ?? []].flat();
-    const accepts = async (seen: Observation, sent: FullStep) =>
+    const accepts = async (seen: Reaction, sent: FullStep) =>
       JSON.stringify(sent).includes('{code}') &&
       seen.response?.answer.kind === 'success' &&
-      (effectsOf(seen).length > 0 || (signUp.changed.length === 0 && hasSucceeded(seen)));
+      (effectsOf(seen).length > 0 || (session.probe.columns.length === 0 && hasSucceeded(seen)));
     for (const route of [...this.#routesFor('confirm'), ...(mail?.link ? [mail.link] : [])]) {
       const found = await this.#search(route, { preferences, accepts });
       if (!found.works) continue;
@@ -253,8 +253,9 @@ export class SignInSearch {
       for (const identity of identities) {
         // With the cookies of a sign-up, any response would seem to start a session.
         const before = await this.#asStranger();
+        const { csrf } = this.#session.values;
         let credential: Credential | undefined;
-        const accepts = async (seen: Observation) => {
+        const accepts = async (seen: Reaction) => {
           credential = await gate.credentialIn(seen, tokenOf(role));
           return credential !== undefined;
         };
@@ -275,7 +276,7 @@ export class SignInSearch {
         if (credential === undefined) continue;
         const login = learntFrom(route, { ...last, step: withCapture(last.step, credential.capture) }, role);
         this.#responses.set(login, last.seen.response!);
-        const steps = [...before, login, ...(await gate.fetchCsrf())];
+        const steps = [...before, login, ...(await gate.refreshCsrf(csrf))];
         // Some services only check the origin of a request that has cookies.
         if (last.seen.response!.changesCookies) {
           await gate.adaptHeaders(login.step, await this.#session.perform(login));
@@ -345,7 +346,7 @@ export class SignInSearch {
     if (hasSucceeded(seen)) {
       addSources(session.knowledge, guest, seen.response!, 'guest');
       session.capture(guest, seen.response!);
-      session.signIn.setup.push(...before, guest);
+      session.signIn.setup.push(...before.map((request) => ({ ...request, isAuxiliary: true })), guest);
     }
     session.jar = jar;
     await this.#gate.fetchCsrf();

@@ -3,11 +3,11 @@ import type { Received } from '../../../http/messages.ts';
 import { formatJsonPath } from '../../../scenario/json-path.ts';
 import { shapeOf } from '../routes/paths.ts';
 import type { RouteLink } from '../routes/route.ts';
-import type { Knowledge, LearntRequest, ValueSource } from './knowledge.ts';
+import type { LearntRequest, ServiceKnowledge, ValueSource } from './knowledge.ts';
 import { nounOf, routeSubject, wordsOf } from './names.ts';
-import { effectsOf } from './observation.ts';
+import { effectsOf } from './reaction.ts';
 
-export interface Leaf {
+export interface ResponseValue {
   readonly steps: readonly string[];
   readonly capture: string;
   readonly value: string | number;
@@ -16,7 +16,7 @@ export interface Leaf {
 const depthMax = 6;
 
 /** The texts and numbers in a value, the outermost first. A list stands for its first element. */
-export function leavesOf(value: unknown, steps: readonly string[] = []): Leaf[] {
+export function leavesOf(value: unknown, steps: readonly string[] = []): ResponseValue[] {
   if (typeof value === 'number' || (typeof value === 'string' && value !== ''))
     return [{ steps, capture: formatJsonPath(steps), value }];
   if (typeof value !== 'object' || value === null || steps.length === depthMax) return [];
@@ -31,7 +31,7 @@ const keyName =
 const wrapper = /^(\*|data|items|results?|records|rows|docs|json|nodes?|edges|payload|attributes)$/;
 const sourcesMax = 24;
 
-function add(knowledge: Knowledge, source: Omit<ValueSource, 'variable'>): ValueSource {
+function add(knowledge: ServiceKnowledge, source: Omit<ValueSource, 'variable'>): ValueSource {
   const { sources } = knowledge;
   const known = sources.find(
     ({ request, capture }) => request === source.request && capture === source.capture,
@@ -41,7 +41,7 @@ function add(knowledge: Knowledge, source: Omit<ValueSource, 'variable'>): Value
 
 /** Notes the values of a response that look as if they identify something, and those that a recording has shown to be used. */
 export function addSources(
-  knowledge: Knowledge,
+  knowledge: ServiceKnowledge,
   request: LearntRequest,
   { body, headers }: Received,
   origin: ValueSource['origin'],
@@ -53,7 +53,7 @@ export function addSources(
   const touched = origin === 'listed' ? request.read.toReversed() : effectsOf(request);
   const tables = [touched.find((table) => nounOf(table) === subject) ?? touched[0] ?? []].flat();
   const common = { request: id, origin, path: route.operation ?? route.path, tables };
-  const nameOf = ({ steps }: Leaf) =>
+  const nameOf = ({ steps }: ResponseValue) =>
     wordsOf(steps.findLast((step) => !wrapper.test(step) && step !== route.operation) ?? 'id');
   const leaves = leavesOf(body).filter(
     (leaf) =>
@@ -61,7 +61,7 @@ export function addSources(
       !/^((request|trace|correlation) id|status code)$/.test(nameOf(leaf)) &&
       !/^(OK|Created|Accepted)$|[\n<]/.test(String(leaf.value)),
   );
-  const ownerOf = ({ steps }: Leaf) => steps.slice(0, -1).join('.');
+  const ownerOf = ({ steps }: ResponseValue) => steps.slice(0, -1).join('.');
   const main =
     leaves.find(
       (leaf) => /^(id|uu?id|slug)$/.test(nameOf(leaf)) || nounOf(nameOf(leaf)) === `${subject}id`,
@@ -99,7 +99,7 @@ export function addSources(
 
 /** Like `addSources`, but only for the values that a step captures already, and under their names. */
 export function addWrittenSources(
-  knowledge: Knowledge,
+  knowledge: ServiceKnowledge,
   request: LearntRequest,
   response: Received,
   origin: ValueSource['origin'],
@@ -112,7 +112,12 @@ export function addWrittenSources(
     );
 }
 
-export function addMailSource(knowledge: Knowledge, request: string, path: string, capture: string): void {
+export function addMailSource(
+  knowledge: ServiceKnowledge,
+  request: string,
+  path: string,
+  capture: string,
+): void {
   add(knowledge, {
     request,
     capture,
@@ -126,7 +131,7 @@ export function addMailSource(knowledge: Knowledge, request: string, path: strin
 }
 
 /** The same value of a second thing, for a request that needs two. Undefined for the values of an account. */
-export function twinOf(knowledge: Knowledge, source: ValueSource): ValueSource | undefined {
+export function twinOf(knowledge: ServiceKnowledge, source: ValueSource): ValueSource | undefined {
   const request = knowledge.requests.get(source.request);
   if (request === undefined) return undefined;
   if (source.origin === 'listed')
@@ -138,7 +143,7 @@ export function twinOf(knowledge: Knowledge, source: ValueSource): ValueSource |
 }
 
 /** A field that may refer to something. */
-export interface Reference {
+export interface ReferringField {
   readonly name: string;
   /** What a plain `id` would be the id of. */
   readonly subject: string;
@@ -151,7 +156,7 @@ export interface Reference {
 }
 
 /** Whether a value that is made up is unlikely to do. */
-export const looksLikeReference = ({ name, isParameter, link }: Reference): boolean =>
+export const looksLikeReference = ({ name, isParameter, link }: ReferringField): boolean =>
   isParameter ||
   link !== undefined ||
   /\b(id|ids|uuid|token|hash|otp|version|revision|if match)$/.test(wordsOf(name));
@@ -161,7 +166,7 @@ const people =
 const originScores = { created: 2, mail: 2, guest: 1.2, self: 1, listed: 0 };
 
 /** The sources that may suit a field, the likeliest first. */
-export function sourcesFor(reference: Reference, sources: readonly ValueSource[]): ValueSource[] {
+export function sourcesFor(reference: ReferringField, sources: readonly ValueSource[]): ValueSource[] {
   const { name, subject, path, isParameter, tables, link } = reference;
   const noun = nounOf(name).replace('ifmatch', 'etag');
   const [isId, stem] = idName.exec(wordsOf(name)) ?? [];

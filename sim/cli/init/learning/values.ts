@@ -91,7 +91,7 @@ export function valuesFor({ name, schema, column, complaints, mismatches }: Valu
     [/\bdate|timestamp|iso ?8601/i, ...dates],
     [/\btime\b|hh:mm/i, isEnd ? '13:00' : '12:00'],
     [/bool/i, true, false],
-    [/alpha|only.*letters/i, 'sample{key}', 'Sample', 'SAMPLE'],
+    [/alpha|only.*letters|identifier|syntax/i, 'sample{key}', 'Sample', 'SAMPLE'],
     [
       /\b(big|small)?int(eger)?\b|number|numeric|decimal|float|double|\breal\b|positive/i,
       ...named.filter((value) => typeof value === 'number'),
@@ -114,7 +114,7 @@ export function valuesFor({ name, schema, column, complaints, mismatches }: Valu
           ];
   const told = complaints.flatMap((whole) => {
     const text = whole.replace(/\b(received|got|but)\b[^,}]*/gi, '').replaceAll(name, '');
-    const bounds = (text.match(/\b\d{1,9}\b/g) ?? []).slice(0, 2).map(Number);
+    const bounds = (text.match(/(?<![[./])\b\d{1,9}\b/g) ?? []).slice(0, 2).map(Number);
     const isLength = /char|length|long|short|string/i.test(text);
     return [
       ...adminFirst(optionsIn(whole)),

@@ -1,7 +1,7 @@
 /** Turns what was learnt into the keys of a workload. */
 import type { FullStep } from '../../../http/requests/notation.ts';
 import { variablesIn } from '../../../http/template.ts';
-import type { HeaderTemplates, Knowledge, LearntRequest, ValueSource } from './knowledge.ts';
+import type { HeaderTemplates, LearntRequest, ServiceKnowledge, ValueSource } from './knowledge.ts';
 import { isWrite, routeSubject, wordsOf } from './names.ts';
 
 export interface LearntWorkload {
@@ -21,7 +21,7 @@ const nameOf = ({ variable, origin, resource, field }: ValueSource): string =>
  * The requests that belong in the scenario, and the values that they need from each other.
  * @param wanted the variables that the user's own requests have
  */
-export function neededRequests({ requests, sources }: Knowledge, wanted: readonly string[] = []) {
+export function neededRequests({ requests, sources }: ServiceKnowledge, wanted: readonly string[] = []) {
   const needed = new Set([...requests.values()].filter(({ isAuxiliary }) => !isAuxiliary));
   const used = new Set<ValueSource>();
   const use = (source: ValueSource | undefined) => {
@@ -62,7 +62,7 @@ function requestName({ route }: LearntRequest): string {
   ).replaceAll(' ', '-');
 }
 
-export function workloadOf(knowledge: Knowledge, wanted: readonly string[] = []): LearntWorkload {
+export function workloadOf(knowledge: ServiceKnowledge, wanted: readonly string[] = []): LearntWorkload {
   const { setup = [], login = [], renewal = [], headers = {} } = knowledge.signIn ?? {};
   const { requests, sources } = neededRequests(knowledge, wanted);
   const names = new Map<string, string>();

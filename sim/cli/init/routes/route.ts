@@ -19,7 +19,7 @@ export interface ServiceRoute {
   readonly links?: Readonly<Record<string, RouteLink>>;
 }
 
-export type BodyEncoding =
+type BodyEncoding =
   | { readonly kind: 'form' }
   /** A file upload, which scenarios cannot describe. */
   | { readonly kind: 'multipart' }

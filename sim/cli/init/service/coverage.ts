@@ -1,5 +1,5 @@
 /** Which routes of a service work, and why the others are left out. */
-import type { Knowledge, Obstacle } from '../learning/knowledge.ts';
+import type { Obstacle, ServiceKnowledge } from '../learning/knowledge.ts';
 import { isWrite } from '../learning/names.ts';
 import { neededRequests } from '../learning/workload.ts';
 import { shapeOf } from '../routes/paths.ts';
@@ -30,7 +30,7 @@ export interface RouteCoverage {
 }
 
 /** @param written the first lines of the user's own requests. Their routes are neither tried nor left out */
-export function coverageOf(knowledge: Knowledge, written: readonly string[]): RouteCoverage {
+export function coverageOf(knowledge: ServiceKnowledge, written: readonly string[]): RouteCoverage {
   const { routes, requests, obstacles, signIn } = knowledge;
   const entrances = [...(signIn?.setup ?? []), ...(signIn?.login ?? [])].map(({ route }) => titleOf(route));
   const working = routes.filter(

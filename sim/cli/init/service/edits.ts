@@ -6,7 +6,8 @@ import { createHash } from 'node:crypto';
 import { type Document, isMap, isNode, type Pair, parseDocument, visit, type YAMLMap } from 'yaml';
 
 const marker = '# skerry init recognises your edits by this line:';
-const markerLine = new RegExp(`^${marker}(.*)\\n?`, 'm');
+const recordedMark = ' (with --record)';
+const markerLine = new RegExp(`^${marker} ?(\\S*).*\\n?`, 'm');
 /** The maps whose entries are compared one by one. */
 const sections = /^(|machines(\.[^.]+(\.env)?)?|workload(\.(requests|headers))?)$/;
 const digits = { path: 4, value: 3 };
@@ -37,6 +38,8 @@ function entriesOf(map: unknown, above: readonly string[] = []): Entry[] {
 export class UserEdits {
   /** The whole scenario as it is now. */
   readonly document: Document;
+  /** Whether a recording has gone into it. */
+  isRecorded: boolean;
   readonly #entries: readonly Entry[];
   readonly #generated: ReadonlyMap<string, string>;
 
@@ -50,6 +53,7 @@ export class UserEdits {
     this.#generated = new Map(sums.map((sum) => [sum.slice(0, digits.path), sum.slice(digits.path)]));
     this.document = parseDocument(text.replace(markerLine, ''));
     this.#entries = entriesOf(this.document.contents);
+    this.isRecorded = text.includes(recordedMark);
   }
 
   /** The entries at or below a path that the user has added or changed. */
@@ -96,7 +100,7 @@ export class UserEdits {
     if (this.document.commentBefore) result.commentBefore = this.document.commentBefore;
     // What was generated once and is gone now must not count as deleted by the user.
     for (const { path, place } of this.#entries) if (!result.hasIn(path)) sums.delete(place);
-    return `${result.toString({ lineWidth: 0, singleQuote: true })}${marker} ${[...sums].flat().join('')}\n`;
+    return `${result.toString({ lineWidth: 0, singleQuote: true })}${marker} ${[...sums].flat().join('')}${this.isRecorded ? recordedMark : ''}\n`;
   }
 
   #delete(result: Document, path: readonly string[]): void {

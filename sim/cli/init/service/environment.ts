@@ -41,7 +41,7 @@ export function settingOf(name: string, value = ''): string | undefined {
 }
 
 /** The servers ask for no password. Redis would even refuse one without a user. */
-const settingsOf = ({ name, service, user = '', database = '' }: Database): EnvironmentVariables =>
+export const settingsOf = ({ name, service, user = '', database = '' }: Database): EnvironmentVariables =>
   service === 'redis'
     ? {
         'redis url': `redis://${name}:6379`,

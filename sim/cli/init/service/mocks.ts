@@ -77,7 +77,10 @@ function withRoutes(mock: DraftMock, { inRequests }: OutsideCalls): DraftMock {
 
 /** `stripe` for api.stripe.com. */
 function nameFor({ kind, name: host }: Absence, taken: readonly string[]): string {
-  const labels = kind === 'mail' ? ['mail'] : (host.replace(/\.[^.]*$/, '').match(/[a-z]{2,}/g) ?? []);
+  const labels =
+    kind === 'mail' || /^smtp\b/.test(host)
+      ? ['mail']
+      : (host.replace(/\.[^.]*$/, '').match(/[a-z]{2,}/g) ?? []);
   let name = labels.pop() ?? 'outside';
   while ([...taken, 'test', 'operator'].includes(name)) name = `${labels.pop() ?? 'other'}-${name}`;
   return name;

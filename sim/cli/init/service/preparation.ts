@@ -34,8 +34,8 @@ export async function choosePreparation(
     if (trial !== undefined && trial.port === undefined && init.length > 0) continue;
     // If no migration has worked, the tables of a session store or a queue would pass for the schema.
     if (init.length === 0 && loaded === undefined) break;
-    const databases = project.databases.map((found) =>
-      found === postgres
+    const databases = last.project.databases.map((found) =>
+      found.name === postgres.name
         ? { ...found, init, rejected: postgres.init.filter((step) => !init.includes(step)) }
         : found,
     );

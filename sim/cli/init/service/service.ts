@@ -22,11 +22,11 @@ import { UserEdits } from './edits.ts';
 import { tryWithMocks } from './mocks.ts';
 import { choosePreparation, type TriedDraft } from './preparation.ts';
 import { programName, readProject, type ServiceProject } from './project.ts';
+import { tryWithRepairs } from './repairs.ts';
 import { scenarioText } from './scenario.ts';
 import { summaryOf } from './summary.ts';
 import type { TrialResult } from './trial.ts';
 import type { TrialJob } from './trial-job.ts';
-import { tryWithVariables } from './variables.ts';
 import { writtenRequests, writtenSignIn } from './written.ts';
 
 export interface ServiceOptions {
@@ -59,6 +59,11 @@ export async function initService(
   const file = join(folder, defaultScenario);
   const run = folder === '.' ? 'skerry run' : `skerry run ${shellWord(file)}`;
   const edits = await readEdits(file);
+  if (edits.isRecorded && options.record === undefined)
+    throw new UsageError(
+      `${file} has requests from a recording, which would be lost`,
+      'Give --record again, or delete the file to start without them.',
+    );
   const first = withEdits(readProject(start), edits);
   const recorded =
     options.record === undefined
@@ -67,7 +72,7 @@ export async function initService(
   const deadlineMs = Date.now() + options.budgetMs;
   const { project, trial, problems, notes } = await showingProgress(terminal, (channel) =>
     choosePreparation(first, (prepared) =>
-      tryWithVariables(prepared, (draft) => tryDraft(draft, edits, { recorded, deadlineMs, channel })),
+      tryWithRepairs(prepared, (draft) => tryDraft(draft, edits, { recorded, deadlineMs, channel })),
     ),
   );
   if (trial === undefined) {
@@ -76,6 +81,7 @@ export async function initService(
     throw badScenarios(problems);
   }
   const { knowledge = noKnowledge() } = trial;
+  edits.isRecorded = options.record !== undefined;
   const written = writtenRequests(edits);
   const coverage = coverageOf(
     knowledge,

@@ -5,7 +5,7 @@ import type { Palette } from '../../../../reports/palette.ts';
 import { startUpLines } from '../../../../reports/unhealthy.ts';
 import { absenceLines } from '../../../../reports/words/absences.ts';
 import type { Terminal } from '../../terminal.ts';
-import type { Knowledge, LearntRequest, SignIn } from '../learning/knowledge.ts';
+import type { LearntRequest, ServiceKnowledge, SignIn } from '../learning/knowledge.ts';
 import { isWrite } from '../learning/names.ts';
 import { titleOf } from '../routes/route.ts';
 import { isFile } from './commands.ts';
@@ -113,7 +113,7 @@ function accountLines(signIn: SignIn | undefined): string[] {
 }
 
 function routeLines(
-  { routes, origins, obstacles }: Knowledge,
+  { routes, origins, obstacles }: ServiceKnowledge,
   { working, leftOut }: RouteCoverage,
   palette: Palette,
   cut: (line: string) => string,

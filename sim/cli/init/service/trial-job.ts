@@ -3,7 +3,7 @@
 import { loadScenario } from '../../../load/load.ts';
 import { ModuleError } from '../../../loader/module-error.ts';
 import type { JobContext } from '../../../threads/job.ts';
-import { Trial, type TrialPlan, type TrialResult } from './trial.ts';
+import { ServiceTrial, type TrialPlan, type TrialResult } from './trial.ts';
 
 export interface TrialJob extends TrialPlan {
   /** The draft, and the values that are set in it. */
@@ -17,7 +17,7 @@ export async function work(job: TrialJob, { heartbeat }: JobContext): Promise<Tr
   const loading = await loadScenario(job.file, { set: job.set });
   if (!loading.ok) throw new ModuleError(loading.problems);
   const channel = new BroadcastChannel(job.channel);
-  return new Trial(loading.loaded, job, heartbeat, (text) => channel.postMessage(text))
+  return new ServiceTrial(loading.loaded, job, heartbeat, (text) => channel.postMessage(text))
     .run()
     .finally(() => channel.close());
 }

@@ -14,9 +14,9 @@ import { faultFreeScenario } from '../../../scenario/fault-free.ts';
 import { postgresPrimaries } from '../../../scenario/invariants.ts';
 import type { ProgramSpec } from '../../../scenario/machines/spec.ts';
 import type { Machine } from '../../../world/machine.ts';
-import type { Knowledge, SignIn } from '../learning/knowledge.ts';
+import type { ServiceKnowledge, SignIn } from '../learning/knowledge.ts';
 import { Learner } from '../learning/learner.ts';
-import { Interrupted, type Probe } from '../learning/observation.ts';
+import { Interrupted, type ServiceProbe } from '../learning/reaction.ts';
 import { ReadWatcher } from '../learning/reads.ts';
 import { forget, rehearse } from '../learning/rehearsal.ts';
 import { TrialSession } from '../learning/session.ts';
@@ -25,11 +25,11 @@ import { postgresColumns, spreadSequences, sqliteColumns } from '../learning/tab
 import { type ServiceRecording, withRecording } from '../recording/routes.ts';
 import { RouteFinder } from '../routes/finder.ts';
 import { type DraftMock, needsMock, type OutsideCalls, watchOutsideCalls } from './mocks.ts';
-import { RequestSender } from './probe.ts';
 import { programName } from './project.ts';
+import { RequestSender } from './sender.ts';
 export interface TrialPlan {
   /** What earlier trials of the same draft have learnt. */
-  readonly knowledge: Knowledge;
+  readonly knowledge: ServiceKnowledge;
   readonly recorded: ServiceRecording | undefined;
   /** What the user's scenario says about signing in. */
   readonly signIn: SignIn;
@@ -47,8 +47,10 @@ export interface TrialResult {
   readonly mocks?: readonly DraftMock[];
   /** The port of the service; absent if it has not listened where other machines can reach it. */
   readonly port?: number;
-  readonly knowledge?: Knowledge;
+  readonly knowledge?: ServiceKnowledge;
   readonly health?: UnhealthyProgram;
+  /** All environment variables that the program has read and not found. */
+  readonly unset?: readonly string[];
   /** How many tables Postgres had once the service listened, without those in which tools record their migrations. */
   readonly tables?: number;
   /** Whether the requests that were learnt have run into a rate limit. */
@@ -71,7 +73,7 @@ const keysOf = {
   rehearsal: (count: number) => (count < 26 ? letterOf(count) : `k${count}`),
 };
 
-export class Trial {
+export class ServiceTrial {
   readonly #loaded: Loaded;
   readonly #plan: TrialPlan;
   readonly #heartbeat: Heartbeat;
@@ -134,7 +136,7 @@ export class Trial {
         ).size;
       for (const database of machine.world.sqlite.all) columns.push(...(await sqliteColumns(database)));
       const sender = new RequestSender(world, machine, watcher);
-      const probe: Probe = {
+      const probe: ServiceProbe = {
         ...{ env, columns, target: `http://${machine.id}:${port}`, banner: machine.output.stdout.join('\n') },
         mailboxes: Object.entries(scenario.machines).flatMap(([name, spec]) =>
           ((spec as MockSpec).smtp ?? (spec as MockSpec).host) === undefined ? [] : name,
@@ -186,7 +188,10 @@ export class Trial {
     if (defect !== undefined) throw defect;
     return {
       ...found,
-      ...(current && { health: healthOf(current.machine, violations) }),
+      ...(current && {
+        health: healthOf(current.machine, violations),
+        unset: [...current.machine.unsetVariables.keys()],
+      }),
       ...(unsupported && { unsupported }),
       ...(violations[0] && { failure: violations[0].message }),
     };

@@ -5,7 +5,7 @@ import type { Obstacle } from './knowledge.ts';
 import type { WatchedReads } from './reads.ts';
 import type { Column } from './tables.ts';
 
-export interface Observation extends WatchedReads {
+export interface Reaction extends WatchedReads {
   /** Undefined if there was none in time. */
   readonly response: Received | undefined;
   /** The tables, keys and files that it has read, tried to write, and changed, in order. */
@@ -20,7 +20,7 @@ export interface Observation extends WatchedReads {
 }
 
 /** A running service, as the learner sees it. */
-export interface Probe {
+export interface ServiceProbe {
   /** Such as `http://app:3000`. */
   readonly target: string;
   readonly env: Readonly<Record<string, string>>;
@@ -32,7 +32,7 @@ export interface Probe {
   /** Makes each table count its ids from another number, so that the id of one thing cannot pass for that of another. */
   spreadIds(): Promise<unknown>;
   /** @throws Interrupted */
-  send(request: Outgoing, jar: CookieJar): Promise<Observation>;
+  send(request: Outgoing, jar: CookieJar): Promise<Reaction>;
 }
 
 /** Ends learning in this run. */
@@ -46,14 +46,14 @@ export class Interrupted extends Error {
 }
 
 /** What it has changed, apart from the bookkeeping that even a rejected request may cause. */
-export const effectsOf = ({ changed }: Pick<Observation, 'changed'>): string[] =>
+export const effectsOf = ({ changed }: Pick<Reaction, 'changed'>): string[] =>
   changed.filter((name) => !/^sess(ions?$|:)|rate.?limit|throttl|^rl:|\.log$/i.test(name));
 
-const locationOf = ({ response }: Observation): string =>
+const locationOf = ({ response }: Reaction): string =>
   response !== undefined && response.status >= 300 ? (response.headers.get('location') ?? '') : '';
 
 /** A status below 400 is not enough: services also report errors in the body, or by redirecting to the form. */
-export function hasSucceeded(seen: Observation): boolean {
+export function hasSucceeded(seen: Reaction): boolean {
   const { response, errors } = seen;
   if (response?.answer.kind !== 'success') return false;
   const hasEffect = effectsOf(seen).length > 0;
@@ -73,7 +73,7 @@ const asksForSession =
   /unauthori[sz]ed|unauthenticated|forbidden|not (currently )?(logged|signed|authori|authenti)|must be (logged|signed)|authori[sz]ation (header|token)|no (auth\w* )?token|access denied|jwt m/i;
 
 /** Whether the service has turned the request away because of who has sent it. */
-export function isRefused(seen: Observation): boolean {
+export function isRefused(seen: Reaction): boolean {
   const { status = 0, text = '' } = seen.response ?? {};
   if (hasSucceeded(seen)) return false;
   return (
@@ -84,7 +84,7 @@ export function isRefused(seen: Observation): boolean {
 }
 
 /** Grows with the distance that a request has got into its handler. */
-export function progressOf({ response, read, written, errors, lookups }: Observation): number {
+export function progressOf({ response, read, written, errors, lookups }: Reaction): number {
   const status = response?.status ?? 500;
   const isPastValidation = ![400, 415, 422].includes(status) && status < 500;
   const statements = new Set(read).size + 2 * new Set(written).size + Math.min(read.length, 9) / 10;
@@ -102,7 +102,7 @@ export const plainText = (text: string): string =>
     .replace(/\s+/g, ' ')
     .trim();
 
-export function obstacleIn(seen: Observation): Obstacle {
+export function obstacleIn(seen: Reaction): Obstacle {
   const { response, lacks, errors, printed } = seen;
   if (lacks !== undefined) return { kind: 'unsupported', detail: `it needs ${lacks}` };
   const { status = 500, text = '', answer } = response ?? {};

@@ -9,7 +9,7 @@ import { send } from '../../../http/client/exchange.ts';
 import { bodyText, type Outgoing } from '../../../http/messages.ts';
 import type { TestWorld } from '../../../run/drivers/test-body/test-world.ts';
 import type { Machine } from '../../../world/machine.ts';
-import { type Observation, plainText } from '../learning/observation.ts';
+import { plainText, type Reaction } from '../learning/reaction.ts';
 import type { ReadWatcher } from '../learning/reads.ts';
 
 const timeoutMs = 2_000;
@@ -21,7 +21,7 @@ const restartMs = 30_000;
 /** With `NODE_DEBUG=skerry`, each attempt is printed. */
 const isLogged = debuglog('skerry').enabled;
 
-function logEntry({ method, url, body = '' }: Outgoing, { response, changed, errors }: Observation): string {
+function logEntry({ method, url, body = '' }: Outgoing, { response, changed, errors }: Reaction): string {
   const answer =
     response === undefined ? 'no response' : `${response.status} ${plainText(response.text).slice(0, 400)}`;
   const effects = [...new Set(changed)].map((name) => `changed ${name}`);
@@ -42,7 +42,7 @@ export class RequestSender {
     this.#watcher = watcher;
   }
 
-  async send(request: Outgoing, jar: CookieJar): Promise<Observation> {
+  async send(request: Outgoing, jar: CookieJar): Promise<Reaction> {
     let seen = await this.#sendOnce(request, jar);
     for (const waitMs of quotaWaitsMs) {
       if (seen.response?.status !== 429) break;
@@ -56,7 +56,7 @@ export class RequestSender {
     return seen;
   }
 
-  async #sendOnce(request: Outgoing, jar: CookieJar): Promise<Observation> {
+  async #sendOnce(request: Outgoing, jar: CookieJar): Promise<Reaction> {
     const [world, machine, watcher] = [this.#world, this.#machine, this.#watcher];
     const { accesses, absences } = machine.world;
     const streams = [machine.output.stderr, machine.output.stdout, watcher.uncaught];
@@ -76,6 +76,7 @@ export class RequestSender {
       .catch(() => undefined);
     const { reads } = watcher;
     await world.sleep(pauseMs);
+    for (const error of watcher.uncaught.slice(lengths.at(-1))) absences.crashed(machine.id, error);
     absences.onFailure = onFailure;
     const printed = streams.flatMap((lines, at) => lines.slice(lengths[at])).map(stripVTControlCharacters);
     if (!machine.up || machine.boots !== boots) await world.sleep(restartMs);

@@ -1,0 +1,99 @@
+/** Gives a program that fails to start what it complains about: environment variables, a database, or another name for that. */
+import { problemLines } from '../../../scenario/problem.ts';
+import { installed } from './commands.ts';
+import { type Database, plausibleValue, settingOf, settingsOf } from './environment.ts';
+import type { TriedDraft } from './preparation.ts';
+import type { ServiceProject } from './project.ts';
+
+/** Many programs name only the first thing that they miss. */
+const roundsMax = 6;
+
+/** Tries a draft again for as long as a repair changes the complaint. */
+export async function tryWithRepairs(
+  project: ServiceProject,
+  tryDraft: (project: ServiceProject) => Promise<TriedDraft>,
+): Promise<TriedDraft> {
+  let last = await tryDraft(project);
+  for (let round = 0; round < roundsMax; round += 1) {
+    const database = wantedDatabase(last);
+    const repaired = database
+      ? withDatabase(last, database)
+      : last.trial?.port === undefined && withVariables(last);
+    if (!repaired) break;
+    const next = await tryDraft(repaired);
+    if (next.trial?.port === undefined && complaintIn(next) === complaintIn(last)) break;
+    last = next;
+  }
+  return last;
+}
+
+function complaintIn({ trial, problems }: TriedDraft): string {
+  const { stdout = [], stderr = [], crash = [] } = trial?.health ?? {};
+  const ofMigrations = problems.flatMap(problemLines).filter((line) => !line.includes('found no value'));
+  return [...stdout, ...stderr, ...crash, ...ofMigrations].join('\n');
+}
+
+/** Chooses among the kinds of databases that a program supports. */
+const kindVariable = /^(DB|DATABASE)_(CONNECTION|TYPE|DIALECT|CLIENT)$/;
+
+function wantedDatabase(draft: TriedDraft): Database | undefined {
+  const [{ project, trial }, complaint] = [draft, complaintIn(draft)];
+  const [postgres, redis] = ['postgres', 'redis'].map((wanted) =>
+    project.databases.find(({ service }) => service === wanted),
+  );
+  if (redis === undefined && /ECONNREFUSED \S+:6379/.test(complaint))
+    return { name: 'cache', service: 'redis', init: [] };
+  if (postgres === undefined) {
+    const canSwitch =
+      /sqlite/.test(trial?.unsupported?.capability ?? '') &&
+      trial?.unset?.some((name) => kindVariable.test(name)) &&
+      installed('pg/package.json');
+    const isWanted = canSwitch || /ECONNREFUSED \S+:5432/.test(complaint);
+    return isWanted
+      ? { name: 'db', service: 'postgres', user: 'postgres', database: 'postgres', init: [] }
+      : undefined;
+  }
+  const [, kind, name] = /\b(database|role) \\?"([\w-]+)\\?" does not exist/.exec(complaint) ?? [];
+  const key = kind === 'role' ? 'user' : 'database';
+  return name === undefined || postgres[key] === name ? undefined : { ...postgres, [key]: name };
+}
+
+function withDatabase({ project, trial }: TriedDraft, database: Database): ServiceProject {
+  const { program, databases } = project;
+  const env = { ...program.env };
+  const isNew = databases.every(({ service }) => service !== database.service);
+  for (const name of [...Object.keys(env), ...(isNew ? (trial?.unset ?? []) : [])]) {
+    const value =
+      name === 'DB_CONNECTION' && isNew && database.service === 'postgres'
+        ? 'postgres'
+        : settingsOf(database)[settingOf(name, env[name]) ?? ''];
+    if (value) env[name] = value;
+  }
+  return {
+    ...project,
+    program: { ...program, env },
+    databases: [...databases.filter(({ service }) => service !== database.service), database],
+  };
+}
+
+function withVariables(draft: TriedDraft): ServiceProject | undefined {
+  const { program, databases, unset, variables } = draft.project;
+  const read = draft.trial?.unset ?? [];
+  const mentioned = new Set(complaintIn(draft).match(/\b[A-Z][A-Z\d]*_[A-Z\d_]+\b|\b(PORT|HOST|SECRET)\b/g));
+  const named = [...mentioned].filter((name) => read.includes(name) || variables.includes(name));
+  // A library that is given no key throws an error which names no variable.
+  const suspects = read.filter(
+    (name) => unset.includes(name) || /SECRET|^(APP_|API_|SERVER_)?HOST$/.test(name),
+  );
+  const changesTo = (names: readonly string[]) =>
+    names
+      .map((name) => [name, plausibleValue(name, program.env[name], databases)] as const)
+      .filter(([name, value]) => value !== program.env[name]);
+  const changes = [named, suspects].map(changesTo).find(({ length }) => length > 0);
+  return (
+    changes && {
+      ...draft.project,
+      program: { ...program, env: { ...program.env, ...Object.fromEntries(changes) } },
+    }
+  );
+}
