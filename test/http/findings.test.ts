@@ -12,6 +12,9 @@ const program = `
     bonus() { count += 10; },
     async fail() { if (isBusy) return 500; isBusy = true; await sleep(10); isBusy = false; },
     async corrupt() { if (isBusy) count = -1; return actions.fail(); },
+    async logout() { if (count > 0) return 401; await sleep(10); count = 1; },
+    async signout() { if (count > 0) return 401; await sleep(10); count += 1; },
+    redeem: () => actions.logout(),
     async refund() { if (count > 0) return 404; await fetch('http://other/?bonus', { method: 'POST' }); count = 1; },
   };
   const server = require('node:http').createServer(async ({ method, url }, response) => {
@@ -53,6 +56,11 @@ test('a race is named after the request that waits, even if others share its rou
 test('a server error that also leaves wrong data is a worse finding than one that does not', async () => {
   expect(await findingsOf(['fail', 'fail'])).toEqual([expect.stringMatching(/^error: /)]);
   expect(await findingsOf(['corrupt', 'corrupt'])).toEqual([expect.stringMatching(/^data: /)]);
+});
+
+test('a second logout is harmless, unless it changes more than the first', async () => {
+  for (const [action, severity] of Object.entries({ logout: 'warning', signout: 'data', redeem: 'data' }))
+    expect(await findingsOf([action, action])).toEqual([expect.stringMatching(`^${severity}: `)]);
 });
 
 test('a second deletion that calls another program again is not harmless', async () => {

@@ -31,8 +31,8 @@ export interface OperationTraits extends AcceptedDesign {
   readonly id?: string;
   /** What the program calls it, without any values: `POST /orders/{order}`. Default: its function. */
   readonly route?: string | undefined;
-  /** Set if it replaces or removes something without any condition, and its answer has brought the client no credentials. */
-  readonly idempotence?: 'replaces' | 'removes' | undefined;
+  /** Set if it replaces or removes something without any condition, or ends a session, and its answer has brought the client no credentials. */
+  readonly idempotence?: 'replaces' | 'removes' | 'logs-out' | undefined;
   /** It is not meant to change anything. */
   readonly isRead: boolean;
   /** Later operations use a part of its answer. */

@@ -32,7 +32,9 @@ export function differsInStatusOnly(call: Call, { answer }: SerialAnswer, all: r
     (other) => JSON.stringify(other.operation.request) === JSON.stringify(operation.request),
   );
   const isDone =
-    answer?.kind === 'missing' || (answer?.kind === 'conflict' && idempotence === 'removes' && hasTwin);
+    answer?.kind === 'missing' ||
+    (answer?.kind === 'conflict' && idempotence === 'removes' && hasTwin) ||
+    (answer?.kind === 'rejected' && idempotence === 'logs-out' && hasTwin);
   return isDone && !handsOutSomething(call, all);
 }
 

@@ -322,7 +322,8 @@ function routeOf({ name, method, url, path }: RequestTemplate, outgoing: Outgoin
 }
 
 /** See RFC 9110, §9.2.2 and §13.1. */
-function idempotenceOf({ method, headers }: Outgoing): Note['idempotence'] {
+function idempotenceOf({ method, url, headers }: Outgoing): Note['idempotence'] {
   if (Object.keys(headers).some((name) => /^if-/i.test(name))) return undefined;
+  if (/\b(log|sign)[-_]?out\b/i.test(url)) return 'logs-out';
   return method === 'PUT' ? 'replaces' : method === 'DELETE' ? 'removes' : undefined;
 }

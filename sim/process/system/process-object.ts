@@ -129,8 +129,15 @@ function publicBinding(name: string): object {
   const real = nodeInternals().binding;
   if (['constants', 'natives', 'uv', 'util'].includes(name))
     return { ...Reflect.apply(realBinding, realProcess, [name]) };
-  if (name === 'tty_wrap') return { TTY: class { constructor() { unsupported('a terminal', insteadDefault); } } };
-if (name === 'buffer')
+  if (name === 'tty_wrap')
+    return {
+      TTY: class {
+        constructor() {
+          unsupported('a terminal', insteadDefault);
+        }
+      },
+    };
+  if (name === 'buffer')
     return { kMaxLength: real(name).kMaxLength, kStringMaxLength: real(name).kStringMaxLength };
   return unsupported(`process.binding('${name}')`, 'use the public module instead');
 }

@@ -222,11 +222,26 @@ export class RequestFields {
   #candidatesFor(field: RequestField): readonly unknown[] {
     const { name, path, schema, complaints } = field;
     const column = this.#columnOf(name);
-    if (schema.items !== undefined || schema.type === 'array') return [someList, []];
+    if (schema.items !== undefined || schema.type === 'array')
+      return [someList, ...(/object/.test(complaints.join()) ? [{}] : []), []];
     if (schema.properties !== undefined || (path.length === 1 && (schema.type ?? 'object') === 'object'))
       return [{}];
     const preferred = this.#preferences(name);
     if (preferred.length > 0) return preferred;
+    // A generic API names a table in its path.
+    if (
+      path[0] === 'parameters' &&
+      /^(entity|collection|model|resource)$/.test(name) &&
+      this.#session.probe.columns.length > 0
+    )
+      return [
+        ...new Set(
+          this.#session.probe.columns.flatMap(({ table }) =>
+            /migration|admin|user|session/i.test(table) ? [] : [`${nounOf(table)}s`, table],
+          ),
+        ),
+        'items',
+      ];
     const reference = this.referenceOf(path.length === 1 ? { path, name: 'id' } : field);
     const madeUp = valuesFor({ ...field, column }).filter(
       (value) => path[0] === 'body' || typeof value !== 'object',

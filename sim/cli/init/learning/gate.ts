@@ -23,7 +23,7 @@ const surveyed = { reads: 30, writes: 12, guards: 8, attempts: 3 };
 const csrf = /csrf|xsrf/i;
 /** These routes refuse a wrong body in the same way as others refuse a stranger. */
 const aboutSessions =
-  /log ?in|sign ?(in|up)|regist|refresh|token|verif|confirm|password|callback|webhook|setup|oauth/;
+  /log ?in|sign ?(in|up)|regist|refresh|token|verif|confirm|password|callback|webhook|setup|install|bootstrap|(create|init) admin|first user|oauth/;
 
 export const cookiesOf = ({ headers }: Received): string[] =>
   headers.getSetCookie().flatMap((header) => {
@@ -47,8 +47,9 @@ export class SessionGate {
     return this.#guards.length > 0;
   }
 
-  /** Sends a sample of the requests as a stranger. */
-  async survey(): Promise<void> {
+  /** Sends a sample of the requests as a stranger. Returns whether one of them has changed something. */
+  async survey(): Promise<boolean> {
+    let hasWritten = false;
     const session = this.#session;
     const rank = (route: ServiceRoute) =>
       Number(route.path.includes('{')) -
@@ -69,10 +70,12 @@ export class SessionGate {
         (isRefused(seen) &&
           (csrf.test(JSON.stringify([json, form])) ||
             !seen.lookups.some(([part, name]) => part === 'body' && csrf.test(name!))));
+      // The first user of a service may be special, so none is created here.
       let { step, seen } = await new RequestSearch(route, session, { accepts }).run(
-        isWrite(route) ? surveyed.attempts : 1,
+        isWrite(route) && !/\busers?$/.test(routeWords(route)) ? surveyed.attempts : 1,
       );
       if (await this.adaptHeaders(step, seen)) seen = await session.send(step);
+      hasWritten ||= isWrite(route) && hasSucceeded(seen);
       const capture = seen.response?.answer.kind === 'success' && !isWrite(route) && csrfIn(seen.response);
       if (capture) {
         const request = {
@@ -101,6 +104,7 @@ export class SessionGate {
         session.knowledge.ambient.add(field);
     // The first reads and the last writes.
     this.#guards.splice(surveyed.guards - 3, Math.max(0, this.#guards.length - surveyed.guards));
+    return hasWritten;
   }
 
   /** Adds a header that browsers send, if the service has missed it. Returns whether it has. */

@@ -37,7 +37,7 @@ export interface ServiceProbe {
 
 /** Ends learning in this run. */
 export class Interrupted extends Error {
-  /** `mock`: the service calls a host that has no mock yet. `damage`: a request has locked the clients out. */
+  /** `mock`: the service calls a host that has no mock yet. `damage`: its data is spoilt, as when a request has locked the clients out. */
   readonly reason: 'time' | 'mock' | 'damage';
   constructor(reason: Interrupted['reason']) {
     super(reason);
@@ -111,7 +111,7 @@ export function obstacleIn(seen: Reaction): Obstacle {
     status < 500 ? message && String(message) : (errors[0] ?? printed.find((line) => /Error\b/.test(line)));
   const detail =
     `${answer?.label ?? 'no response'} ${cause?.trim() ?? (locationOf(seen) || plainText(text))}`.trim();
-  if (/multipart|no files? |\bfiles?\W+(is )?(required|expected)/i.test(detail))
+  if (/multipart|no files? |\bfiles?\W+(is )?(required|expected|should be provided)/i.test(detail))
     return { kind: 'upload', detail };
   if (isRefused(seen)) return { kind: 'refused', detail };
   if (status >= 500) return { kind: 'error', detail };

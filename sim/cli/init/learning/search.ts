@@ -44,7 +44,7 @@ const futileMax = 16;
 /** A request that works gets optional fields until it has so many. */
 const fieldsWanted = 4;
 const unwanted =
-  /should not exist|not allowed(?! to)|unrecognized|unknown (key|field|arg|prop)|additional ?prop|not defined by type|does not exist in/i;
+  /should not exist|not allowed(?! to)|unrecognized|unknown (key|field|arg|prop)|additional ?prop|not defined by type|does not exist in|no column named|of relation \S+ does not exist/i;
 /** Headers that belong to a single request, rather than to its client. */
 const requestHeader = /idempotency|^if-match$/;
 const listMethod = /^(map|forEach|length|reduce|filter|some|every|join|0)$/;
@@ -69,7 +69,10 @@ export class RequestSearch {
     const found = await this.#search(limit ?? attemptsMax[isWrite(route) ? 'write' : 'read']);
     if (!found.works || !isWrite(route) || isRemoval(route) || this.#options.accepts) return found;
     const guessed = this.fields.sent.filter(({ isRequired, value }) => !isRequired && !holdsFields(value));
-    return guessed.length > fieldsWanted ? this.#without(guessed, found) : this.#withOptionalFields(found);
+    const doubtful = guessed.filter(
+      ({ value }) => guessed.length > fieldsWanted || (guessed.length > 1 && value === true),
+    );
+    return doubtful.length > 0 ? this.#without(doubtful, found) : this.#withOptionalFields(found);
   }
 
   /** Drops the guesses that a request can do without. Some would change its meaning, as `banned: true` does. */
@@ -116,7 +119,11 @@ export class RequestSearch {
       if (this.#isHopeless(seen)) break;
       const hinted = this.#followHint(seen);
       const isInformed =
-        hinted === undefined && (this.#repair(seen) || this.#addLookedFor(seen) || this.#addDeclared(seen));
+        hinted === undefined &&
+        (this.#repair(seen) ||
+          this.#addLookedFor(seen) ||
+          this.#dropHyphens(seen) ||
+          this.#addDeclared(seen));
       const change = isInformed ? undefined : (hinted ?? this.#changeOne(seen));
       if (!isInformed && change === undefined) break;
       const next = await this.attempt();
@@ -224,9 +231,16 @@ export class RequestSearch {
     );
   }
 
+  /** A parameter of the path cannot be what is missing, even if it has the same name. */
+  #suspectsOf(text: string): RequestField[] {
+    return this.fields.sent.filter(
+      ({ path }) => path[0] !== 'parameters' || !/required|missing|undefined/i.test(text),
+    );
+  }
+
   /** The fields that are sent and that a complaint is about. */
   #blamedBy({ text, subjects }: FieldComplaint): RequestField[] {
-    const { sent } = this.fields;
+    const sent = this.#suspectsOf(text);
     const named = subjects.flatMap((end) =>
       sent
         .filter(({ path }) => endsWith(path, end))
@@ -265,7 +279,7 @@ export class RequestSearch {
       }
       for (const field of culprits) field.complaints.unshift(text);
       for (const end of subjects) {
-        const field = fields.sent.find(({ path }) => endsWith(path, end));
+        const field = this.#suspectsOf(text).find(({ path }) => endsWith(path, end));
         if (field !== undefined && !old.has(field)) {
           // Several complaints about a missing field describe it together.
           field.complaints.push(text);
@@ -369,6 +383,16 @@ export class RequestSearch {
       const field = fields.add(path, true, text);
       if (field !== undefined) return void this.#reasons.set(field, text);
     }
+  }
+
+  /** Several names at once may have to be identifiers. */
+  #dropHyphens({ response, errors }: Reaction): boolean {
+    const isAboutSigns = /syntax error|alphanumeric|special char/i.test([response?.text, ...errors].join());
+    const texts = isAboutSigns
+      ? this.fields.sent.filter(({ value }) => String(value).endsWith('-{key}'))
+      : [];
+    for (const field of texts) this.fields.set(field, String(field.value).replaceAll('-', ''));
+    return texts.length > 0;
   }
 
   #addLookedFor(seen: Reaction): boolean {

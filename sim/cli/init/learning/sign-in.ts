@@ -4,7 +4,7 @@ import type { Received } from '../../../http/messages.ts';
 import type { FullStep } from '../../../http/requests/notation.ts';
 import { escapeTemplate } from '../../../http/template.ts';
 import { type ServiceRoute, titleOf } from '../routes/route.ts';
-import { type Credential, cookiesOf, SessionGate } from './gate.ts';
+import { type Credential, cookiesOf, type SessionGate } from './gate.ts';
 import type { LearntRequest, SignIn } from './knowledge.ts';
 import { fetchMail } from './mail.ts';
 import { isPassword, isWrite, routeWords } from './names.ts';
@@ -67,9 +67,10 @@ export class SignInSearch {
   readonly #gate: SessionGate;
   readonly #responses = new Map<LearntRequest, Received>();
 
-  constructor(session: TrialSession) {
+  /** @param gate after its survey */
+  constructor(session: TrialSession, gate: SessionGate) {
     this.#session = session;
-    this.#gate = new SessionGate(session);
+    this.#gate = gate;
   }
 
   /**
@@ -79,14 +80,20 @@ export class SignInSearch {
   async run(passwords: readonly string[]): Promise<void> {
     const [session, gate] = [this.#session, this.#gate];
     const { signIn } = session;
-    await gate.survey();
+
     if (signIn.account === 'written') return this.#checkWritten();
-    const admin = gate.isClosed
+    let admin = gate.isClosed
       ? ((await this.#signUp('firstAdmin')) ?? (await this.#seededAdmin(passwords)))
       : undefined;
     const adminJar = session.jar;
-    const user = await this.#signUp('signUp');
-    if (user === undefined) session.jar = adminJar;
+    let user = await this.#signUp('signUp');
+    const guest = user && (await this.#signUpGuest(user));
+    if (user !== undefined && guest === undefined) {
+      // Many products let only their first user sign up.
+      const name = String(session.values.client);
+      for (const request of user.steps) request.step = replaced(request.step, 'client', name);
+      [admin, user] = [{ ...user, identity: replaced(user.identity, 'client', name) }, undefined];
+    } else if (user === undefined) session.jar = adminJar;
     const entry = user ?? admin;
     const key = admin === undefined && gate.isClosed ? await this.#configuredKey() : undefined;
     const credential = entry?.credential ?? key;
@@ -101,7 +108,7 @@ export class SignInSearch {
     }
     if (user !== undefined) {
       if (admin ?? key) signIn.adminHeaders = admin ? this.#headersOf(admin) : key!.headers;
-      await this.#addGuest(user);
+      signIn.setup.push(...guest!);
     }
     Object.assign(signIn, {
       login: user?.steps ?? [],
@@ -180,16 +187,22 @@ export class SignInSearch {
     this.#session.signIn.refusals.push(`${titleOf(route)} got ${answer}`);
   }
 
+  /** Without tables, nothing tells whether a redirect means success. */
+  #hasMadeAccount(seen: Reaction): boolean {
+    return (
+      hasSucceeded(seen) ||
+      (this.#session.probe.columns.length === 0 && seen.response?.answer.kind === 'success')
+    );
+  }
+
   async #signUp(purpose: 'firstAdmin' | 'signUp'): Promise<Entry | undefined> {
     const session = this.#session;
     const role = purpose === 'signUp' ? 'user' : 'admin';
     for (const route of this.#routesFor(purpose)) {
       const before = await this.#asStranger();
-      const isRedirect = ({ response }: Reaction) =>
-        session.probe.columns.length === 0 && response?.answer.kind === 'success';
       // A service without a validator would also make an account without a password.
       const accepts = async (seen: Reaction, step: FullStep) =>
-        (hasSucceeded(seen) || isRedirect(seen)) &&
+        this.#hasMadeAccount(seen) &&
         (!seen.lookups.some((path) => isPassword(path.at(-1)!)) ||
           Object.keys(identityIn(step)).some(isPassword));
       const found = await this.#search(route, { accepts, isAboutAccount: true });
@@ -334,8 +347,8 @@ export class SignInSearch {
     return { cookie: cookies.map(({ name, variable }) => `${name}={${variable}}`).join('; ') };
   }
 
-  /** A further account, which clients can follow, invite or pay. */
-  async #addGuest({ steps }: Entry): Promise<void> {
+  /** The steps that make a further account, which clients can follow, invite or pay. Undefined if there can be none. */
+  async #signUpGuest({ steps }: Entry): Promise<LearntRequest[] | undefined> {
     const session = this.#session;
     const { jar } = session;
     const signUp = steps.find(({ route }) => isWrite(route))!;
@@ -343,13 +356,14 @@ export class SignInSearch {
     const guest = { ...signUp, id: `${titleOf(signUp.route)} #guest`, step, isAuxiliary: true };
     const before = await this.#asStranger();
     const seen = await session.perform(guest);
-    if (hasSucceeded(seen)) {
+    const isMade = this.#hasMadeAccount(seen);
+    if (isMade) {
       addSources(session.knowledge, guest, seen.response!, 'guest');
       session.capture(guest, seen.response!);
-      session.signIn.setup.push(...before.map((request) => ({ ...request, isAuxiliary: true })), guest);
     }
     session.jar = jar;
     await this.#gate.fetchCsrf();
+    return isMade ? [...before.map((request) => ({ ...request, isAuxiliary: true })), guest] : undefined;
   }
 }
 

@@ -44,6 +44,7 @@ const byName: Guesses = [
   ],
   [/^(age|limit|take|size)$/, 20],
   [/\byear$/, 2025],
+  [/\b(cron|schedule)\b/, '0 3 1 6 *'],
   [/\bcolou?r$/, '#336699'],
   [/\bcurrency\b/, 'USD', 'usd'],
   [/\bcountry\b/, 'US'],

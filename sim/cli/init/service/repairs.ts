@@ -14,17 +14,20 @@ export async function tryWithRepairs(
   tryDraft: (project: ServiceProject) => Promise<TriedDraft>,
 ): Promise<TriedDraft> {
   let last = await tryDraft(project);
-  for (let round = 0; round < roundsMax; round += 1) {
-    const database = wantedDatabase(last);
-    const repaired = database
-      ? withDatabase(last, database)
-      : last.trial?.port === undefined && withVariables(last);
-    if (!repaired) break;
-    const next = await tryDraft(repaired);
-    if (next.trial?.port === undefined && complaintIn(next) === complaintIn(last)) break;
-    last = next;
+  let repairs = repairsOf(last);
+  for (let round = 0; round < roundsMax && repairs.length > 0; round += 1) {
+    const next = await tryDraft(repairs.shift()!);
+    if (next.trial?.port !== undefined || complaintIn(next) !== complaintIn(last))
+      [last, repairs] = [next, repairsOf(next)];
   }
   return last;
+}
+
+/** The likeliest comes first. */
+function repairsOf(draft: TriedDraft): ServiceProject[] {
+  const database = wantedDatabase(draft);
+  if (database !== undefined) return [withDatabase(draft, database)];
+  return draft.trial?.port === undefined ? withVariables(draft) : [];
 }
 
 function complaintIn({ trial, problems }: TriedDraft): string {
@@ -76,7 +79,7 @@ function withDatabase({ project, trial }: TriedDraft, database: Database): Servi
   };
 }
 
-function withVariables(draft: TriedDraft): ServiceProject | undefined {
+function withVariables(draft: TriedDraft): ServiceProject[] {
   const { program, databases, unset, variables } = draft.project;
   const read = draft.trial?.unset ?? [];
   const mentioned = new Set(complaintIn(draft).match(/\b[A-Z][A-Z\d]*_[A-Z\d_]+\b|\b(PORT|HOST|SECRET)\b/g));
@@ -89,11 +92,11 @@ function withVariables(draft: TriedDraft): ServiceProject | undefined {
     names
       .map((name) => [name, plausibleValue(name, program.env[name], databases)] as const)
       .filter(([name, value]) => value !== program.env[name]);
-  const changes = [named, suspects].map(changesTo).find(({ length }) => length > 0);
-  return (
-    changes && {
+  const mode = read.includes('NODE_ENV') ? [['NODE_ENV', 'production'] as const] : [];
+  return [...[named, suspects].map(changesTo), mode]
+    .filter(({ length }) => length > 0)
+    .map((changes) => ({
       ...draft.project,
       program: { ...program, env: { ...program.env, ...Object.fromEntries(changes) } },
-    }
-  );
+    }));
 }

@@ -18,6 +18,8 @@ const pauseMs = 50;
 /** How long to wait for a rate limit that does not say when it ends. */
 const quotaWaitsMs = [61_000, 901_000];
 const restartMs = 30_000;
+/** Code and templates that are loaded on demand are no stored data. */
+const programFile = /node_modules|\.([cm]?[jt]s|map|html|hbs|ejs|pug|edge|lua)$/;
 /** With `NODE_DEBUG=skerry`, each attempt is printed. */
 const isLogged = debuglog('skerry').enabled;
 
@@ -32,11 +34,14 @@ export class RequestSender {
   readonly #world: TestWorld;
   readonly #machine: Machine;
   readonly #watcher: ReadWatcher;
+  readonly #mocks: readonly string[];
   #count = 0;
   /** Whether the service has answered with 429. */
   wasThrottled = false;
 
-  constructor(world: TestWorld, machine: Machine, watcher: ReadWatcher) {
+  /** @param mocks calls to these machines say nothing about success, since they may also report an error */
+  constructor(world: TestWorld, machine: Machine, watcher: ReadWatcher, mocks: readonly string[]) {
+    this.#mocks = mocks;
     this.#world = world;
     this.#machine = machine;
     this.#watcher = watcher;
@@ -81,7 +86,10 @@ export class RequestSender {
     const printed = streams.flatMap((lines, at) => lines.slice(lengths[at])).map(stripVTControlCharacters);
     if (!machine.up || machine.boots !== boots) await world.sleep(restartMs);
     const log = accesses.log.slice(logged).filter(({ task }) => task.operation === operation);
-    const local = (names: readonly string[]) => names.map((name) => name.slice(name.lastIndexOf('/') + 1));
+    const local = (names: readonly string[]) =>
+      names
+        .filter((name) => !programFile.test(name) && !this.#mocks.includes(name.split('/')[0]!))
+        .map((name) => name.slice(name.lastIndexOf('/') + 1));
     return {
       ...{ ...reads, response, printed, lacks },
       read: local(log.flatMap((access) => access.reads)),

@@ -1,7 +1,7 @@
 /** Runs a service, simulated and without faults, to find its port and to learn its requests. */
 
 import { unguarded } from '../../../guards/guards.ts';
-import type { MockSpec } from '../../../http/servers/notation.ts';
+
 import type { Heartbeat } from '../../../kernel/heartbeat.ts';
 import { runGuarded } from '../../../load/guarded.ts';
 import type { Loaded } from '../../../load/load.ts';
@@ -12,8 +12,9 @@ import type { UnhealthyProgram, Unsupported } from '../../../run/outcome.ts';
 import { healthOf } from '../../../run/unhealthy.ts';
 import { faultFreeScenario } from '../../../scenario/fault-free.ts';
 import { postgresPrimaries } from '../../../scenario/invariants.ts';
-import type { ProgramSpec } from '../../../scenario/machines/spec.ts';
+import { entriesOf, type ProgramSpec } from '../../../scenario/machines/spec.ts';
 import type { Machine } from '../../../world/machine.ts';
+import { SessionGate } from '../learning/gate.ts';
 import type { ServiceKnowledge, SignIn } from '../learning/knowledge.ts';
 import { Learner } from '../learning/learner.ts';
 import { Interrupted, type ServiceProbe } from '../learning/reaction.ts';
@@ -105,8 +106,8 @@ export class ServiceTrial {
     for (let runs = 1; ; runs += 1) {
       const result = await this.#runOnce(stage);
       const { unsupported, failure } = result;
-      if (this.#route === undefined || runs === runsMax) return result;
-      if (unsupported ?? failure) {
+      if (runs === runsMax) return result;
+      if (this.#route !== undefined && (unsupported ?? failure)) {
         const detail = unsupported ? `it needs ${unsupported.capability}` : failure!;
         forget(this.#plan.knowledge, this.#route, { kind: unsupported ? 'unsupported' : 'error', detail });
       } else if (this.#interruption !== 'damage') return result;
@@ -135,12 +136,11 @@ export class ServiceTrial {
             .filter((name) => !/(?<!im|e)migration|^SequelizeMeta$/.test(name)),
         ).size;
       for (const database of machine.world.sqlite.all) columns.push(...(await sqliteColumns(database)));
-      const sender = new RequestSender(world, machine, watcher);
+      const mailboxes = entriesOf(scenario.machines, 'mock').map(([name]) => name);
+      const sender = new RequestSender(world, machine, watcher, mailboxes);
       const probe: ServiceProbe = {
         ...{ env, columns, target: `http://${machine.id}:${port}`, banner: machine.output.stdout.join('\n') },
-        mailboxes: Object.entries(scenario.machines).flatMap(([name, spec]) =>
-          ((spec as MockSpec).smtp ?? (spec as MockSpec).host) === undefined ? [] : name,
-        ),
+        mailboxes,
         spreadIds: async () => postgres && world.query(postgres, spreadSequences).catch(() => {}),
         send: async (request, jar) => {
           const seen = await sender.send(request, jar);
@@ -211,11 +211,15 @@ export class ServiceTrial {
       knowledge.signIn = structuredClone(signIn);
       knowledge.sources.length = 0;
       await findRoutes();
-      await new SignInSearch(session).run(passwords);
+      const gate = new SessionGate(session);
+      const hasWritten = await gate.survey();
+      await new SignInSearch(session, gate).run(passwords);
       this.#route = undefined;
       // The description of an API may be for its users only.
       if (knowledge.signIn.guarded !== undefined) await findRoutes();
       this.#isSigningIn = false;
+      // What the survey has created would pass for seed data.
+      if (hasWritten) throw new Interrupted('damage');
     } else {
       await session.setUp();
       await session.logIn();
