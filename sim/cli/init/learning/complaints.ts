@@ -73,7 +73,10 @@ function inValue(value: unknown, keys: readonly string[], depth: number): FieldC
   if (place === undefined) {
     const hasMessage = isWhole || ['message', 'issues', 'details'].some((key) => key in error);
     return entries.flatMap(([key, part]) => {
-      const isField = !envelope.test(key) && (!hasMessage || Array.isArray(part));
+      const isField =
+        !envelope.test(key) &&
+        !(/^(code|type|status|name)$/.test(key) && /^[A-Z]\w*$/.test(String(part)) && !Array.isArray(part)) &&
+        (!hasMessage || Array.isArray(part));
       return inValue(part, isField ? [...keys, ...stepsIn(key)] : keys, depth + 1);
     });
   }
@@ -94,21 +97,24 @@ function inValue(value: unknown, keys: readonly string[], depth: number): FieldC
 }
 
 /** The complaints in a response and in the errors of its statements. If they name no field, those in the program's output follow. */
-export function complaintsIn({
-  response,
-  errors,
-  printed,
-}: Pick<Reaction, 'response' | 'errors' | 'printed'>): FieldComplaint[] {
+export function complaintsIn({ response, errors, printed, issues }: Reaction): FieldComplaint[] {
+  const found = inValue(issues, [], 0).filter(({ subjects }) => subjects.length > 0);
   const said = [...errors.map(inSentence), ...inValue(response?.body, [], 0)];
-  if (said.some(({ subjects }) => subjects.length > 0)) return said;
+  const named = said.flatMap(({ subjects }) => subjects.map((end) => end.at(-1)));
+  // A validator also has issues with the alternatives that it has tried in vain, so the response has the last word if they agree.
+  const isHidden =
+    found.length > 0 &&
+    errors.length === 0 &&
+    [400, 422, 500].includes(response?.status ?? 500) &&
+    !found.some(({ subjects }) => named.includes(subjects[0]!.at(-1)));
+  if (isHidden) return found;
+  if (named.length > 0) return said;
   const logged = printed.filter((line) => !/^\s+at /.test(line)).slice(0, 60);
-  // Zod prints its issues as indented JSON.
-  const [issues] = /\[\n.*?\n\]/s.exec(logged.join('\n')) ?? [];
   const messages = logged.map((line) => {
     const entry = Object(parsed(line));
     return String(entry.err?.message ?? entry.error?.message ?? entry.message ?? entry.msg ?? line);
   });
-  const telling = inValue(issues ?? messages, [], 0).filter(
+  const telling = inValue(messages, [], 0).filter(
     ({ text, subjects }) => subjects.length > 0 || /TypeError|Cannot/.test(text),
   );
   return [...said, ...telling];

@@ -26,6 +26,7 @@ export type Preferences = (name: string) => readonly unknown[];
 
 const depthMax = 7;
 const sourcesMax = 4;
+const variantsMax = 6;
 
 export const holdsFields = (value: unknown): boolean => value === someList || JSON.stringify(value) === '{}';
 
@@ -64,6 +65,13 @@ export class RequestFields {
   add(path: RequestPlace, isRequired: boolean, complaint?: string): RequestField | undefined {
     if (this.at(path) !== undefined || path.length > depthMax) return undefined;
     const [above, key] = [path.slice(0, -1), path.at(-1)!];
+    // Credentials come from signing in.
+    if (
+      above[0] === 'headers' &&
+      (key.toLowerCase() in this.#session.signIn.headers ||
+        /^(authorization|cookie|content-type)$|api-key|(auth|access|csrf)-token/i.test(key))
+    )
+      return undefined;
     const parent = above.length === 0 ? undefined : (this.at(above) ?? this.add(above, isRequired)!);
     if (parent !== undefined) parent.value = key === '0' ? someList : {};
     if (this.at(path) !== undefined) return this.at(path);
@@ -182,6 +190,37 @@ export class RequestFields {
     };
   }
 
+  /** The request with each other choice that one of its fields has. */
+  variants(): FullStep[] {
+    const identity = Object.values(this.#session.signIn.identity).map((value) =>
+      String(value).replace('{client}', '{key}'),
+    );
+    const choicesOf = ({ name, value, schema, mismatches }: RequestField): readonly unknown[] => {
+      if (typeof value === 'boolean') return [!value];
+      if (value === 1 && /amount|credit|balance|stock|quantity/i.test(name)) return [100];
+      if (typeof value === 'string' && identity.includes(value))
+        return /mail|username/i.test(name) ? [value.replace('{key}', 'guest')] : [];
+      const lists = [schema.enum, this.#columnOf(name)?.options, ...mismatches].filter(
+        (list) => Array.isArray(list) && list.includes(value),
+      );
+      return [...new Set(lists.flat())]
+        .filter((other) => other !== value)
+        .slice(0, 3)
+        .map(literal);
+    };
+    return this.sent
+      .flatMap((field) => {
+        const { value } = field;
+        const steps = choicesOf(field).map((choice) => {
+          field.value = choice;
+          return this.step;
+        });
+        field.value = value;
+        return steps;
+      })
+      .slice(0, variantsMax);
+  }
+
   #childrenOf({ path, value }: RequestField): RequestField[] {
     if (!holdsFields(value)) return [];
     return [...this.#all.values()].filter(
@@ -244,7 +283,8 @@ export class RequestFields {
       ];
     const reference = this.referenceOf(path.length === 1 ? { path, name: 'id' } : field);
     const madeUp = valuesFor({ ...field, column }).filter(
-      (value) => path[0] === 'body' || typeof value !== 'object',
+      (value) =>
+        (path[0] === 'body' || typeof value !== 'object') && !(path.at(-1) === '0' && Array.isArray(value)),
     );
     const [ofAccount, referred] = [this.#accountValues(field), this.#referredValues(field, reference)];
     const isStructured = typeof madeUp[0] === 'object' || schema.enum !== undefined;

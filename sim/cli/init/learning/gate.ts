@@ -33,7 +33,7 @@ export const cookiesOf = ({ headers }: Received): string[] =>
 
 export class SessionGate {
   readonly #session: TrialSession;
-  readonly #guards: { readonly step: FullStep; readonly seen: Reaction }[] = [];
+  readonly #guards: { readonly route: ServiceRoute; readonly step: FullStep; readonly seen: Reaction }[] = [];
   /** The headers and cookies that the service has looked for. */
   readonly #lookups = new Set<string>();
   /** The requests that give a CSRF token, as `{csrf}`. */
@@ -76,23 +76,8 @@ export class SessionGate {
       );
       if (await this.adaptHeaders(step, seen)) seen = await session.send(step);
       hasWritten ||= isWrite(route) && hasSucceeded(seen);
-      const capture = seen.response?.answer.kind === 'success' && !isWrite(route) && csrfIn(seen.response);
-      if (capture) {
-        const request = {
-          id: `${titleOf(route)} #csrf`,
-          route,
-          step: { ...step, capture: { csrf: capture } },
-          read: [],
-          changed: [],
-        };
-        this.csrfRequests.push(request);
-        session.capture(request, seen.response!);
-        session.signIn.headers = {
-          ...session.signIn.headers,
-          [/^cookie xsrf/i.test(capture) ? 'x-xsrf-token' : 'x-csrf-token']: '{csrf}',
-        };
-      }
-      if (isRefused(seen) && !aboutSessions.test(routeWords(route))) this.#guards.push({ step, seen });
+      this.#noteCsrfRequest(route, step, seen);
+      if (isRefused(seen) && !aboutSessions.test(routeWords(route))) this.#guards.push({ route, step, seen });
     }
     const lookups = this.#guards.map(({ seen }) => seen.lookups.map((path) => path.join('.')));
     for (const field of lookups.flat().filter((name) => /^(body|query)\..*(key|token|jwt)$/i.test(name)))
@@ -105,6 +90,31 @@ export class SessionGate {
     // The first reads and the last writes.
     this.#guards.splice(surveyed.guards - 3, Math.max(0, this.#guards.length - surveyed.guards));
     return hasWritten;
+  }
+
+  /** The capture for a CSRF token in a response. From now on, requests send that token. */
+  csrfCaptureIn({ response }: Reaction): Record<string, string> {
+    const capture = response?.answer.kind === 'success' && csrfIn(response);
+    if (!capture) return {};
+    const { signIn, values } = this.#session;
+    values.csrf = find(capture, response)?.[0]?.value;
+    signIn.headers = {
+      ...signIn.headers,
+      [/^cookie xsrf/i.test(capture) ? 'x-xsrf-token' : 'x-csrf-token']: '{csrf}',
+    };
+    return { csrf: capture };
+  }
+
+  #noteCsrfRequest(route: ServiceRoute, step: FullStep, seen: Reaction): void {
+    const capture = isWrite(route) ? {} : this.csrfCaptureIn(seen);
+    if ('csrf' in capture)
+      this.csrfRequests.push({
+        id: `${titleOf(route)} #csrf`,
+        route,
+        step: { ...step, capture },
+        read: [],
+        changed: [],
+      });
   }
 
   /** Adds a header that browsers send, if the service has missed it. Returns whether it has. */
@@ -154,6 +164,10 @@ export class SessionGate {
 
   /** Gets a CSRF token for the current session. Returns the request that has done so, if the service has any. */
   async fetchCsrf(): Promise<LearntRequest[]> {
+    // Some services give a token only to their users.
+    for (const { route, step } of this.csrfRequests.length === 0 ? this.#guards : [])
+      if (/csrf|xsrf|\b(me|session)$/.test(routeWords(route)))
+        this.#noteCsrfRequest(route, step, await this.#session.send(step));
     for (const request of this.csrfRequests) {
       const { response } = await this.#session.perform(request);
       if (response?.answer.kind === 'success' && find(request.step.capture!.csrf!, response))
@@ -163,17 +177,19 @@ export class SessionGate {
   }
 
   /** Finds out by experiment whether a response has started a session. */
-  async credentialIn({ response }: Reaction, variable: string): Promise<Credential | undefined> {
+  async credentialIn(seen: Reaction, variable: string): Promise<Credential | undefined> {
+    const { response } = seen;
     if (response?.answer.kind !== 'success') return undefined;
     const tokens = tokensIn(response);
+    const given = this.csrfRequests.length === 0 ? this.csrfCaptureIn(seen) : {};
     const hasCookies = cookiesOf(response).length > 0;
     if (hasCookies) await this.fetchCsrf();
     const guarded = hasCookies ? await this.opened({}) : undefined;
-    if (guarded !== undefined) return { capture: {}, headers: {}, guarded };
+    if (guarded !== undefined) return { capture: given, headers: {}, guarded };
     for (const capture of tokens) {
       this.#session.values[variable] = find(capture, response)![0]!.value;
       const credential = await this.credentialOf(`{${variable}}`);
-      if (credential !== undefined) return { ...credential, capture: { [variable]: capture } };
+      if (credential !== undefined) return { ...credential, capture: { ...given, [variable]: capture } };
     }
     return hasCookies && !this.isClosed ? { capture: {}, headers: {}, guarded } : undefined;
   }

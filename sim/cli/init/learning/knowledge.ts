@@ -39,6 +39,8 @@ export interface SignIn {
   variables?: Readonly<Record<string, unknown>>;
   /** What requests send that ordinary users may not make. */
   adminHeaders?: HeaderTemplates;
+  /** What requests send that have to come from somebody else. */
+  guestHeaders?: HeaderTemplates;
   /** The last steps of `setup` or `login`, which start a new session for the same account. */
   renewal: LearntRequest[];
   /** A request that is refused without a session. */
@@ -59,6 +61,8 @@ export interface LearntRequest {
   /** The tables, keys and files that it has read, and (below) those that it has changed. */
   readonly read: readonly string[];
   readonly changed: readonly string[];
+  /** The same request with another choice in one field. They have not been tried. */
+  readonly variants?: readonly FullStep[] | undefined;
   /** The id of a write that must precede it. */
   after?: string | undefined;
   /** Whether the client has to log in again afterwards. */

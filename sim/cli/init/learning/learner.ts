@@ -2,7 +2,9 @@
  * Works out a request for each route. What one creates makes others possible, so it goes over them until nothing new works (after
  * Atlidakis et al., *RESTler: Stateful REST API Fuzzing*, ICSE 2019, §III).
  */
+import { CookieJar } from '../../../http/client/cookies.ts';
 import type { Received } from '../../../http/messages.ts';
+import type { FullStep } from '../../../http/requests/notation.ts';
 import { type ServiceRoute, titleOf } from '../routes/route.ts';
 import { complaintsIn } from './complaints.ts';
 import { RequestFields } from './fields.ts';
@@ -10,6 +12,7 @@ import { SessionGate, tokensIn } from './gate.ts';
 import type { LearntRequest } from './knowledge.ts';
 import { fetchMail } from './mail.ts';
 import { isLogout, isRemoval, isWrite, nounOf, routeSubject, routeWords } from './names.ts';
+import { afterAnotherWrite, withOtherThings, writesIn } from './preconditions.ts';
 import { effectsOf, hasSucceeded, Interrupted, isRefused, obstacleIn } from './reaction.ts';
 import { type RequestAttempt, RequestSearch } from './search.ts';
 import type { TrialSession } from './session.ts';
@@ -19,9 +22,11 @@ import {
   addSources,
   leavesOf,
   looksLikeReference,
+  missedSource,
   type ReferringField,
   sourcesFor,
 } from './sources.ts';
+import { isRequestTo, withSourceVariables } from './workload.ts';
 
 /** A route that has not worked yet. */
 interface Setback {
@@ -31,10 +36,10 @@ interface Setback {
   readonly offer: string;
   /** The writes that have been tried before it. */
   readonly helpers: Set<string>;
+  hasTriedOtherThings?: boolean;
 }
 
 const passesMax = 6;
-const helpersMax = 4;
 
 const creates = (route: ServiceRoute): boolean =>
   isWrite(route) &&
@@ -51,9 +56,12 @@ function rankOf(route: ServiceRoute): number {
 
 export class Learner {
   readonly #session: TrialSession;
+  readonly #written: readonly FullStep[];
   readonly #setbacks = new Map<string, Setback>();
 
-  constructor(session: TrialSession) {
+  /** @param written the requests that the user has added or changed */
+  constructor(session: TrialSession, written: readonly FullStep[]) {
+    this.#written = written;
     this.#session = session;
   }
 
@@ -71,7 +79,7 @@ export class Learner {
       )
       .sort((left, right) => rankOf(left) - rankOf(right));
     await this.#session.probe.spreadIds();
-    await this.#repeatEntrances();
+    await this.#repeatSignUp();
     for (const stage of ['patient', 'all', 'removals']) {
       for (let pass = 0, known = -1; pass < passesMax && known < requests.size; pass += 1) {
         known = requests.size;
@@ -84,11 +92,16 @@ export class Learner {
     }
   }
 
-  /** Two people may want the same name at once, and a user may log in twice. */
-  async #repeatEntrances(): Promise<void> {
+  /** Two people may want the same name at once. */
+  async #repeatSignUp(): Promise<void> {
     const session = this.#session;
     const { signIn, knowledge } = session;
-    const signUp = signIn.account === 'own' ? signIn.login.find(({ route }) => isWrite(route)) : undefined;
+    const signUp = signIn.login.find(
+      (request) =>
+        isWrite(request.route) &&
+        !signIn.renewal.includes(request) &&
+        JSON.stringify(request.step).includes('{client}'),
+    );
     if (signUp === undefined || knowledge.requests.has(titleOf(signUp.route))) return;
     const { capture: _, ...step } = replaced(signUp.step, 'client', '{key}');
     session.onRoute(titleOf(signUp.route));
@@ -115,8 +128,8 @@ export class Learner {
     if (setback === undefined) {
       const fields = new RequestFields(route, this.#session);
       if (!isPatient || !fields.sent.some(fields.isDangling)) await this.#learn(route);
-    } else if (setback.offer !== this.#offerFor(setback.references)) await this.#learn(route);
-    else if (!isPatient) await this.#tryHelpers(route, setback);
+    } else if (setback.offer !== this.#offerFor(route, setback)) await this.#learn(route);
+    else if (!isPatient) await this.#tryCircumstances(route, setback);
   }
 
   #actsOnNewThing(route: ServiceRoute): boolean {
@@ -125,10 +138,17 @@ export class Learner {
       .some(({ origin }) => origin === 'created');
   }
 
-  #offerFor(references: readonly ReferringField[]): string {
-    return references
-      .map((reference) => sourcesFor(reference, this.#session.knowledge.sources)[0]?.variable)
-      .join();
+  #offerFor(route: ServiceRoute, { attempt, references }: Pick<Setback, 'attempt' | 'references'>): string {
+    const { sources } = this.#session.knowledge;
+    const written = this.#written.find((step) => isRequestTo(route, step));
+    const best = [
+      missedSource(attempt.seen, sources),
+      ...references.map((reference) => sourcesFor(reference, sources)[0]),
+    ];
+    return JSON.stringify([
+      best.map((source) => source?.variable),
+      written && withSourceVariables(written, sources),
+    ]);
   }
 
   async #learn(route: ServiceRoute): Promise<void> {
@@ -139,6 +159,7 @@ export class Learner {
     if (isWrite(route)) session.startAfresh();
     // An earlier attempt may have used up the tokens of the session.
     if (/refresh/.test(routeWords(route)) || isLogout(route)) await session.renew();
+    if (await this.#tryWritten(route)) return;
     let search = new RequestSearch(route, session);
     let attempt = await search.run();
     const hasExpired = isRefused(attempt.seen) && !(await session.isSignedIn());
@@ -170,56 +191,59 @@ export class Learner {
     const references = fields.sent
       .map((field) => fields.referenceOf(field))
       .filter((reference) => looksLikeReference(reference) || obstacleIn(attempt.seen).kind === 'missing');
-    const setback = { attempt, references, offer: this.#offerFor(references), helpers: new Set<string>() };
+    const setback = {
+      attempt,
+      references,
+      offer: this.#offerFor(route, { attempt, references }),
+      helpers: new Set<string>(),
+    };
     this.#setbacks.set(title, setback);
     session.knowledge.obstacles.set(title, obstacleIn(attempt.seen));
-    if (isRemoval(route)) await this.#tryHelpers(route, setback);
+    if (isRemoval(route)) await this.#tryCircumstances(route, setback);
   }
 
-  /** An order has to be paid before it can be refunded. */
-  async #tryHelpers(route: ServiceRoute, { attempt: { step, seen }, helpers }: Setback): Promise<void> {
+  async #tryCircumstances(route: ServiceRoute, setback: Setback): Promise<void> {
     const session = this.#session;
-    if (!isWrite(route) || hasSucceeded(seen) || !['invalid', 'missing'].includes(obstacleIn(seen).kind))
+    const { attempt, helpers } = setback;
+    const { kind } = obstacleIn(attempt.seen);
+    const isMalformed =
+      complaintsIn(attempt.seen).some(({ subjects }) => subjects.length > 0) &&
+      attempt.seen.read.length === 0;
+    if (
+      !isWrite(route) ||
+      isMalformed ||
+      hasSucceeded(attempt.seen) ||
+      ['upload', 'unsupported'].includes(kind)
+    )
       return;
-    // Another write only helps a request that has got past its validator.
-    if (complaintsIn(seen).some(({ subjects }) => subjects.length > 0) && seen.read.length < 2) return;
-    const needed = session.sourcesIn(step);
-    const scoreOf = (other: LearntRequest) =>
-      Number(session.sourcesIn(other.step).some((source) => needed.includes(source))) +
-      Number(effectsOf(other).some((table) => [...seen.read.slice(-2), ...seen.written].includes(table))) +
-      Number(other.route.path === route.path);
-    const candidates = this.#writes().filter(
-      (other) => scoreOf(other) > 0 && !needed.some(({ request }) => request === other.id),
-    );
-    for (const helper of candidates
-      .sort((left, right) => scoreOf(right) - scoreOf(left))
-      .slice(0, helpersMax)) {
-      if (helpers.has(helper.id)) continue;
-      helpers.add(helper.id);
-      session.onRoute(titleOf(route));
-      session.startAfresh();
-      await session.perform(helper);
-      const next = await session.send(step, true);
-      if (hasSucceeded(next)) return this.#adopt(route, { step, seen: next }, helper.id);
-    }
+    session.onRoute(titleOf(route));
+    let found = await afterAnotherWrite(session, route, attempt, helpers);
+    if (!setback.hasTriedOtherThings) found ??= await withOtherThings(session, attempt.step);
+    setback.hasTriedOtherThings = true;
+    if (found !== undefined) await this.#adopt(route, { ...attempt, ...found }, found.after);
   }
 
-  #writes(): LearntRequest[] {
-    return [...this.#session.knowledge.requests.values()].filter(
-      ({ route, isAuxiliary, logsOut }) => isWrite(route) && !isAuxiliary && !logsOut,
-    );
+  /** Tries the request that the user has written for a route, once its variables have values. */
+  async #tryWritten(route: ServiceRoute): Promise<boolean> {
+    const session = this.#session;
+    const written = this.#written.find((step) => isRequestTo(route, step));
+    const step = written && withSourceVariables(written, session.knowledge.sources);
+    const seen = step && (await session.send(step));
+    if (step === undefined || seen === undefined || !hasSucceeded(seen)) return false;
+    await this.#adopt(route, { step, seen });
+    return true;
   }
 
   /** Keeps a request that has worked, unless the clients cannot go on after it. */
   async #adopt(
     route: ServiceRoute,
-    attempt: Pick<RequestAttempt, 'step' | 'seen'>,
+    attempt: Pick<RequestAttempt, 'step' | 'seen' | 'variants'>,
     after?: string,
   ): Promise<void> {
     const session = this.#session;
     const { signIn, knowledge } = session;
     const response = attempt.seen.response!;
-    const request = { ...learntFrom(route, attempt), after };
+    const request = { ...learntFrom(route, attempt), after, variants: attempt.variants };
     if (!isWrite(route) && !isLogout(route) && !response.changesCookies) return this.#keep(request, response);
     request.step = withCapture(request.step, this.#renewedBy(request, response));
     session.capture(request, response);
@@ -244,8 +268,9 @@ export class Learner {
     const { account, setup } = session.signIn;
     // The session of the administrator is as old as that of the client.
     const { jar } = session;
-    session.jar = jar.copy();
-    if (account === 'own') await session.performAll(setup.filter(({ step }) => step.capture !== undefined));
+    session.jar = new CookieJar();
+    for (const request of account === 'own' ? setup : [])
+      if (request.step.capture) await session.perform(request);
     session.jar = jar;
     if (await session.renew()) return;
     if (
@@ -325,7 +350,7 @@ export class Learner {
       addSources(session.knowledge, request, response, isAboutSelf ? 'self' : 'listed');
     session.capture(request, response);
     // Health checks, metrics and documentation show nothing of what the writes do.
-    const writes = this.#writes();
+    const writes = writesIn(session);
     const mayShowMemory = isData && writes.some(({ read, changed }) => read.length + changed.length === 0);
     const ofAccounts = session.signIn.renewal.flatMap(({ read, changed }) => [...read, ...changed]);
     const isMerePage =

@@ -38,4 +38,4 @@ export const isRemoval = (route: ServiceRoute): boolean =>
 
 export const isLogout = (route: ServiceRoute): boolean => /\b(log|sign) ?(out|off)/.test(routeWords(route));
 
-export const isPassword = (name: string): boolean => /password|^(pass|pwd|passwd|passphrase)$/i.test(name);
+export const isPassword = (name: string): boolean => /password|^(pass|pwd?|passwd|passphrase)$/i.test(name);

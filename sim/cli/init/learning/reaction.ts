@@ -86,7 +86,8 @@ export function isRefused(seen: Reaction): boolean {
 /** Grows with the distance that a request has got into its handler. */
 export function progressOf({ response, read, written, errors, lookups }: Reaction): number {
   const status = response?.status ?? 500;
-  const isPastValidation = ![400, 415, 422].includes(status) && status < 500;
+  const isPastValidation =
+    ![400, 415, 422].includes(status) && status < 500 && (status !== 404 || read.length > 0);
   const statements = new Set(read).size + 2 * new Set(written).size + Math.min(read.length, 9) / 10;
   return 100 * (statements - errors.length / 2) + 5 * Number(isPastValidation) + lookups.length / 10;
 }

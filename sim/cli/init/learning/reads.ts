@@ -2,6 +2,7 @@
  * Watches what a program does with the request that is being tried: which fields it looks for, and what it compares their values with.
  * The comparisons serve as they do in fuzzers (Aschermann et al., *REDQUEEN*, NDSS 2019, §III).
  */
+import { types } from 'node:util';
 import type { Untyped } from '../../../process/node-library.ts';
 import type { InspectedThread, ProgramInspector } from '../../../world/inspector.ts';
 
@@ -13,6 +14,8 @@ export interface WatchedReads {
   readonly lookups: readonly RequestPlace[];
   /** For each text in the body, the lists that it was not in, and the patterns that it did not match. */
   readonly mismatches: ReadonlyMap<string, readonly (readonly string[] | RegExp)[]>;
+  /** What its validator has found wrong. */
+  readonly issues: readonly object[];
   /** Whether the program has understood the encoding of the body. */
   readonly isParsed: boolean;
   /** Whether it has copied the body or gone through its keys. It may then want fields that it was not seen to look for. */
@@ -27,6 +30,7 @@ const optionsMax = 300;
 export class ReadWatcher implements ProgramInspector {
   readonly #host: string;
   readonly #originals = new WeakMap<object, object>();
+  readonly #issues = new Set<Untyped>();
   #body: string | undefined;
   #lookups = new Map<string, RequestPlace>();
   #mismatches = new Map<string, (string[] | RegExp)[]>();
@@ -64,6 +68,7 @@ export class ReadWatcher implements ProgramInspector {
   begin(body: string | undefined): void {
     [this.#body, this.#lookups, this.#mismatches] = [body, new Map(), new Map()];
     [this.#isParsed, this.#isEnumerated] = [false, false];
+    this.#issues.clear();
     for (const [, text] of body?.matchAll(/[:[]"([^"\\]{3,})"/g) ?? []) this.#mismatches.set(text!, []);
   }
 
@@ -71,6 +76,7 @@ export class ReadWatcher implements ProgramInspector {
     return {
       lookups: [...this.#lookups.values()],
       mismatches: this.#mismatches,
+      issues: [...this.#issues].flatMap(summaryOf),
       isParsed: this.#isParsed,
       isEnumerated: this.#isEnumerated,
     };
@@ -84,6 +90,15 @@ export class ReadWatcher implements ProgramInspector {
       return isFound;
     };
     this.#after(global.Array.prototype, 'includes', noteList);
+    this.#after(global.Array.prototype, 'indexOf', (at, list, value) =>
+      noteList(at >= 0, list, value) ? at : -1,
+    );
+    // Validators collect their issues in a list, even if the response does not show them.
+    const [{ push }, issues] = [global.Array.prototype, this.#issues];
+    global.Array.prototype.push = function (this: unknown[], ...items: Untyped[]) {
+      if (isIssue(items[0]) && issues.size < optionsMax) issues.add(items[0]);
+      return Reflect.apply(push, this, items);
+    };
     this.#after(global.Set.prototype, 'has', noteList);
     this.#after(global.RegExp.prototype, 'test', (isMatch, pattern, value) => {
       if (!isMatch && this.#mismatches.has(value) && /^\^.*\$$/.test(pattern.source))
@@ -175,3 +190,17 @@ const isData = (value: unknown): value is object =>
   (typeof value === 'object' &&
     value !== null &&
     Object.getPrototypeOf(Object.getPrototypeOf(value) ?? Object.prototype) === null);
+
+const isIssue = (item: Untyped): boolean =>
+  typeof item === 'object' &&
+  item !== null &&
+  !types.isProxy(item) &&
+  Object.hasOwn(item, 'path') &&
+  ['code', 'msg', 'expected'].some((key) => Object.hasOwn(item, key));
+
+/** The plain fields of an issue, without the value that it is about. Empty if it was not one after all. */
+function summaryOf({ path, input: _, value: __, ...rest }: Untyped): object[] {
+  const isPlain = (part: unknown) => ['string', 'number'].includes(typeof part);
+  const fields = Object.entries(rest).filter(([, part]) => [part].flat().every(isPlain));
+  return Array.isArray(path) || 'msg' in rest ? [{ path, ...Object.fromEntries(fields) }] : [];
+}

@@ -3,8 +3,10 @@ import { find } from '../../../http/responses/captures.ts';
 import { titleOf } from '../routes/route.ts';
 import type { LearntRequest, Obstacle } from './knowledge.ts';
 import { isLogout, isWrite } from './names.ts';
-import { hasSucceeded, obstacleIn } from './reaction.ts';
+import { afterAnotherWrite } from './preconditions.ts';
+import { hasSucceeded, obstacleIn, type Reaction } from './reaction.ts';
 import type { TrialSession } from './session.ts';
+import { replaced } from './sign-in.ts';
 import { neededRequests } from './workload.ts';
 
 /** Forgets the requests that fail, and those that depend on them. */
@@ -23,6 +25,7 @@ export async function rehearse(session: TrialSession): Promise<void> {
     return;
   }
   const { requests, sources } = neededRequests(knowledge);
+  let last: Reaction | undefined;
   const problemOf = async (request: LearntRequest): Promise<string | undefined> => {
     if (isWrite(request.route)) session.startAfresh();
     if (
@@ -32,6 +35,7 @@ export async function rehearse(session: TrialSession): Promise<void> {
     )
       await session.renew();
     const seen = await session.perform(request);
+    last = seen;
     if (request.logsOut) await session.renew();
     if (!hasSucceeded(seen) && !(isLogout(request.route) && seen.response?.answer.kind === 'success'))
       return obstacleIn(seen).detail;
@@ -46,7 +50,20 @@ export async function rehearse(session: TrialSession): Promise<void> {
     if ((await problemOf(request)) === undefined) continue;
     await session.renew();
     const detail = await problemOf(request);
-    if (detail !== undefined) forget(session.knowledge, request.id, { kind: 'unrepeatable', detail });
+    if (detail === undefined) continue;
+    // While it was learnt, its keys were longer, and earlier attempts may have left what it needs.
+    const { route, step } = request;
+    const failed = { step, seen: last! };
+    request.step = replaced(step, 'key', '{key}xx');
+    if ((await problemOf(request)) === undefined) continue;
+    request.step = step;
+    const later = new Set(requests.slice(requests.indexOf(request)).map(({ id }) => id));
+    const helped =
+      isWrite(route) &&
+      !hasSucceeded(failed.seen) &&
+      (await afterAnotherWrite(session, route, failed, later));
+    if (helped) request.after = helped.after;
+    else forget(knowledge, request.id, { kind: 'unrepeatable', detail });
   }
 }
 

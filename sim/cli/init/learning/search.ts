@@ -12,7 +12,7 @@ import { isPassword, isRemoval, isWrite, nounOf, routeSubject, wordsOf } from '.
 import { effectsOf, hasSucceeded, isRefused, obstacleIn, progressOf, type Reaction } from './reaction.ts';
 import type { RequestPlace } from './reads.ts';
 import type { TrialSession } from './session.ts';
-import { looksLikeReference } from './sources.ts';
+import { looksLikeReference, missedSource, twinOf } from './sources.ts';
 import { hintedValues, someList } from './values.ts';
 
 export interface RequestAttempt {
@@ -21,6 +21,8 @@ export interface RequestAttempt {
   readonly works: boolean;
   /** The `{key}` with which it was sent. */
   readonly key: string;
+  /** See `LearntRequest`. */
+  readonly variants?: readonly FullStep[];
 }
 
 export interface RequestSearchOptions {
@@ -108,7 +110,18 @@ export class RequestSearch {
       isWrite(fields.route) &&
       effectsOf(seen).length === 0 &&
       (isPage || (seen.read.length + seen.written.length > 0 && fields.sent.some(fields.isDangling)));
-    return { step, seen, key, works: accepts ? await accepts(seen, step) : hasSucceeded(seen) && !isIdle };
+    const variants = hasSucceeded(seen)
+      ? fields
+          .variants()
+          .map((variant) => ({ ...step, ...variant, ...(step.headers && { headers: step.headers }) }))
+      : [];
+    return {
+      step,
+      seen,
+      key,
+      variants,
+      works: accepts ? await accepts(seen, step) : hasSucceeded(seen) && !isIdle,
+    };
   }
 
   async #search(limit: number): Promise<RequestAttempt> {
@@ -123,6 +136,7 @@ export class RequestSearch {
         (this.#repair(seen) ||
           this.#addLookedFor(seen) ||
           this.#dropHyphens(seen) ||
+          this.#referToMissed(seen) ||
           this.#addDeclared(seen));
       const change = isInformed ? undefined : (hinted ?? this.#changeOne(seen));
       if (!isInformed && change === undefined) break;
@@ -135,7 +149,15 @@ export class RequestSearch {
       if (change === undefined || next.works || isAnswered || this.#isFurther(next.seen, seen, change.field))
         [current, futile] = [next, 0];
       else [change.field.value, futile] = [change.before, futile + 1];
-      if (current.works || progressOf(current.seen) >= progressOf(best.seen)) best = current;
+      const scoreOf = ({ seen: reaction, step }: RequestAttempt) =>
+        progressOf(reaction) + 10 * this.#session.sourcesIn(step).length;
+      // Once a request is well-formed, its first values are the likeliest.
+      if (
+        current.works ||
+        scoreOf(current) > scoreOf(best) ||
+        (scoreOf(current) === scoreOf(best) && best.seen.response?.status === 400)
+      )
+        best = current;
     }
     return best;
   }
@@ -385,6 +407,26 @@ export class RequestSearch {
     }
   }
 
+  /** Fields such as `source` and `destination` do not say what they refer to, and may only work together. */
+  #referToMissed(seen: Reaction): boolean {
+    const { fields } = this;
+    const { knowledge, values } = this.#session;
+    const source = missedSource(seen, knowledge.sources);
+    if (source === undefined || fields.sent.some(({ tried }) => tried.includes(`{${source.variable}}`)))
+      return false;
+    const madeUp = fields.sent.filter(
+      (field) =>
+        fields.isDangling(field) ||
+        (!isContent(field.path) && /-\{key\}$|^\{uuid\}$/.test(String(field.value))),
+    );
+    const isInKey = ({ value }: RequestField) =>
+      Number(seen.read.join().includes(fillText(String(value), values)));
+    const [first, second] = madeUp.sort((left, right) => isInKey(right) - isInKey(left));
+    if (first !== undefined) fields.set(first, `{${source.variable}}`);
+    if (second !== undefined) fields.set(second, `{${(twinOf(knowledge, source) ?? source).variable}}`);
+    return first !== undefined;
+  }
+
   /** Several names at once may have to be identifiers. */
   #dropHyphens({ response, errors }: Reaction): boolean {
     const isAboutSigns = /syntax error|alphanumeric|special char/i.test([response?.text, ...errors].join());
@@ -505,6 +547,12 @@ export class RequestSearch {
 
   #isFurther(next: Reaction, last: Reaction, changed: RequestField): boolean {
     const gain = progressOf(next) - progressOf(last);
+    // A thing that does not exist gives another error, but no better one.
+    if (
+      this.fields.isDangling(changed) &&
+      changed.tried.some((value) => this.#session.sourcesIn(value).length > 0)
+    )
+      return false;
     if (gain !== 0) return gain > 0;
     // A validator that stops at the first mistake now complains about another field.
     const old = complaintsIn(last).map(({ text }) => text);

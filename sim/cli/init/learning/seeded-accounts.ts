@@ -13,9 +13,11 @@ export interface SeededAccount {
 const passwordsIn = (text: string): string[] =>
   [
     ...text.matchAll(
-      /(?:password\w*["']?\s*(?:[:=]|\?\?|\|\|)|(?:hash|crypt|make)\w*\()\s*["'`]([^"'`\s$][^"'`\s]{2,40})["'`]/gi,
+      /(?:password\w*["']?\s*(?:[:=]|\?\?|\|\|)|(?:hash|crypt|make|md5|sha|digest)\w*\()\s*["'`]([^"'`\s$][^"'`\s]{2,40})["'`]/gi,
     ),
-    ...text.matchAll(/(?:password\W{0,3}(?::|\bis\b)|@[\w.]+\W{0,3}[/|])[\s*`'"]*([^\s*`'",;()]{4,40})/gi),
+    ...text.matchAll(
+      /(?:password\W{0,3}(?::|\bis\b)|password(?= [`'"])|(?:@[\w.]+|admin|`)\W{0,3}[/|](?= |`))[\s*`'"]*([^\s*`'",;()]{4,40})/gi,
+    ),
   ].map(([, password]) => password!);
 
 /** The passwords that the seeds and the README in the working directory mention. The database only has their hashes. */

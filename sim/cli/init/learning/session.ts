@@ -24,6 +24,7 @@ export class TrialSession {
   /** The requests whose latest responses are still good to use. */
   readonly #fresh = new Set<string>();
   #count = 0;
+  #keys = 0;
 
   /** @param keyOf gives a new `{key}` for each number, so that no attempt conflicts with an earlier one */
   constructor(
@@ -61,7 +62,8 @@ export class TrialSession {
     }
     Object.assign(values, knowledge.signIn?.variables);
     this.#count += 1;
-    if (!keepsKey) values.key = this.#keyOf(this.#count);
+    if (!keepsKey && (variablesIn(step).includes('key') || !('key' in values)))
+      values.key = this.#keyOf(this.#keys++);
     values.uuid = `00000000-0000-4000-8000-${String(this.#count).padStart(12, '0')}`;
     values.value = this.#count;
     const known = Object.entries(knowledge.signIn?.headers ?? {}).filter(([, value]) =>
@@ -113,7 +115,7 @@ export class TrialSession {
   }
 
   /** Becomes a new client, and sends `login` as a scenario does. */
-  logIn(client = this.#keyOf(++this.#count)) {
+  logIn(client = this.#keyOf(this.#keys++)) {
     const { login } = this.signIn;
     if (login.length > 0) this.jar = new CookieJar();
     for (const name of login.flatMap(({ step }) => Object.keys(step.capture ?? {}))) delete this.values[name];

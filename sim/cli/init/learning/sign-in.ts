@@ -40,7 +40,6 @@ interface Entry {
   readonly steps: LearntRequest[];
   readonly renewal: LearntRequest[];
   readonly credential: Credential;
-  readonly response: Received;
   readonly identity: Identity;
 }
 
@@ -99,16 +98,15 @@ export class SignInSearch {
     const credential = entry?.credential ?? key;
     signIn.account = user ? 'own' : credential ? 'shared' : gate.isClosed ? 'missing' : 'unneeded';
     signIn.setup = admin?.steps ?? (user ? [] : await gate.fetchCsrf());
-    // Among equal sources the first is chosen, and the tokens of the login are the ones that count.
-    for (const request of entry?.steps.toReversed() ?? []) {
-      const response = this.#responses.get(request);
-      if (response === undefined) continue;
-      addSources(session.knowledge, request, response, 'self');
-      session.capture(request, response);
-    }
-    if (user !== undefined) {
-      if (admin ?? key) signIn.adminHeaders = admin ? this.#headersOf(admin) : key!.headers;
-      signIn.setup.push(...guest!);
+    this.#addSources(entry?.steps ?? [], 'self');
+    if (user !== undefined && guest !== undefined) {
+      const login = (admin && (await this.#repeat(admin.renewal))) ?? [];
+      signIn.setup = [...signIn.setup.slice(0, signIn.setup.length - login.length), ...login];
+      if (admin ?? key)
+        signIn.adminHeaders = admin ? this.#headersOf('admin', signIn.setup, admin.credential) : key!.headers;
+      signIn.guestHeaders = this.#headersOf('guest', guest, user.credential);
+      signIn.setup.push(...guest);
+      this.#addSources(guest, 'guest');
     }
     Object.assign(signIn, {
       login: user?.steps ?? [],
@@ -225,7 +223,7 @@ export class SignInSearch {
       if (credential === undefined) continue;
       signUp.step = withCapture(signUp.step, credential.capture);
       const steps = [...before, signUp, ...confirmation, ...(await this.#gate.fetchCsrf())];
-      return { steps, renewal: [], credential, identity, response: found.seen.response! };
+      return { steps, renewal: [], credential, identity };
     }
     return undefined;
   }
@@ -295,7 +293,7 @@ export class SignInSearch {
           await gate.adaptHeaders(login.step, await this.#session.perform(login));
           await gate.fetchCsrf();
         }
-        return { steps, renewal: steps, credential, identity, response: last.seen.response! };
+        return { steps, renewal: steps, credential, identity };
       }
       if (last !== undefined) this.#noteRefusal(route, last.seen);
     }
@@ -334,36 +332,80 @@ export class SignInSearch {
     return credential;
   }
 
-  /** Clients have cookies of their own, so those of the administrator travel in a header. */
-  #headersOf({ credential, steps, response }: Entry): SignIn['headers'] {
-    if (Object.keys(credential.headers).length > 0) return credential.headers;
-    const login = steps.find((request) => this.#responses.get(request) === response)!;
-    const cookies = cookiesOf(response).map((name, at) => ({ name, variable: `admin_cookie${at || ''}` }));
-    login.step = withCapture(
-      login.step,
-      Object.fromEntries(cookies.map(({ name, variable }) => [variable, `cookie ${name}`])),
+  /**
+   * The headers with which any client can act as an account of the set-up, whose steps then capture them under names of their own.
+   * Clients have their own cookies, so those of the account travel in a header.
+   */
+  #headersOf(
+    role: 'admin' | 'guest',
+    steps: readonly LearntRequest[],
+    { headers }: Credential,
+  ): SignIn['headers'] {
+    const session = this.#session;
+    const usesCookies = Object.keys(headers).length === 0;
+    const cookies = new Map<string, string>();
+    for (const request of steps) {
+      const response = this.#responses.get(request);
+      const { csrf } = request.step.capture ?? {};
+      const names = usesCookies && response ? cookiesOf(response) : [];
+      for (const name of names) cookies.set(name, cookies.get(name) ?? `${role}_cookie${cookies.size || ''}`);
+      const capture = {
+        ...Object.fromEntries(names.map((name) => [cookies.get(name), `cookie ${name}`])),
+        ...(csrf && usesCookies && { [`${role}_csrf`]: csrf }),
+      };
+      request.step = withCapture(request.step, capture);
+      if (response !== undefined)
+        session.capture({ ...request, step: { ...request.step, capture } }, response);
+    }
+    if (!usesCookies) return replaced(headers, 'token', `{${role}_token}`);
+    const csrf = Object.entries(session.signIn.headers).filter(
+      ([, value]) => value === '{csrf}' && `${role}_csrf` in session.values,
     );
-    this.#session.capture(login, response);
-    return { cookie: cookies.map(({ name, variable }) => `${name}={${variable}}`).join('; ') };
+    const cookie = [...cookies].map(([name, variable]) => `${name}={${variable}}`).join('; ');
+    return { cookie, ...replaced(Object.fromEntries(csrf), 'csrf', `{${role}_csrf}`) };
+  }
+
+  /** Sends copies of steps as a new client, and keeps their responses. Undefined if one fails. */
+  async #repeat(steps: readonly LearntRequest[]): Promise<LearntRequest[] | undefined> {
+    const session = this.#session;
+    const [{ jar }, { csrf }] = [session, session.values];
+    const done: LearntRequest[] = [];
+    session.jar = new CookieJar();
+    for (const request of steps) {
+      const seen = await session.perform(request);
+      if (!hasSucceeded(seen) && !(seen.response?.answer.kind === 'success' && seen.response.status >= 300))
+        break;
+      done.push({ ...request });
+      this.#responses.set(done.at(-1)!, seen.response!);
+    }
+    session.jar = jar;
+    if (csrf !== undefined) session.values.csrf = csrf;
+    return done.length === steps.length ? done : undefined;
   }
 
   /** The steps that make a further account, which clients can follow, invite or pay. Undefined if there can be none. */
-  async #signUpGuest({ steps }: Entry): Promise<LearntRequest[] | undefined> {
-    const session = this.#session;
-    const { jar } = session;
-    const signUp = steps.find(({ route }) => isWrite(route))!;
-    const { capture: _, ...step } = replaced(signUp.step, 'client', 'guest');
-    const guest = { ...signUp, id: `${titleOf(signUp.route)} #guest`, step, isAuxiliary: true };
-    const before = await this.#asStranger();
-    const seen = await session.perform(guest);
-    const isMade = this.#hasMadeAccount(seen);
-    if (isMade) {
-      addSources(session.knowledge, guest, seen.response!, 'guest');
-      session.capture(guest, seen.response!);
+  #signUpGuest({ steps }: Entry): Promise<LearntRequest[] | undefined> {
+    return this.#repeat(
+      steps.map((request) => {
+        const { capture: { token, ...capture } = {}, ...step } = replaced(request.step, 'client', 'guest');
+        return {
+          ...request,
+          id: `${request.id} #guest`,
+          step: withCapture(step, { ...capture, ...(token && { guest_token: token }) }),
+          isAuxiliary: true,
+        };
+      }),
+    );
+  }
+
+  /** Among equal sources the first is chosen, and the tokens of the login are the ones that count. */
+  #addSources(steps: readonly LearntRequest[], origin: 'self' | 'guest'): void {
+    for (const request of steps.toReversed().filter(({ route }) => isWrite(route))) {
+      const response = this.#responses.get(request);
+      if (response === undefined) continue;
+      addSources(this.#session.knowledge, request, response, origin);
+      this.#session.capture({ ...request, step: { request: '' } }, response);
     }
-    session.jar = jar;
-    await this.#gate.fetchCsrf();
-    return isMade ? [...before.map((request) => ({ ...request, isAuxiliary: true })), guest] : undefined;
   }
 }
 

@@ -5,7 +5,7 @@ import { shapeOf } from '../routes/paths.ts';
 import type { RouteLink } from '../routes/route.ts';
 import type { LearntRequest, ServiceKnowledge, ValueSource } from './knowledge.ts';
 import { nounOf, routeSubject, wordsOf } from './names.ts';
-import { effectsOf } from './reaction.ts';
+import { effectsOf, obstacleIn, type Reaction } from './reaction.ts';
 
 export interface ResponseValue {
   readonly steps: readonly string[];
@@ -179,6 +179,7 @@ export function sourcesFor(reference: ReferringField, sources: readonly ValueSou
     const { resource, field, isMain } = source;
     if (link?.capture === source.capture && source.request.split(' #')[0] === link.route) return 100;
     if (isSecret && field.endsWith('token')) {
+      if (source.origin === 'guest') return 0;
       const words = wordsOf(`${source.path} ${resource} ${field}`);
       return (
         4 +
@@ -213,7 +214,7 @@ export function sourcesFor(reference: ReferringField, sources: readonly ValueSou
       : 0;
   };
   return sources
-    .filter(({ request, capture }) => !request.endsWith(' #2') && !capture.includes('[1]'))
+    .filter(({ request, capture }) => !/ #(2|variant\d+)$/.test(request) && !capture.includes('[1]'))
     .map((source) => ({ source, score: scoreOf(source) }))
     .filter(({ score }) => score > 0)
     .map(({ source, score }) => ({
@@ -222,4 +223,16 @@ export function sourcesFor(reference: ReferringField, sources: readonly ValueSou
     }))
     .sort((left, right) => right.score - left.score)
     .map(({ source }) => source);
+}
+
+/** The kind of thing that a service has failed to find, according to its message or to what it has read last. */
+export function missedSource(seen: Reaction, sources: readonly ValueSource[]): ValueSource | undefined {
+  const { kind, detail = '' } = obstacleIn(seen);
+  if (kind !== 'missing' && !/unknown|no such|not exist/i.test(detail)) return undefined;
+  const nouns = wordsOf(`${detail} ${seen.read.at(-1) ?? ''}`)
+    .split(' ')
+    .map(nounOf);
+  return nouns.flatMap((noun) =>
+    sources.filter(({ resource, field, isMain }) => isMain && field === 'id' && resource === noun),
+  )[0];
 }

@@ -183,7 +183,7 @@ export const literal = (value: unknown): unknown =>
 function optionsIn(text: string): unknown[] {
   const [, list = ''] =
     /"(?:options|values|allowedValues|valids|choices|enum)":\[(.*?)\]/.exec(text) ??
-    /(?:one of(?: the following)?(?: values)?|either|(?:allowed|valid) \w+(?: are|:)|(?:expected|must be)(?= \\?["'[(]| \w+(?:,| or) ))(.*?)(?:received|\}|$)/i.exec(
+    /(?:one of(?: the following)?(?: values)?|either|(?:allowed|valid) \w+(?: are|:)|(?:expected|must be)(?= \\?["'[(])|must be(?= \w+(?:,| or) ))(.*?)(?:received|\}|$)/i.exec(
       text,
     ) ??
     [];
@@ -198,6 +198,7 @@ function generated(pattern: string | undefined): unknown[] {
   if (pattern === undefined || pattern.length > 200) return [];
   try {
     const expression = new RegExp(pattern);
+    if (expression.test('12:00') && !expression.test('samplea')) return ['12:00', '13:00'];
     if (expression.test('samplea') && expression.test('samplek27')) return ['sample{key}'];
     return sample(stringMatching(expression, { size: 'xsmall' }), {
       seed: 1,

@@ -1,6 +1,8 @@
 /** Turns what was learnt into the keys of a workload. */
 import type { FullStep } from '../../../http/requests/notation.ts';
 import { variablesIn } from '../../../http/template.ts';
+import { shapeOf } from '../routes/paths.ts';
+import type { ServiceRoute } from '../routes/route.ts';
 import type { HeaderTemplates, LearntRequest, ServiceKnowledge, ValueSource } from './knowledge.ts';
 import { isWrite, routeSubject, wordsOf } from './names.ts';
 
@@ -16,6 +18,29 @@ const nameOf = ({ variable, origin, resource, field }: ValueSource): string =>
   !/^v\d+$/.test(variable)
     ? variable
     : `${origin === 'self' ? 'my' : origin === 'guest' ? 'guest' : resource.replace(/^(?![a-z])/, 'item')}_${field}`;
+
+/** Whether a step that the user has written goes to a route. */
+export function isRequestTo({ method, path, operation = '' }: ServiceRoute, step: FullStep): boolean {
+  const [parts, others] = [`${method} ${path}`, /^\S+ [^\s?]*/.exec(step.request)?.[0] ?? ''].map((line) =>
+    shapeOf(line).split('/'),
+  );
+  const fits = (part: string, at: number) =>
+    part === others![at] || (part === '{}' && /\d/.test(others![at]!));
+  return (
+    parts!.length === others!.length &&
+    parts!.every(fits) &&
+    new RegExp(`\\b${operation}\\b`).test(JSON.stringify(step))
+  );
+}
+
+/** A step of the user's without its captures, and with the variables that `workloadOf` has named as they are called while learning. */
+export function withSourceVariables(
+  { capture: _, ...step }: FullStep,
+  sources: readonly ValueSource[],
+): FullStep {
+  const variableOf = (name: string) => sources.find((source) => nameOf(source) === name)?.variable ?? name;
+  return JSON.parse(JSON.stringify(step).replace(/(?<=\{)[\w-]+(?=\})/g, variableOf));
+}
 
 /**
  * The requests that belong in the scenario, and the values that they need from each other.
@@ -62,7 +87,10 @@ function requestName({ route }: LearntRequest): string {
   ).replaceAll(' ', '-');
 }
 
-export function workloadOf(knowledge: ServiceKnowledge, wanted: readonly string[] = []): LearntWorkload {
+/** @param written the flows that the user has added or changed, by their names. They take the place of those for the same routes */
+export function workloadOf(knowledge: ServiceKnowledge, written: LearntWorkload['requests']): LearntWorkload {
+  const writtenSteps = Object.values(written).flat();
+  const wanted = variablesIn(writtenSteps);
   const { setup = [], login = [], renewal = [], headers = {} } = knowledge.signIn ?? {};
   const { requests, sources } = neededRequests(knowledge, wanted);
   const names = new Map<string, string>();
@@ -89,14 +117,27 @@ export function workloadOf(knowledge: ServiceKnowledge, wanted: readonly string[
   const flows: Record<string, FullStep[]> = {};
   const logsIn = login.length > 0 ? renewal.find(({ route }) => isWrite(route)) : undefined;
   if (logsIn !== undefined && requests.length > 0) flows[requestName(logsIn)] = renewal.map(stepOf);
-  for (const request of requests.filter(({ after }) => after === undefined).flatMap(withFollowers)) {
+  for (const request of requests
+    .filter(({ after }) => !requests.some(({ id }) => id === after))
+    .flatMap(withFollowers)) {
     const before = isWrite(request.route) ? undefined : knowledge.requests.get(request.after ?? '');
     const stem = before === undefined ? requestName(request) : `${requestName(before)}-and-read`;
-    flows[freeName(stem, Object.keys(flows))] = [before ?? [], request, request.logsOut ? renewal : []]
+    const captured = Object.keys(stepOf(request).capture ?? {});
+    if (
+      writtenSteps.some(
+        (step) => isRequestTo(request.route, step) && captured.every((name) => step.capture?.[name]),
+      )
+    )
+      continue;
+    flows[freeName(stem, Object.keys({ ...flows, ...written }))] = [
+      before ?? [],
+      request,
+      request.logsOut ? renewal : [],
+    ]
       .flat()
       .map(stepOf);
   }
-  const hasGuest = JSON.stringify([flows, wanted]).includes('guest');
+  const hasGuest = JSON.stringify([flows, written]).includes('guest');
   return {
     headers,
     setup: setup.filter(({ isAuxiliary }) => hasGuest || !isAuxiliary).map(stepOf),

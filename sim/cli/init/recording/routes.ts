@@ -108,7 +108,7 @@ function requestOf(
   const route = routeAt(method, pathname, found, vocabulary);
   const values = patternOf(route).exec(pathname)!.slice(1);
   const custom = Object.entries(headers).filter(
-    ([name]) => /^[a-z-]+$/.test(name) && !usualHeader.test(name),
+    ([name]) => vocabulary.hasHeader(name) && !usualHeader.test(name),
   );
   vocabulary.addNames([...parametersIn(route.path), ...custom.flatMap(([name]) => name.split('-'))]);
   const parts = {

@@ -17,6 +17,7 @@ const formats = Object.entries({
   uuid: /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/i,
   'date-time': /^\d{4}-\d\d-\d\dT/,
   date: /^\d{4}-\d\d-\d\d$/,
+  time: /^\d\d:\d\d$/,
   uri: /^https?:\/\//,
 });
 
@@ -54,6 +55,13 @@ export class Vocabulary {
     for (const name of names) this.#names.add(name);
   }
 
+  hasHeader(name: string): boolean {
+    return (
+      /^(if-match|idempotency-key)$/.test(name) ||
+      [...this.#constants].some((constant) => constant.toLowerCase() === name)
+    );
+  }
+
   hasSegment(segment: string): boolean {
     return segment === '' || this.#segments.has(segment) || /^v\d$/.test(segment);
   }
@@ -85,7 +93,7 @@ export class Vocabulary {
   #scalarOf(value: unknown, name: string): Schema {
     const type = Number.isInteger(value) ? 'integer' : typeof value;
     const text = String(value);
-    const isPlain = /^(true|false|\d|10)$/.test(text) || this.#constants.has(text);
+    const isPlain = /^(\d|10)$/.test(text) || (type === 'string' && this.#constants.has(text));
     if (isPlain && !privateName.test(name) && !isIdName(name)) return { type, example: value };
     const format = formats.find(([, pattern]) => pattern.test(text))?.[0];
     if (format !== undefined) return { type, format };

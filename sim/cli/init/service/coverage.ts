@@ -1,8 +1,9 @@
 /** Which routes of a service work, and why the others are left out. */
+
+import type { FullStep } from '../../../http/requests/notation.ts';
 import type { Obstacle, ServiceKnowledge } from '../learning/knowledge.ts';
-import { isWrite } from '../learning/names.ts';
-import { neededRequests } from '../learning/workload.ts';
-import { shapeOf } from '../routes/paths.ts';
+import { isLogout, isWrite } from '../learning/names.ts';
+import { isRequestTo, neededRequests } from '../learning/workload.ts';
 import { type ServiceRoute, titleOf } from '../routes/route.ts';
 
 /** Each completes the sentence "These routes were left out because …". */
@@ -29,22 +30,14 @@ export interface RouteCoverage {
   }[];
 }
 
-/** @param written the first lines of the user's own requests. Their routes are neither tried nor left out */
-export function coverageOf(knowledge: ServiceKnowledge, written: readonly string[]): RouteCoverage {
+/** @param written the user's own requests, whose routes are never left out */
+export function coverageOf(knowledge: ServiceKnowledge, written: readonly FullStep[]): RouteCoverage {
   const { routes, requests, obstacles, signIn } = knowledge;
   const entrances = [...(signIn?.setup ?? []), ...(signIn?.login ?? [])].map(({ route }) => titleOf(route));
   const working = routes.filter(
     (route) => requests.has(titleOf(route)) || entrances.includes(titleOf(route)),
   );
-  const isWritten = (route: ServiceRoute) => {
-    const parts = shapeOf(titleOf(route)).split('/');
-    return written
-      .map((line) => shapeOf(/^\S+ [^\s?]*/.exec(line)?.[0] ?? '').split('/'))
-      .some(
-        (other) =>
-          other.length === parts.length && parts.every((part, at) => part === '{}' || part === other[at]),
-      );
-  };
+  const isWritten = (route: ServiceRoute) => written.some((step) => isRequestTo(route, step));
   const included = [...entrances, ...neededRequests(knowledge).requests.map(({ route }) => titleOf(route))];
   const kindOf = (route: ServiceRoute) =>
     working.includes(route) ? 'no-data' : (obstacles.get(titleOf(route))?.kind ?? 'time');
@@ -62,4 +55,17 @@ export function coverageOf(knowledge: ServiceKnowledge, written: readonly string
       .filter((group) => group.routes.length > 0)
       .sort((left, right) => right.routes.length - left.routes.length),
   };
+}
+
+/** Whether the scenario changes data. Signing up is not enough if the service has other writes. */
+export function testsWrite({ requests, signIn }: ServiceKnowledge, { leftOut }: RouteCoverage): boolean {
+  const hasOthers = leftOut.some(({ routes }) => routes.some(isWrite));
+  const entrances = hasOthers ? (signIn?.login ?? []).map(({ route }) => titleOf(route)) : [];
+  return [...requests.values()].some(
+    ({ id, route, read, changed }) =>
+      isWrite(route) &&
+      !isLogout(route) &&
+      !entrances.includes(id) &&
+      (changed.length > 0 || read.length === 0),
+  );
 }

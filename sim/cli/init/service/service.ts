@@ -12,12 +12,12 @@ import { defaultScenario } from '../../targets.ts';
 import type { Terminal } from '../../terminal.ts';
 import { badScenarios, fileTrouble, UsageError } from '../../usage-error.ts';
 import { noKnowledge } from '../learning/knowledge.ts';
-import { isLogout, isWrite } from '../learning/names.ts';
+import { isWrite } from '../learning/names.ts';
 import { passwordsInProject } from '../learning/seeded-accounts.ts';
 import { workloadOf } from '../learning/workload.ts';
 import { record } from '../recording/record.ts';
 import type { NodeCommand } from './commands.ts';
-import { coverageOf } from './coverage.ts';
+import { coverageOf, testsWrite } from './coverage.ts';
 import { UserEdits } from './edits.ts';
 import { tryWithMocks } from './mocks.ts';
 import { choosePreparation, type TriedDraft } from './preparation.ts';
@@ -27,7 +27,7 @@ import { scenarioText } from './scenario.ts';
 import { summaryOf } from './summary.ts';
 import type { TrialResult } from './trial.ts';
 import type { TrialJob } from './trial-job.ts';
-import { writtenRequests, writtenSignIn } from './written.ts';
+import { writtenFlows, writtenSignIn } from './written.ts';
 
 export interface ServiceOptions {
   /** The real time after which learning stops. */
@@ -77,23 +77,25 @@ export async function initService(
   );
   if (trial === undefined) {
     await write(edits.applyTo(scenarioText(project), true));
-    print(`Wrote a draft of ${file}. Fix what follows, in the project or in that file, and try again.`);
+    print(`Wrote a draft of ${file}. Fix the error, in the project or in that file, and try again.`);
     throw badScenarios(problems);
   }
   const { knowledge = noKnowledge() } = trial;
   edits.isRecorded = options.record !== undefined;
-  const written = writtenRequests(edits);
-  const coverage = coverageOf(
-    knowledge,
-    written.map(({ method, url }) => `${method} ${url}`),
-  );
-  const workload = workloadOf(
-    knowledge,
-    written.flatMap(({ variables }) => variables),
-  );
+  const flows = writtenFlows(edits);
+  const written = Object.values(flows).flat();
+  const coverage = coverageOf(knowledge, written);
+  const workload = workloadOf(knowledge, flows);
+  // A trial that was cut short must not replace the result of one that was not.
+  const isLate = coverage.leftOut.some(({ kind }) => kind === 'time');
+  const earlier = Object.keys(edits.document.toJS()?.workload?.requests ?? {}).length;
+  const keepsWorkload =
+    earlier > 1 &&
+    (knowledge.signIn === undefined ||
+      (isLate && earlier > Object.keys({ ...workload.requests, ...flows }).length));
   const text = edits.applyTo(
     scenarioText(project, { ...trial, workload, coverage }),
-    knowledge.signIn === undefined,
+    keepsWorkload || trial.port === undefined,
   );
   await write(text);
   const summary = {
@@ -108,20 +110,21 @@ export async function initService(
   print('');
   const loading = await loadScenario(defaultScenario);
   if (!loading.ok) throw badScenarios(loading.problems);
-  const writes = [...knowledge.requests.values()].some(
-    ({ route, read, changed }) =>
-      isWrite(route) && !isLogout(route) && (changed.length > 0 || read.length === 0),
-  );
-  if (
-    (writes || (trial.port !== undefined && written.some(({ isRead }) => !isRead))) &&
-    !knowledge.signIn?.isUnrepeatable
-  ) {
+  if (keepsWorkload) {
+    print(`The requests in ${file} stay as they were.`);
+    return exitCodes.inconclusive;
+  }
+  const hasWrite =
+    testsWrite(knowledge, coverage) ||
+    (trial.port !== undefined && written.some(({ request }) => !request.startsWith('GET')));
+  if (hasWrite && !knowledge.signIn?.isUnrepeatable) {
     print(`Wrote ${file}. Next: ${palette.command(`${run} --bail`)}`);
     return exitCodes.ok;
   }
-  const next = trial.port === undefined ? 'Correct its machines' : 'Add what is missing';
+  const next =
+    trial.port === undefined ? 'Correct its machines' : isLate ? 'Raise --budget' : 'Add what is missing';
   print(
-    `Wrote ${file}, but no write works yet, so no race can show. ${next}, then: ${palette.command('skerry init')}`,
+    `Wrote ${file}, but no write works yet${coverage.working.some(isWrite) ? ' that is worth testing' : ''}. ${next}, then: ${palette.command('skerry init')}`,
   );
   return trial.unsupported ? exitCodes.unsupported : exitCodes.inconclusive;
 }
@@ -183,6 +186,7 @@ async function tryDraft(
     file: defaultScenario,
     set: forTrial,
     signIn: writtenSignIn(edits),
+    written: Object.values(writtenFlows(edits)).flat(),
     passwords: passwordsInProject(),
   };
   let knowledge = noKnowledge();

@@ -124,19 +124,18 @@ function routeLines(
       `${doubt} no routes were found: add an openapi.yaml, or record requests with ${palette.command('skerry init --record "npm test"')}`,
     ];
   const [writes, workingWrites] = [routes, working].map((some) => some.filter(isWrite).length);
+  const shown = Math.max(1, Math.floor(examplesMax / leftOut.length));
   const shares = `${working.length} of ${counted(routes.length, 'route')} and ${workingWrites} of ${counted(writes!, 'write')} work`;
   return [
     `${workingWrites! > 0 ? palette.good('✓') : doubt} ${palette.strong(shares)} ${palette.faint(`(from ${new Intl.ListFormat('en-GB').format(origins)})`)}`,
     ...leftOut
       .filter(({ kind }) => kind !== 'no-data')
       .flatMap(({ kind, reason, routes: some }) => [
-        `${doubt} ${some.length} left out because ${reason}${kind === 'time' ? ': raise --budget' : ''}`,
-        ...some
-          .slice(0, kind === 'time' ? 0 : Math.max(1, Math.floor(examplesMax / leftOut.length)))
-          .map((route) => {
-            const detail = obstacles.get(titleOf(route))?.detail;
-            return palette.faint(cut(`    ${titleOf(route)}${detail ? ` → ${detail}` : ''}`));
-          }),
+        `${doubt} ${some.length} left out because ${reason}${kind === 'time' ? ': raise --budget' : some.length > shown ? ', such as' : ''}`,
+        ...some.slice(0, kind === 'time' ? 0 : shown).map((route) => {
+          const detail = obstacles.get(titleOf(route))?.detail;
+          return palette.faint(cut(`    ${titleOf(route)}${detail ? ` → ${detail}` : ''}`));
+        }),
       ]),
   ];
 }

@@ -2,6 +2,7 @@
 
 import { unguarded } from '../../../guards/guards.ts';
 
+import type { FullStep } from '../../../http/requests/notation.ts';
 import type { Heartbeat } from '../../../kernel/heartbeat.ts';
 import { runGuarded } from '../../../load/guarded.ts';
 import type { Loaded } from '../../../load/load.ts';
@@ -34,6 +35,8 @@ export interface TrialPlan {
   readonly recorded: ServiceRecording | undefined;
   /** What the user's scenario says about signing in. */
   readonly signIn: SignIn;
+  /** The requests that the user has added or changed. */
+  readonly written: readonly FullStep[];
   /** The passwords that the project's seeds may have used. */
   readonly passwords: readonly string[];
   /** A call to an outside host that is not among these ends the trial, so that it can get a mock. */
@@ -70,7 +73,7 @@ const runsMax = 12;
 const letterOf = (count: number): string => String.fromCharCode(97 + (count % 26));
 /** Keys have one to three characters in a scenario, and the rehearsal has the short ones. */
 const keysOf = {
-  learning: (count: number) => letterOf(count + 10) + (10 + Math.floor(count / 26)),
+  learning: (count: number) => letterOf(3 + (count % 23)) + Math.floor(count / 23),
   rehearsal: (count: number) => (count < 26 ? letterOf(count) : `k${count}`),
 };
 
@@ -224,7 +227,7 @@ export class ServiceTrial {
       await session.setUp();
       await session.logIn();
     }
-    await new Learner(session).run();
+    await new Learner(session, this.#plan.written).run();
   }
 
   #turnTo(title: string, stage: keyof typeof keysOf): void {

@@ -1,6 +1,6 @@
 /** What the user's edits of a scenario mean for learning. */
-import type { RequestSettings, WrittenStep } from '../../../http/requests/notation.ts';
-import { planRequests } from '../../../http/requests/plan.ts';
+import type { FullStep, RequestSettings, WrittenStep } from '../../../http/requests/notation.ts';
+
 import type { LearntRequest, SignIn } from '../learning/knowledge.ts';
 import type { UserEdits } from './edits.ts';
 
@@ -16,10 +16,15 @@ const editedIn = <T>(
   );
 
 /** The requests that the user has added or changed. The scenario must be valid. */
-export const writtenRequests = (edits: UserEdits) =>
-  planRequests({ requests: editedIn(edits, 'requests', settingsOf(edits).requests) }).flows.flatMap(
-    ({ steps }) => steps,
+export function writtenFlows(edits: UserEdits): Record<string, FullStep[]> {
+  const flows = Object.entries(editedIn(edits, 'requests', settingsOf(edits).requests));
+  return Object.fromEntries(
+    flows.map(([name, written]) => [name, [Object(written).flow ?? written].flat().map(fullStep)]),
   );
+}
+
+const fullStep = (written: WrittenStep): FullStep =>
+  typeof written === 'string' ? { request: written } : written;
 
 /** If the user has touched `setup` or `login`, clients sign in as those say. Otherwise only the user's headers are kept. */
 export function writtenSignIn(edits: UserEdits): SignIn {
@@ -27,7 +32,7 @@ export function writtenSignIn(edits: UserEdits): SignIn {
   const isWritten = ['setup', 'login'].some((key) => edits.at('workload', key).length > 0);
   const requestsOf = (stage: string, steps: readonly WrittenStep[]): LearntRequest[] =>
     (isWritten ? steps : []).map((written, at) => {
-      const step = typeof written === 'string' ? { request: written } : written;
+      const step = fullStep(written);
       const [method = '', path = ''] = step.request.split(/[ ?]/);
       return { id: `${method} ${path} #${stage}${at}`, route: { method, path }, step, read: [], changed: [] };
     });
