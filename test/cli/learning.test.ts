@@ -48,10 +48,13 @@ describe.skipIf(!hasPackages)(`skerry init (${withoutPackages})`, { timeout: 240
       route('/silent', (body) => !(Number.isInteger(body.weight) && ['dry', 'wet'].includes(body.sort)) && 'no');
       route('/vague', ({ target }) => !String(target).startsWith('https://') && 'The URL is not valid');
       route('/unchecked', (body) => void body.gift.note.trim());
+      route('/hidden', (body) => z.object({ a: z.iso.date(), b: z.email(), c: z.string().min(9) }).safeParse(body).error && 'no');
+      route('/flat', (body) => z.object({ slug: z.string() }).safeParse(body).error?.flatten().fieldErrors);
       route('/header', (_, req) => !req.get('idempotency-key') && 'no');
       app.post('/liar', (_, res) => res.json({ success: false }));`,
     ).init();
-    expect(out, error).toContain('6 of 7 writes work');
+    expect(out, error).toContain('8 of 9 writes work');
+    expect(workload.requests['post-flat'].json).toEqual({ slug: 'slug-{key}' });
     expect(workload.requests['post-silent'].json).toEqual({ weight: 1, sort: 'dry' });
     expect(workload.leftOut).toEqual({ 'no accepted input was found': ['POST /liar'] });
     expect(error).toContain('POST http://app:3000/liar {}\n  → 200 {"success":false}');
@@ -125,6 +128,27 @@ describe.skipIf(!hasPackages)(`skerry init (${withoutPackages})`, { timeout: 240
     expect(out, error).toContain('3 of 3 writes work');
     expect(workload.requests['post-notes'].form).toEqual({ _csrf: '{csrf}', text: 'text-{key}' });
     expect((await run()).out).toMatch(/covered: (\d+) of \1 requests worked/);
+  });
+
+  test('finds the kind of thing, the header and the second user that a request needs', async () => {
+    const { out, error, workload } = await service(
+      'teams',
+      `import session from 'express-session';
+      const things = new Map();
+      const create = (res, thing, id = crypto.randomUUID()) => things.set(id, thing) && res.json({ id });
+      app.use(express.json(), session({ secret: 's', resave: false, saveUninitialized: false }));
+      app.post('/register', ({ body }, res) => res.sendStatus(body.email && body.password ? 201 : 400));
+      app.post('/login', ({ body, session }, res) => body.email && body.password ? res.json({ csrfToken: 'for-' + (session.email = body.email) }) : res.sendStatus(400));
+      app.use((req, res, next) => req.session.email && req.get('x-csrf-token') === 'for-' + req.session.email ? next() : res.sendStatus(401));
+      app.post('/teams', ({ body }, res) => ['closed', 'open'].indexOf(body.policy) < 0 ? res.sendStatus(400) : create(res, body.policy));
+      app.post('/teams/:id/enter', ({ params }, res) => res.sendStatus(things.get(params.id) === 'open' ? 200 : 409));
+      app.post('/matches', ({ body: { home, away } }, res) => things.has(home) && things.has(away) && home !== away ? res.end() : res.status(404).send('No such team'));
+      app.post('/notes', (req, res) => things.has(req.get('x-team-id')) ? res.end() : res.status(400).json({ error: { code: 'X-Team-Id header is required' } }));
+      app.post('/invitations', ({ body }, res) => body.email ? create(res, body.email) : res.sendStatus(400));
+      app.post('/invitations/:id/accept', ({ params, session }, res) => res.sendStatus(things.get(params.id) === session.email ? 200 : 403));`,
+    ).init();
+    expect(workload.leftOut, out + error).toBeUndefined();
+    expect(workload.requests['post-invitation-accept'].headers.cookie).toBe('connect.sid={guest_cookie}');
   });
 
   test('signs in with better-auth', async () => {

@@ -75,7 +75,11 @@ function inValue(value: unknown, keys: readonly string[], depth: number): FieldC
     return entries.flatMap(([key, part]) => {
       const isField =
         !envelope.test(key) &&
-        !(/^(code|type|status|name)$/.test(key) && /^[A-Z]\w*$/.test(String(part)) && !Array.isArray(part)) &&
+        !(
+          /^(code|type|status|name)$/.test(key) &&
+          typeof part === 'string' &&
+          (/^[A-Z]\w*$/.test(part) || inSentence(part).subjects.length > 0)
+        ) &&
         (!hasMessage || Array.isArray(part));
       return inValue(part, isField ? [...keys, ...stepsIn(key)] : keys, depth + 1);
     });

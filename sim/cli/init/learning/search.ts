@@ -335,6 +335,14 @@ export class RequestSearch {
   /** A handler without a validator shows by a `TypeError` that it expects an object or a list. */
   #repairShape(text: string, seen: Reaction): boolean {
     const { fields } = this;
+    if (
+      /^[^.]*(expected|must be an?) array/i.test(text) &&
+      fields.at(['body']) &&
+      !fields.sent.some(({ path }) => path[0] === 'body') &&
+      this.#lookups(seen).every(([part]) => part !== 'body') &&
+      !seen.isEnumerated
+    )
+      return fields.add(['body', '0'], true) !== undefined;
     const [, member] = /(?:undefined \(reading|destructure property) '(\w+)'/.exec(text) ?? [];
     const inBody = this.#lookups(seen).filter(([part]) => part === 'body');
     const [, list] =
@@ -414,11 +422,13 @@ export class RequestSearch {
     const source = missedSource(seen, knowledge.sources);
     if (source === undefined || fields.sent.some(({ tried }) => tried.includes(`{${source.variable}}`)))
       return false;
-    const madeUp = fields.sent.filter(
-      (field) =>
-        fields.isDangling(field) ||
-        (!isContent(field.path) && /-\{key\}$|^\{uuid\}$/.test(String(field.value))),
-    );
+    const madeUp = fields.sent
+      .filter(({ path }) => path[0] !== 'headers')
+      .filter(
+        (field) =>
+          fields.isDangling(field) ||
+          (!isContent(field.path) && /-\{key\}$|^\{uuid\}$/.test(String(field.value))),
+      );
     const isInKey = ({ value }: RequestField) =>
       Number(seen.read.join().includes(fillText(String(value), values)));
     const [first, second] = madeUp.sort((left, right) => isInKey(right) - isInKey(left));

@@ -105,6 +105,11 @@ export class SignInSearch {
       if (admin ?? key)
         signIn.adminHeaders = admin ? this.#headersOf('admin', signIn.setup, admin.credential) : key!.headers;
       signIn.guestHeaders = this.#headersOf('guest', guest, user.credential);
+      // The set-up has one set of cookies, and the guest must not take over the session of the administrator.
+      const cookie = signIn.adminHeaders?.cookie?.replace(/\{\w+\}/g, 'none');
+      const first = guest.findIndex((request) => this.#responses.get(request)!.changesCookies);
+      for (const request of cookie === undefined ? [] : guest.slice(0, first + 1))
+        request.step = { ...request.step, headers: { ...request.step.headers, cookie: cookie! } };
       signIn.setup.push(...guest);
       this.#addSources(guest, 'guest');
     }

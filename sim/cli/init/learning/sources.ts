@@ -62,6 +62,7 @@ export function addSources(
       !/^(OK|Created|Accepted)$|[\n<]/.test(String(leaf.value)),
   );
   const ownerOf = ({ steps }: ResponseValue) => steps.slice(0, -1).join('.');
+  const ids = leaves.filter((leaf) => idName.test(nameOf(leaf)));
   const main =
     leaves.find(
       (leaf) => /^(id|uu?id|slug)$/.test(nameOf(leaf)) || nounOf(nameOf(leaf)) === `${subject}id`,
@@ -72,7 +73,8 @@ export function addSources(
     const refersToOther = stem && !/^(public|object|document|external|inserted)$/.test(stem);
     const resource = refersToOther ? nounOf(stem) : owner === undefined ? subject : nounOf(owner);
     const isMain =
-      ownerOf(leaf) === ownerOf(main!) && (!refersToOther || leaf === main || resource === subject);
+      ownerOf(leaf) === ownerOf(main!) &&
+      (!refersToOther || (leaf === main && ids.length === 1) || resource === subject);
     add(knowledge, {
       ...common,
       capture: leaf.capture,

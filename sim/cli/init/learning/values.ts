@@ -183,7 +183,7 @@ export const literal = (value: unknown): unknown =>
 function optionsIn(text: string): unknown[] {
   const [, list = ''] =
     /"(?:options|values|allowedValues|valids|choices|enum)":\[(.*?)\]/.exec(text) ??
-    /(?:one of(?: the following)?(?: values)?|either|(?:allowed|valid) \w+(?: are|:)|(?:expected|must be)(?= \\?["'[(])|must be(?= \w+(?:,| or) ))(.*?)(?:received|\}|$)/i.exec(
+    /(?:one of(?: the following)?(?: values)?|either|\b(?:allowed|valid) \w+(?: are|:)|(?:expected|must be)(?= \\?["'[(])|must be(?= \w+(?:,| or) ))(.*?)(?:received|\}|$)/i.exec(
       text,
     ) ??
     [];
