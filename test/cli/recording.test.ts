@@ -34,7 +34,7 @@ function routesOf(source: string, found: ServiceRoute[], ...entries: unknown[]) 
 describe('a recording', () => {
   test('has links in place of ids and tokens, and no failures, assets or other sites', () => {
     const routes = routesOf(
-      `'/shows' '/halls' 'balcony' { hallId, area, note }`,
+      `'/shows' '/halls' 'balcony' 'x-token' { hallId, area, note }`,
       [{ method: 'POST', path: '/shows/{show}/seats' }],
       entry('POST /halls', {}, { id: 1 }),
       entry('POST /shows', {}, { data: { id: 1, token: 'k3j4h5g6f7' } }),

@@ -323,7 +323,7 @@ export class Learner {
     for (const source of knowledge.sources)
       if (
         source.request === id &&
-        typeof session.values[source.variable] === 'string' &&
+        String(session.values[source.variable]).length > 2 &&
         needed.includes(session.values[source.variable])
       )
         source.isMain = false;

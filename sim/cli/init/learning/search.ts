@@ -375,13 +375,16 @@ export class RequestSearch {
   /** Messages often give only the name of a field, and in another spelling. Each place where it could be is tried in turn. */
   #addNamed(end: RequestPlace, text: string, seen: Reaction, misplaced: RequestField | undefined): void {
     const { fields } = this;
+    // As in "The ticket must be resolved first".
+    if ([403, 404, 409].includes(seen.response?.status ?? 0) && !/required|missing/i.test(text)) return;
     if (misplaced !== undefined) misplaced.value = undefined;
     const lookups = this.#lookups(seen);
     const isRooted = end.length > 1 && fields.at(end.slice(0, 1)) !== undefined;
     const mentioned = [...lookups, ...this.#declaredPaths()].filter(
       (path) =>
         endsWith(path, end) ||
-        (nounOf(path.at(-1)!).includes(nounOf(end.at(-1)!)) && wordsOf(text).includes(wordsOf(path.at(-1)!))),
+        (nounOf(path.at(-1)!).includes(nounOf(end.at(-1)!)) &&
+          ` ${wordsOf(text)} `.includes(` ${wordsOf(path.at(-1)!)} `)),
     );
     const absent = lookups.filter((path) => path[0] === 'body' && fields.at(path) === undefined);
     const owners = [

@@ -55,8 +55,9 @@ export function neededRequests({ requests, sources }: ServiceKnowledge, wanted: 
     if (requests.has(source.request)) needed.add(requests.get(source.request)!);
   };
   const complete = () => {
-    for (const { step } of needed)
-      for (const name of variablesIn(step)) use(sources.find(({ variable }) => variable === name));
+    for (const { step, after = '' } of needed)
+      for (const name of variablesIn([step, requests.get(after)?.step]))
+        use(sources.find(({ variable }) => variable === name));
   };
   complete();
   for (const name of wanted) use([...used, ...sources].find((source) => nameOf(source) === name));
@@ -109,7 +110,9 @@ export function workloadOf(knowledge: ServiceKnowledge, written: LearntWorkload[
     );
     return { ...JSON.parse(text), ...(captures.length > 0 && { capture }) };
   };
-  // A run finds out by itself which write must precede another, and first tries the one that is listed before it.
+  const chainOf = (request: LearntRequest | undefined): LearntRequest[] =>
+    request === undefined ? [] : [...chainOf(knowledge.requests.get(request.after ?? '')), request];
+  // If a write is refused, a run first tries the one that is listed before it.
   const withFollowers = (request: LearntRequest): LearntRequest[] => [
     request,
     ...requests.filter(({ after }) => after === request.id).flatMap(withFollowers),
@@ -120,22 +123,22 @@ export function workloadOf(knowledge: ServiceKnowledge, written: LearntWorkload[
   for (const request of requests
     .filter(({ after }) => !requests.some(({ id }) => id === after))
     .flatMap(withFollowers)) {
-    const before = isWrite(request.route) ? undefined : knowledge.requests.get(request.after ?? '');
-    const stem = before === undefined ? requestName(request) : `${requestName(before)}-and-read`;
-    const captured = Object.keys(stepOf(request).capture ?? {});
-    if (
-      writtenSteps.some(
-        (step) => isRequestTo(request.route, step) && captured.every((name) => step.capture?.[name]),
-      )
-    )
-      continue;
-    flows[freeName(stem, Object.keys({ ...flows, ...written }))] = [
-      before ?? [],
-      request,
-      request.logsOut ? renewal : [],
-    ]
-      .flat()
-      .map(stepOf);
+    const { capture, ...plain } = stepOf(request);
+    const covers = (step: FullStep) =>
+      isRequestTo(request.route, step) && Object.keys(capture ?? {}).every((name) => step.capture?.[name]);
+    if (writtenSteps.some(covers)) continue;
+    const chain = chainOf(request);
+    const add = (stem: string, steps: readonly FullStep[]) => {
+      flows[freeName(stem, Object.keys({ ...flows, ...written }))] = [
+        ...steps,
+        ...(request.logsOut ? renewal.map(stepOf) : []),
+      ];
+    };
+    // By itself, a write meets more rivals than in a flow. A run finds the write that must precede it, but too late for others to build on.
+    const standsAlone = chain.length === 2 && isWrite(request.route) && !request.isAuxiliary;
+    if (standsAlone) add(requestName(request), [plain]);
+    if (!standsAlone || capture !== undefined)
+      add(chain.slice(-2).map(requestName).join('-then-'), chain.map(stepOf));
   }
   const hasGuest = JSON.stringify([flows, written]).includes('guest');
   return {
