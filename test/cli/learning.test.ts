@@ -229,6 +229,22 @@ describe.skipIf(!hasPackages)(`skerry init (${withoutPackages})`, { timeout: 240
     expect((await run()).out).toContain('left out because the service failed: POST /new');
   });
 
+  test('reuses the names that clients choose, fills nested forms, and gets past a route that hangs', async () => {
+    const { out, workload } = await service(
+      'store',
+      `const values = new Map();
+      app.use(express.urlencoded({ extended: true }));
+      app.put('/kv/:key', ({ params, body }, res) => body?.entry?.text ? values.set(params.key, body.entry) && res.end() : res.sendStatus(400));
+      app.get('/kv/:name', ({ params }, res) => values.has(params.name) ? res.json(values.get(params.name)) : res.sendStatus(404));
+      app.post('/spin', () => { for (;;); });`,
+    ).init();
+    expect(out).toContain('POST /spin → it loops without an end');
+    expect(workload.requests, out).toEqual({
+      'put-kv': { request: 'PUT /kv/key-a', form: { 'entry[text]': 'text-{key}' } },
+      'get-kv': 'GET /kv/key-a',
+    });
+  });
+
   test('stops when its time is up', async () => {
     const { code, out } = await service('hurry', `app.post('/likes', (_, res) => res.json({}));`).init(
       '--budget',

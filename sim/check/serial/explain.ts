@@ -217,7 +217,10 @@ function readText({ call, mismatches }: Wrong, writes: readonly Call[], all: rea
 /** The failed access behind a server error: ` (SQLSTATE 40P01: deadlock detected)`. */
 function errorText({ operation, footprint = [] }: Call): string {
   // Later errors tend to follow from the first, as in a transaction that it has aborted.
-  const { error } = footprint.find((access) => access.error !== undefined) ?? {};
+  const { error } =
+    footprint.find((access) => access.error?.isSql) ??
+    footprint.find((access) => access.error !== undefined) ??
+    {};
   if (operation.answer?.kind !== 'error' || error === undefined) return '';
   return ` (${error.isSql ? `SQLSTATE ${error.code}: ` : ''}${error.message})`;
 }

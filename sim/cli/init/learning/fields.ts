@@ -2,6 +2,7 @@
 import { flattened, type Schema } from '../../../http/openapi/document.ts';
 import type { FullStep } from '../../../http/requests/notation.ts';
 import { asText, escapeTemplate, variablesIn } from '../../../http/template.ts';
+import { shapeOf } from '../routes/paths.ts';
 import type { ServiceRoute } from '../routes/route.ts';
 import { isPassword, isRemoval, nounOf, routeSubject, routeWords, subjectOf } from './names.ts';
 import type { RequestPlace } from './reads.ts';
@@ -72,7 +73,16 @@ export class RequestFields {
         /^(authorization|cookie|content-type)$|api-key|(auth|access|csrf)-token/i.test(key))
     )
       return undefined;
-    const parent = above.length === 0 ? undefined : (this.at(above) ?? this.add(above, isRequired)!);
+    const parent = above.length === 0 ? undefined : (this.at(above) ?? this.add(above, isRequired));
+    // A GraphQL schema is complete.
+    const declared =
+      this.route.encoding?.kind === 'graphql' && path[0] !== 'headers'
+        ? path[0] === 'query'
+          ? {}
+          : parent?.schema.properties
+        : undefined;
+    if (above.length > 0 && (parent === undefined || (declared !== undefined && !(key in declared))))
+      return undefined;
     if (parent !== undefined) parent.value = key === '0' ? someList : {};
     if (this.at(path) !== undefined) return this.at(path);
     const schema: Schema | undefined =
@@ -158,6 +168,7 @@ export class RequestFields {
   isDangling = (field: RequestField): boolean =>
     !holdsFields(field.value) &&
     looksLikeReference(this.referenceOf(field)) &&
+    ![...this.#session.knowledge.names.values()].includes(String(field.value)) &&
     variablesIn(field.value).every((name) => ['key', 'uuid'].includes(name));
 
   get step(): FullStep {
@@ -282,6 +293,8 @@ export class RequestFields {
         'items',
       ];
     const reference = this.referenceOf(path.length === 1 ? { path, name: 'id' } : field);
+    const chosen = reference.isParameter && this.#session.knowledge.names.get(shapeOf(reference.path));
+    if (chosen) return [chosen];
     const madeUp = valuesFor({ ...field, column }).filter(
       (value) =>
         (path[0] === 'body' || typeof value !== 'object') && !(path.at(-1) === '0' && Array.isArray(value)),
@@ -327,7 +340,8 @@ export class RequestFields {
     const mine = identity.flatMap(([key, value]) =>
       /mail|username/i.test(key) && nounOf(name).endsWith(nounOf(key)) ? String(value) : [],
     );
-    if (/forg[oe]t|reset|resend|recover|verif|magic/.test(routeWords(this.route)))
+    const updatesSelf = /^P(UT|ATCH) [^{]*$/.test(`${this.route.method} ${this.route.path}`);
+    if (updatesSelf || /forg[oe]t|reset|resend|recover|verif|magic/.test(routeWords(this.route)))
       return { first: mine, later: [] };
     return {
       first: [],
@@ -388,5 +402,7 @@ const inUrl = (value: unknown): string =>
 const pairsOf = (fields: object, prefix?: string): [string, string][] =>
   Object.entries(fields).flatMap(([key, value]) => {
     const name = prefix === undefined ? key : `${prefix}[${key}]`;
+    // An empty object would vanish, and the program could not be seen to look into it.
+    if (JSON.stringify(value) === '{}') return [[`${name}[field]`, '1']];
     return typeof value === 'object' && value !== null ? pairsOf(value, name) : [[name, asText(value)]];
   });

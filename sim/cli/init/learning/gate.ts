@@ -23,7 +23,7 @@ const surveyed = { reads: 30, writes: 12, guards: 8, attempts: 3 };
 const csrf = /csrf|xsrf/i;
 /** These routes refuse a wrong body in the same way as others refuse a stranger. */
 const aboutSessions =
-  /log ?in|sign ?(in|up)|regist|refresh|token|verif|confirm|password|callback|webhook|setup|install|bootstrap|(create|init) admin|first user|oauth/;
+  /log ?in|sign ?(in|up)|regist|refresh|authenticat|token|verif|confirm|password|callback|webhook|setup|install|bootstrap|(create|init) admin|first user|oauth/;
 
 export const cookiesOf = ({ headers }: Received): string[] =>
   headers.getSetCookie().flatMap((header) => {
@@ -182,7 +182,10 @@ export class SessionGate {
     if (response?.answer.kind !== 'success') return undefined;
     const tokens = tokensIn(response);
     const given = this.csrfRequests.length === 0 ? this.csrfCaptureIn(seen) : {};
-    const hasCookies = cookiesOf(response).length > 0;
+    // An earlier attempt may have got the cookie of the session already.
+    const hasCookies =
+      cookiesOf(response).length > 0 ||
+      (this.isClosed && this.#session.jar.header(new URL(this.#session.probe.target), 0) !== '');
     if (hasCookies) await this.fetchCsrf();
     const guarded = hasCookies ? await this.opened({}) : undefined;
     if (guarded !== undefined) return { capture: given, headers: {}, guarded };

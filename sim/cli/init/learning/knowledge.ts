@@ -13,6 +13,8 @@ export interface ServiceKnowledge {
   readonly sources: ValueSource[];
   /** The fields that middleware looks for in any request: `body.apikey`. */
   readonly ambient: Set<string>;
+  /** The names that clients have chosen for things, by the path before them. */
+  readonly names: Map<string, string>;
   /** Why the other routes are left out, by their titles. */
   readonly obstacles: Map<string, Obstacle>;
 }
@@ -23,6 +25,7 @@ export const noKnowledge = (): ServiceKnowledge => ({
   requests: new Map(),
   sources: [],
   ambient: new Set(),
+  names: new Map(),
   obstacles: new Map(),
 });
 

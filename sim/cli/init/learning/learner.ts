@@ -5,6 +5,7 @@
 import { CookieJar } from '../../../http/client/cookies.ts';
 import type { Received } from '../../../http/messages.ts';
 import type { FullStep } from '../../../http/requests/notation.ts';
+import { shapeOf } from '../routes/paths.ts';
 import { type ServiceRoute, titleOf } from '../routes/route.ts';
 import { complaintsIn } from './complaints.ts';
 import { RequestFields } from './fields.ts';
@@ -139,7 +140,7 @@ export class Learner {
   }
 
   #offerFor(route: ServiceRoute, { attempt, references }: Pick<Setback, 'attempt' | 'references'>): string {
-    const { sources } = this.#session.knowledge;
+    const { sources, names } = this.#session.knowledge;
     const written = this.#written.find((step) => isRequestTo(route, step));
     const best = [
       missedSource(attempt.seen, sources),
@@ -147,6 +148,7 @@ export class Learner {
     ];
     return JSON.stringify([
       best.map((source) => source?.variable),
+      references.map(({ path }) => names.get(shapeOf(path))),
       written && withSourceVariables(written, sources),
     ]);
   }
@@ -187,6 +189,8 @@ export class Learner {
       !isWrite(route) &&
       fields.sent.some(fields.isDangling) &&
       /^\s*(<|null|$)/.test(attempt.seen.response?.text ?? '');
+    if (attempt.works && isWrite(route) && !isRemoval(route))
+      attempt = await this.#withFixedNames(route, attempt);
     if ((attempt.works && !readsNothing) || isRedirect) return this.#adopt(route, attempt);
     const references = fields.sent
       .map((field) => fields.referenceOf(field))
@@ -200,6 +204,22 @@ export class Learner {
     this.#setbacks.set(title, setback);
     session.knowledge.obstacles.set(title, obstacleIn(attempt.seen));
     if (isRemoval(route)) await this.#tryCircumstances(route, setback);
+  }
+
+  /** Where the client chooses the name of a thing, such as a key or a queue, all requests use the same one. */
+  async #withFixedNames({ path }: ServiceRoute, attempt: RequestAttempt): Promise<RequestAttempt> {
+    const segments = attempt.step.request.split('?')[0]!.split('/');
+    if (!segments.some((segment) => segment.includes('{key}'))) return attempt;
+    const step = { ...attempt.step, request: attempt.step.request.replaceAll('{key}', 'a') };
+    const seen = await this.#session.send(step);
+    if (!hasSucceeded(seen)) return attempt;
+    for (const [at, segment] of segments.entries())
+      if (segment.includes('{key}'))
+        this.#session.knowledge.names.set(
+          shapeOf(path.split('/').slice(0, at).join('/')),
+          decodeURIComponent(segment.replaceAll('{key}', 'a')),
+        );
+    return { ...attempt, step, seen, variants: [] };
   }
 
   async #tryCircumstances(route: ServiceRoute, setback: Setback): Promise<void> {
@@ -248,7 +268,13 @@ export class Learner {
     request.step = withCapture(request.step, this.#renewedBy(request, response));
     session.capture(request, response);
     const { key } = session.values;
-    request.logsOut = (isLogout(route) && signIn.guarded !== undefined) || !(await session.isSignedIn());
+    const revokesToken =
+      isRemoval(route) &&
+      session
+        .sourcesIn(request.step)
+        .some(({ origin, field }) => origin === 'self' && field.endsWith('token'));
+    request.logsOut =
+      ((isLogout(route) || revokesToken) && signIn.guarded !== undefined) || !(await session.isSignedIn());
     const ofAccounts = signIn.renewal.flatMap(({ read }) => read);
     const mayLockOut =
       request.changed.some((table) => ofAccounts.includes(table)) ||

@@ -31,6 +31,7 @@ export async function afterAnotherWrite(
   { step, seen }: Circumstances,
   tried: Set<string>,
 ): Promise<Circumstances | undefined> {
+  const { guestHeaders } = session.signIn;
   const needed = session.sourcesIn(step);
   const scoreOf = (other: LearntRequest) =>
     Number(session.sourcesIn(other.step).some((source) => needed.includes(source))) +
@@ -49,10 +50,19 @@ export async function afterAnotherWrite(
     for (const variant of [helper.step, ...(isFree ? (helper.variants ?? []) : [])]) {
       session.startAfresh();
       await session.perform({ ...helper, step: variant });
-      const next = await session.send(step, true);
+      let [sent, next] = [step, await session.send(step, true)];
+      if (
+        guestHeaders !== undefined &&
+        !hasSucceeded(next) &&
+        next.response?.text.length !== seen.response?.text.length
+      ) {
+        // The write has helped, and what remains may be that nobody can bid in their own auction.
+        sent = { ...step, headers: { ...step.headers, ...guestHeaders } };
+        next = await session.send(sent, true);
+      }
       if (!hasSucceeded(next)) continue;
       helper.step = variant;
-      return { step, seen: next, after: helper.id };
+      return { step: sent, seen: next, after: helper.id };
     }
   }
   return undefined;

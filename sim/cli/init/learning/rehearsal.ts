@@ -62,7 +62,7 @@ export async function rehearse(session: TrialSession): Promise<void> {
       isWrite(route) &&
       !hasSucceeded(failed.seen) &&
       (await afterAnotherWrite(session, route, failed, later));
-    if (helped) request.after = helped.after;
+    if (helped) [request.step, request.after] = [helped.step, helped.after];
     else forget(knowledge, request.id, { kind: 'unrepeatable', detail });
   }
 }

@@ -109,7 +109,11 @@ export class RequestSearch {
     const isIdle =
       isWrite(fields.route) &&
       effectsOf(seen).length === 0 &&
-      (isPage || (seen.read.length + seen.written.length > 0 && fields.sent.some(fields.isDangling)));
+      (isPage ||
+        fields.sent.some(
+          ({ value }) => JSON.stringify(value) === '[]' && this.#session.probe.columns.length > 0,
+        ) ||
+        (seen.read.length + seen.written.length > 0 && fields.sent.some(fields.isDangling)));
     const variants = hasSucceeded(seen)
       ? fields
           .variants()
@@ -184,6 +188,7 @@ export class RequestSearch {
         if (field === undefined) continue;
         const isRisky =
           field.name === 'id' ||
+          /\b(ttl|timeout|delay|expir\w+)\b/.test(wordsOf(field.name)) ||
           (!isCreation && (isPassword(field.name) || /mail|username|role|slug/i.test(field.name)));
         // A flag or a structure changes what a request means, so it is only sent if there is nothing else.
         const isSpecial =
@@ -481,7 +486,7 @@ export class RequestSearch {
     return (
       this.#addAll(declared.slice(0, 12)) ||
       this.#addAll(usual) ||
-      (isBare && this.#addAll(this.#columnPaths(true)))
+      (isBare && (seen.isEnumerated || !seen.isParsed) && this.#addAll(this.#columnPaths(true)))
     );
   }
 

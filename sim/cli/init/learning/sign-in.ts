@@ -26,8 +26,9 @@ const entrances = {
   ],
   logIn: [
     /\b(log ?in|sign ?in)( (email|local|user|password))?$/,
-    /\b(sessions?|tokens?|auth|authenticat(e|ion)|auth local|credentials)$/,
+    /\b(sessions?|tokens?|auth|authenticat(e|ions?)|auth local|credentials)$/,
     /log ?in|sign ?in|authenticate|callback/,
+    /\bauth\w*( \w+)?$(?<!regist\w*|up|out)/,
   ],
   confirm: [/\b(verif|confirm|activat)/],
 };
@@ -225,7 +226,10 @@ export class SignInSearch {
         return { ...login, steps: [...before, signUp, ...confirmation, ...login.steps] };
       session.jar = jar;
       const credential = await this.#gate.credentialIn(found.seen, tokenOf(role));
-      if (credential === undefined) continue;
+      if (credential === undefined) {
+        this.#noteRefusal(route, found.seen);
+        continue;
+      }
       signUp.step = withCapture(signUp.step, credential.capture);
       const steps = [...before, signUp, ...confirmation, ...(await this.#gate.fetchCsrf())];
       return { steps, renewal: [], credential, identity };

@@ -4,7 +4,7 @@ import { formatJsonPath } from '../../../scenario/json-path.ts';
 import { shapeOf } from '../routes/paths.ts';
 import type { RouteLink } from '../routes/route.ts';
 import type { LearntRequest, ServiceKnowledge, ValueSource } from './knowledge.ts';
-import { nounOf, routeSubject, wordsOf } from './names.ts';
+import { nounOf, routeSubject, subjectOf, wordsOf } from './names.ts';
 import { effectsOf, obstacleIn, type Reaction } from './reaction.ts';
 
 export interface ResponseValue {
@@ -59,7 +59,7 @@ export function addSources(
     (leaf) =>
       keyName.test(nameOf(leaf)) &&
       !/^((request|trace|correlation) id|status code)$/.test(nameOf(leaf)) &&
-      !/^(OK|Created|Accepted)$|[\n<]/.test(String(leaf.value)),
+      !/^(OK|Created|Accepted)$|[\n<]|^[A-Z]\w*\.? \w+ /.test(String(leaf.value)),
   );
   const ownerOf = ({ steps }: ResponseValue) => steps.slice(0, -1).join('.');
   const ids = leaves.filter((leaf) => idName.test(nameOf(leaf)));
@@ -82,6 +82,20 @@ export function addSources(
       field: isId ? 'id' : nounOf(nameOf(leaf)),
       isMain,
     });
+  }
+  // A page or a redirect has ids in its links.
+  const prefixes = knowledge.routes.flatMap(({ path }) => /^[\w/-]+\/(?=\{)/.exec(path)?.[0] ?? []);
+  for (const path of typeof body === 'string' ? new Set(prefixes) : []) {
+    const pattern = String.raw`${path}([\w-]*\d[\w-]*)`;
+    if (new RegExp(pattern).test(String(body)))
+      add(knowledge, {
+        ...common,
+        path,
+        capture: `regex ${pattern}`,
+        resource: subjectOf(path),
+        field: 'id',
+        isMain: true,
+      });
   }
   const linked = knowledge.routes
     .flatMap(({ links = {} }) => Object.values(links))
@@ -206,6 +220,18 @@ export function sourcesFor(reference: ReferringField, sources: readonly ValueSou
             : 0) +
       (isMain && isParameter && shapeOf(source.path) === shapeOf(path) ? 5 : 0) +
       (isMain && source.tables.some((table) => tables.includes(table)) ? 3 : 0);
+    // As in `close(id)`, where nothing says what is closed.
+    if (
+      isId &&
+      stem === '' &&
+      kinship === 0 &&
+      !isParameter &&
+      isMain &&
+      field === 'id' &&
+      source.origin === 'created' &&
+      resource !== 'user'
+    )
+      return 1;
     if (isId ? field === 'id' : noun.endsWith(field))
       return kinship > 0 ? kinship + 6 : field === noun && !/^(id|name)$/.test(noun) ? 4 : 0;
     // `/shows/{show}` may take the id or any other key.
@@ -230,8 +256,11 @@ export function sourcesFor(reference: ReferringField, sources: readonly ValueSou
 /** The kind of thing that a service has failed to find, according to its message or to what it has read last. */
 export function missedSource(seen: Reaction, sources: readonly ValueSource[]): ValueSource | undefined {
   const { kind, detail = '' } = obstacleIn(seen);
-  if (kind !== 'missing' && !/unknown|no such|not exist/i.test(detail)) return undefined;
-  const nouns = wordsOf(`${detail} ${seen.read.at(-1) ?? ''}`)
+  if (kind !== 'missing' && !/unknown|no such|not exist|foreign key/i.test(detail + seen.errors.join()))
+    return undefined;
+  const nouns = wordsOf(
+    `${/\w+_fkey/.exec(seen.errors.join())?.[0].split('_').reverse().join() ?? detail} ${seen.read.at(-1) ?? ''}`,
+  )
     .split(' ')
     .map(nounOf);
   return nouns.flatMap((noun) =>

@@ -10,8 +10,8 @@ export interface Column {
   readonly isRequired: boolean;
   /** The table to which its foreign key leads. */
   readonly references: string | null;
-  /** The texts that its enum, its checks and its default name. */
-  readonly options: readonly string[];
+  /** The texts that its enum, its checks and its default name, or the least number that a check allows. */
+  readonly options: readonly (string | number)[];
   /** Its values in the first rows. */
   readonly samples: readonly unknown[];
 }
@@ -57,7 +57,12 @@ async function withSamples(
     rows.set(relation, (await query(`select * from ${relation} limit 3`).catch(() => [])) as Row[]);
   return columns.map(({ relation, rules, ...column }) => ({
     ...column,
-    options: [...rules.matchAll(/'([a-z][\w -]*)'(?!::regclass)/gi)].map(([, text]) => text!),
+    options: [
+      ...[...rules.matchAll(/(?<!\) )>(=?) \(?([1-9]\d*)/g)].map(
+        ([, isInclusive, bound]) => Number(bound) + (isInclusive ? 0 : 1),
+      ),
+      ...[...rules.matchAll(/'([a-z][\w -]*)'(?!::regclass)/gi)].map(([, text]) => text!),
+    ],
     samples: rows.get(relation)!.map((row) => row[column.name]),
   }));
 }

@@ -35,6 +35,9 @@ const byName: Guesses = [
   [/\b(first|last|full|given|family|sur) ?name$/, 'Taylor'],
   [/\b(url|uri|link|image|avatar|website|homepage|endpoint|href|photo)$/, 'https://example.com/{key}'],
   [/\b(phone|mobile)\b/, '+14155552671', '4155552671'],
+  // What expires at once cannot collide.
+  [/\b(ttl|timeout|ms|seconds|lease|expires in)\b/, 60_000, 3_600, 60],
+  [/\bcard( number)?$/, '4242424242424242'],
   [/\b(stock|balance|capacity|inventory)\b/, 3, 100],
   [
     /\b(amount|quantity|qty|count|price|cost|total|seats|rating|score|number|points|cents|order|position|version|page|duration|days|lat|lng|l\w+itude)$/,
@@ -114,7 +117,9 @@ export function valuesFor({ name, schema, column, complaints, mismatches }: Valu
             '1'.repeat(length),
           ];
   const told = complaints.flatMap((whole) => {
-    const text = whole.replace(/\b(received|got|but)\b[^,}]*/gi, '').replaceAll(name, '');
+    const text = whole
+      .replace(/\b(received|got|but)\b[^,}]*/gi, '')
+      .replace(/\w+/g, (word) => (word === name ? '' : word));
     const bounds = (text.match(/(?<![[./])\b\d{1,9}\b/g) ?? []).slice(0, 2).map(Number);
     const isLength = /char|length|long|short|string/i.test(text);
     return [

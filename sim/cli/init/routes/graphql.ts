@@ -65,8 +65,8 @@ const scalars: readonly (readonly [RegExp, Schema])[] = [
   [/./, { type: 'string' }],
 ];
 
-/** The fields that later requests need, or that tell of a failure. */
-const essential = /^(_?id|uuid|slug|jwt|success|ok|message|field|error\w*)$|[tT]oken$/;
+/** The fields that later requests need, that writes tend to change, or that tell of a failure. */
+const essential = /^(_?id|uuid|slug|jwt|success|ok|message|status|state|balance|field|error\w*)$|[tT]oken$/;
 
 class Types {
   readonly #types: ReadonlyMap<string, NamedType>;

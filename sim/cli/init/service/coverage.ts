@@ -57,15 +57,15 @@ export function coverageOf(knowledge: ServiceKnowledge, written: readonly FullSt
   };
 }
 
-/** Whether the scenario changes data. Signing up is not enough if the service has other writes. */
+/** Whether the scenario changes data. Signing up is not enough if the service has other writes, and neither is the little that strangers may do. */
 export function testsWrite({ requests, signIn }: ServiceKnowledge, { leftOut }: RouteCoverage): boolean {
+  const denied = leftOut.find(({ kind }) => kind === 'refused')?.routes.filter(isWrite) ?? [];
+  const writes = [...requests.values()].filter(({ route }) => isWrite(route));
+  if (signIn?.account === 'missing' && denied.length > writes.length) return false;
   const hasOthers = leftOut.some(({ routes }) => routes.some(isWrite));
   const entrances = hasOthers ? (signIn?.login ?? []).map(({ route }) => titleOf(route)) : [];
-  return [...requests.values()].some(
+  return writes.some(
     ({ id, route, read, changed }) =>
-      isWrite(route) &&
-      !isLogout(route) &&
-      !entrances.includes(id) &&
-      (changed.length > 0 || read.length === 0),
+      !isLogout(route) && !entrances.includes(id) && (changed.length > 0 || read.length === 0),
   );
 }

@@ -77,7 +77,7 @@ export async function initService(
   );
   if (trial === undefined) {
     await write(edits.applyTo(scenarioText(project), true));
-    print(`Wrote a draft of ${file}. Fix the error, in the project or in that file, and try again.`);
+    print(`Fix the error, in the project or in ${file}, and try again.`);
     throw badScenarios(problems);
   }
   const { knowledge = noKnowledge() } = trial;
@@ -195,13 +195,27 @@ async function tryDraft(
     async (mocks, knownHosts): Promise<TrialResult> => {
       await write(edits.applyTo(scenarioText(project, { mocks }), true));
       const job: TrialJob = { ...given, knowledge, knownHosts };
-      const watched = await performWatched<TrialResult>('trial-job', import.meta.url, job);
-      if (!('result' in watched)) return { failure: watched.reason };
-      knowledge = watched.result.knowledge ?? knowledge;
-      return watched.result;
+      const result = await tryInWorker(job);
+      knowledge = result.knowledge ?? knowledge;
+      return result;
     },
   );
   return { project, problems: [], trial };
+}
+
+/** If a request makes the service hang, its worker is lost, and another one begins without that route. */
+async function tryInWorker(job: TrialJob): Promise<TrialResult> {
+  const channel = new BroadcastChannel(job.channel);
+  let route: string | undefined;
+  channel.onmessage = (event) => ({ route } = (event as MessageEvent).data);
+  const watched = await performWatched<TrialResult>('trial-job', import.meta.url, job).finally(() =>
+    channel.close(),
+  );
+  if ('result' in watched) return watched.result;
+  const { obstacles } = job.knowledge;
+  if (route === undefined || obstacles.has(route)) return { failure: watched.reason };
+  obstacles.set(route, { kind: 'error', detail: watched.reason });
+  return tryInWorker(job);
 }
 
 /** @param work gets the name of a `BroadcastChannel` for lines of progress */
@@ -212,7 +226,7 @@ async function showingProgress<T>(terminal: Terminal, work: (channel: string) =>
     latest = text;
     terminal.rewrite(text.slice(0, terminal.sayColumns - 1));
   };
-  channel.onmessage = (event) => show((event as MessageEvent).data);
+  channel.onmessage = (event) => show((event as MessageEvent).data.line);
   show('preparing the databases');
   const timer = setInterval(() => terminal.isLive || terminal.say(latest), progressMs);
   try {

@@ -17,7 +17,7 @@ export async function work(job: TrialJob, { heartbeat }: JobContext): Promise<Tr
   const loading = await loadScenario(job.file, { set: job.set });
   if (!loading.ok) throw new ModuleError(loading.problems);
   const channel = new BroadcastChannel(job.channel);
-  return new ServiceTrial(loading.loaded, job, heartbeat, (text) => channel.postMessage(text))
+  return new ServiceTrial(loading.loaded, job, heartbeat, (progress) => channel.postMessage(progress))
     .run()
     .finally(() => channel.close());
 }

@@ -64,6 +64,12 @@ export interface TrialResult {
   readonly failure?: string;
 }
 
+export interface TrialProgress {
+  readonly line: string;
+  /** The title of the route that is being tried. */
+  readonly route?: string;
+}
+
 const startMs = 60_000;
 /** A service that listens may still be creating its tables, or restarting. */
 const settleMs = 1_000;
@@ -81,14 +87,19 @@ export class ServiceTrial {
   readonly #loaded: Loaded;
   readonly #plan: TrialPlan;
   readonly #heartbeat: Heartbeat;
-  readonly #onProgress: (text: string) => void;
+  readonly #onProgress: (progress: TrialProgress) => void;
   readonly #outside: OutsideCalls = { absences: [], inRequests: [], active: [] };
   /** The route that is being tried, and (below) why the last run was given up. */
   #route: string | undefined;
   #interruption: Interrupted['reason'] | undefined;
   #isSigningIn = false;
 
-  constructor(loaded: Loaded, plan: TrialPlan, heartbeat: Heartbeat, onProgress: (text: string) => void) {
+  constructor(
+    loaded: Loaded,
+    plan: TrialPlan,
+    heartbeat: Heartbeat,
+    onProgress: (progress: TrialProgress) => void,
+  ) {
     this.#loaded = loaded;
     this.#plan = plan;
     this.#heartbeat = heartbeat;
@@ -179,7 +190,7 @@ export class ServiceTrial {
         return usual.start(run);
       },
     };
-    this.#onProgress('starting the service');
+    this.#onProgress({ line: 'starting the service' });
     const seed = stage === 'learning' ? '1' : '2';
     const { unsupported, violations } = await runGuarded(
       faultFreeScenario(scenario),
@@ -235,7 +246,12 @@ export class ServiceTrial {
     const { requests, routes } = this.#plan.knowledge;
     const working = new Set([...requests.keys()].map((id) => id.split(' #')[0])).size;
     this.#route = title;
-    unguarded(() => this.#onProgress(`${working} of ${routes.length} routes work; ${activity} ${title}`));
+    unguarded(() =>
+      this.#onProgress({
+        route: title,
+        line: `${working} of ${routes.length} routes work; ${activity} ${title}`,
+      }),
+    );
   }
 
   #checkInterruptions({ world }: Machine): void {
