@@ -42,6 +42,7 @@ export function noteUnknownName({ host, loop }: Asker, given: string): void {
 }
 
 export function noteRefusedConnection({ host, loop }: Asker, { address, port }: Endpoint): void {
+  for (const inspector of host.run.inspectors) inspector.refused?.(port);
   if (address !== '127.0.0.1' || !mailPorts.includes(port)) return;
   const refusal = {
     capability: `a mail server at localhost:${port}`,

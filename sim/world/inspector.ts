@@ -13,4 +13,6 @@ export interface ProgramInspector {
   started?(thread: InspectedThread): void;
   /** Called when a module has run, with its real path. */
   loaded?(file: string, exports: () => unknown): void;
+  /** Called when nothing listens on a port that a program connects to. */
+  refused?(port: number): void;
 }

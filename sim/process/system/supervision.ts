@@ -146,10 +146,6 @@ export class Supervision implements Ending {
     if (mayCrash) {
       const text = error instanceof Error ? `${error.name}: ${error.message}` : String(error);
       this.#host.print('stderr', `Uncaught ${text}`);
-      // A failure to connect to localhost has no message of its own.
-      const { name, errors } = Object(error);
-      for (const inner of name === 'AggregateError' && Array.isArray(errors) ? errors : [])
-        this.#host.print('stderr', `  ${inner?.message}`);
     } else hideOwnFrames(error);
     if (mayCrash && (this.#options.parent ?? this.#options.nextAfterFailure)) return void this.#exit(status);
     // The world decides whether a fault of the disk is to blame.

@@ -139,7 +139,8 @@ export class RequestFields {
   /** The columns that the route is likely to fill. */
   get columns(): Column[] {
     const { columns } = this.#session.probe;
-    const named = columns.filter(({ table }) => nounOf(table) === routeSubject(this.route));
+    const subject = routeSubject(this.route);
+    const named = columns.filter(({ table }) => nounOf(table) === subject);
     return [...named, ...this.tables.flatMap((table) => columns.filter((column) => column.table === table))];
   }
 
@@ -262,8 +263,10 @@ export class RequestFields {
   }
 
   #columnOf(name: string): Column | undefined {
-    const isMeant = (column: Column) => nounOf(column.name) === nounOf(name);
+    const noun = nounOf(name);
+    const isMeant = (column: Column) => nounOf(column.name) === noun;
     const anywhere = this.#session.probe.columns.filter(isMeant);
+    if (anywhere.length === 0) return undefined;
     const isUnambiguous =
       new Set(anywhere.map(({ type, references, options }) => [type, references, options].join())).size === 1;
     return this.columns.find(isMeant) ?? (isUnambiguous ? anywhere[0] : undefined);

@@ -15,6 +15,7 @@ import { fetchMail } from './mail.ts';
 import { isLogout, isRemoval, isWrite, nounOf, routeSubject, routeWords } from './names.ts';
 import { afterAnotherWrite, withOtherThings, writesIn } from './preconditions.ts';
 import { effectsOf, hasSucceeded, Interrupted, isRefused, obstacleIn } from './reaction.ts';
+import { forget } from './rehearsal.ts';
 import { type RequestAttempt, RequestSearch } from './search.ts';
 import type { TrialSession } from './session.ts';
 import { learntFrom, replaced, withCapture } from './sign-in.ts';
@@ -183,6 +184,7 @@ export class Learner {
       search = new RequestSearch(route, session, { headers });
       attempt = await search.run();
     }
+    if (attempt.seen.response?.status === 503) await this.#checkAvailability();
     const isRedirect = isLogout(route) && attempt.seen.response?.answer.kind === 'success';
     const { fields } = search;
     const readsNothing =
@@ -287,6 +289,15 @@ export class Learner {
     }
     knowledge.obstacles.set(request.id, { kind: 'locks-out' });
     await this.#recover();
+  }
+
+  /** If a write that has worked is now unavailable too, the latest one has switched the service off, as for maintenance. */
+  async #checkAvailability(): Promise<void> {
+    const session = this.#session;
+    const [first, ...others] = writesIn(session).filter((write) => effectsOf(write).length > 0);
+    if (others.length === 0 || (await session.perform(first!)).response?.status !== 503) return;
+    forget(session.knowledge, others.at(-1)!.id, { kind: 'locks-out' });
+    throw new Interrupted('damage');
   }
 
   async #recover(): Promise<void> {

@@ -10,8 +10,15 @@ export const wordsOf = (name: string): string =>
     .replace(/[^a-z\d]+/g, ' ')
     .trim();
 
+/** Each field is compared with each column, of which a product has a thousand. */
+const nouns = new Map<string, string>();
+
 /** In the singular, in lower case and without separators: `lineitem` for `line_items`. */
-export const nounOf = (name: string): string => resourceOf(wordsOf(name));
+export function nounOf(name: string): string {
+  const noun = nouns.get(name) ?? resourceOf(wordsOf(name));
+  nouns.set(name, noun);
+  return noun;
+}
 
 const verbs = /\b(create|add|new|update|edit|delete|remove|get|find|all|list|by id|one|many|my)\b/g;
 

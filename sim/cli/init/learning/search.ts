@@ -209,7 +209,7 @@ export class RequestSearch {
   #isHopeless(seen: Reaction): boolean {
     if (
       ['unsupported', 'upload'].includes(obstacleIn(seen).kind) ||
-      [405, 429, 501].includes(seen.response?.status ?? 0)
+      [405, 429, 501, 503].includes(seen.response?.status ?? 0)
     )
       return true;
     const { sent } = this.fields;

@@ -60,7 +60,8 @@ export function findDatabases(
     const hasAddress = Object.entries(env).some(([name, value]) =>
       [`${service} url`, `${service} host`].includes(settingOf(name, value) ?? ''),
     );
-    const declared = hasAddress ? Object.keys(manifestIn('.').dependencies ?? {}) : [];
+    const isAskedFor = service === 'postgres' && code.source.includes('DATABASE_URL');
+    const declared = hasAddress || isAskedFor ? Object.keys(manifestIn('.').dependencies ?? {}) : [];
     const isImported = [...code.packages, ...declared].some((name) => client.test(name));
     if (container === undefined && !isImported && !(service === 'postgres' && mapsToPostgres)) return [];
     // A program may have the name of the container in its code.
@@ -90,7 +91,7 @@ function loginOf(env: EnvironmentVariables, code: Code): Pick<Database, 'user' |
 }
 
 /** The values of `init` that may prepare the database, the likeliest first. */
-function preparations(container: Container | undefined): string[][] {
+export function preparations(container: Container | undefined): string[][] {
   const mounted = (container?.initScripts ?? []).filter(hasSql).map(asRelative);
   const folders = foldersBelow('.', 4).filter((folder) => !/\b(tests?|fixtures|examples?)\b/.test(folder));
   const firstOf = (names: readonly string[]) =>

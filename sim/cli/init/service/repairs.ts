@@ -1,6 +1,7 @@
 /** Gives a program that fails to start what it complains about: environment variables, a database, or another name for that. */
 import { problemLines } from '../../../scenario/problem.ts';
 import { installed } from './commands.ts';
+import { preparations } from './databases.ts';
 import { type Database, plausibleValue, settingOf, settingsOf } from './environment.ts';
 import type { TriedDraft } from './preparation.ts';
 import type { ServiceProject } from './project.ts';
@@ -44,16 +45,22 @@ function wantedDatabase(draft: TriedDraft): Database | undefined {
   const [postgres, redis] = ['postgres', 'redis'].map((wanted) =>
     project.databases.find(({ service }) => service === wanted),
   );
-  if (redis === undefined && /ECONNREFUSED \S+:6379/.test(complaint))
+  if (redis === undefined && trial?.refusedPorts?.includes(6379))
     return { name: 'cache', service: 'redis', init: [] };
   if (postgres === undefined) {
     const canSwitch =
       /sqlite/.test(trial?.unsupported?.capability ?? '') &&
       trial?.unset?.some((name) => kindVariable.test(name)) &&
       installed('pg/package.json');
-    const isWanted = canSwitch || /ECONNREFUSED \S+:5432/.test(complaint);
+    const isWanted = canSwitch || trial?.refusedPorts?.includes(5432);
     return isWanted
-      ? { name: 'db', service: 'postgres', user: 'postgres', database: 'postgres', init: [] }
+      ? {
+          name: 'db',
+          service: 'postgres',
+          user: 'postgres',
+          database: 'postgres',
+          init: preparations(undefined)[0] ?? [],
+        }
       : undefined;
   }
   const [, kind, name] = /\b(database|role) \\?"([\w-]+)\\?" does not exist/.exec(complaint) ?? [];
@@ -92,8 +99,11 @@ function withVariables(draft: TriedDraft): ServiceProject[] {
     names
       .map((name) => [name, plausibleValue(name, program.env[name], databases)] as const)
       .filter(([name, value]) => value !== program.env[name]);
+  const withoutTls = /not support SSL/.test(complaintIn(draft))
+    ? read.filter((name) => settingOf(name) === 'postgres ssl').map((name) => [name, 'false'] as const)
+    : [];
   const mode = read.includes('NODE_ENV') ? [['NODE_ENV', 'production'] as const] : [];
-  return [...[named, suspects].map(changesTo), mode]
+  return [withoutTls, ...[named, suspects].map(changesTo), mode]
     .filter(({ length }) => length > 0)
     .map((changes) => ({
       ...draft.project,

@@ -55,6 +55,8 @@ export interface TrialResult {
   readonly health?: UnhealthyProgram;
   /** All environment variables that the program has read and not found. */
   readonly unset?: readonly string[];
+  /** The ports to which it has tried to connect in vain. */
+  readonly refusedPorts?: readonly number[];
   /** How many tables Postgres had once the service listened, without those in which tools record their migrations. */
   readonly tables?: number;
   /** Whether the requests that were learnt have run into a rate limit. */
@@ -93,6 +95,7 @@ export class ServiceTrial {
   #route: string | undefined;
   #interruption: Interrupted['reason'] | undefined;
   #isSigningIn = false;
+  readonly #refusedPorts = new Set<number>();
 
   constructor(
     loaded: Loaded,
@@ -112,7 +115,12 @@ export class ServiceTrial {
     if (this.#isSigningIn) knowledge.signIn = undefined;
     const isRehearsed = knowledge.requests.size > 0 && this.#interruption !== 'mock';
     const result = isRehearsed ? await this.#persist('rehearsal') : learnt;
-    return { ...result, outside: this.#outside, ...(result.port !== undefined && { knowledge }) };
+    return {
+      ...result,
+      outside: this.#outside,
+      refusedPorts: [...this.#refusedPorts],
+      ...(result.port !== undefined && { knowledge }),
+    };
   }
 
   /** Starts the service again whenever a request has ended the run. */
@@ -185,7 +193,10 @@ export class ServiceTrial {
         )!;
         current = { machine, watcher: new ReadWatcher(machine.id), finder: new RouteFinder() };
         [found, this.#route, this.#interruption] = [{}, undefined, undefined];
-        if (stage === 'learning') run.world.inspectors.push(current.watcher, current.finder);
+        if (stage === 'learning')
+          run.world.inspectors.push(current.watcher, current.finder, {
+            refused: (port) => this.#refusedPorts.add(port),
+          });
         watchOutsideCalls(run.world, this.#outside);
         return usual.start(run);
       },
