@@ -3,6 +3,8 @@ import { readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
+import type { ServiceProbe } from '../../sim/cli/init/learning/reaction.ts';
+import { seededAccounts } from '../../sim/cli/init/learning/seeded-accounts.ts';
 import { UserEdits } from '../../sim/cli/init/service/edits.ts';
 import { hasPackages, inPackages, withoutPackages } from '../packages/installed.ts';
 import { hasServers } from '../services/servers.ts';
@@ -253,6 +255,18 @@ describe.skipIf(!hasPackages)(`skerry init (${withoutPackages})`, { timeout: 240
     expect(out).toContain('1 left out because the time ran out');
     expect(code).toBe(2);
   });
+});
+
+test('a password from .env is not used, even if the service prints it', () => {
+  const probe = {
+    columns: [],
+    env: { ADMIN_EMAIL: 'ann@example.com' },
+    banner: 'password: hunter22',
+  } as unknown as ServiceProbe;
+  const tried = (secrets: string[]) =>
+    seededAccounts(probe, { mentioned: [], secrets }).map(({ password }) => password);
+  expect(tried([])).toContain('hunter22');
+  expect(tried(['hunter22'])).not.toContain('hunter22');
 });
 
 test('only what the user has added, changed or deleted survives another skerry init', () => {

@@ -36,7 +36,7 @@ export const init: Command = {
     ['skerry init "npm run api"', `${defaultScenario} for the service that this command starts`],
     ['skerry init stores/ledger', 'a new protocol: ledger.yaml, ledger.ts and ledger.test.ts in stores'],
   ],
-  details: `For a service, it reads package.json, the code, the Compose file, .env.example and migrations, but not .env. \
+  details: `For a service, it reads package.json, the code, the Compose file, .env.example and migrations, but copies nothing from .env. \
 It then runs the service in a simulation, signs in, and finds a request that works for each route. Run it again to add new routes: your edits are kept.`,
   run: initCommand,
 };

@@ -32,7 +32,7 @@ const ordinaryWord =
 const stepsIn = (place: unknown): string[] =>
   [place]
     .flat()
-    .flatMap((step) => String(Object(step).key ?? step).match(/[\w-]+/g) ?? [])
+    .flatMap((step) => String(Object(step).key ?? step).match(/[\p{L}\d_$-]+/gu) ?? [])
     .map((step) =>
       /^\d+$/.test(step) ? '0' : step.replace('querystring', 'query').replace(/^params$/, 'parameters'),
     )
@@ -41,7 +41,7 @@ const stepsIn = (place: unknown): string[] =>
 function inSentence(text: string): FieldComplaint {
   // Ajv names the object and its missing property apart.
   const [, owner = '', missing] = /(\S*) ?(?:must|should) have required property '(.+?)'/.exec(text) ?? [];
-  if (missing !== undefined) return { text, subjects: [stepsIn([owner, missing])] };
+  if (missing !== undefined) return { text, subjects: [[...stepsIn(owner), missing.replace(/^\./, '')]] };
   const readings = subjectPatterns.map((pattern) =>
     (pattern.exec(text)?.[1]?.split(/, and |, or |, ?| and | or /) ?? [])
       .filter((word) => !ordinaryWord.test(word.replace(/\.$/, '')))

@@ -9,7 +9,7 @@ import type { RequestPlace } from './reads.ts';
 import type { TrialSession } from './session.ts';
 import { looksLikeReference, type ReferringField, sourcesFor, twinOf } from './sources.ts';
 import type { Column } from './tables.ts';
-import { emailTemplate, literal, someList, type ValueClues, valuesFor } from './values.ts';
+import { emailTemplate, literal, replaced, someList, type ValueClues, valuesFor } from './values.ts';
 
 export interface RequestField extends Omit<ValueClues, 'column'> {
   readonly path: RequestPlace;
@@ -250,9 +250,7 @@ export class RequestFields {
     const told = /(?:at least|>=|fewer than) ?(\d)\b/.exec(field.complaints.join())?.[1];
     const length = Math.min(9, Number(told ?? field.schema.minItems ?? 1) || 1);
     return entries.flatMap(([, element]) =>
-      Array.from({ length }, (_, at) =>
-        JSON.parse(JSON.stringify(element).replaceAll('{key}', `{key}${at || ''}`)),
-      ),
+      Array.from({ length }, (_, at) => replaced(element, 'key', `{key}${at || ''}`)),
     );
   }
 

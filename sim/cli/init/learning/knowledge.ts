@@ -86,6 +86,8 @@ export interface ValueSource {
   readonly field: string;
   /** Whether it belongs to what the response is about, rather than to something that this refers to. */
   isMain: boolean;
+  /** Set once its request has been left out. */
+  isLost?: boolean;
   /** `self` is the client's own account, and `guest` that of somebody else. */
   readonly origin: 'created' | 'listed' | 'mail' | 'self' | 'guest';
   /** The path of the request, and (below) the tables that the value may identify a row of. */

@@ -5,6 +5,7 @@
 import { CookieJar } from '../../../http/client/cookies.ts';
 import type { Received } from '../../../http/messages.ts';
 import type { FullStep } from '../../../http/requests/notation.ts';
+import { variablesIn } from '../../../http/template.ts';
 import { shapeOf } from '../routes/paths.ts';
 import { type ServiceRoute, titleOf } from '../routes/route.ts';
 import { complaintsIn } from './complaints.ts';
@@ -12,22 +13,24 @@ import { RequestFields } from './fields.ts';
 import { SessionGate, tokensIn } from './gate.ts';
 import type { LearntRequest } from './knowledge.ts';
 import { fetchMail } from './mail.ts';
-import { isLogout, isRemoval, isWrite, nounOf, routeSubject, routeWords } from './names.ts';
+import { isLogout, isRemoval, isWrite, nounOf, routeSubject, routeWords, wordsOf } from './names.ts';
 import { afterAnotherWrite, withOtherThings, writesIn } from './preconditions.ts';
 import { effectsOf, hasSucceeded, Interrupted, isRefused, obstacleIn } from './reaction.ts';
 import { forget } from './rehearsal.ts';
 import { type RequestAttempt, RequestSearch } from './search.ts';
 import type { TrialSession } from './session.ts';
-import { learntFrom, replaced, withCapture } from './sign-in.ts';
+import { learntFrom, withCapture } from './sign-in.ts';
 import {
   addMailSource,
   addSources,
+  isSessionToken,
   leavesOf,
   looksLikeReference,
   missedSource,
   type ReferringField,
   sourcesFor,
 } from './sources.ts';
+import { replaced } from './values.ts';
 import { isRequestTo, withSourceVariables } from './workload.ts';
 
 /** A route that has not worked yet. */
@@ -250,7 +253,12 @@ export class Learner {
     const session = this.#session;
     const written = this.#written.find((step) => isRequestTo(route, step));
     const step = written && withSourceVariables(written, session.knowledge.sources);
-    const seen = step && (await session.send(step));
+    const known = [
+      ...Object.keys(session.values),
+      ...session.knowledge.sources.map(({ variable }) => variable),
+    ];
+    const seen =
+      step && variablesIn(step).every((name) => known.includes(name)) ? await session.send(step) : undefined;
     if (step === undefined || seen === undefined || !hasSucceeded(seen)) return false;
     await this.#adopt(route, { step, seen });
     return true;
@@ -270,11 +278,7 @@ export class Learner {
     request.step = withCapture(request.step, this.#renewedBy(request, response));
     session.capture(request, response);
     const { key } = session.values;
-    const revokesToken =
-      isRemoval(route) &&
-      session
-        .sourcesIn(request.step)
-        .some(({ origin, field }) => origin === 'self' && field.endsWith('token'));
+    const revokesToken = isRemoval(route) && session.sourcesIn(request.step).some(isSessionToken);
     request.logsOut =
       ((isLogout(route) || revokesToken) && signIn.guarded !== undefined) || !(await session.isSignedIn());
     const ofAccounts = signIn.renewal.flatMap(({ read }) => read);
@@ -291,12 +295,17 @@ export class Learner {
     await this.#recover();
   }
 
-  /** If a write that has worked is now unavailable too, the latest one has switched the service off, as for maintenance. */
+  /** If a write that has worked is now unavailable too, another one has switched the service off, as for maintenance. */
   async #checkAvailability(): Promise<void> {
     const session = this.#session;
     const [first, ...others] = writesIn(session).filter((write) => effectsOf(write).length > 0);
-    if (others.length === 0 || (await session.perform(first!)).response?.status !== 503) return;
-    forget(session.knowledge, others.at(-1)!.id, { kind: 'locks-out' });
+    const response = others.length > 0 ? (await session.perform(first!)).response : undefined;
+    if (response?.status !== 503) return;
+    // A setting may take effect only when a cache expires.
+    const named = others.findLast(({ route }) =>
+      wordsOf(response.text).split(' ').includes(routeSubject(route)),
+    );
+    forget(session.knowledge, (named ?? others.at(-1)!).id, { kind: 'locks-out' });
     throw new Interrupted('damage');
   }
 
@@ -321,9 +330,7 @@ export class Learner {
   /** The captures with which a response replaces the tokens of the session. */
   #renewedBy({ route, step }: LearntRequest, response: Received): Record<string, string> {
     const session = this.#session;
-    const spent = session
-      .sourcesIn(step)
-      .filter(({ origin, field }) => origin === 'self' && field.endsWith('token'));
+    const spent = session.sourcesIn(step).filter(isSessionToken);
     const usesCookie = session.sourcesIn(step).length === 0 && /refresh|renew/.test(routeWords(route));
     if (spent.length === 0 && !usesCookie) return {};
     const lastName = (capture: string) =>

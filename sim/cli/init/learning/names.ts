@@ -1,4 +1,4 @@
-/** Names only decide what is tried first. Whether it works is up to the service. */
+/** What the names of routes and fields suggest. They decide what is tried, and the service decides what works. */
 import { resourceOf } from '../../../http/openapi/sources.ts';
 import type { ServiceRoute } from '../routes/route.ts';
 

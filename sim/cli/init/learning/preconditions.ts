@@ -5,7 +5,7 @@ import type { LearntRequest } from './knowledge.ts';
 import { isWrite } from './names.ts';
 import { effectsOf, hasSucceeded, type Reaction } from './reaction.ts';
 import type { TrialSession } from './session.ts';
-import { replaced } from './sign-in.ts';
+import { replaced } from './values.ts';
 
 export interface Circumstances {
   readonly step: FullStep;

@@ -47,7 +47,7 @@ export class Interrupted extends Error {
 
 /** What it has changed, apart from the bookkeeping that even a rejected request may cause. */
 export const effectsOf = ({ changed }: Pick<Reaction, 'changed'>): string[] =>
-  changed.filter((name) => !/^sess(ions?$|:)|rate.?limit|throttl|^rl:|\.log$/i.test(name));
+  changed.filter((name) => !/^sess(ions?$|:)|_session$|rate.?limit|throttl|^rl:|\.log$/i.test(name));
 
 const locationOf = ({ response }: Reaction): string =>
   response !== undefined && response.status >= 300 ? (response.headers.get('location') ?? '') : '';
@@ -62,7 +62,9 @@ export function hasSucceeded(seen: Reaction): boolean {
   const payloads = [body, ...Object.values(Object(body.data)).map(Object)];
   const admitsFailure =
     [body.success, body.ok, body.status].some((flag) => [false, 'error', 'fail'].includes(flag)) ||
-    [body.statusCode, body.status, body.code].some((code) => code >= 400 && code < 600) ||
+    [body.statusCode, body.status, body.code].some(
+      (code) => code >= 400 && code < 600 && ('message' in body || 'msg' in body),
+    ) ||
     payloads.some(
       (part) => part.error || part.errorCode || part.errors?.length > 0 || /Error$/.test(part.__typename),
     );

@@ -6,7 +6,8 @@ import { isLogout, isWrite } from './names.ts';
 import { afterAnotherWrite } from './preconditions.ts';
 import { hasSucceeded, obstacleIn, type Reaction } from './reaction.ts';
 import type { TrialSession } from './session.ts';
-import { replaced } from './sign-in.ts';
+import { isSessionToken } from './sources.ts';
+import { replaced } from './values.ts';
 import { neededRequests } from './workload.ts';
 
 /** Forgets the requests that fail, and those that depend on them. */
@@ -28,12 +29,7 @@ export async function rehearse(session: TrialSession): Promise<void> {
   let last: Reaction | undefined;
   const problemOf = async (request: LearntRequest): Promise<string | undefined> => {
     if (isWrite(request.route)) session.startAfresh();
-    if (
-      session
-        .sourcesIn(request.step)
-        .some(({ origin, field }) => origin === 'self' && field.endsWith('token'))
-    )
-      await session.renew();
+    if (session.sourcesIn(request.step).some(isSessionToken)) await session.renew();
     const seen = await session.perform(request);
     last = seen;
     if (request.logsOut) await session.renew();
@@ -72,6 +68,7 @@ export function forget(knowledge: TrialSession['knowledge'], id: string, obstacl
   const { requests, sources, obstacles } = knowledge;
   obstacles.set(id, obstacle);
   if (!requests.delete(id)) return;
+  for (const source of sources) source.isLost ||= source.request === id;
   const placeholders = sources.flatMap(({ request, variable }) => (request === id ? `{${variable}}` : []));
   for (const other of requests.values()) {
     const text = JSON.stringify(other.step);

@@ -1,5 +1,6 @@
 /** Guesses how to log in to the accounts that a project's seeds have created in the simulated database. */
 import { readdirSync } from 'node:fs';
+import { parseEnv } from 'node:util';
 import { foldersBelow, isFile, textIn } from '../../../load/commands/files.ts';
 import { isPassword } from './names.ts';
 import type { ServiceProbe } from './reaction.ts';
@@ -8,6 +9,12 @@ export interface SeededAccount {
   /** Its address and its user name, as far as they are known. */
   readonly names: readonly string[];
   readonly password: string;
+}
+
+export interface ProjectPasswords {
+  readonly mentioned: readonly string[];
+  /** The values in `.env`. A program may print or store them, but they must not get into the scenario that way. */
+  readonly secrets: readonly string[];
 }
 
 const passwordsIn = (text: string): string[] =>
@@ -21,7 +28,7 @@ const passwordsIn = (text: string): string[] =>
   ].map(([, password]) => password!);
 
 /** The passwords that the seeds and the README in the working directory mention. The database only has their hashes. */
-export function passwordsInProject(): string[] {
+export function passwordsInProject(): ProjectPasswords {
   const files = foldersBelow('.', 5)
     .flatMap((folder) => readdirSync(folder).map((name) => `${folder}/${name}`))
     .filter(
@@ -30,7 +37,10 @@ export function passwordsInProject(): string[] {
         isFile(file),
     )
     .sort((left, right) => Number(/seed/i.test(right)) - Number(/seed/i.test(left)));
-  return [...new Set(files.slice(0, 200).flatMap((file) => passwordsIn(textIn(file))))];
+  return {
+    mentioned: [...new Set(files.slice(0, 200).flatMap((file) => passwordsIn(textIn(file))))],
+    secrets: ['.env', '.env.local'].flatMap((file) => Object.values(parseEnv(textIn(file))).map(String)),
+  };
 }
 
 const guessesMax = { accounts: 2, passwords: 8 };
@@ -38,8 +48,10 @@ const guessesMax = { accounts: 2, passwords: 8 };
 /** Administrators come first. */
 export function seededAccounts(
   { columns, env, banner }: ServiceProbe,
-  mentioned: readonly string[],
+  { mentioned, secrets }: ProjectPasswords,
 ): SeededAccount[] {
+  const isPublic = (text: string) =>
+    !secrets.some((secret) => secret.startsWith(text)) || Object.values(env).includes(text);
   const settings = Object.entries(env).filter(
     ([name]) => !/DB|DATABASE|PG|POSTGRES|REDIS|SMTP|^E?MAIL/.test(name),
   );
@@ -63,12 +75,13 @@ export function seededAccounts(
   });
   const accounts = [
     valuesOf(/(ADMIN|ROOT|AUTH|USER).*(EMAIL|USER(NAME)?|LOGIN)$/),
-    ...rows.sort((left, right) => Number(right.isAdmin) - Number(left.isAdmin)).map(({ names }) => names),
+    ...rows
+      .sort((left, right) => Number(right.isAdmin) - Number(left.isAdmin))
+      .map(({ names }) => names.filter((name) => !name.includes('@') || isPublic(name))),
   ];
-  const known = [...new Set([...valuesOf(/PASS(WORD)?$/), ...passwordsIn(banner), ...mentioned])].slice(
-    0,
-    guessesMax.passwords,
-  );
+  const known = [
+    ...new Set([...valuesOf(/PASS(WORD)?$/), ...passwordsIn(banner).filter(isPublic), ...mentioned]),
+  ].slice(0, guessesMax.passwords);
   return accounts
     .filter(({ length }) => length > 0)
     .slice(0, guessesMax.accounts)

@@ -10,9 +10,10 @@ import { fetchMail } from './mail.ts';
 import { isPassword, isWrite, routeWords } from './names.ts';
 import { effectsOf, hasSucceeded, obstacleIn, type Reaction } from './reaction.ts';
 import { type RequestAttempt, RequestSearch, type RequestSearchOptions } from './search.ts';
-import { seededAccounts } from './seeded-accounts.ts';
+import { type ProjectPasswords, seededAccounts } from './seeded-accounts.ts';
 import type { TrialSession } from './session.ts';
 import { addSources, addWrittenSources, leavesOf } from './sources.ts';
+import { replaced } from './values.ts';
 
 /** Patterns for the words of a route, the likeliest first. */
 const entrances = {
@@ -56,9 +57,6 @@ export const learntFrom = (
   changed: seen.changed,
 });
 
-export const replaced = <T>(template: T, variable: string, text: string): T =>
-  JSON.parse(JSON.stringify(template).replaceAll(`{${variable}}`, text));
-
 const identityIn = ({ json, form }: FullStep): Identity =>
   Object.fromEntries(leavesOf(json ?? form).map(({ steps, value }) => [steps.at(-1), value]));
 
@@ -77,7 +75,7 @@ export class SignInSearch {
    * Fills in the `signIn` of the session, and leaves the session signed in if it can.
    * @param passwords those that the project's seeds may have used
    */
-  async run(passwords: readonly string[]): Promise<void> {
+  async run(passwords: ProjectPasswords): Promise<void> {
     const [session, gate] = [this.#session, this.#gate];
     const { signIn } = session;
 
@@ -309,7 +307,7 @@ export class SignInSearch {
     return undefined;
   }
 
-  async #seededAdmin(passwords: readonly string[]): Promise<Entry | undefined> {
+  async #seededAdmin(passwords: ProjectPasswords): Promise<Entry | undefined> {
     const identities = seededAccounts(this.#session.probe, passwords).map(({ names, password }) => ({
       ...Object.fromEntries(
         names.map((name) => [name.includes('@') ? 'email' : 'username', escapeTemplate(name)]),

@@ -6,6 +6,7 @@ import type { RouteLink } from '../routes/route.ts';
 import type { LearntRequest, ServiceKnowledge, ValueSource } from './knowledge.ts';
 import { nounOf, routeSubject, subjectOf, wordsOf } from './names.ts';
 import { effectsOf, obstacleIn, type Reaction } from './reaction.ts';
+import { replaced } from './values.ts';
 
 export interface ResponseValue {
   readonly steps: readonly string[];
@@ -36,6 +37,7 @@ function add(knowledge: ServiceKnowledge, source: Omit<ValueSource, 'variable'>)
   const known = sources.find(
     ({ request, capture }) => request === source.request && capture === source.capture,
   );
+  if (known !== undefined) known.isLost = false;
   return known ?? sources[sources.push({ ...source, variable: `v${sources.length}` }) - 1]!;
 }
 
@@ -153,7 +155,7 @@ export function twinOf(knowledge: ServiceKnowledge, source: ValueSource): ValueS
   if (source.origin === 'listed')
     return add(knowledge, { ...source, capture: source.capture.replace('[*]', '[1]') });
   const id = `${request.id} #2`;
-  const step = JSON.parse(JSON.stringify(request.step).replaceAll('{key}', '{key}x'));
+  const step = replaced(request.step, 'key', '{key}x');
   knowledge.requests.set(id, { ...request, id, step, isAuxiliary: true });
   return add(knowledge, { ...source, request: id });
 }
@@ -242,7 +244,10 @@ export function sourcesFor(reference: ReferringField, sources: readonly ValueSou
       : 0;
   };
   return sources
-    .filter(({ request, capture }) => !/ #(2|variant\d+)$/.test(request) && !capture.includes('[1]'))
+    .filter(
+      ({ request, capture, isLost }) =>
+        !isLost && !/ #(2|variant\d+)$/.test(request) && !capture.includes('[1]'),
+    )
     .map((source) => ({ source, score: scoreOf(source) }))
     .filter(({ score }) => score > 0)
     .map(({ source, score }) => ({
@@ -264,6 +269,11 @@ export function missedSource(seen: Reaction, sources: readonly ValueSource[]): V
     .split(' ')
     .map(nounOf);
   return nouns.flatMap((noun) =>
-    sources.filter(({ resource, field, isMain }) => isMain && field === 'id' && resource === noun),
+    sources.filter(
+      ({ resource, field, isMain, isLost }) => isMain && !isLost && field === 'id' && resource === noun,
+    ),
   )[0];
 }
+
+export const isSessionToken = ({ origin, field }: ValueSource): boolean =>
+  origin === 'self' && field.endsWith('token');

@@ -215,3 +215,7 @@ function generated(pattern: string | undefined): unknown[] {
     return [];
   }
 }
+
+/** A copy of a template with a text in place of a variable. */
+export const replaced = <T>(template: T, variable: string, text: string): T =>
+  JSON.parse(JSON.stringify(template).replaceAll(`{${variable}}`, text));

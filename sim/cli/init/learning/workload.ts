@@ -76,7 +76,7 @@ function freeName(stem: string, taken: Iterable<string>): string {
   return name;
 }
 
-/** It depends on the route alone, so that it stays the same when routes are added. */
+/** `post-show-seats` for `POST /api/shows/{id}/seats`. */
 function requestName({ route }: LearntRequest): string {
   const { method, path, operation, encoding } = route;
   const parts = path.split('/').filter((part) => !/^(api|v\d+|)$/.test(part));
@@ -89,7 +89,11 @@ function requestName({ route }: LearntRequest): string {
 }
 
 /** @param written the flows that the user has added or changed, by their names. They take the place of those for the same routes */
-export function workloadOf(knowledge: ServiceKnowledge, written: LearntWorkload['requests']): LearntWorkload {
+export function workloadOf(
+  knowledge: ServiceKnowledge,
+  written: LearntWorkload['requests'],
+  isDeleted: (name: string) => boolean,
+): LearntWorkload {
   const writtenSteps = Object.values(written).flat();
   const wanted = variablesIn(writtenSteps);
   const { setup = [], login = [], renewal = [], headers = {} } = knowledge.signIn ?? {};
@@ -139,6 +143,21 @@ export function workloadOf(knowledge: ServiceKnowledge, written: LearntWorkload[
     if (standsAlone) add(requestName(request), [plain]);
     if (!standsAlone || capture !== undefined)
       add(chain.slice(-2).map(requestName).join('-then-'), chain.map(stepOf));
+  }
+  // What needs a request that the user has deleted goes with it.
+  const capturedBy = (steps: readonly FullStep[]) =>
+    steps.flatMap(({ capture = {} }) => Object.keys(capture));
+  for (let doomed = Object.keys(flows).filter(isDeleted); doomed.length > 0; ) {
+    const lost = doomed.flatMap((name) => capturedBy(flows[name]!));
+    for (const name of doomed) delete flows[name];
+    const kept = capturedBy([
+      ...[...setup, ...login].map(stepOf),
+      ...writtenSteps,
+      ...Object.values(flows).flat(),
+    ]);
+    doomed = Object.keys(flows).filter((name) =>
+      variablesIn(flows[name]).some((variable) => lost.includes(variable) && !kept.includes(variable)),
+    );
   }
   const hasGuest = JSON.stringify([flows, written]).includes('guest');
   return {

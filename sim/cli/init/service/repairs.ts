@@ -12,11 +12,12 @@ const roundsMax = 6;
 /** Tries a draft again for as long as a repair changes the complaint. */
 export async function tryWithRepairs(
   project: ServiceProject,
+  deadlineMs: number,
   tryDraft: (project: ServiceProject) => Promise<TriedDraft>,
 ): Promise<TriedDraft> {
   let last = await tryDraft(project);
   let repairs = repairsOf(last);
-  for (let round = 0; round < roundsMax && repairs.length > 0; round += 1) {
+  for (let round = 0; round < roundsMax && repairs.length > 0 && Date.now() < deadlineMs; round += 1) {
     const next = await tryDraft(repairs.shift()!);
     if (next.trial?.port !== undefined || complaintIn(next) !== complaintIn(last))
       [last, repairs] = [next, repairsOf(next)];

@@ -72,7 +72,9 @@ export async function initService(
   const deadlineMs = Date.now() + options.budgetMs;
   const { project, trial, problems, notes } = await showingProgress(terminal, (channel) =>
     choosePreparation(first, (prepared) =>
-      tryWithRepairs(prepared, (draft) => tryDraft(draft, edits, { recorded, deadlineMs, channel })),
+      tryWithRepairs(prepared, deadlineMs, (draft) =>
+        tryDraft(draft, edits, { recorded, deadlineMs, channel }),
+      ),
     ),
   );
   if (trial === undefined) {
@@ -85,13 +87,16 @@ export async function initService(
   const flows = writtenFlows(edits);
   const written = Object.values(flows).flat();
   const coverage = coverageOf(knowledge, written);
-  const workload = workloadOf(knowledge, flows);
+  const workload = workloadOf(knowledge, flows, (name) => edits.isDeleted('workload', 'requests', name));
   // A trial that was cut short must not replace the result of one that was not.
   const isLate = coverage.leftOut.some(({ kind }) => kind === 'time');
-  const earlier = Object.keys(edits.document.toJS()?.workload?.requests ?? {}).length;
+  const earlier = Object.keys(edits.document.toJS()?.workload?.requests ?? {}).filter(
+    (name) => name !== 'home',
+  ).length;
   const keepsWorkload =
-    earlier > 1 &&
+    earlier > 0 &&
     (knowledge.signIn === undefined ||
+      knowledge.signIn.isUnrepeatable ||
       (isLate && earlier > Object.keys({ ...workload.requests, ...flows }).length));
   const text = edits.applyTo(
     scenarioText(project, { ...trial, workload, coverage }),
@@ -114,10 +119,7 @@ export async function initService(
     print(`The requests in ${file} stay as they were.`);
     return exitCodes.inconclusive;
   }
-  const hasWrite =
-    testsWrite(knowledge, coverage) ||
-    (trial.port !== undefined && written.some(({ request }) => !request.startsWith('GET')));
-  if (hasWrite && !knowledge.signIn?.isUnrepeatable) {
+  if (testsWrite(knowledge, coverage) && !knowledge.signIn?.isUnrepeatable) {
     print(`Wrote ${file}. Next: ${palette.command(`${run} --bail`)}`);
     return exitCodes.ok;
   }

@@ -21,6 +21,7 @@ import { Learner } from '../learning/learner.ts';
 import { Interrupted, type ServiceProbe } from '../learning/reaction.ts';
 import { ReadWatcher } from '../learning/reads.ts';
 import { forget, rehearse } from '../learning/rehearsal.ts';
+import type { ProjectPasswords } from '../learning/seeded-accounts.ts';
 import { TrialSession } from '../learning/session.ts';
 import { SignInSearch } from '../learning/sign-in.ts';
 import { postgresColumns, spreadSequences, sqliteColumns } from '../learning/tables.ts';
@@ -37,8 +38,7 @@ export interface TrialPlan {
   readonly signIn: SignIn;
   /** The requests that the user has added or changed. */
   readonly written: readonly FullStep[];
-  /** The passwords that the project's seeds may have used. */
-  readonly passwords: readonly string[];
+  readonly passwords: ProjectPasswords;
   /** A call to an outside host that is not among these ends the trial, so that it can get a mock. */
   readonly knownHosts: readonly string[] | undefined;
   /** When learning stops, in real milliseconds since 1970. */
@@ -61,7 +61,7 @@ export interface TrialResult {
   readonly tables?: number;
   /** Whether the requests that were learnt have run into a rate limit. */
   readonly isThrottled?: boolean;
-  readonly unsupported?: Unsupported;
+  readonly unsupported?: Pick<Unsupported, 'capability' | 'instead' | 'package'>;
   /** Why the run ended early, if it was not because of something unsupported. */
   readonly failure?: string;
 }
@@ -75,8 +75,8 @@ export interface TrialProgress {
 const startMs = 60_000;
 /** A service that listens may still be creating its tables, or restarting. */
 const settleMs = 1_000;
-/** Each request that ends a run costs another start. */
-const runsMax = 12;
+/** Each request that ends a run costs another start. So many are allowed even if the time is up. */
+const runsMin = 3;
 
 const letterOf = (count: number): string => String.fromCharCode(97 + (count % 26));
 /** Keys have one to three characters in a scenario, and the rehearsal has the short ones. */
@@ -125,14 +125,23 @@ export class ServiceTrial {
 
   /** Starts the service again whenever a request has ended the run. */
   async #persist(stage: keyof typeof keysOf): Promise<TrialResult> {
+    let lastRoute: string | undefined;
     for (let runs = 1; ; runs += 1) {
       const result = await this.#runOnce(stage);
       const { unsupported, failure } = result;
-      if (runs === runsMax) return result;
       if (this.#route !== undefined && (unsupported ?? failure)) {
+        if (lastRoute === this.#route) return result;
         const detail = unsupported ? `it needs ${unsupported.capability}` : failure!;
         forget(this.#plan.knowledge, this.#route, { kind: unsupported ? 'unsupported' : 'error', detail });
       } else if (this.#interruption !== 'damage') return result;
+      else if (
+        this.#route !== undefined &&
+        !this.#plan.knowledge.obstacles.has(this.#route) &&
+        lastRoute === this.#route
+      )
+        forget(this.#plan.knowledge, this.#route, { kind: 'locks-out' });
+      lastRoute = this.#route;
+      if (runs >= runsMin && Date.now() > this.#plan.deadlineMs) return result;
     }
   }
 
@@ -210,7 +219,13 @@ export class ServiceTrial {
       { driver },
       this.#heartbeat,
     );
-    if (defect !== undefined) throw defect;
+    if (defect !== undefined && this.#route === undefined) throw defect;
+    // What was learnt about the other routes is worth keeping.
+    if (defect !== undefined)
+      return {
+        ...found,
+        unsupported: { capability: `a fix in skerry (${defect})`, instead: 'please report this' },
+      };
     return {
       ...found,
       ...(current && {

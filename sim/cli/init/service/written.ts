@@ -4,7 +4,10 @@ import type { FullStep, RequestSettings, WrittenStep } from '../../../http/reque
 import type { LearntRequest, SignIn } from '../learning/knowledge.ts';
 import type { UserEdits } from './edits.ts';
 
-const settingsOf = (edits: UserEdits): RequestSettings => edits.document.toJS()?.workload ?? {};
+const settingsOf = (edits: UserEdits): RequestSettings =>
+  Object.fromEntries(
+    Object.entries(edits.document.toJS()?.workload ?? {}).filter(([, value]) => value !== null),
+  );
 
 const editedIn = <T>(
   edits: UserEdits,
