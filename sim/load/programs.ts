@@ -47,6 +47,7 @@ export async function loadCommand(spec: ProgramSpec, folder: string, path: Path)
   }
   const start = (host: ProcessHost, onStop: () => void, index = 0): void => {
     for (const absence of absences) host.run.absences.note({ ...absence, host: host.id });
+    if (spec.exposeLocalhost) host.exposeLocalhost = true;
     const [next, nextAfterFailure] = [1, programs[index]!.stepsAfterFailure ?? programs.length].map(
       (steps) => (index + steps < programs.length ? () => start(host, onStop, index + steps) : undefined),
     );

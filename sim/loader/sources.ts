@@ -101,6 +101,12 @@ export class SourceFile {
 
 type Format = Parameters<typeof translate>[2];
 
+/** Next to `import`, the `export =` of TypeScript has to become an export of an ES module. */
+const withExportAssignment = (code: string, text: string): string =>
+  /^export\s*=/m.test(text) && /^\s*import[\s{*]/m.test(code)
+    ? `${code}\n;const __assigned = module.exports; export { __assigned as default, __assigned as 'module.exports' };`
+    : code;
+
 const translated = (code: string, file: string, format: Format): Translated =>
   rememberedSync('module', format + code, () => translate(code, file, format));
 
@@ -162,7 +168,10 @@ export class SourceFiles {
       if (known?.settings === settings && known.source.text === text) return known.source;
       const plain = text.replace(/^#!/, '//');
       const code = options
-        ? rememberedSync('code', settings + text, () => withoutTypes(plain, file, options))
+        ? withExportAssignment(
+            rememberedSync('code', settings + text, () => withoutTypes(plain, file, options)),
+            text,
+          )
         : plain;
       const source = new SourceFile(file, text, code, format);
       if (options === undefined && !isInPackage(file)) registerSourceMap(file, text);

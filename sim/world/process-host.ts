@@ -33,6 +33,8 @@ export interface SharedRunState {
 export interface ProcessHost extends Host<never> {
   readonly run: SharedRunState;
   readonly sockets: Sockets;
+  /** See `ProgramSpec`. It is set before the program starts. */
+  exposeLocalhost?: boolean;
   /** What the names of its files begin with in accesses. */
   readonly diskName: string;
   /** Resolves when the program ends, in whatever way. */

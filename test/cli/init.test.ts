@@ -174,7 +174,7 @@ describe('skerry init', slow, () => {
         'main.js': `
         for (const name of ['PUBLIC_URL']) if (!process.env[name]) throw new Error(name + ' is required');
         const { Client } = require(['p', 'g'].join(''));
-        new Client({ user: 'postgres', ['data' + 'base']: 'shop' }).connect().then(() => require('http').createServer((_, res) => res.end()).listen(80));`,
+        new Client({ user: 'postgres', ['data' + 'base']: 'shop' }).connect().then(() => require('http').createServer((_, res) => res.end()).listen(80, 'localhost'));`,
       });
       symlinkSync(inPackages('node_modules'), path('node_modules'), 'dir');
       expect((await skerry('init', 'node main.js')).out).toContain('listens on port 80');

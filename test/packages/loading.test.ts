@@ -22,6 +22,7 @@ describe.runIf(hasPackages)(`packages (${withoutPackages})`, { timeout: 300_000 
     const program = inPackages('passwords/main.js');
     const printed = await printedBy(program);
     expect(printed.slice(0, 3)).toEqual(['true false', 'true false', 'false']);
+    expect(printed.at(-1)).toMatch(/^true false \$argon2/);
     expect(await printedBy(program)).toEqual(printed);
   });
 

@@ -6,7 +6,7 @@ import { startUpLines } from '../../reports/unhealthy.ts';
 import { environmentOf } from '../../sim/cli/init/service/environment.ts';
 import { runGuarded } from '../../sim/load/guarded.ts';
 import { loadScenario } from '../../sim/load/load.ts';
-import { projectOf, simulated } from '../process/projects.ts';
+import { printedBy, projectOf, simulated } from '../process/projects.ts';
 
 const server = (handler = 'response.end()') => `require('http').createServer((_, response) => ${handler})`;
 
@@ -113,4 +113,12 @@ describe('start-up', { timeout: 60_000 }, () => {
       problems: [{ line: 8, hint: expect.stringContaining('quotes') }],
     });
   });
+});
+
+test('TypeScript may have `export =` next to `import`', async () => {
+  const folder = projectOf({
+    'config.ts': `import { sep } from 'node:path';\nconst config = { sep };\nexport = config;`,
+    'main.js': `console.log(JSON.stringify(Object.assign(require('./config.ts'), { more: 1 })));`,
+  });
+  expect(await printedBy(join(folder, 'main.js'))).toEqual(['{"sep":"/","more":1}']);
 });

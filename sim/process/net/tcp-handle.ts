@@ -39,7 +39,9 @@ class TcpHandle extends StreamHandle {
   }
 
   listen(backlog: number): UvStatus {
-    const at = this.#bound ?? { address: '0.0.0.0', port: 0 };
+    const bound = this.#bound ?? { address: '0.0.0.0', port: 0 };
+    const isExposed = this.system.host.exposeLocalhost && bound.address === '127.0.0.1';
+    const at = isExposed ? { ...bound, address: '0.0.0.0' } : bound;
     return this.startListening((accept) =>
       this.system.host.sockets.listen(at, accept, { ...this.#options, backlog }),
     );

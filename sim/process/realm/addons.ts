@@ -30,10 +30,12 @@ const load = (file: string): Untyped => unguarded(() => createRequire(file)(file
 const once = <T>(call: readonly unknown[], compute: () => T): T => memoized(JSON.stringify(call), compute);
 
 /**
- * The addons that only compute, by package. The JavaScript of these packages draws the salts, so results depend on the
+ * The addons that only compute, by package. The salts are drawn in JavaScript, so results depend on the
  * arguments alone.
  */
-const computing: Readonly<Record<string, (file: string, loop: EventLoop) => object>> = {
+const computing: Readonly<
+  Record<string, (file: string, loop: EventLoop, randomBytes: (length: number) => Buffer) => object>
+> = {
   bcrypt(file, loop) {
     const addon = load(file);
     const slow =
@@ -62,6 +64,31 @@ const computing: Readonly<Record<string, (file: string, loop: EventLoop) => obje
         );
       };
     return { ...real, gen_salt: later('gen_salt'), encrypt: later('encrypt'), compare: later('compare') };
+  },
+  '@node-rs/argon2'(file, loop, randomBytes) {
+    const addon = load(file);
+    const functions = ['hash', 'hashRaw', 'verify'].flatMap((name) => {
+      const now = (first: unknown, second: Untyped, options?: object) => {
+        const all =
+          name === 'verify'
+            ? [first, second, options]
+            : [first, { ...second, salt: second?.salt ?? randomBytes(16) }];
+        return once([file, name, all], () => addon[`${name}Sync`](...all));
+      };
+      const later = (...all: Parameters<typeof now>) =>
+        new Promise((resolve, reject) =>
+          loop.work(
+            'argon2',
+            () => now(...all),
+            (error, result) => (error ? reject(error) : resolve(result)),
+          ),
+        );
+      return [
+        [`${name}Sync`, now],
+        [name, later],
+      ];
+    });
+    return { ...addon, ...Object.fromEntries(functions) };
   },
   argon2: (file, loop) => ({
     // Versions before 0.28 get their constants from the addon.
@@ -121,8 +148,11 @@ export class Addons {
   load(file: string): object {
     const holder = packageOf(file) ?? `.${this.#project.pathOf(file)}`;
     if (holder === 'better-sqlite3') return betterSqlite3(file, this.#system);
-    const known = computing[holder];
-    if (known !== undefined) return known(file, this.#system.loop);
+    const known = computing[holder.replace(/-(linux|darwin|win32).*/, '')];
+    if (known !== undefined)
+      return known(file, this.#system.loop, (length) =>
+        this.#system.library.require('crypto').randomBytes(length),
+      );
     const chain = this.#imports.slice(this.#imports.findLastIndex(({ file }) => !packageOf(file)) + 1);
     const packages = chain.map(({ file }) => packageOf(file)!);
     // Binaries often come in a package for each platform, which nobody imports by name.

@@ -61,6 +61,12 @@ export const programSchema = map({
     .boolean()
     .prefault(false)
     .describe('Whether errors that it does not catch are allowed. They end the process in any case.'),
+  exposeLocalhost: z
+    .boolean()
+    .optional()
+    .describe(
+      'Whether other machines can reach the ports on which it listens at `127.0.0.1`, as through a proxy on its machine.',
+    ),
   grace: positiveDuration
     .optional()
     .describe(

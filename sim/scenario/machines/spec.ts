@@ -39,6 +39,8 @@ export interface ProgramSpec {
   readonly restartUs?: number;
   /** Uncaught errors end the process, and violate nothing. */
   readonly mayCrash?: boolean;
+  /** Whether it listens on all addresses when it asks for `127.0.0.1`. */
+  readonly exposeLocalhost?: boolean | undefined;
   /** How long it may take to exit after SIGTERM. */
   readonly graceUs?: number;
   /** What changes on each of its machines with the first orderly stop. `env` adds to the other. */

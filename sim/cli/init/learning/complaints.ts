@@ -45,7 +45,11 @@ function inSentence(text: string): FieldComplaint {
   const readings = subjectPatterns.map((pattern) =>
     (pattern.exec(text)?.[1]?.split(/, and |, or |, ?| and | or /) ?? [])
       .filter((word) => !ordinaryWord.test(word.replace(/\.$/, '')))
-      .map((word) => stepsIn(word.replace(/^[A-Z](?=[a-z])/, (letter) => letter.toLowerCase()))),
+      .map((word) =>
+        stepsIn(
+          word.replace(/^[A-Z]\w*\.(?=\w)/, '').replace(/^[A-Z](?=[a-z])/, (letter) => letter.toLowerCase()),
+        ),
+      ),
   );
   return { text, subjects: readings.find(({ length }) => length > 0) ?? [] };
 }

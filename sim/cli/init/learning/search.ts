@@ -48,7 +48,7 @@ const fieldsWanted = 4;
 const unwanted =
   /should not exist|not allowed(?! to)|unrecognized|unknown (key|field|arg|prop)|additional ?prop|not defined by type|does not exist in|no column named|of relation \S+ does not exist/i;
 /** Headers that belong to a single request, rather than to its client. */
-const requestHeader = /idempotency|^if-match$/;
+const requestHeader = /idempotency|^if-match$|^x-.*(?<!access|auth|srf)-token$/;
 const listMethod = /^(map|forEach|length|reduce|filter|some|every|join|0)$/;
 
 export class RequestSearch {

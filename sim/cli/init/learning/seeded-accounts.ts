@@ -74,7 +74,7 @@ export function seededAccounts(
     }));
   });
   const accounts = [
-    valuesOf(/(ADMIN|ROOT|AUTH|USER).*(EMAIL|USER(NAME)?|LOGIN)$/),
+    valuesOf(/(ADMIN|OWNER|ROOT|AUTH|USER).*(EMAIL|USER(NAME)?|LOGIN)$/),
     ...rows
       .sort((left, right) => Number(right.isAdmin) - Number(left.isAdmin))
       .map(({ names }) => names.filter((name) => !name.includes('@') || isPublic(name))),

@@ -22,7 +22,7 @@ const entrances = {
   ],
   signUp: [
     /\b(sign ?up|regist(er|ration))( (email|local|user|account|customer account))?$/,
-    /\b((users?|accounts?)( (create|new))?|join)$/,
+    /\b((users?|accounts?|customers?|members?)( (create|new))?|join)$/,
     /sign ?up|regist/,
   ],
   logIn: [
@@ -158,7 +158,7 @@ export class SignInSearch {
       )
       .filter(
         (route) =>
-          !/\b(refresh|resend|send|google|facebook|apple|social|2fa|mfa|totp|delete|update)\b/.test(
+          !/\b(refresh|resend|send|google|facebook|apple|social|2fa|mfa|totp|delete|update|ban|unlink|remove)\b/.test(
             routeWords(route),
           ),
       )

@@ -202,6 +202,7 @@ export function sourcesFor(reference: ReferringField, sources: readonly ValueSou
       return (
         4 +
         4 * Number([field, resource + field].includes(noun) && noun !== 'token') +
+        3 * Number(field !== 'token' && noun.endsWith(field)) +
         routeStems.filter((word) => words.includes(word)).length
       );
     }

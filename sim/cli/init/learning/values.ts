@@ -33,6 +33,7 @@ const byName: Guesses = [
   [/e ?mail( address)?$/, emailTemplate],
   [/^(user ?name|login|handle|nick ?name)$/, 'tester{key}'],
   [/\b(first|last|full|given|family|sur) ?name$/, 'Taylor'],
+  [/\b(callback url|redirect\b)/, '/'],
   [/\b(url|uri|link|image|avatar|website|homepage|endpoint|href|photo)$/, 'https://example.com/{key}'],
   [/\b(phone|mobile)\b/, '+14155552671', '4155552671'],
   // What expires at once cannot collide.

@@ -1,6 +1,6 @@
 /** Chooses the scripts of a package.json that start a service, and that prepare its database. */
-import { existsSync } from 'node:fs';
-import { relative } from 'node:path';
+import { existsSync, realpathSync } from 'node:fs';
+import { dirname, relative } from 'node:path';
 import { foldersBelow, isFile, manifestIn, sourceOf, textIn } from '../../../load/commands/files.ts';
 import { launchesOf } from '../../../load/commands/launches.ts';
 import { CommandError } from '../../../load/commands/shell.ts';
@@ -72,7 +72,7 @@ export const installed = (path: string): string | undefined =>
 export function startProgram(): NodeCommand | UsageError | undefined {
   const { scripts = {}, main = 'index.js', dependencies = {} } = readManifest();
   const commands = startScripts
-    .filter((name) => name in scripts)
+    .flatMap((name) => Object.keys(scripts).filter((script) => script.replace(/[-_]/, ':') === name))
     .map((name) => (name === 'start' ? 'npm start' : `npm run ${name}`));
   // npm starts server.js unless a script says otherwise. The main file may be that of a library.
   const usual = ['', 'src/'].flatMap((folder) =>
@@ -81,7 +81,7 @@ export function startProgram(): NodeCommand | UsageError | undefined {
     ),
   );
   const servers = ['server.js', sourceOf(main, '.') ?? main, ...usual].filter((file) =>
-    /\.listen\(|\bserve\(/.test(textIn(file)),
+    (/server\.\w+$/.test(file) ? /./ : /\.listen\(|\bserve\(/).test(textIn(file)),
   );
   const packages = Object.keys(dependencies).filter((name) => name !== 'skerry');
   const others =
@@ -131,13 +131,30 @@ export function migrationCommands(): string[] {
     )
     .flatMap((stem) => [`${stem}.ts`, `${stem}.js`].filter(isFile));
   return runnable([
-    ...scriptsLike(migrationScript),
+    // Without an argument, these tools only print their help.
+    ...scriptsLike(migrationScript).map((command) =>
+      /^(node-pg|db)-migrate$/.test(readManifest().scripts![command.slice('npm run '.length)]!)
+        ? `${command} -- up`
+        : command,
+    ),
     ...usualMigrations
       .filter(([stem]) => endings.some((end) => isFile(stem + end)))
       .map(([, command]) => command),
     ...dataSources.map((file) => `typeorm migration:run -d ${file}`),
+    ...siblingFolders().flatMap((folder) =>
+      Object.keys(manifestIn(folder).scripts ?? {})
+        .filter((name) => migrationScript.test(name) || migrationScript.test(`db:${name}`))
+        .map((name) => `npm --prefix ${folder} run ${name}`),
+    ),
   ]);
 }
+
+/** The packages of its workspace that the service depends on. One of them may have the schema. */
+const siblingFolders = (): string[] =>
+  Object.keys(readManifest().dependencies ?? {})
+    .flatMap((name) => installed(`${name}/package.json`) ?? [])
+    .map((file) => realpathSync(file))
+    .flatMap((file) => (isInPackage(file) ? [] : relative('.', dirname(file))));
 
 export const seedCommand = (): string | undefined =>
   runnable([

@@ -1,4 +1,4 @@
-/** What a Compose file and the example of a `.env` say about a project. Its real `.env` is never opened. */
+/** What a Compose file and the example of a `.env` say about a project. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import { parseEnv } from 'node:util';
@@ -27,10 +27,20 @@ const exampleFile =
   /^\.?(env[._-](example|sample|template|dist)([._-](relational|postgres\w*|dev\w*|local))?|(example|sample)[._-]env)$/;
 
 export function exampleVariables(): EnvironmentVariables {
-  const file = readdirSync('.')
-    .sort()
-    .find((name) => exampleFile.test(name) && isFile(name));
-  const written = file === undefined ? {} : (parseEnv(readFileSync(file, 'utf8')) as EnvironmentVariables);
+  const file = enclosingFolders
+    .filter((folder) => folder === '.' || isFile(`${folder}/package.json`))
+    .flatMap((folder) =>
+      readdirSync(folder)
+        .sort()
+        .flatMap((name) => (exampleFile.test(name) ? join(folder, name) : [])),
+    )
+    .find(isFile);
+  // The first account of a product is often an option that the example has commented out.
+  const text =
+    file === undefined
+      ? ''
+      : readFileSync(file, 'utf8').replace(/^# ?(?=\w*ADMIN_(EMAIL|PASSWORD|NAME|USERNAME)=\S)/gm, '');
+  const written = parseEnv(text) as EnvironmentVariables;
   return interpolated(Object.entries(written), written);
 }
 

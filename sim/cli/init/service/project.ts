@@ -11,6 +11,8 @@ import { type Database, environmentOf } from './environment.ts';
 export interface ServiceProject {
   readonly program: NodeCommand;
   readonly databases: readonly Database[];
+  /** Whether the program listens only on localhost. */
+  readonly isLocal?: boolean;
   /** The variables that the program reads, and for which no value was found. */
   readonly unset: readonly string[];
   /** All that its code and its examples have which looks like the name of a variable. */

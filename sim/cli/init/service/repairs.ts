@@ -29,7 +29,12 @@ export async function tryWithRepairs(
 function repairsOf(draft: TriedDraft): ServiceProject[] {
   const database = wantedDatabase(draft);
   if (database !== undefined) return [withDatabase(draft, database)];
-  return draft.trial?.port === undefined ? withVariables(draft) : [];
+  if (draft.trial?.port !== undefined) return [];
+  const isLocal = draft.trial?.health?.listened?.some(({ address }) => address === '127.0.0.1');
+  return [
+    ...(isLocal && !draft.project.isLocal ? [{ ...draft.project, isLocal }] : []),
+    ...withVariables(draft),
+  ];
 }
 
 function complaintIn({ trial, problems }: TriedDraft): string {

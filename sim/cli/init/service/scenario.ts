@@ -64,9 +64,14 @@ export function scenarioText(
   ].join('\n');
 }
 
-function programLines({ program: { run, args, env } }: ServiceProject): string[] {
+function programLines({ program: { run, args, env }, isLocal }: ServiceProject): string[] {
   const lines = [entry('run', run), ...(args.length > 0 ? [entry('args', args)] : [])];
-  return section(`${programName}:`, [...lines, 'restart: 1s', ...section('env:', entries(env))]);
+  return section(`${programName}:`, [
+    ...lines,
+    'restart: 1s',
+    ...(isLocal ? ['exposeLocalhost: true'] : []),
+    ...section('env:', entries(env)),
+  ]);
 }
 
 function databaseLines({ name, init, rejected, service, user, database }: Database): string[] {
