@@ -159,6 +159,16 @@ describe('skerry init', slow, () => {
     );
   });
 
+  test('starts the only dependency of a project without a start script', async () => {
+    const { skerry } = project('product', {
+      'package.json': '{ "dependencies": { "cms": "*" } }',
+      'node_modules/cms/package.json': '{ "bin": "cli.js" }',
+      'node_modules/cms/cli.js': `require('http').createServer((_, res) => res.end()).listen(80);`,
+      'node_modules/.bin/cms': 'exec node "$basedir/../cms/cli.js" "$@"',
+    });
+    expect((await skerry('init')).out).toContain('npx cms listens on port 80');
+  });
+
   test('writes no protocol in a project that depends on packages', async () => {
     const { skerry } = project('scriptless', { 'package.json': '{ "dependencies": { "some-cms": "*" } }' });
     expect(await skerry('init')).toMatchObject({

@@ -1,6 +1,6 @@
 /** Chooses the scripts of a package.json that start a service, and that prepare its database. */
 import { existsSync, realpathSync } from 'node:fs';
-import { dirname, relative } from 'node:path';
+import { basename, dirname, relative } from 'node:path';
 import { foldersBelow, isFile, manifestIn, sourceOf, textIn } from '../../../load/commands/files.ts';
 import { launchesOf } from '../../../load/commands/launches.ts';
 import { CommandError } from '../../../load/commands/shell.ts';
@@ -87,7 +87,11 @@ export function startProgram(): NodeCommand | UsageError | undefined {
   const others =
     'To name the program or its command: skerry init src/main.ts. To write a new protocol instead: skerry init my-protocol';
   let refusal: UsageError | undefined;
-  for (const command of [...commands, ...servers]) {
+  for (const command of [
+    ...commands,
+    ...servers,
+    ...(packages.length === 1 ? commandsOf(packages[0]!) : []),
+  ]) {
     const launches = tryLaunches(command);
     if (Array.isArray(launches)) return serviceOf(command, launches);
     const hint = launches.hint?.replace(/^./, (letter) => letter.toUpperCase()).replace(/[^?]$/, '$&.');
@@ -98,6 +102,15 @@ export function startProgram(): NodeCommand | UsageError | undefined {
   return (
     refusal ??
     (packages.length > 0 ? new UsageError('no script in package.json starts a service', others) : undefined)
+  );
+}
+
+/** A project that consists of a single product is started by that product's command. */
+function commandsOf(name: string): string[] {
+  const manifest = installed(`${name}/package.json`);
+  const { bin = {} } = Object(manifest && manifestIn(dirname(manifest)));
+  return (typeof bin === 'string' ? [basename(name)] : Object.keys(bin).slice(0, 1)).map(
+    (command) => `npx ${command}`,
   );
 }
 
