@@ -17,14 +17,14 @@ export const consistencyChecks: readonly Check[] = [...checkers.values()]
       fits: ({ name: workload, operations = [] }) =>
         workload !== 'siblings' &&
         operations.every((f) => f === 'invalidate' || Object.hasOwn(kv.vocabulary, f)),
-      judge({ history, recoveryUs, restartUs = Number.POSITIVE_INFINITY, isScripted = false }, values) {
+      judge({ history, recoveryUs, finalFaultsUs = Number.POSITIVE_INFINITY, isScripted = false }, values) {
         // Copies that are cut off from each other cannot converge.
         const settledUs =
           name === 'convergence' && recoveryUs !== undefined
             ? recoveryUs.from + Number(values.settle) * 1000
             : 0;
-        // A restart may undo what had converged.
-        const unsettledUs = name === 'convergence' ? restartUs : Number.POSITIVE_INFINITY;
+        // A restart or a failover may undo what had converged.
+        const unsettledUs = name === 'convergence' ? finalFaultsUs : Number.POSITIVE_INFINITY;
         const isEarlyRead = ({ f, callUs = 0 }: Operation) =>
           f === 'get' && (callUs < settledUs || callUs > unsettledUs);
         // An invalidation neither reads nor writes.

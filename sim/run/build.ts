@@ -189,7 +189,7 @@ export function finishedRun(run: Run): FinishedRun {
   const { core, phaseUs } = run.recovery;
   const { model } = workload;
   const { faults, endUs } = createFaultTimeline(run.faults.started, run.world.nowUs);
-  const { concurrentRun, restartUs } = run.driving.report();
+  const { concurrentRun, finalFaultsUs } = run.driving.report();
   return {
     isScripted: run.driver.isScripted,
     hasFinalState: concurrentRun !== undefined,
@@ -202,7 +202,7 @@ export function finishedRun(run: Run): FinishedRun {
     ...(core && { healed: new Set(core.map(({ id }) => id)) }),
     recoveryUs: phaseUs,
     hasRecovered: run.recovery.hasEndedEarly,
-    restartUs,
+    finalFaultsUs,
     faultsEndUs: Math.max(durationUs, run.recovery.settledUs),
     plannedEndUs: Math.max((phaseUs?.from ?? 0) + recoveryUs, durationUs + recoveryUs),
   };

@@ -52,8 +52,8 @@ export interface DriverReport {
   readonly unfinished?: string | undefined;
   /** Present once the clients have begun to read back. */
   readonly readBack?: ReadBackRecord | undefined;
-  /** When all servers were restarted in the course of that. */
-  readonly restartUs?: number | undefined;
+  /** When servers were first restarted or cut off in the course of that. */
+  readonly finalFaultsUs?: number | undefined;
   /** What serial runs must explain. Present once the final state was read for them. */
   readonly concurrentRun?: ConcurrentRun | undefined;
 }

@@ -56,6 +56,11 @@ export interface Workload<Client = unknown> {
   readonly checkOptions?: Readonly<Record<string, OptionValues>>;
   /** Its clients stop at a time that suits the default `duration`, so no seed draws a longer one. */
   readonly isTimed?: boolean;
+  /**
+   * An option whose values keep later writes from erasing the evidence of earlier ones. Seeds draw one of `values` if the scenario
+   * gives neither this option, nor `keys`, nor `duration`.
+   */
+  readonly preserving?: { readonly option: string; readonly values: readonly string[] };
   /** For a workload whose operations each scenario describes. Experimental. */
   readonly notation?: WorkloadNotation;
   /** The program of each client. */
@@ -238,8 +243,8 @@ export interface FinishedRun {
   readonly healed?: ReadonlySet<string>;
   /** The start and end of the recovery phase; undefined if the run ended before. */
   readonly recoveryUs: { readonly from: number; readonly to: number } | undefined;
-  /** When all servers were restarted for the final reads; undefined if they were not. */
-  readonly restartUs?: number;
+  /** When servers were first restarted or cut off for the final reads; undefined if they were not. */
+  readonly finalFaultsUs?: number;
   /** When the recovery phase ends unless a check with `grace` extends it. */
   readonly plannedEndUs?: number;
   /** When the faults were over, including the retransmissions that they caused. */

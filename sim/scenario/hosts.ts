@@ -114,3 +114,11 @@ export function validatePrefixes(roles: Protocol['roles']): string | undefined {
   }
   return undefined;
 }
+
+/** The servers of the role that has most of them. Their names differ only in the number. */
+export function replicasAmong(servers: readonly HostId[]): readonly HostId[] {
+  const roleOf = (id: HostId) => id.replace(/\d+$/, '');
+  return [...new Set(servers.map(roleOf))]
+    .map((role) => servers.filter((id) => roleOf(id) === role))
+    .reduce((most, some) => (some.length > most.length ? some : most), []);
+}

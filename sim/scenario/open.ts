@@ -87,6 +87,7 @@ export function drawableSettings(scenario: Scenario, catalogue: Catalogue): stri
     Object.keys(table).filter((name) => alternativesOf(table[name]!).length > 0);
   const hasOneLatency = network.links.length === 0 && network.between === undefined;
   const allowsPackets = (variant: string) => allowsFault(scenario.nemesis!, 'packet', variant);
+  const { preserving } = catalogue.workloads.get(workload.type)!;
   const mayBeSlow = !assumes?.synchrony;
   const hasClients = workload.clients > 0 && catalogue.workloads.get(workload.type)!.operations?.length !== 0;
   return [
@@ -107,6 +108,7 @@ export function drawableSettings(scenario: Scenario, catalogue: Catalogue): stri
     ...(mayBeSlow ? ['disk.sync'] : []),
     ...(hasClients ? ['workload.rate', 'workload.keys'] : []),
     ...names('workload', varying(catalogue.workloads.get(workload.type)!.options)),
+    ...names('workload', preserving ? [preserving.option] : []),
     ...swarmPaths,
   ];
 }

@@ -74,7 +74,7 @@ export interface Scenario {
 }
 
 /** From the mildest to the harshest. The last two read, restart all servers, and read again. */
-export const readBackKinds = ['none', 'reads', 'restart', 'power-failure'] as const;
+export const readBackKinds = ['none', 'reads', 'failovers', 'restart', 'power-failure'] as const;
 
 export type ReadBackKind = (typeof readBackKinds)[number];
 

@@ -321,7 +321,7 @@ export const scenarioFile = map({
   readBack: nameOf('ending', readBackKinds)
     .optional()
     .describe(
-      'What follows the recovery phase. `reads`: a client reads back what was written. `restart`: then all servers are killed, and it reads again. `power-failure`: they also lose what they have not synced. Default: `none` if the workload has a script; otherwise `reads`, and in half of the seeds the harshest restart that the nemesis allows.',
+      'What follows the recovery phase. `reads`: a client reads back what was written. `failovers`: then each replica is cut off in turn, and it reads again each time. `restart`: instead, all servers are killed, and it reads again. `power-failure`: they also lose what they have not synced. Default: `none` if the workload has a script; otherwise `reads`, and in half of the seeds the harshest restart that the nemesis allows. If seeds draw the duration and the nemesis may split the servers, most of them have `failovers` instead.',
     ),
   network: network.prefault({}),
   clocks: clocks.prefault({}),

@@ -1,9 +1,11 @@
 /**
- * The end of a run: a client reads back what all clients were promised. In some runs all servers then lose power, and it reads
- * again. Otherwise a lost write would only be noticed if a random read happened to come before the next write.
+ * The end of a run: a client reads back what all clients were promised. In some runs all servers then lose power, or one after the
+ * other is cut off, and it reads again. Otherwise a lost write would only be noticed if a random read happened to come before the next
+ * write, and a wrong copy only if its server happened to take over.
  */
 import type { FinalReads, Reader } from '../../scenario/content.ts';
 import { readsBack } from '../../scenario/defaults.ts';
+import { replicasAmong } from '../../scenario/hosts.ts';
 import type { ReadBackKind } from '../../scenario/scenario.ts';
 import type { Invocation, Reply } from '../../scenario/session.ts';
 import { alarm } from '../../world/host.ts';
@@ -14,11 +16,20 @@ import type { Recorder } from '../recorder.ts';
 import type { Clients } from './clients.ts';
 
 /** The label of the fault that restarts all servers. */
-export const finalRestartLabel = 'final restart';
+const finalRestartLabel = 'final restart';
+const failoverLabel = 'final failover';
+
+/** Whether the fault with this label belongs to the final reads. A script repeats such faults through `readBack`. */
+export const isFinalFault = (label = ''): boolean =>
+  label === finalRestartLabel || label.startsWith(failoverLabel);
 
 /** The run ends if nothing was answered for this long. That is no violation: liveness has been judged before. */
 const patienceUs = 5_000_000;
 const downUs = 10_000;
+/** Servers are cut off until the reads are done, but no longer than this: the others may be unable to take over. */
+const cutOffUsMax = 3_000_000;
+/** The time that servers get to rejoin before others are cut off. */
+const rejoinUs = 200_000;
 /** The pause before a read is repeated. It doubles each time. */
 const retryUsMin = 25_000;
 
@@ -30,8 +41,8 @@ export class ReadBack {
   #operationsBefore: number | undefined;
   #deadlineUs = 0;
   #isOver = false;
-  /** When all servers were killed; undefined if they were not. */
-  restartUs: number | undefined;
+  /** When servers were first killed or cut off; undefined if they were not. */
+  finalFaultsUs: number | undefined;
 
   constructor(clients: Clients) {
     this.#run = clients.run;
@@ -90,6 +101,10 @@ export class ReadBack {
     const reads: FinalReads = { history: this.#recorder.history(), attempt, ask };
     // From here on, this runs in turns of the client.
     await sleep(1);
+    if (this.#hasFailovers()) {
+      await this.#readWithFailovers(client, () => reader.readBack(reads));
+      return this.#end();
+    }
     await reader.readBack(reads);
     if (this.#restartServers()) {
       this.#extendDeadline();
@@ -99,13 +114,58 @@ export class ReadBack {
     this.#end();
   }
 
+  #hasFailovers(): boolean {
+    const { scenario, nemesis, world, faults } = this.#run;
+    if (replicasAmong(world.servers).length < 2 || faults.without.has('partition')) return false;
+    if (scenario.readBack !== undefined) return scenario.readBack === 'failovers';
+    // A long run has had many failovers. Of two servers, neither could take over safely.
+    if (scenario.shortRunEvents === undefined || world.servers.length < 3 || !nemesis?.isStarted) return false;
+    const isAllowed = nemesis.permissions.allows('partition', 'halves') && nemesis.lastsUsMax >= cutOffUsMax;
+    return isAllowed && world.choices.chance([2, 3], failoverLabel);
+  }
+
+  /**
+   * Reads, and then reads again without each replica, which is cut off with as many others as a majority can spare. The one that has
+   * answered last goes first, so that another one has to answer from its copy.
+   */
+  async #readWithFailovers(client: Machine, read: () => Promise<unknown>): Promise<void> {
+    const { world, faults } = this.#run;
+    const replicas = replicasAmong(world.servers);
+    const size = Math.max(1, Math.floor((replicas.length - 1) / 2));
+    let answering = '';
+    world.subscribe({
+      arrival({ from, to }) {
+        if (to === client.index) answering = world.names[from]!;
+      },
+    });
+    await read();
+    this.#kind = 'failovers';
+    this.finalFaultsUs = world.nowUs;
+    for (const left = new Set(replicas); left.size > 0; ) {
+      world.at(world.nowUs, () => faults.endAll());
+      await alarm(client.incarnation!, rejoinUs);
+      const first = left.has(answering) ? answering : [...left][0]!;
+      left.delete(first);
+      const minority = [...replicas, ...replicas].slice(replicas.indexOf(first)).slice(0, size);
+      const groups = [minority, world.names.filter((id) => !minority.includes(id))];
+      world.at(world.nowUs, () => {
+        const label = `${failoverLabel} of ${first}`;
+        const started = faults.start({ kind: 'partition', shape: 'groups', groups }, { label });
+        world.at(world.nowUs + cutOffUsMax, () => started && faults.end(started));
+      });
+      this.#extendDeadline();
+      await alarm(client.incarnation!, 1);
+      await read();
+    }
+  }
+
   /** Returns false if this run has no restart. */
   #restartServers(): boolean {
     const { world, faults } = this.#run;
     const storage = this.#chooseStorage();
     if (storage === undefined || faults.without.has('kill')) return false;
     this.#kind = storage === 'keep' ? 'restart' : 'power-failure';
-    this.restartUs = world.nowUs;
+    this.finalFaultsUs = world.nowUs;
     world.at(world.nowUs, () => {
       const targets = world.serverMachines.filter(({ up }) => up).map(({ id }) => id);
       faults.start({ kind: 'kill', targets, storage }, { label: finalRestartLabel, forUs: downUs });

@@ -76,7 +76,7 @@ export function driveClients(
     report: () => ({
       setUpFailure: clients.setUpFailure,
       readBack: readBack.record,
-      restartUs: readBack.restartUs,
+      finalFaultsUs: readBack.finalFaultsUs,
       concurrentRun,
     }),
   };

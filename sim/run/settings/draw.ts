@@ -96,6 +96,7 @@ class Draws {
     if (isShort) {
       this.#drawRate(pace, this.#drawDensity(pace), clients);
       this.#drawLength(pace, timescales);
+      this.#drawPreserving();
     }
     this.#drawDisks(pace);
     this.#drawLinks(pace);
@@ -129,6 +130,15 @@ class Draws {
     const quarters = this.#pick('workload', this.#isContended ? [0, 0, 2] : [0, 2, 3]);
     this.#drawOptions('workload', options, quarters, (values) => ({ workload: { options: values } }));
     return this.#isOpen('workload.clients') ? clients : workload.clients;
+  }
+
+  /** Only in short runs: a long one would leave hundreds of keys to read back. */
+  #drawPreserving(): void {
+    const { preserving } = entryOf('workload', this.#options.catalogue.workloads, this.#scenario.workload.type);
+    if (preserving === undefined || !this.#isOpen('duration') || !this.#isOpen('workload.keys')) return;
+    const path = `workload.${preserving.option}`;
+    const value = this.#pick(path, [undefined, ...preserving.values]);
+    if (value !== undefined) this.#set(path, value, { workload: { options: { [preserving.option]: value } } });
   }
 
   /** @param quarters the share of the options that change */

@@ -56,7 +56,8 @@ function* readsBackEarlier(scenario: Scenario): Iterable<Scenario> {
 /** Tries the scenario without the final reads, without the restart, or without the loss of power. */
 export function* milderReadBack(scenario: Scenario): Iterable<Scenario> {
   const milder = readBackKinds.slice(0, readBackKinds.indexOf(scenario.readBack ?? 'none'));
-  for (const readBack of milder) yield { ...scenario, readBack };
+  // A scenario that allows a restart need not allow partitions.
+  for (const readBack of milder) if (readBack !== 'failovers') yield { ...scenario, readBack };
 }
 
 /** Removes faults after the end, which would be invalid in a file. */

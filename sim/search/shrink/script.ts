@@ -4,7 +4,7 @@
  */
 import { scriptOf } from '../../run/cut-out.ts';
 import { interruptionLabel } from '../../run/drivers/interruptions.ts';
-import { finalRestartLabel } from '../../run/drivers/read-back.ts';
+import { isFinalFault } from '../../run/drivers/read-back.ts';
 import { planRounds } from '../../run/drivers/rounds/plan.ts';
 import type { Outcome } from '../../run/outcome.ts';
 import { type ChosenSetting, withSettings } from '../../run/settings/chosen.ts';
@@ -37,7 +37,7 @@ export function toScript(
     ...record.phases,
     checks: record.checks,
     core: record.core,
-    faults: record.faults.filter(({ label }) => label !== finalRestartLabel && label !== interruptionLabel),
+    faults: record.faults.filter(({ label }) => !isFinalFault(label) && label !== interruptionLabel),
     ...(readBack && { readBack: readBack.kind }),
     // The operations of an existing script may have started later than it says, so they are not replaced.
     ...(includesOperations && {

@@ -1,6 +1,5 @@
 /** What several strategies use to aim faults: the timeouts of the protocol, its acknowledgments, and restarts that take no time. */
 
-import type { HostId } from '../../../protocols/host.ts';
 import type { RandomStream } from '../../kernel/choices.ts';
 import type { Stage } from '../../run/strategy.ts';
 import { hasQuorum } from '../../scenario/machines/spec.ts';
@@ -111,10 +110,3 @@ export function someOf<T>(items: readonly T[], random: RandomStream): readonly T
   return some.length > 0 ? some : items;
 }
 
-/** The servers of the role that has most of them. Their names differ only in the number. */
-export function replicasAmong(servers: readonly HostId[]): readonly HostId[] {
-  const roleOf = (id: HostId) => id.replace(/\d+$/, '');
-  return [...new Set(servers.map(roleOf))]
-    .map((role) => servers.filter((id) => roleOf(id) === role))
-    .reduce((most, some) => (some.length > most.length ? some : most), []);
-}

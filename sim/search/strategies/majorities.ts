@@ -10,6 +10,7 @@
 import type { HostId } from '../../../protocols/host.ts';
 import type { RandomStream } from '../../kernel/choices.ts';
 import type { Stage, Strategy } from '../../run/strategy.ts';
+import { replicasAmong } from '../../scenario/hosts.ts';
 import { hasQuorum } from '../../scenario/machines/spec.ts';
 import { isOpen } from '../../scenario/open.ts';
 import { createSampler, medianUs } from '../../world/distribution.ts';
@@ -17,7 +18,7 @@ import type { Nemesis } from '../../world/faults/nemesis.ts';
 import { allowsFault } from '../../world/faults/permissions.ts';
 import type { Packet } from '../../world/packet.ts';
 import type { Timeouts } from '../../world/timeouts.ts';
-import { onAcknowledgedWrite, replicasAmong, restartInstantly, startThinned, watchTimeouts } from './aim.ts';
+import { onAcknowledgedWrite, restartInstantly, startThinned, watchTimeouts } from './aim.ts';
 import { allowedFates, type Fate, type FaultSpan, MessageFaults } from './message-faults.ts';
 
 export const majorities: Strategy = {

@@ -5,11 +5,12 @@
 
 import type { HostId } from '../../../protocols/host.ts';
 import type { Stage, Strategy } from '../../run/strategy.ts';
+import { replicasAmong } from '../../scenario/hosts.ts';
 import { hasQuorum } from '../../scenario/machines/spec.ts';
 import { createSampler } from '../../world/distribution.ts';
 import type { Nemesis } from '../../world/faults/nemesis.ts';
 import { allowsFault } from '../../world/faults/permissions.ts';
-import { replicasAmong, restartAfterSending, startThinned } from './aim.ts';
+import { restartAfterSending, startThinned } from './aim.ts';
 import { allowedFates, isReply, MessageFaults } from './message-faults.ts';
 
 export const overlaps: Strategy = {
