@@ -20,7 +20,7 @@ import { Branches } from '../search/branching.ts';
 import { combinedCoverage } from '../search/coverage.ts';
 import { avoiding, parseSeed } from '../search/seed.ts';
 import { seedsToFailure } from '../search/seeds.ts';
-import { hasOnlyWarnings } from '../search/sweep.ts';
+import { hasOnlyWarnings, lacksEvidence } from '../search/sweep.ts';
 import { hasTimings, timingSeeds } from '../search/timings.ts';
 import type { Job, JobResult } from './job-data.ts';
 import { SharedShrinkProgress } from './job-data.ts';
@@ -36,6 +36,8 @@ export interface SweepOptions extends PoolOption {
   readonly seeds: readonly string[];
   /** Further seeds, which run only if none of `seeds` has failed, and only until one of them does. */
   readonly reserve?: readonly string[];
+  /** Further seeds, which run a few at a time for as long as the sweep is inconclusive for lack of evidence. */
+  readonly forEvidence?: readonly string[];
   /** For a regression test: adds its other timings to the reserve. */
   readonly triesTimings?: boolean;
   /** Whether a failed run neither stops the sweep nor counts as the failure that the reserve looks for. Default: if it has only warnings. */
@@ -80,6 +82,8 @@ export interface SweepResult extends Sweep {
   readonly nondeterministic: readonly ({ readonly seed: string } & Difference)[];
 }
 
+/** How many further seeds run before a sweep that lacks evidence is judged again. */
+const evidenceSeeds = 4;
 const seedsPerBranch = 8;
 /** The size of the first round. Later rounds are larger, because workers are idle at the end of each. */
 const roundSeedsMin = 64;
@@ -169,11 +173,21 @@ export async function sweep(loaded: Loaded, options: SweepOptions): Promise<Swee
       seeds = stopped.map(({ seed }) => seed);
     }
   }
+  function* untilEvident(): Generator<readonly string[]> {
+    const left = [...(options.forEvidence ?? [])];
+    const outcomes = () => results.map((result) => result!.outcome);
+    while (left.length > 0 && last >= results.length && lacksEvidence(scenario, outcomes())) {
+      const seeds = left.splice(0, evidenceSeeds);
+      total += seeds.length;
+      yield seeds;
+    }
+  }
   function* rounds(): Generator<readonly string[]> {
     const { seeds, triesTimings } = options;
     if (isComparedSerially(scenario.workload))
       for (const round of afterFirstSeeds(options)) yield* withRepetitions(round);
     else yield* branches === undefined ? [seeds] : inRounds(seeds);
+    yield* untilEvident();
     const tried = new Set<string>();
     while (
       results.length > 0 &&

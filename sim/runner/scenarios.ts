@@ -5,7 +5,7 @@ import { judgeSweep, type Nondeterminism, type Outcome, type SeedRequest } from 
 import { expectsFailure, type Loaded } from '../load/load.ts';
 import { hasLostService } from '../run/reason.ts';
 import { withoutAvoided } from '../search/seed.ts';
-import { seedsToFailure } from '../search/seeds.ts';
+import { seedsForEvidence, seedsToFailure } from '../search/seeds.ts';
 import { hasTimings, timingSeeds } from '../search/timings.ts';
 import { errorAsData } from '../threads/job.ts';
 import { abortedOutcome } from './aborted.ts';
@@ -187,9 +187,10 @@ async function sweepScenario(
   const branches = budgetMs !== undefined && scenario.nemesis !== undefined && !loaded.isRealTime;
   const maySearch = hasDefaultSeeds && expectsFailure(loaded) && !options.isPart;
   const reserve = maySearch ? seedsToFailure(scenario).filter((seed) => !seeds.includes(seed)) : [];
+  const forEvidence = options.isPart || loaded.isRealTime ? [] : seedsForEvidence(scenario, seeds);
   const sweeping =
     changesMax === undefined
-      ? sweep(loaded, { ...options, seeds, reserve, branches })
+      ? sweep(loaded, { ...options, seeds, reserve, forEvidence, branches })
       : explore(loaded, changesMax, options, (runs) => progress?.expect(runs));
   const result = await sweeping.catch((error): SweepResult => {
     // The caller can do more with its own error than with a report of it.

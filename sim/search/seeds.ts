@@ -1,6 +1,8 @@
 /** Which seeds a sweep runs, and how machines share them. */
 
 import type { SearchSubject } from '../run/strategy.ts';
+import { runsProcesses } from '../scenario/machines/spec.ts';
+import { isComparedSerially } from '../scenario/serial.ts';
 import { isOpen } from '../scenario/open.ts';
 import { failsWithinDefault, type Scenario } from '../scenario/scenario.ts';
 import { formatSuffix } from './seed.ts';
@@ -51,6 +53,21 @@ export function seedsBetween(from: number, to: number, scenario: SearchSubject):
     const number = from + index;
     return `${number}${portfolio[(number + portfolio.length - 1) % portfolio.length]}`;
   });
+}
+
+/** A scenario that shows too little with so many further seeds is taken to be unable to. */
+const furtherSeedsMax = 100;
+
+/**
+ * The seeds that follow those of a sweep, in case it lacks evidence. Only a random search of a protocol gets any: runs of programs are
+ * too slow, and a single seed asks for one particular run.
+ */
+export function seedsForEvidence(scenario: Scenario, seeds: readonly string[]): string[] {
+  const { nemesis, machines, workload, expect } = scenario;
+  const isProtocol = !runsProcesses(machines) && !isComparedSerially(workload);
+  if (!isProtocol || nemesis === undefined || expect.verdict !== 'passed' || seeds.length < 2) return [];
+  const last = Number.parseInt(seeds.at(-1)!, 10) || 0;
+  return seedsBetween(last + 1, last + furtherSeedsMax, scenario).filter((seed) => !seeds.includes(seed));
 }
 
 /**

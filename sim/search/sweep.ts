@@ -71,6 +71,16 @@ export function judgeSweep(
   };
 }
 
+/** Whether a sweep is inconclusive only because something has not happened yet, so that further seeds may decide it. */
+export function lacksEvidence(scenario: Scenario, outcomes: readonly Outcome[]): boolean {
+  const { verdict, reasons } = judgeSweep(scenario, outcomes);
+  const mayBeChance = ({ type }: SweepReason) =>
+    type === 'inconclusive-seeds'
+      ? outcomes.every((outcome) => isUneventful(outcome) || hasSeenTooLittle(outcome))
+      : ['too-few', 'never-true', 'idle-nemesis', 'never-succeeded', 'never-read'].includes(type);
+  return verdict === 'inconclusive' && reasons.every(mayBeChance);
+}
+
 /** Runs that end at an accepted finding have no chance to show much. But a sweep in which none gets past it has not looked for races. */
 function despiteAccepted(
   reasons: SweepReason[],
