@@ -24,13 +24,25 @@ export function sizes(before: Size, after: Size): string {
 const change = (before: number, after: number, noun: string): string | undefined =>
   before === after ? undefined : `${counted(before, noun)} → ${grouped(after)}`;
 
+/** More faults than this are only counted. */
+const namedMax = 6;
+
 /** For each remaining fault, whether the failure needs it: `without the pause of c2 at 5.1 s, the check passes`. */
 export function necessityLines({ necessity, scenario }: Shrunk, style: Style): string[] {
-  const lines = necessity.map(({ line, isNeeded }) =>
-    isNeeded
-      ? indented(`without ${faultName(line)}, the check passes`, style)
-      : indented(`not tried without ${faultName(line)}`, style, style.palette.faint),
-  );
+  const needed = necessity.filter(({ isNeeded }) => isNeeded);
+  const unknown = necessity.filter(({ isNeeded }) => !isNeeded);
+  const namesOf = (some: typeof necessity, all: string) =>
+    some.length > namedMax ? [all] : some.map(({ line }) => faultName(line));
+  const lines = [
+    ...namesOf(needed, `any one of ${unknown.length === 0 ? 'these ' : ''}${needed.length} faults`).map((name) =>
+      indented(`without ${name}, the check passes`, style),
+    ),
+    ...namesOf(unknown, `${unknown.length} of the faults`).map((name) =>
+      indented(`${name} may not be needed`, style, style.palette.faint),
+    ),
+  ];
+  if (scenario.readBack === 'failovers')
+    return [...lines, indented('at the end, servers were cut off in turn to read what the others had stored', style)];
   if (scenario.readBack !== 'restart' && scenario.readBack !== 'power-failure') return lines;
   const excuse = 'if the protocol need not survive that, give the nemesis budget: { down: minority }';
   // A single server has no majority that could keep its data.

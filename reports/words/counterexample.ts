@@ -114,6 +114,7 @@ function packetText(event: TraceEventOf<PacketEventType>, underWayUs: number): s
   const { type, message, from, to } = event;
   const became = {
     lost: 'was lost',
+    held: 'was held up',
     duplicated: 'arrived twice',
     deliver: `took ${span(underWayUs)} to arrive`,
   }[type];

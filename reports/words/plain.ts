@@ -120,7 +120,7 @@ const namedMax = 3;
 /** What violated the guarantee, and the operations that it contradicts. */
 export function plainViolation(violation: Violation): string {
   const { evidence, about } = violation;
-  const what = plainContradiction(violation);
+  const what = plainContradiction(violation, false);
   if (what === undefined) return violation.message;
   const [rejected] = evidence?.type === 'linearizability' ? evidence.next : [];
   if (rejected === undefined) return `${what}.`;
@@ -134,8 +134,8 @@ export function plainViolation(violation: Violation): string {
   return `${what}.${named.length === 0 ? '' : ` ${when}, ${listed(named)}.`}`;
 }
 
-/** `c2's read of "a" returned null although 41 was stored`; undefined if only the checker's message says what is wrong. */
-export function plainContradiction({ evidence, about }: Violation): string | undefined {
+/** `c2's read of "a" returned null although 41 was stored (c1 wrote 41 to "a")`; undefined if only the checker's message says what is wrong. */
+export function plainContradiction({ evidence, about }: Violation, namesWitness = true): string | undefined {
   if (evidence?.type !== 'linearizability') return undefined;
   const { operations = [] } = about;
   const failed = operations.find(({ type }) => type === 'fail');
@@ -152,5 +152,10 @@ export function plainContradiction({ evidence, about }: Violation): string | und
   if (rejected === undefined || verb === undefined) return undefined;
   const { operation, why } = rejected;
   const place = operation.key === undefined ? '' : ` of ${JSON.stringify(operation.key)}`;
-  return `${operation.client ?? 'a client'}'s ${verb.noun}${place} ${why}${source}`;
+  const { last, states, state } = evidence.prefix;
+  const since = states.findLastIndex((other) => JSON.stringify(other) !== JSON.stringify(state)) + 1;
+  // An operation of unknown outcome contradicts nothing. The one that has seen its effect does.
+  const witness = last.slice(since).find(({ type }) => type === 'ok');
+  const after = witness !== undefined && namesWitness && verbOf(witness) ? ` (${plainOperation(witness)})` : '';
+  return `${operation.client ?? 'a client'}'s ${verb.noun}${place} ${why}${after}${source}`;
 }

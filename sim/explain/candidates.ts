@@ -37,7 +37,7 @@ type CounterexampleEventType = 'fault' | 'heal' | 'kill' | 'halt' | 'boot' | 'lo
 
 export type StatementRole = Conflict['role'] | 'takes the lock' | 'keeps the connection' | 'waits';
 
-export type PacketEventType = 'lost' | 'duplicated' | 'deliver';
+export type PacketEventType = 'lost' | 'duplicated' | 'deliver' | 'held';
 
 interface Unhealed {
   readonly host: string;
@@ -62,7 +62,7 @@ export const score = { needed: 100, evidence: 50, near: 4 };
 /** In a run with at most this many operations, every operation that may have had an influence is considered. */
 const fewOperations = 20;
 /** If a shrunk run has at most this many faults, all of them are shown. */
-const fewFaults = 12;
+const fewFaults = 24;
 
 export const candidatesIn = (scene: Scene): Candidate[] => [
   ...eventCandidates(scene),
@@ -335,7 +335,7 @@ function decisivePackets(trace: readonly TraceEvent[], draws: Tape): TracedPacke
 }
 
 interface TracedPacket {
-  readonly event: TraceEventOf<PacketEventType>;
+  readonly event: TraceEventOf<keyof typeof aspects>;
   /** The number of the loop's event that sent the packet. */
   readonly sent: number;
   readonly underWayUs: number;
@@ -343,7 +343,7 @@ interface TracedPacket {
   readonly ordinal: number;
 }
 
-const isPacketEvent = (event: TraceEvent): event is TraceEventOf<PacketEventType> => event.type in aspects;
+const isPacketEvent = (event: TraceEvent): event is TracedPacket['event'] => event.type in aspects;
 
 function packetsOf(trace: readonly TraceEvent[]): TracedPacket[] {
   const atUsOf = new Map<number, number>();

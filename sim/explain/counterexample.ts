@@ -3,6 +3,7 @@ import { addTo } from '../check/collections.ts';
 import { labelOf } from '../run/attribution.ts';
 import type { Outcome } from '../run/outcome.ts';
 import { type Candidate, type CounterexampleStep, candidatesIn, score } from './candidates.ts';
+import { withEffectsOfFaults } from './fault-effects.ts';
 import { hangSteps } from './hang.ts';
 import { type Pattern, patternOf } from './patterns.ts';
 import { raceSteps, staysInRace } from './race.ts';
@@ -19,7 +20,8 @@ export interface Counterexample {
   readonly pattern?: Pattern;
   /**
    * In the order of time; the last one is the violation. About twelve, and up to sixteen statements of services. Those of a shrunk run
-   * include all its operations and faults, unless it has more than twenty or twelve of them.
+   * include all its operations and faults, unless it has more than 20 or 24 of them; for a protocol, also the ends of the faults
+   * and up to 36 logged events.
    */
   readonly steps: readonly CounterexampleStep[];
 }
@@ -29,6 +31,9 @@ const stepsMax = 12;
 const othersMin = 5;
 /** Up to this many of the necessary faults are chosen before everything else. */
 const faultsMax = 6;
+/** The most logged events in a shrunk run of a protocol, and the most with one name from one machine. */
+const logsMax = 36;
+const similarLogsMax = 6;
 /** Equal log lines that are closer together than this are shown once. */
 const repeatedUs = 50_000;
 
@@ -39,7 +44,7 @@ const repeatedUs = 50_000;
  * @returns undefined if nothing was violated or the run was not recorded
  */
 export function buildCounterexample(
-  { violations, record, virtualUs }: Outcome,
+  { violations, record, virtualUs, processes }: Outcome,
   options: CounterexampleOptions = {},
 ): Counterexample | undefined {
   const [violation] = violations;
@@ -53,7 +58,11 @@ export function buildCounterexample(
   const others = candidates.filter(
     (candidate) => !candidate.hasSurvived && (!isAboutRequests || staysInRace(candidate)),
   );
-  const events = [...survivors, ...choose(others, Math.max(othersMin, stepsMax - 1 - survivors.length))];
+  const room = Math.max(othersMin, stepsMax - 1 - survivors.length);
+  const events =
+    scene.isShrunk && processes === undefined && !isAboutRequests
+      ? wholeStory(survivors, others, room, scene)
+      : [...survivors, ...choose(others, room)];
   const chosen = (
     evidence?.type === 'serial'
       ? raceSteps(violation, evidence, record.trace, events)
@@ -73,6 +82,16 @@ export function buildCounterexample(
     ...(pattern !== undefined && { pattern }),
     steps: [...steps, { type: 'violation', atUs: scene.seenUs, violation }],
   };
+}
+
+/** A protocol logs its decisions, and nothing tells which of them was wrong. So they do not compete with the other steps. */
+function wholeStory(survivors: readonly Candidate[], others: readonly Candidate[], room: number, scene: Scene): Candidate[] {
+  const typeOf = ({ step }: Candidate) => (step.type === 'event' ? step.event.type : step.type);
+  const logs = choose(others.filter((other) => typeOf(other) === 'log'), logsMax).filter(
+    ({ group }, at, all) => all.slice(0, at).filter((other) => other.group === group).length < similarLogsMax,
+  );
+  const rest = choose(others.filter((other) => typeOf(other) !== 'heal'), room).filter((other) => typeOf(other) !== 'log');
+  return [...withEffectsOfFaults([...survivors, ...rest], scene), ...logs];
 }
 
 /** Chooses one candidate after the other, so that repetitions make room for something else. */

@@ -3,6 +3,7 @@
 import type { HostId, Sketch } from '../../protocols/host.ts';
 import type { Availability, ClientGap, History, Interruption, Omission, Violation } from '../check/index.ts';
 import type { Tape } from '../kernel/choices.ts';
+import type { Mishap } from '../world/network.ts';
 import type { ReadBackKind, Scenario } from '../scenario/scenario.ts';
 import type { Absence } from '../world/absences.ts';
 import type { DamageTotals } from '../world/damage-ledger.ts';
@@ -133,6 +134,8 @@ export interface GapInRun extends ClientGap {
 
 /** Everything that happened in a run. Only runs that are recorded in full have it; recording does not change a run. */
 export interface RunRecord {
+  /** What `network.loss` and `network.reorder` have done; absent if nothing. */
+  readonly mishaps?: readonly Mishap[];
   /** Every event, in order. */
   readonly trace: readonly TraceEvent[];
   /** The operations of the clients, as checkers get them. */

@@ -63,6 +63,7 @@ export class Recording {
       trace: attributed(this.trace, known.history),
       ...known,
       ...(Object.keys(responseLines).length > 0 && { responseLines }),
+      ...(world.network.mishaps.length > 0 && { mishaps: world.network.mishaps }),
       tape: world.choices.tape(),
       faults: started.map(({ line }) => line),
       hits: started.map(({ line, hosts, tookEffect }) => ({

@@ -117,11 +117,12 @@ export function drawableSettings(scenario: Scenario, catalogue: Catalogue): stri
  * Whether a scenario is a random search for failures of a protocol. Others describe one system, one course of events or one
  * measurement, and the settings that they leave out have their defaults.
  */
-function isSearch(scenario: Scenario, catalogue: Catalogue): boolean {
-  const { machines, workload } = scenario;
-  const isProtocol = hasQuorum(machines) && !runsProcesses(machines);
-  return isRandom(scenario, catalogue) && isProtocol && !isComparedSerially(workload);
-}
+const isSearch = (scenario: Scenario, catalogue: Catalogue): boolean =>
+  isRandom(scenario, catalogue) && isProtocol(scenario);
+
+/** Whether a scenario runs a single protocol, without ordinary programs or serial runs. Such runs are cheap. */
+export const isProtocol = ({ machines, workload }: Scenario): boolean =>
+  hasQuorum(machines) && !runsProcesses(machines) && !isComparedSerially(workload);
 
 /** Whether faults and operations are random, and no check measures time. */
 function isRandom({ nemesis, workload, checks }: Scenario, catalogue: Catalogue): boolean {

@@ -2,7 +2,7 @@
  * Carries packets between machines, which are given by index: as datagrams, or over the TCP connections of `sockets/`. Both
  * put their packets on the `Wire`, and `network-path.ts` knows the links and the faults on the way.
  */
-import type { Ratio } from '../../protocols/host.ts';
+import type { HostId, Ratio } from '../../protocols/host.ts';
 import type { Link } from './link.ts';
 import {
   type BandwidthLimit,
@@ -31,7 +31,21 @@ const loopbackUs = 5;
  */
 const releasedAtOnceMax = 10_000;
 
+/** A datagram that its link has lost or delayed by chance, without any fault. Times are in virtual microseconds. */
+export interface Mishap {
+  readonly from: HostId;
+  readonly to: HostId;
+  readonly message: string;
+  readonly sentUs: number;
+  /** When it would have arrived. */
+  readonly dueUs: number;
+  /** How much later it arrived. Undefined if it was lost. */
+  readonly lateUs: number | undefined;
+}
+
 export class Network {
+  /** Only noted while random choices are recorded or replayed. */
+  readonly mishaps: Mishap[] = [];
   readonly wire: Wire;
   readonly path: NetworkPath;
   readonly counters: NetworkCounters;
@@ -211,13 +225,16 @@ export class Network {
       }
     }
     if (link.loss[0] > 0 && draws.hits(packet, hash, aspects.loss, ordinal, link.loss)) {
+      this.#noteMishap(packet, link, hash, ordinal);
       this.wire.lose(packet, 'lost');
       return;
     }
     const queuedUs = passage?.totalUs ?? 0;
     let delayUs = queuedUs + path.latencyUs(packet, link, hash, ordinal, this.#context.order);
     if (link.reorder[0] > 0 && draws.hits(packet, hash, aspects.reorder, ordinal, link.reorder)) {
-      delayUs += link.reorderBy.sample(draws.raw(packet, hash, aspects.reorderBy, ordinal));
+      const lateUs = link.reorderBy.sample(draws.raw(packet, hash, aspects.reorderBy, ordinal));
+      this.#noteMishap(packet, link, hash, ordinal, lateUs);
+      delayUs += lateUs;
     }
     const hasFaults = path.packetFaults.length > 0;
     if (hasFaults) {
@@ -232,6 +249,14 @@ export class Network {
       const copyUs = link.latency.sample(draws.raw(packet, hash, aspects.copyDelay, ordinal));
       this.#duplicate(packet, queuedUs + copyUs, tie, passage);
     }
+  }
+
+  #noteMishap({ from, to, kind }: Packet, link: Link, hash: number, ordinal: number, lateUs?: number): void {
+    const { choices, names, nowUs: sentUs } = this.#context;
+    if (!choices.needsLabels) return;
+    // Looks at the draw without making it, so that recording does not change the run.
+    const dueUs = sentUs + link.latency.sample(choices.raw(hash ^ aspects.delay.hash, ordinal));
+    this.mishaps.push({ from: names[from]!, to: names[to]!, message: kind.name, sentUs, dueUs, lateUs });
   }
 
   /** Returns the additional delay of a datagram, or -1 if it is lost. */

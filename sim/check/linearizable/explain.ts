@@ -1,7 +1,7 @@
 /** Contradictions as evidence and in words. */
 import type { LinearizabilityEvidence, RejectedOperation } from '../evidence.ts';
 import { endOf, type Operation } from '../history.ts';
-import type { Model } from '../models/index.ts';
+import { illegal, type Model } from '../models/index.ts';
 import { counted, same, show } from '../plain.ts';
 import { shownByOperations, type Violation } from '../verdict.ts';
 import { calledAt, formatAction, named, returnedAt } from '../wording.ts';
@@ -30,8 +30,9 @@ export function buildViolation(
   key: string | undefined,
   history: readonly Operation[],
   model: Model,
-  { engine, rule, why, result, core, conflict }: HistoryContradiction,
+  { engine, rule, why, result, core: found, conflict }: HistoryContradiction,
 ): Violation {
+  const core = found && { ...found, result: withoutBystanders(found.result, model) };
   const operations = (core?.operations ?? conflict).toSorted((left, right) => left.call - right.call);
   // Everything that is said refers to the core, if there is one.
   const searched = core?.result ?? result;
@@ -86,6 +87,14 @@ export function buildViolation(
     ],
     evidence,
   };
+}
+
+/** A search ends by trying operations of unknown outcome. They have not helped, so the state that they leave is beside the point. */
+function withoutBystanders(result: SearchResult, model: Model): SearchResult {
+  const order = result.order.slice(0, result.order.findLastIndex(({ type }) => type === 'ok') + 1);
+  const state = order.reduce((before, operation) => model.step(before, operation), model.initial);
+  const isRejected = result.frontier !== undefined && model.step(state, result.frontier) === illegal;
+  return isRejected ? { ...result, order, state } : result;
 }
 
 function prefixOf(

@@ -30,6 +30,9 @@ import {
   type ReductionContext,
   small,
 } from './reductions.ts';
+import { withSingleFaults } from './single-faults.ts';
+import { retimed } from '../timings.ts';
+import { isProtocol } from '../../scenario/open.ts';
 import { toScript } from './script.ts';
 import { witnessScripts } from './witnesses.ts';
 
@@ -80,6 +83,7 @@ export interface Shrunk {
 
 export interface Necessity {
   readonly line: TimedFault;
+  /** Whether the check passes without it; for a protocol, also with several other timings. False if that was not established. */
   readonly isNeeded: boolean;
 }
 
@@ -130,6 +134,11 @@ export async function shrink(
 const witnessSeeds = 30;
 /** How many faults are removed one by one at the end. */
 const necessityMax = 40;
+/** With how many other timings a protocol must pass without a fault that is called necessary, and the additional budget for that. */
+const necessityTimings = 6;
+const timingsPart = 0.5;
+/** With more lost and late packets than this, the budget would not suffice to tell which of them matter. */
+const mishapsMax = 400;
 /** The additional part of the budget for finding the random choices that matter. */
 const drawsPart = 0.1;
 
@@ -228,13 +237,14 @@ class Search {
         size = complexityOf(this.#best);
         for (const reduction of this.#needsLoad || this.#isCostly ? [] : large) await this.#reduce(reduction);
         await this.#removeEntries();
+        await this.#singleOutPackets();
         for (const reduction of this.#needsLoad ? ofFaults : this.#isCostly ? cheap : small)
           await this.#reduce(reduction);
       }
     }
     const isCutShort = this.#spending.isSpent(1);
     await this.#softenReadBack();
-    const necessity = await this.#necessity();
+    const necessity = await (isProtocol(this.#best) ? this.#necessityWithTimings() : this.#necessity());
     const outcome = await this.#trial(this.#best, this.#seed, 'full');
     if (cutOut !== undefined && !this.#isSame(outcome)) return undefined;
     const draws = isCutShort || this.#isCostly ? undefined : await this.#decisiveDraws(outcome);
@@ -304,6 +314,16 @@ class Search {
     }
   }
 
+  /** Replaces what the links do at random by the few single faults that the failure needs. */
+  async #singleOutPackets(): Promise<void> {
+    const { loss, reorder } = this.#best.network;
+    if (loss[0] + reorder.odds[0] === 0 || !isProtocol(this.#best) || this.#needsLoad || this.#isOver) return;
+    const { record } = await this.#trial(this.#best, this.#seed, 'full');
+    if (record?.mishaps === undefined || record.mishaps.length > mishapsMax) return;
+    if (await this.#breaks(withSingleFaults(this.#best, record), 0))
+      await minimal(this.#best.faults, (faults) => this.#breaks({ ...this.#best, faults }, 0));
+  }
+
   /** Applies a reduction until none of its candidates fails. */
   async #reduce(reduction: Reduction): Promise<void> {
     let isBetter = true;
@@ -335,6 +355,28 @@ class Search {
       }
     }
     return this.#best.faults.map((line) => ({ line, isNeeded: needed.includes(line) }));
+  }
+
+  /** A fault may seem necessary only because it shifts later events. Then the failure comes back without it at some other timing. */
+  async #necessityWithTimings(isOver = this.#spending.extend(timingsPart)): Promise<Necessity[]> {
+    const confirmed: Necessity[] = [];
+    for (const { line, isNeeded } of await this.#necessity()) {
+      const faults = this.#best.faults.filter((other) => other !== line);
+      const without = { ...this.#best, faults, seeds: [this.#seed] };
+      let passes = 0;
+      for (; isNeeded && passes < necessityTimings && !isOver(); passes += 1) {
+        const [shifted, { base }] = retimed(without, parseSeed(`${passes + 1}+timing`), this.#options.catalogue);
+        // Shifted operations might leave a correct system too little time to recover.
+        const [scenario, seed] = this.#isLiveness ? [without, String(passes + 1)] : [shifted, base];
+        const outcome = await this.#attempt(scenario, seed);
+        if (!this.#isSame(outcome)) continue;
+        if (this.#needsFaults && !(await this.#passesWithoutFaults(scenario, seed))) break;
+        this.#accept(scenario, seed, outcome);
+        return this.#necessityWithTimings(isOver);
+      }
+      confirmed.push({ line, isNeeded: passes === necessityTimings });
+    }
+    return confirmed;
   }
 
   /** Finds the random choices that matter: first by label, then one by one, while all others are 0. */
