@@ -76,6 +76,10 @@ class Rounds {
   /** Messages that arrive just as the majority changes, when their senders can no longer repair what they do. */
   readonly #stragglers: MessageFaults | undefined;
   readonly #lateMessages: MessageFaults | undefined;
+  /** Whether those who are cut off also lose track of time, so that they may not notice that they were replaced. */
+  readonly #distortsTime: boolean;
+  /** When the last server that was paused for that purpose goes on. */
+  #resumesUs = 0;
   /** The replicas, ordered so that the majority comes first. */
   #replicas: readonly HostId[];
   #minority: readonly HostId[] = [];
@@ -100,6 +104,7 @@ class Rounds {
     this.#endings = isOneCluster ? random.pick(endingMixes) : ['time'];
     this.#splitsClients = random.below(2) === 1;
     this.#restartQuarters = isOneCluster ? random.pick([0, 0, 2, 4]) : 0;
+    this.#distortsTime = stage.scenario.shortRunEvents !== undefined && stage.world.choices.chance([1, 2], 'distorts time');
     if (this.#endings.includes('late message')) this.#lateMessages = create(['held'], ['timeout']);
     else if (random.below(2) === 1) this.#stragglers = create(['copied', 'copied', 'copied', 'held'], []);
   }
@@ -124,8 +129,27 @@ class Rounds {
       world.servers.includes(from) && !this.#minority.includes(from) && !this.#minority.includes(to);
     if (!isInMajority || !this.#replicas.includes(to) || world.choices.below(2, 'late message') === 0) return;
     left.lateFromUs = Infinity;
+    if (this.#distortsTime && this.#nemesis.permissions.allows('pause')) {
+      // The message arrives in time, but its receiver only handles it after it has been cut off and replaced.
+      const longestUs = this.#timeouts.all.at(-1) ?? this.#nemesis.typicalGapUs;
+      const lastsUs = longestUs * (2 + world.choices.below(6, 'late message pause'));
+      this.#resumesUs = world.nowUs + lastsUs;
+      world.at(world.nowUs + 1, () => this.#distort('pause', to, lastsUs));
+      world.at(world.nowUs + 2 + Math.floor(longestUs / 4), () => left.end(to));
+      return;
+    }
     this.#lateMessages?.hit(packet);
     world.at(world.nowUs + 2, () => left.end(to));
+  }
+
+  /** Does nothing unless the nemesis may do this to the server. */
+  #distort(name: 'pause' | 'clock', server: HostId, lastsUs: number): void {
+    const nemesis = this.#nemesis;
+    const kind = nemesis.spec.faults.find(({ kind }) => kind === name);
+    if (kind === undefined || !nemesis.permissions.mayStrike(this.#stage.world.machine(server))) return;
+    const draft = { label: `majority ${this.#count} ${name}`, kind };
+    const fault = Object.assign(nemesis.drawFault(draft), { targets: [server] });
+    nemesis.begin({ fault, lastsUs, ...draft });
   }
 
   /** @param victim a machine that must be cut off */
@@ -151,17 +175,20 @@ class Rounds {
     const ending = random.pick(this.#endings);
     const lastsUs = 1 + createSampler(this.#nemesis.spec.lasts).next(random);
     const longestUs = this.#timeouts.all.at(-1) ?? lastsUs;
+    const fromUs = Math.max(world.nowUs, this.#resumesUs);
     this.#left = {
       writes: ending === 'write' ? random.pick([1, 1, 1, 2, 3]) : 0,
       messages: ending === 'message' ? 1 + random.below(4 * world.servers.length) : 0,
       // One timeout for the previous late message, and one for what it has granted.
-      lateFromUs: ending === 'late message' ? world.nowUs + 2 * longestUs : Infinity,
+      lateFromUs: ending === 'late message' ? fromUs + 2 * longestUs : Infinity,
       end,
     };
     const forUs =
       ending === 'time' ? this.#timeouts.near(lastsUs, random) : Math.max(lastsUs, patience * longestUs);
     const { untilUs, lastsUsMax } = this.#nemesis;
-    world.at(Math.min(untilUs, world.nowUs + Math.max(1, Math.min(forUs, lastsUsMax))), end);
+    if (this.#distortsTime) this.#distort('clock', this.#minority.at(-1)!, forUs);
+    const endUs = Math.min(fromUs + forUs, world.nowUs + lastsUsMax);
+    world.at(Math.min(untilUs, Math.max(world.nowUs + 1, endUs)), end);
   }
 
   /** Chooses the next minority: mostly from the previous majority. */
