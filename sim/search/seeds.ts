@@ -1,6 +1,6 @@
 /** Which seeds a sweep runs, and how machines share them. */
 
-import type { SearchSubject } from '../run/strategy.ts';
+import type { SearchSubject, Strategy } from '../run/strategy.ts';
 import { runsProcesses } from '../scenario/machines/spec.ts';
 import { isComparedSerially } from '../scenario/serial.ts';
 import { isOpen } from '../scenario/open.ts';
@@ -44,11 +44,17 @@ function allSeeds(choice: SeedChoice, scenario: Subject): ReadonlySet<string> {
   ]);
 }
 
+/** The strategies of a scenario, each as often as it has turns. All have their first turn before any has its second. */
+function rotationOf(scenario: SearchSubject): Strategy[] {
+  const suitable = strategies.filter((strategy) => strategy.appliesTo(scenario));
+  if (!isOpen(scenario, 'duration')) return suitable;
+  const turns = suitable.map(({ shortRunTurns = 1 }) => shortRunTurns);
+  return Array.from({ length: Math.max(...turns) }, (_, turn) => suitable.filter((_, at) => turns[at]! > turn)).flat();
+}
+
 /** The seeds of a range. They take turns with the strategies that apply to the scenario. */
 export function seedsBetween(from: number, to: number, scenario: SearchSubject): string[] {
-  const suitable = strategies.filter((strategy) => strategy.appliesTo(scenario));
-  const again = isOpen(scenario, 'duration') ? suitable.filter(({ isFavoured }) => isFavoured) : [];
-  const portfolio = [...suitable, ...again].map(formatSuffix);
+  const portfolio = rotationOf(scenario).map(formatSuffix);
   return Array.from({ length: to - from + 1 }, (_, index) => {
     const number = from + index;
     return `${number}${portfolio[(number + portfolio.length - 1) % portfolio.length]}`;
@@ -92,5 +98,5 @@ export const listStrategies = (
   scenarios: readonly SearchSubject[],
 ): { readonly name: string; readonly about: string; readonly suffix: string }[] =>
   strategies
-    .filter((strategy) => scenarios.some((scenario) => strategy.appliesTo(scenario)))
+    .filter((strategy) => scenarios.some((scenario) => rotationOf(scenario).includes(strategy)))
     .map((strategy) => ({ name: strategy.name, about: strategy.about, suffix: formatSuffix(strategy) }));

@@ -30,7 +30,7 @@ export const majorities: Strategy = {
     allowsFault(nemesis, 'partition', 'halves') &&
     (isOpen({ varied }, 'nemesis.every') || 2 * medianUs(nemesis.lasts) >= medianUs(nemesis.every)),
   contention: [1, 6],
-  isFavoured: true,
+  shortRunTurns: 5,
   install(stage) {
     const { world, nemesis, settings } = stage;
     if (nemesis === undefined) return;
@@ -78,6 +78,8 @@ class Rounds {
   readonly #lateMessages: MessageFaults | undefined;
   /** Whether those who are cut off also lose track of time, so that they may not notice that they were replaced. */
   readonly #distortsTime: boolean;
+  /** Whether the minority may still reach some servers; see `#outOfReach`. */
+  readonly #cutsPartly: boolean;
   /** When the last server that was paused for that purpose goes on. */
   #resumesUs = 0;
   /** The replicas, ordered so that the majority comes first. */
@@ -104,7 +106,10 @@ class Rounds {
     this.#endings = isOneCluster ? random.pick(endingMixes) : ['time'];
     this.#splitsClients = random.below(2) === 1;
     this.#restartQuarters = isOneCluster ? random.pick([0, 0, 2, 4]) : 0;
-    this.#distortsTime = stage.scenario.shortRunEvents !== undefined && stage.world.choices.chance([1, 2], 'distorts time');
+    const { choices } = stage.world;
+    const isShort = stage.scenario.shortRunEvents !== undefined;
+    this.#distortsTime = isShort && choices.chance([1, 2], 'distorts time');
+    this.#cutsPartly = isShort && nemesis.permissions.allows('partition', 'bridge') && choices.chance([1, 3], 'cuts partly');
     if (this.#endings.includes('late message')) this.#lateMessages = create(['held'], ['timeout']);
     else if (random.below(2) === 1) this.#stragglers = create(['copied', 'copied', 'copied', 'held'], []);
   }
@@ -160,7 +165,7 @@ class Rounds {
     const label = `majority ${this.#count}`;
     const random = world.choices.stream(`${label} how`);
     this.#shift(random, label, victim);
-    const groups = [world.servers.filter((id) => !this.#minority.includes(id)), [...this.#minority]];
+    const groups = [this.#outOfReach(label), [...this.#minority]];
     // One client stays with the majority, so that something is acknowledged.
     const clients = this.#splitsClients ? random.shuffled(world.clientMachines) : [];
     for (const [place, { id }] of clients.entries()) groups[place === 0 ? 0 : random.below(2)]!.push(id);
@@ -189,6 +194,18 @@ class Rounds {
     if (this.#distortsTime) this.#distort('clock', this.#minority.at(-1)!, forUs);
     const endUs = Math.min(fromUs + forUs, world.nowUs + lastsUsMax);
     world.at(Math.min(untilUs, Math.max(world.nowUs + 1, endUs)), end);
+  }
+
+  /**
+   * The servers that the minority cannot reach. With several roles, these may be only the other replicas, so that a coordinator notices
+   * nothing, or only the other roles, so that the minority goes on with outdated orders.
+   */
+  #outOfReach(label: string): HostId[] {
+    const { world } = this.#stage;
+    const all = world.servers.filter((id) => !this.#minority.includes(id));
+    const others = all.filter((id) => !this.#replicas.includes(id));
+    if (others.length === 0 || !this.#cutsPartly) return all;
+    return world.choices.stream(`${label} reach`).pick([all, others, all.filter((id) => !others.includes(id))]);
   }
 
   /** Chooses the next minority: mostly from the previous majority. */

@@ -13,6 +13,8 @@ export const events: Strategy = {
   name: 'events',
   about: 'Half of the faults wait for an event.',
   appliesTo: ({ nemesis }) => nemesis !== undefined,
+  // `firsts` does all that this does.
+  shortRunTurns: 0,
   install(stage) {
     if (stage.nemesis !== undefined) new AimedFaults(stage, stage.nemesis).start();
   },
