@@ -50,7 +50,8 @@ export const kv = createWorkload({
         'How to keep later writes from hiding a lost one. `retire`: once a write is acknowledged, a new key takes the place of its key. `chain`: every write is a cas that builds on the one before; with `cas: 0`, keys are retired instead.',
     },
   },
-  preserving: { option: 'writes', values: ['retire', 'chain'] },
+  // A chain leaves fewer keys to read back, and has found more.
+  preserving: { option: 'writes', values: ['retire', 'chain', 'chain'] },
   operations: ['get', 'put', 'cas', 'delete'],
   checks: ['linearizable', 'progress'],
   readBack: readingKeys('get'),

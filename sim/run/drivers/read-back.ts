@@ -115,13 +115,22 @@ export class ReadBack {
   }
 
   #hasFailovers(): boolean {
-    const { scenario, nemesis, world, faults } = this.#run;
-    if (replicasAmong(world.servers).length < 2 || faults.without.has('partition')) return false;
+    const { scenario, world } = this.#run;
     if (scenario.readBack !== undefined) return scenario.readBack === 'failovers';
-    // A long run has had many failovers. Of two servers, neither could take over safely.
-    if (scenario.shortRunEvents === undefined || world.servers.length < 3 || !nemesis?.isStarted) return false;
-    const isAllowed = nemesis.permissions.allows('partition', 'halves') && nemesis.lastsUsMax >= cutOffUsMax;
-    return isAllowed && world.choices.chance([2, 3], failoverLabel);
+    return this.#mayDrawFailovers && world.choices.chance([3, 4], failoverLabel);
+  }
+
+  /** A long run has had many failovers. Of two servers, neither could take over safely. */
+  get #mayDrawFailovers(): boolean {
+    const { scenario, nemesis, world } = this.#run;
+    return (
+      scenario.shortRunEvents !== undefined &&
+      world.servers.length > 2 &&
+      replicasAmong(world.servers).length > 1 &&
+      nemesis?.isStarted === true &&
+      nemesis.permissions.allows('partition', 'halves') &&
+      nemesis.lastsUsMax >= cutOffUsMax
+    );
   }
 
   /**
@@ -179,7 +188,9 @@ export class ReadBack {
     if (scenario.readBack === 'power-failure') return 'lose-all';
     if (scenario.readBack !== undefined || !nemesis?.isStarted) return undefined;
     const storage = nemesis.permissions.restartOfAll;
-    return storage !== undefined && world.choices.below(2, finalRestartLabel) === 1 ? storage : undefined;
+    // Failovers have taken the place of the runs that only read.
+    if (storage === undefined || this.#mayDrawFailovers) return storage;
+    return world.choices.below(2, finalRestartLabel) === 1 ? storage : undefined;
   }
 
   #extendDeadline(): void {

@@ -1,0 +1,23 @@
+# A follower truncates its log after one question to the leader, although the answer was about an earlier epoch.
+schema: 1
+name: isr, one-round-truncation
+protocol: ../protocol.ts
+options: { bug: one-round-truncation }
+duration: 5s
+recovery: 2s
+core: all
+checks: [linearizable]
+workload:
+  type: kv
+  clients: 2
+  script:
+    - { client: c1, at: 1010ms, f: put, key: a, value: 1 }
+    - { client: c2, at: 1130ms, f: put, key: b, value: 2 }
+    - { client: c1, at: 4s, f: get, key: a }
+faults:
+  - { at: 0s, for: 150ms, partition: { groups: [[k1], [b2, b3]] } }
+  - { at: 1s, for: 300ms, partition: { groups: [[b1], [b2, b3]] } }
+  - { at: 1030ms, kill: { targets: [b1], storage: keep }, restartAfter: 1ms }
+  - { at: 1180ms, kill: { targets: [b2], storage: keep }, restartAfter: 1ms }
+  - { at: 3s, kill: { targets: [b1], storage: keep }, restartAfter: 1ms }
+expect: failed
