@@ -34,15 +34,18 @@ export function necessityLines({ necessity, scenario }: Shrunk, style: Style): s
   const namesOf = (some: typeof necessity, all: string) =>
     some.length > namedMax ? [all] : some.map(({ line }) => faultName(line));
   const lines = [
-    ...namesOf(needed, `any one of ${unknown.length === 0 ? 'these ' : ''}${needed.length} faults`).map((name) =>
-      indented(`without ${name}, the check passes`, style),
+    ...namesOf(needed, `any one of ${unknown.length === 0 ? 'these ' : ''}${needed.length} faults`).map(
+      (name) => indented(`without ${name}, the check passes`, style),
     ),
     ...namesOf(unknown, `${unknown.length} of the faults`).map((name) =>
       indented(`${name} may not be needed`, style, style.palette.faint),
     ),
   ];
   if (scenario.readBack === 'failovers')
-    return [...lines, indented('at the end, servers were cut off in turn to read what the others had stored', style)];
+    return [
+      ...lines,
+      indented('at the end, servers were cut off in turn to read what the others had stored', style),
+    ];
   if (scenario.readBack !== 'restart' && scenario.readBack !== 'power-failure') return lines;
   const excuse = 'if the protocol need not survive that, give the nemesis budget: { down: minority }';
   // A single server has no majority that could keep its data.

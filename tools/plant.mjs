@@ -1,6 +1,6 @@
 /**
  * `node tools/plant.mjs [name …]`: plants the bugs of planted-bugs.yaml one at a time, and prints how long `skerry run` takes to find
- * each on one processor, with all scenarios of its protocol. Needs `npm run build`. `tools/zoo.mjs` publishes the results.
+ * each on one processor, with all scenarios of its protocol. Needs `npm run build`.
  *
  *   --attempts 3   search so many times, each time with other seeds
  *   --from 1       the first seed

@@ -156,6 +156,7 @@ export function plainContradiction({ evidence, about }: Violation, namesWitness 
   const since = states.findLastIndex((other) => JSON.stringify(other) !== JSON.stringify(state)) + 1;
   // An operation of unknown outcome contradicts nothing. The one that has seen its effect does.
   const witness = last.slice(since).find(({ type }) => type === 'ok');
-  const after = witness !== undefined && namesWitness && verbOf(witness) ? ` (${plainOperation(witness)})` : '';
+  const after =
+    witness !== undefined && namesWitness && verbOf(witness) ? ` (${plainOperation(witness)})` : '';
   return `${operation.client ?? 'a client'}'s ${verb.noun}${place} ${why}${after}${source}`;
 }

@@ -65,7 +65,10 @@ export const kv = createWorkload({
       return operate({ f, key, value }, async () => ({ ok: await store.cas(key, from, to) }));
     },
   }),
-  async run(perform, { host, options, think, anyKey, choose, fresh, elapsedMs, shared = (create) => create() }) {
+  async run(
+    perform,
+    { host, options, think, anyKey, choose, fresh, elapsedMs, shared = (create) => create() },
+  ) {
     const { gets, puts, cas, deletes, readers } = options;
     const isChained = options.writes === 'chain' && cas > 0;
     const keys = options.writes === 'overwrite' || isChained ? undefined : shared(retiringKeys);

@@ -85,12 +85,23 @@ export function buildCounterexample(
 }
 
 /** A protocol logs its decisions, and nothing tells which of them was wrong. So they do not compete with the other steps. */
-function wholeStory(survivors: readonly Candidate[], others: readonly Candidate[], room: number, scene: Scene): Candidate[] {
+function wholeStory(
+  survivors: readonly Candidate[],
+  others: readonly Candidate[],
+  room: number,
+  scene: Scene,
+): Candidate[] {
   const typeOf = ({ step }: Candidate) => (step.type === 'event' ? step.event.type : step.type);
-  const logs = choose(others.filter((other) => typeOf(other) === 'log'), logsMax).filter(
+  const logs = choose(
+    others.filter((other) => typeOf(other) === 'log'),
+    logsMax,
+  ).filter(
     ({ group }, at, all) => all.slice(0, at).filter((other) => other.group === group).length < similarLogsMax,
   );
-  const rest = choose(others.filter((other) => typeOf(other) !== 'heal'), room).filter((other) => typeOf(other) !== 'log');
+  const rest = choose(
+    others.filter((other) => typeOf(other) !== 'heal'),
+    room,
+  ).filter((other) => typeOf(other) !== 'log');
   return [...withEffectsOfFaults([...survivors, ...rest], scene), ...logs];
 }
 

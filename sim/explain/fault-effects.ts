@@ -29,14 +29,19 @@ function packetStep(
   if (fault.kind !== 'packet') return undefined;
   const packets = later.filter(
     (event): event is TraceEventOf<'lost' | 'held' | 'duplicated' | 'deliver'> =>
-      'message' in event && event.message === fault.message && event.from === fault.from && hosts.includes(event.to),
+      'message' in event &&
+      event.message === fault.message &&
+      event.from === fault.from &&
+      hosts.includes(event.to),
   );
   const fate = fault.loss[0] > 0 ? 'lost' : fault.duplicate[0] > 0 ? 'duplicated' : 'held';
   const hit = packets.find((event) => event.type === fate && !taken.has(event));
   if (hit === undefined) return undefined;
   taken.add(hit);
   // A late packet, or a late copy, matters when it arrives.
-  const arrivals = packets.filter(({ type, cause, atUs }) => type === 'deliver' && cause === hit.cause && atUs > hit.atUs);
+  const arrivals = packets.filter(
+    ({ type, cause, atUs }) => type === 'deliver' && cause === hit.cause && atUs > hit.atUs,
+  );
   const arrival = fate === 'lost' ? undefined : arrivals[0];
   const { atUs, seq, sentUs = atUs } = arrival ?? hit;
   const event = fate === 'held' ? (arrival ?? hit) : hit;

@@ -2,9 +2,9 @@
 
 import type { SearchSubject, Strategy } from '../run/strategy.ts';
 import { runsProcesses } from '../scenario/machines/spec.ts';
-import { isComparedSerially } from '../scenario/serial.ts';
 import { isOpen } from '../scenario/open.ts';
 import { failsWithinDefault, type Scenario } from '../scenario/scenario.ts';
+import { isComparedSerially } from '../scenario/serial.ts';
 import { formatSuffix } from './seed.ts';
 import { strategies } from './strategies/index.ts';
 
@@ -49,7 +49,9 @@ function rotationOf(scenario: SearchSubject): Strategy[] {
   const suitable = strategies.filter((strategy) => strategy.appliesTo(scenario));
   if (!isOpen(scenario, 'duration')) return suitable;
   const turns = suitable.map(({ shortRunTurns = 1 }) => shortRunTurns);
-  return Array.from({ length: Math.max(...turns) }, (_, turn) => suitable.filter((_, at) => turns[at]! > turn)).flat();
+  return Array.from({ length: Math.max(...turns) }, (_, turn) =>
+    suitable.filter((_, at) => turns[at]! > turn),
+  ).flat();
 }
 
 /** The seeds of a range. They take turns with the strategies that apply to the scenario. */

@@ -62,6 +62,15 @@ export class NetworkPath {
     return order?.packetLatencyUs(link.latency, drawn, packet, hash, ordinal) ?? link.latency.sample(drawn);
   }
 
+  /** Removes the faults that `heal` has left outside the core. Later faults affect the core again. */
+  healTheRest(): void {
+    if (this.#core === undefined) return;
+    this.#core = undefined;
+    const { partitions, holds, interceptions, equivocations, bandwidthLimits, packetFaults } = this;
+    for (const faults of [partitions, holds, interceptions, equivocations, bandwidthLimits, packetFaults])
+      faults.length = 0;
+  }
+
   /** The partition that drops a packet, if any. */
   partitionFor(packet: Pick<Packet, 'from' | 'to'>): Partition | undefined {
     if (this.#isHealed(packet)) return undefined;

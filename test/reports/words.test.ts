@@ -145,8 +145,24 @@ test('a contradiction names the refused write whose value was read', () => {
     { process: 2, type: 'ok', f: 'get', key: 'x', value: 5 },
   ]);
   const judged = linearizable(history, kv);
-  const texts = judged.verdict === 'failed' ? judged.violations.map(plainContradiction) : [];
+  const texts =
+    judged.verdict === 'failed' ? judged.violations.map((found) => plainContradiction(found)) : [];
   expect(texts).toEqual([expect.stringMatching(/got 5.*; .*tried to write 5 to "x", but was refused$/)]);
+});
+
+test('a contradiction names the write that was missed, and not one of unknown outcome', () => {
+  const history = historyOf([
+    { process: 1, type: 'invoke', f: 'put', key: 'x', value: 5 },
+    { process: 1, type: 'ok', f: 'put', key: 'x' },
+    { process: 3, type: 'invoke', f: 'cas', key: 'x', value: [5, 6] },
+    { process: 3, type: 'info', f: 'cas', key: 'x' },
+    { process: 2, type: 'invoke', f: 'get', key: 'x' },
+    { process: 2, type: 'ok', f: 'get', key: 'x', value: null },
+  ]);
+  const judged = linearizable(history, kv);
+  expect(judged.verdict === 'failed' && plainContradiction(judged.violations[0]!)).toMatch(
+    /although 5 was stored .*wrote 5/,
+  );
 });
 
 describe('steps of a counterexample', () => {

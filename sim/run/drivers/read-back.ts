@@ -150,6 +150,7 @@ export class ReadBack {
     await read();
     this.#kind = 'failovers';
     this.finalFaultsUs = world.nowUs;
+    world.network.path.healTheRest();
     for (const left = new Set(replicas); left.size > 0; ) {
       world.at(world.nowUs, () => faults.endAll());
       await alarm(client.incarnation!, rejoinUs);

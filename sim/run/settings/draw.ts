@@ -134,11 +134,16 @@ class Draws {
 
   /** Only in short runs: a long one would leave hundreds of keys to read back. */
   #drawPreserving(): void {
-    const { preserving } = entryOf('workload', this.#options.catalogue.workloads, this.#scenario.workload.type);
+    const { preserving } = entryOf(
+      'workload',
+      this.#options.catalogue.workloads,
+      this.#scenario.workload.type,
+    );
     if (preserving === undefined || !this.#isOpen('duration') || !this.#isOpen('workload.keys')) return;
     const path = `workload.${preserving.option}`;
     const value = this.#pick(path, [undefined, ...preserving.values]);
-    if (value !== undefined) this.#set(path, value, { workload: { options: { [preserving.option]: value } } });
+    if (value !== undefined)
+      this.#set(path, value, { workload: { options: { [preserving.option]: value } } });
   }
 
   /** @param quarters the share of the options that change */

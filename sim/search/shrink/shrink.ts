@@ -14,10 +14,12 @@ import type { ChosenSetting } from '../../run/settings/chosen.ts';
 import type { Catalogue } from '../../scenario/catalogue.ts';
 import type { Scenario, ScriptedOperation } from '../../scenario/index.ts';
 import { systemOf } from '../../scenario/machines/system.ts';
+import { isProtocol } from '../../scenario/open.ts';
 import { asRegression } from '../../scenario/regression.ts';
 import { workloadOf } from '../../scenario/workload-model.ts';
 import type { TimedFault } from '../../world/spec.ts';
 import { parseSeed } from '../seed.ts';
+import { retimed } from '../timings.ts';
 import { type ShrinkBudget, Spending, shrinkBudgetDefault } from './budget.ts';
 import { minimal } from './minimal.ts';
 import {
@@ -30,10 +32,8 @@ import {
   type ReductionContext,
   small,
 } from './reductions.ts';
-import { withSingleFaults } from './single-faults.ts';
-import { retimed } from '../timings.ts';
-import { isProtocol } from '../../scenario/open.ts';
 import { toScript } from './script.ts';
+import { withSingleFaults } from './single-faults.ts';
 import { witnessScripts } from './witnesses.ts';
 
 /** Runs a scenario with a seed. `replay` replaces random choices. */
@@ -365,7 +365,11 @@ class Search {
       const without = { ...this.#best, faults, seeds: [this.#seed] };
       let passes = 0;
       for (; isNeeded && passes < necessityTimings && !isOver(); passes += 1) {
-        const [shifted, { base }] = retimed(without, parseSeed(`${passes + 1}+timing`), this.#options.catalogue);
+        const [shifted, { base }] = retimed(
+          without,
+          parseSeed(`${passes + 1}+timing`),
+          this.#options.catalogue,
+        );
         // Shifted operations might leave a correct system too little time to recover.
         const [scenario, seed] = this.#isLiveness ? [without, String(passes + 1)] : [shifted, base];
         const outcome = await this.#attempt(scenario, seed);

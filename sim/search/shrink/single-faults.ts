@@ -17,7 +17,9 @@ export function withSingleFaults(scenario: Scenario, { mishaps = [], trace }: Ru
   /** A fault takes the next packet that fits, so it must let the earlier ones pass. */
   const startUsOf = ({ from, to, message, sentUs, dueUs }: Mishap) =>
     arrivals
-      .filter((other) => other.dueUs < dueUs && other.from === from && other.to === to && other.message === message)
+      .filter(
+        (other) => other.dueUs < dueUs && other.from === from && other.to === to && other.message === message,
+      )
       .reduce((latest, other) => Math.max(latest, other.dueUs + 1), sentUs);
   const singles = mishaps.map((mishap, index): TimedFault => {
     const { from, to, message, lateUs } = mishap;

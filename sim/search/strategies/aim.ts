@@ -109,4 +109,3 @@ export function someOf<T>(items: readonly T[], random: RandomStream): readonly T
   const some = items.filter(() => random.below(2) === 0);
   return some.length > 0 ? some : items;
 }
-

@@ -109,7 +109,8 @@ class Rounds {
     const { choices } = stage.world;
     const isShort = stage.scenario.shortRunEvents !== undefined;
     this.#distortsTime = isShort && choices.chance([1, 2], 'distorts time');
-    this.#cutsPartly = isShort && nemesis.permissions.allows('partition', 'bridge') && choices.chance([1, 3], 'cuts partly');
+    this.#cutsPartly =
+      isShort && nemesis.permissions.allows('partition', 'bridge') && choices.chance([1, 3], 'cuts partly');
     if (this.#endings.includes('late message')) this.#lateMessages = create(['held'], ['timeout']);
     else if (random.below(2) === 1) this.#stragglers = create(['copied', 'copied', 'copied', 'held'], []);
   }
@@ -205,7 +206,9 @@ class Rounds {
     const all = world.servers.filter((id) => !this.#minority.includes(id));
     const others = all.filter((id) => !this.#replicas.includes(id));
     if (others.length === 0 || !this.#cutsPartly) return all;
-    return world.choices.stream(`${label} reach`).pick([all, others, all.filter((id) => !others.includes(id))]);
+    return world.choices
+      .stream(`${label} reach`)
+      .pick([all, others, all.filter((id) => !others.includes(id))]);
   }
 
   /** Chooses the next minority: mostly from the previous majority. */
