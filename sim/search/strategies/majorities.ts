@@ -10,6 +10,7 @@
 import type { HostId } from '../../../protocols/host.ts';
 import type { RandomStream } from '../../kernel/choices.ts';
 import type { Stage, Strategy } from '../../run/strategy.ts';
+import { replicasAmong } from '../../scenario/hosts.ts';
 import { hasQuorum } from '../../scenario/machines/spec.ts';
 import { isOpen } from '../../scenario/open.ts';
 import { createSampler, medianUs } from '../../world/distribution.ts';
@@ -17,7 +18,7 @@ import type { Nemesis } from '../../world/faults/nemesis.ts';
 import { allowsFault } from '../../world/faults/permissions.ts';
 import type { Packet } from '../../world/packet.ts';
 import type { Timeouts } from '../../world/timeouts.ts';
-import { onAcknowledgedWrite, replicasAmong, restartInstantly, startThinned, watchTimeouts } from './aim.ts';
+import { onAcknowledgedWrite, restartInstantly, startThinned, watchTimeouts } from './aim.ts';
 import { allowedFates, type Fate, type FaultSpan, MessageFaults } from './message-faults.ts';
 
 export const majorities: Strategy = {
@@ -29,7 +30,7 @@ export const majorities: Strategy = {
     allowsFault(nemesis, 'partition', 'halves') &&
     (isOpen({ varied }, 'nemesis.every') || 2 * medianUs(nemesis.lasts) >= medianUs(nemesis.every)),
   contention: [1, 6],
-  isFavoured: true,
+  shortRunTurns: 5,
   install(stage) {
     const { world, nemesis, settings } = stage;
     if (nemesis === undefined) return;
@@ -75,6 +76,12 @@ class Rounds {
   /** Messages that arrive just as the majority changes, when their senders can no longer repair what they do. */
   readonly #stragglers: MessageFaults | undefined;
   readonly #lateMessages: MessageFaults | undefined;
+  /** Whether those who are cut off also lose track of time, so that they may not notice that they were replaced. */
+  readonly #distortsTime: boolean;
+  /** Whether the minority may still reach some servers; see `#outOfReach`. */
+  readonly #cutsPartly: boolean;
+  /** When the last server that was paused for that purpose goes on. */
+  #resumesUs = 0;
   /** The replicas, ordered so that the majority comes first. */
   #replicas: readonly HostId[];
   #minority: readonly HostId[] = [];
@@ -99,6 +106,11 @@ class Rounds {
     this.#endings = isOneCluster ? random.pick(endingMixes) : ['time'];
     this.#splitsClients = random.below(2) === 1;
     this.#restartQuarters = isOneCluster ? random.pick([0, 0, 2, 4]) : 0;
+    const { choices } = stage.world;
+    const isShort = stage.scenario.shortRunEvents !== undefined;
+    this.#distortsTime = isShort && choices.chance([1, 2], 'distorts time');
+    this.#cutsPartly =
+      isShort && nemesis.permissions.allows('partition', 'bridge') && choices.chance([1, 3], 'cuts partly');
     if (this.#endings.includes('late message')) this.#lateMessages = create(['held'], ['timeout']);
     else if (random.below(2) === 1) this.#stragglers = create(['copied', 'copied', 'copied', 'held'], []);
   }
@@ -123,8 +135,27 @@ class Rounds {
       world.servers.includes(from) && !this.#minority.includes(from) && !this.#minority.includes(to);
     if (!isInMajority || !this.#replicas.includes(to) || world.choices.below(2, 'late message') === 0) return;
     left.lateFromUs = Infinity;
+    if (this.#distortsTime && this.#nemesis.permissions.allows('pause')) {
+      // The message arrives in time, but its receiver only handles it after it has been cut off and replaced.
+      const longestUs = this.#timeouts.all.at(-1) ?? this.#nemesis.typicalGapUs;
+      const lastsUs = longestUs * (2 + world.choices.below(6, 'late message pause'));
+      this.#resumesUs = world.nowUs + lastsUs;
+      world.at(world.nowUs + 1, () => this.#distort('pause', to, lastsUs));
+      world.at(world.nowUs + 2 + Math.floor(longestUs / 4), () => left.end(to));
+      return;
+    }
     this.#lateMessages?.hit(packet);
     world.at(world.nowUs + 2, () => left.end(to));
+  }
+
+  /** Does nothing unless the nemesis may do this to the server. */
+  #distort(name: 'pause' | 'clock', server: HostId, lastsUs: number): void {
+    const nemesis = this.#nemesis;
+    const kind = nemesis.spec.faults.find(({ kind }) => kind === name);
+    if (kind === undefined || !nemesis.permissions.mayStrike(this.#stage.world.machine(server))) return;
+    const draft = { label: `majority ${this.#count} ${name}`, kind };
+    const fault = Object.assign(nemesis.drawFault(draft), { targets: [server] });
+    nemesis.begin({ fault, lastsUs, ...draft });
   }
 
   /** @param victim a machine that must be cut off */
@@ -135,7 +166,7 @@ class Rounds {
     const label = `majority ${this.#count}`;
     const random = world.choices.stream(`${label} how`);
     this.#shift(random, label, victim);
-    const groups = [world.servers.filter((id) => !this.#minority.includes(id)), [...this.#minority]];
+    const groups = [this.#outOfReach(label), [...this.#minority]];
     // One client stays with the majority, so that something is acknowledged.
     const clients = this.#splitsClients ? random.shuffled(world.clientMachines) : [];
     for (const [place, { id }] of clients.entries()) groups[place === 0 ? 0 : random.below(2)]!.push(id);
@@ -150,17 +181,34 @@ class Rounds {
     const ending = random.pick(this.#endings);
     const lastsUs = 1 + createSampler(this.#nemesis.spec.lasts).next(random);
     const longestUs = this.#timeouts.all.at(-1) ?? lastsUs;
+    const fromUs = Math.max(world.nowUs, this.#resumesUs);
     this.#left = {
       writes: ending === 'write' ? random.pick([1, 1, 1, 2, 3]) : 0,
       messages: ending === 'message' ? 1 + random.below(4 * world.servers.length) : 0,
       // One timeout for the previous late message, and one for what it has granted.
-      lateFromUs: ending === 'late message' ? world.nowUs + 2 * longestUs : Infinity,
+      lateFromUs: ending === 'late message' ? fromUs + 2 * longestUs : Infinity,
       end,
     };
     const forUs =
       ending === 'time' ? this.#timeouts.near(lastsUs, random) : Math.max(lastsUs, patience * longestUs);
     const { untilUs, lastsUsMax } = this.#nemesis;
-    world.at(Math.min(untilUs, world.nowUs + Math.max(1, Math.min(forUs, lastsUsMax))), end);
+    if (this.#distortsTime) this.#distort('clock', this.#minority.at(-1)!, forUs);
+    const endUs = Math.min(fromUs + forUs, world.nowUs + lastsUsMax);
+    world.at(Math.min(untilUs, Math.max(world.nowUs + 1, endUs)), end);
+  }
+
+  /**
+   * The servers that the minority cannot reach. With several roles, these may be only the other replicas, so that a coordinator notices
+   * nothing, or only the other roles, so that the minority goes on with outdated orders.
+   */
+  #outOfReach(label: string): HostId[] {
+    const { world } = this.#stage;
+    const all = world.servers.filter((id) => !this.#minority.includes(id));
+    const others = all.filter((id) => !this.#replicas.includes(id));
+    if (others.length === 0 || !this.#cutsPartly) return all;
+    return world.choices
+      .stream(`${label} reach`)
+      .pick([all, others, all.filter((id) => !others.includes(id))]);
   }
 
   /** Chooses the next minority: mostly from the previous majority. */

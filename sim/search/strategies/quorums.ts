@@ -5,11 +5,12 @@
  */
 
 import type { Strategy } from '../../run/strategy.ts';
+import { replicasAmong } from '../../scenario/hosts.ts';
 import { hasQuorum } from '../../scenario/machines/spec.ts';
 import { allowsFault } from '../../world/faults/permissions.ts';
 import type { Packet } from '../../world/packet.ts';
 import type { World } from '../../world/world.ts';
-import { replicasAmong, restartAfterSending, startThinned } from './aim.ts';
+import { restartAfterSending, startThinned } from './aim.ts';
 import { allowedFates, type Fate, type FaultSpan, MessageFaults } from './message-faults.ts';
 import { starveMessages } from './starvation.ts';
 
@@ -21,7 +22,7 @@ export const quorums: Strategy = {
     nemesis !== undefined &&
     (allowsFault(nemesis, 'packet', 'loss') || allowsFault(nemesis, 'packet', 'delay')),
   contention: [1, 2],
-  isFavoured: true,
+  shortRunTurns: 2,
   install(stage) {
     const { world, nemesis } = stage;
     if (nemesis === undefined) return;
