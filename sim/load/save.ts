@@ -75,6 +75,7 @@ function removeUnsent(
 ): void {
   const { requests } = written.workload as DataMap;
   if (!isMap(requests)) return;
+  delete (written.workload as DataMap).leftOut;
   const sent = Object.keys(kinds).filter((f) => kinds[f]!.ended > 0);
   // A request may capture what a later one needs.
   for (const name of Object.keys(requests).reverse()) {

@@ -52,7 +52,8 @@ export class SessionGate {
     let hasWritten = false;
     const session = this.#session;
     const rank = (route: ServiceRoute) =>
-      Number(route.path.includes('{')) -
+      // A request about sessions may end one.
+      Number(route.path.includes('{') || /sessions$/.test(route.path)) -
       2 * Number(/\b(me|profile|user|account|csrf|login|current)$/.test(routeWords(route)));
     const routes = session.knowledge.routes
       .filter((route) => !isRemoval(route) && !isLogout(route))

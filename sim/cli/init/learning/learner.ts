@@ -274,7 +274,8 @@ export class Learner {
     const { signIn, knowledge } = session;
     const response = attempt.seen.response!;
     const request = { ...learntFrom(route, attempt), after, variants: attempt.variants };
-    if (!isWrite(route) && !isLogout(route) && !response.changesCookies) return this.#keep(request, response);
+    if (!isWrite(route) && !isLogout(route) && !response.changesCookies && response.body !== null)
+      return this.#keep(request, response);
     request.step = withCapture(request.step, this.#renewedBy(request, response));
     session.capture(request, response);
     const { key } = session.values;

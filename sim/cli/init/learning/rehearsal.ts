@@ -35,10 +35,16 @@ export async function rehearse(session: TrialSession): Promise<void> {
     if (request.logsOut) await session.renew();
     if (!hasSucceeded(seen) && !(isLogout(request.route) && seen.response?.answer.kind === 'success'))
       return obstacleIn(seen).detail;
-    const lost = sources.find(
+    // The request works, and so do those that need its other values.
+    const lost = sources.filter(
       (source) => source.request === request.id && find(source.capture, seen.response!) === undefined,
     );
-    return lost && `its response lacks ${lost.capture}`;
+    for (const { id, step } of requests) {
+      const source = lost.length > 0 && session.sourcesIn(step).find((other) => lost.includes(other));
+      if (source)
+        forget(knowledge, id, { kind: 'unrepeatable', detail: `${request.id} has no ${source.capture}` });
+    }
+    return undefined;
   };
   for (const request of requests) {
     if (!knowledge.requests.has(request.id)) continue;
