@@ -16,7 +16,7 @@ const programs = [
   'test/site.test.ts',
   'test/determinism/versions.test.ts',
   'test/pages/',
-  'test/load/migrations.test.ts',
+  'test/project/migrations.test.ts',
   'test/cli/',
   'test/testing/pools.test.ts',
   'test/testing/endless.test.ts',

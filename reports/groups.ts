@@ -2,10 +2,10 @@
 
 import type { Cause, Severity } from '../sim/index.ts';
 import { protocolsOf } from '../sim/scenario/machines/spec.ts';
-import { violationsOf, violationText } from './counterexample.ts';
-import { conflictingLines } from './requests.ts';
+import { conflictingLines } from './requests/table.ts';
 import { expectedIn, isNew, type ReportedFinding, type Result } from './result.ts';
 import { spoken } from './style.ts';
+import { violationsOf, violationText } from './terminal/counterexample.ts';
 
 /** One bug, in all scenarios that show it. */
 export interface FailureGroup {

@@ -46,8 +46,8 @@ export type {
   Reader,
   Workload,
   WorkloadContext,
-} from './scenario/content.ts';
-export type { Invocation, Reply, Session } from './scenario/session.ts';
+} from './scenario/catalogue/content.ts';
+export type { Invocation, Reply, Session } from './scenario/catalogue/session.ts';
 export { listStrategies } from './search/seeds.ts';
 export { assertBody, type BodyOptions, type BodyResult, checkBody } from './testing/body.ts';
 export { assertHolds, type CheckOptions, check, SimulationError } from './testing/check.ts';

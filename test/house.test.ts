@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import ts from 'typescript';
 import { describe, expect, test } from 'vitest';
-import { filesIn } from '../sim/load/program-hash.ts';
+import { filesIn } from '../sim/program-hash.ts';
 import {
   each,
   importsOf,
@@ -135,7 +135,7 @@ const layers: readonly Layer[] = [
   },
   {
     name: 'sim/loader',
-    at: ['sim/loader/'],
+    at: ['sim/modules/'],
     mayImport: ['sim/guards', 'sim/installation', 'node:', 'acorn', 'acorn-walk', 'esbuild'],
     mayImportTypes: ['sim/scenario', 'sim/search'],
     isPortable: false,
@@ -246,7 +246,7 @@ const layers: readonly Layer[] = [
       'protocols',
       'sim/check',
       'sim/http/index.ts',
-      'sim/world/clock.ts',
+      'sim/world/machines/clock.ts',
       ...['catalogue', 'grace', 'think', 'with-options'].map((name) => `sim/scenario/${name}.ts`),
     ],
     mayImportTypes: ['sim/index'],
@@ -276,7 +276,7 @@ const layers: readonly Layer[] = [
   {
     name: 'reports',
     at: ['reports/'],
-    mayImport: ['sim/run/exposed.ts', 'sim/scenario/machines/spec.ts'],
+    mayImport: ['sim/run/observing/exposed.ts', 'sim/scenario/machines/spec.ts'],
     mayImportTypes: ['sim/index'],
     isPortable: true,
   },
@@ -590,7 +590,7 @@ describe('each rule detects violations', () => {
       'scenarios/catalogue.ts, of scenarios',
     ],
     [
-      'sim/loader/x.ts',
+      'sim/modules/x.ts',
       `import { simulate } from '../search/simulate.ts';`,
       'more than types from sim/search/simulate.ts',
     ],
@@ -600,8 +600,8 @@ describe('each rule detects violations', () => {
     ['scenarios/x.ts', `import { Loop } from '../sim/kernel/loop.ts';`, 'sim/kernel/loop.ts, of sim/kernel'],
     ['reports/x.ts', `import { timeline } from '../sim/index.ts';`, 'more than types from sim/index.ts'],
     ['reports/x.ts', `import chalk from 'chalk';`, '"chalk"'],
-    ['sim/runner/x.ts', `import { run } from '../cli/run.ts';`, 'sim/cli/run.ts, of sim/cli'],
-    ['sim/loader/x.ts', `import { sweep } from '../main.ts';`, 'sim/main.ts, of sim/main'],
+    ['sim/runner/x.ts', `import { run } from '../cli/run.ts';`, 'sim/cli/run/run.ts, of sim/cli'],
+    ['sim/modules/x.ts', `import { sweep } from '../main.ts';`, 'sim/main.ts, of sim/main'],
     ['sim/run/x.ts', `import { classify } from '../http/responses/classify.ts';`, 'of sim/http'],
     ['sim/scenario/x.ts', `import type { MockSpec } from '../http/servers/notation.ts';`, 'of sim/http'],
     ['sim/load/x.ts', `import { sweep } from '../runner/engine.ts';`, 'of sim/runner'],
@@ -614,7 +614,7 @@ describe('each rule detects violations', () => {
 
   test('type imports are allowed where the table says so', () => {
     const text = `import { type Outcome } from '../search/outcome.ts';\nexport type { Scenario } from '../scenario/index.ts';`;
-    expect(verdict(importsWhatItMay, 'sim/loader/x.ts', text)).toBe('');
+    expect(verdict(importsWhatItMay, 'sim/modules/x.ts', text)).toBe('');
   });
 
   test.each([

@@ -58,10 +58,10 @@ async function bundlePackage() {
       watchdog: 'sim/threads/watchdog.ts',
       job: 'sim/runner/job.ts',
       'embedded-worker': 'sim/services/embedded/worker.ts',
-      'migration-job': 'sim/load/migration-job.ts',
-      'trial-job': 'sim/cli/init/service/trial-job.ts',
-      sandbox: 'sim/cli/init/recording/sandbox.ts',
-      'judging-job': 'sim/cli/check/histories/judging-job.ts',
+      'migration-job': 'sim/project/migrations/migration-job.ts',
+      'trial-job': 'sim/learn/trial-job.ts',
+      sandbox: 'sim/learn/recording/sandbox.ts',
+      'judging-job': 'sim/histories/judging-job.ts',
     },
     // Every command needs this package, and Node takes 70 ms to load its 41 files.
     alias: Object.fromEntries([jsonPath, `${jsonPath}/parser`].map((name) => [name, fileOf(name)])),
@@ -71,7 +71,7 @@ async function bundlePackage() {
         name: 'fast-check for init',
         setup: ({ onResolve }) =>
           onResolve({ filter: /^(fast-check|pure-rand)/ }, ({ importer, path }) =>
-            /cli.init.learning|node_modules.fast-check/.test(importer)
+            /sim.learn.|node_modules.fast-check/.test(importer)
               ? { path: fileOf(path), sideEffects: false }
               : undefined,
           ),

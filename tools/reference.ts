@@ -13,7 +13,7 @@ import { families, familyPage } from './family-pages.ts';
 
 const schema = scenarioJsonSchema(catalogue);
 const reportSchema = createGenerator({
-  path: 'reports/json.ts',
+  path: 'reports/formats/json.ts',
   tsconfig: 'tsconfig.json',
   type: 'JsonReport',
   topRef: false,

@@ -3,14 +3,14 @@
  * (https://docs.github.com/actions/reference/workflow-commands-for-github-actions), and a summary in Markdown.
  */
 
-import { absenceTexts, occurrenceText, standingText } from '../findings.ts';
 import { groupFailures, groupOf } from '../groups.ts';
 import { counted, duration } from '../numbers.ts';
-import { requestTable } from '../requests.ts';
+import { requestTable } from '../requests/table.ts';
 import { isGood, type Report, type Result, type Status, statusOf, statusTexts } from '../result.ts';
 import type { Reporter } from '../style.ts';
 import { plainStyle } from '../style.ts';
-import { findingText, resultText } from '../text.ts';
+import { absenceTexts, occurrenceText, standingText } from '../terminal/findings.ts';
+import { findingText, resultText } from '../terminal/text.ts';
 import { coveredLines } from '../words/covered.ts';
 import { mermaidDiagram } from './mermaid.ts';
 import { runsOf } from './runs.ts';

@@ -5,7 +5,7 @@ import { printable } from '../printable.ts';
 import { isGood, type Report, type Result, statusOf } from '../result.ts';
 import type { Reporter } from '../style.ts';
 import { plainStyle } from '../style.ts';
-import { findingText, resultText } from '../text.ts';
+import { findingText, resultText } from '../terminal/text.ts';
 import { coveredLines } from '../words/covered.ts';
 
 export const junitReporter: Reporter = {

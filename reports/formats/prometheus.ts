@@ -3,7 +3,7 @@
  * OpenMetrics 1.0 with timestamps, which `promtool tsdb create-blocks-from openmetrics` imports. Times are virtual, from 0.
  */
 import type { Operation } from '../../sim/index.ts';
-import { numbersIn } from '../../sim/run/exposed.ts';
+import { numbersIn } from '../../sim/run/observing/exposed.ts';
 import type { Reporter } from '../style.ts';
 import { headText, type Labels, metricText, type Sample, sampleText } from './exposition.ts';
 import { runsOf, type ShownRun } from './runs.ts';

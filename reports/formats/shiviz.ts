@@ -4,8 +4,8 @@
  */
 import type { TraceEvent } from '../../sim/index.ts';
 import { moment } from '../numbers.ts';
-import { lifeText } from '../state.ts';
 import type { Reporter } from '../style.ts';
+import { lifeText } from '../terminal/state.ts';
 import { valueText } from '../words/values.ts';
 import { runsOf, type ShownRun } from './runs.ts';
 

@@ -1,7 +1,8 @@
 /** The first screen: the guarantee, what happened instead, the counterexample, and how to repeat it. */
-import { violationText } from '../counterexample.ts';
-import { conflictingLines, requestTable } from '../requests.ts';
+
+import { conflictingLines, requestTable } from '../requests/table.ts';
 import { spoken } from '../style.ts';
+import { violationText } from '../terminal/counterexample.ts';
 import { faultName } from '../words/faults.ts';
 import { plainViolation } from '../words/plain.ts';
 import { reasonText } from '../words/reasons.ts';

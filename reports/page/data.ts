@@ -1,9 +1,9 @@
 /** What a page contains, as JSON. The page turns it into words and pictures with the same code as all other reports. */
 
 import type { Outcome, RunReason, SweepReason, Violation } from '../../sim/index.ts';
-import type { CheckReport } from '../check.ts';
+import type { CheckReport } from '../commands/check.ts';
+import type { JsonFinding, JsonSweep } from '../formats/json.ts';
 import type { FailureGroup } from '../groups.ts';
-import type { JsonFinding, JsonSweep } from '../json.ts';
 import type { Status } from '../result.ts';
 import type { TimedAction } from './cluster/actions.ts';
 import type { PageSetup } from './cluster/setup.ts';

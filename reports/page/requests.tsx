@@ -1,5 +1,5 @@
 /** A `RequestTable` for the page: the requests side by side, next to the code that has sent their statements. */
-import { type ConflictMark, listingsOf, type RequestRow, type RequestTable } from '../requests.ts';
+import { type ConflictMark, listingsOf, type RequestRow, type RequestTable } from '../requests/table.ts';
 import { capitalized, seconds } from './text.tsx';
 
 type Props = { readonly table: RequestTable };

@@ -1,8 +1,9 @@
 /** The overview of a sweep: every seed, the findings, and coverage points that were never reached. */
-import { occurrenceText, standingText } from '../findings.ts';
+
 import { counted, duration, grouped, percent, virtual } from '../numbers.ts';
 import { isGood, type Status } from '../result.ts';
 import { spoken } from '../style.ts';
+import { occurrenceText, standingText } from '../terminal/findings.ts';
 import { metricName, metricValue } from '../words/metrics.ts';
 import type { PageOutcome, PageSweep } from './data.ts';
 import { writeRoute } from './route.ts';

@@ -1,6 +1,6 @@
 /** Every event of a trace in words, as the subject of its host: `received appendEntries from n2`. */
 import type { TraceEvent, TraceEventOf } from '../../sim/index.ts';
-import { lifeText } from '../state.ts';
+import { lifeText } from '../terminal/state.ts';
 import { faultBegan, faultEnded } from './faults.ts';
 
 export function traceEventText(event: TraceEvent): string {

@@ -12,7 +12,7 @@ import {
   withRole,
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/index.ts';
-import { withOptions } from '../../sim/scenario/with-options.ts';
+import { withOptions } from '../../sim/scenario/catalogue/with-options.ts';
 import type { CallerView } from './workload.ts';
 
 const callerIn = withRole<CallerView>('caller');

@@ -18,7 +18,7 @@ import {
   type Verdict,
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/index.ts';
-import { grace } from '../../sim/scenario/grace.ts';
+import { grace } from '../../sim/scenario/catalogue/grace.ts';
 
 const isLinearizable: Check = {
   name: 'linearizable',

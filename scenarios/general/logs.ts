@@ -4,7 +4,7 @@ import type { GossipView } from '../../protocols/gossip/main.ts';
 import { integer } from '../../protocols/options.ts';
 import { always, exposing, select, shownByStates, sometimes } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/index.ts';
-import { withOptions } from '../../sim/scenario/with-options.ts';
+import { withOptions } from '../../sim/scenario/catalogue/with-options.ts';
 
 /** Many programs expose their log in this way. */
 const exposedLog = select(

@@ -14,7 +14,7 @@ import {
   sometimes,
 } from '../../sim/check/index.ts';
 import type { Check, OperatorView } from '../../sim/index.ts';
-import { withOptions } from '../../sim/scenario/with-options.ts';
+import { withOptions } from '../../sim/scenario/catalogue/with-options.ts';
 import { type LogServer, leadership, logServer } from './log-servers.ts';
 
 const snapshotInstalled: Check = sometimes(

@@ -16,7 +16,7 @@ import {
   withRole,
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/index.ts';
-import { withOptions } from '../../sim/scenario/with-options.ts';
+import { withOptions } from '../../sim/scenario/catalogue/with-options.ts';
 import { ofCurrentLeader } from '../general/current-leader.ts';
 import { holderNamed, lockKept, lockTaken, lockUsable } from './kept-invariant.ts';
 import { changesStored } from './stored-invariant.ts';

@@ -1,10 +1,10 @@
 /** Parses option values. Errors say what was expected. */
 import { cpus } from 'node:os';
 import { nearest } from '../scenario/nearest.ts';
-import { parseDuration } from '../scenario/units.ts';
+import { parseDuration } from '../scenario/notation/units.ts';
 import type { SeedChoice, Shard } from '../search/seeds.ts';
+import { UsageError } from '../usage-error.ts';
 import { commitVariables, currentCommit } from './commit.ts';
-import { UsageError } from './usage-error.ts';
 
 export { shellWord } from '../shell.ts';
 

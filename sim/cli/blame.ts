@@ -3,7 +3,7 @@ import { dirname, resolve } from 'node:path';
 import { framesOf } from '../guards/nondeterminism.ts';
 import type { Loaded } from '../load/load.ts';
 import { WorkerError } from '../threads/workers.ts';
-import { UsageError } from './usage-error.ts';
+import { UsageError } from '../usage-error.ts';
 
 /**
  * The error to throw after a sweep failed: a `UsageError` if the user's module threw it outside a run,

@@ -1,8 +1,9 @@
 /** What a command is, and the arguments it receives. */
+
+import { UsageError } from '../usage-error.ts';
 import { near, quoted } from './arguments.ts';
 import type { ExitCode } from './exit.ts';
-import type { Terminal } from './terminal.ts';
-import { UsageError } from './usage-error.ts';
+import type { Terminal } from './terminal/terminal.ts';
 
 export interface Command {
   /** The name as it is typed: `cluster serve`. */

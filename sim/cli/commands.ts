@@ -12,15 +12,15 @@ export type CommandTable = Readonly<
 export const commands: CommandTable = {
   run: {
     about: 'Run scenarios with many seeds, and check every run',
-    load: async () => (await import('./run.ts')).run,
+    load: async () => (await import('./run/run.ts')).run,
   },
   replay: {
     about: 'Replay a failure, shrink it and show its diagram',
-    load: async () => (await import('./replay.ts')).replay,
+    load: async () => (await import('./replay/replay.ts')).replay,
   },
   keep: {
     about: 'Keep a failure as a regression test, or accept it',
-    load: async () => (await import('./keep.ts')).keep,
+    load: async () => (await import('./replay/keep.ts')).keep,
   },
   check: {
     about: 'Check a recorded history against a model',
@@ -36,7 +36,7 @@ export const commands: CommandTable = {
   },
   merge: {
     about: 'Combine the reports of a sharded sweep',
-    load: async () => (await import('./merge.ts')).merge,
+    load: async () => (await import('./run/merge.ts')).merge,
   },
   play: {
     about: 'Watch a cluster and break it by hand, or take a lesson',

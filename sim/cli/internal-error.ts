@@ -2,7 +2,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { SourceMap } from 'node:module';
 import { version } from '../installation.ts';
-import type { Terminal } from './terminal.ts';
+import type { Terminal } from './terminal/terminal.ts';
 
 /** Prints a stack trace and asks for a report. */
 export function sayInternalError(stack: string, argv: readonly string[], terminal: Terminal): void {

@@ -1,15 +1,15 @@
 /** From argv to an exit code. yargs parses, validates, dispatches, and writes the help and the completions. */
 import yargs, { type Argv, type FallbackCompletionFunction } from 'yargs';
 import { version } from '../installation.ts';
-import { ModuleError } from '../loader/module-error.ts';
-import { MissingPackageError } from '../loader/optional-packages.ts';
+import { ModuleError } from '../modules/module-error.ts';
+import { MissingPackageError } from '../modules/optional-packages.ts';
+import { badScenarios, UsageError } from '../usage-error.ts';
 import { type Command, type CommandContext, ParsedArgs } from './command.ts';
 import { type CommandTable, commands } from './commands.ts';
 import { type ExitCode, exitCodes, exitCodesHelp, worst } from './exit.ts';
 import { sayInternalError } from './internal-error.ts';
 import { explainRejection, type Reached } from './rejection.ts';
-import { openTerminal, type Terminal } from './terminal.ts';
-import { badScenarios, UsageError } from './usage-error.ts';
+import { openTerminal, type Terminal } from './terminal/terminal.ts';
 
 declare module 'yargs' {
   interface Argv<T> {

@@ -1,7 +1,7 @@
 /** The options and errors of commands that use a queue. */
 import { QueueError } from '../runner/queue/redis.ts';
+import { UsageError } from '../usage-error.ts';
 import { quoted } from './arguments.ts';
-import { UsageError } from './usage-error.ts';
 
 /** @param before what precedes the address on the command line */
 export function queueUrl(text: string, before: string): string {

@@ -1,9 +1,9 @@
 /** yargs says what is wrong with a command line; this adds what to type instead. */
 import { nearest } from '../scenario/nearest.ts';
+import { UsageError } from '../usage-error.ts';
 import { near, quoted } from './arguments.ts';
 import { type Command, missingValue } from './command.ts';
 import { type CommandTable, commands } from './commands.ts';
-import { UsageError } from './usage-error.ts';
 
 /** How far yargs has come: to a command, or only to a table of commands. */
 export interface Reached {

@@ -3,7 +3,7 @@
  * commands do not need.
  */
 import { describeUnknownStrategy } from '../search/seed.ts';
-import { UsageError } from './usage-error.ts';
+import { UsageError } from '../usage-error.ts';
 
 /**
  * The value of `--seed`.

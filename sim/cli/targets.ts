@@ -6,8 +6,8 @@ import type { Problem } from '../index.ts';
 import { type Loaded, loadScenario } from '../load/load.ts';
 import { builtInScenarios, findScenarios } from '../load/scenario-files.ts';
 import { joinPath } from '../paths.ts';
+import { badScenarios, UsageError } from '../usage-error.ts';
 import { near } from './arguments.ts';
-import { badScenarios, UsageError } from './usage-error.ts';
 
 /** What `skerry init` writes for a service, and what is meant if no scenario is named. */
 export const defaultScenario = 'skerry.yaml';

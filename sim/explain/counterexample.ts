@@ -1,6 +1,6 @@
 /** Explains a failure: selects, from the record of a run, the few events that show how the violation came about. */
 import { addTo } from '../check/collections.ts';
-import { labelOf } from '../run/attribution.ts';
+import { labelOf } from '../run/observing/attribution.ts';
 import type { Outcome } from '../run/outcome.ts';
 import { type Candidate, type CounterexampleStep, candidatesIn, score } from './candidates.ts';
 import { withEffectsOfFaults } from './fault-effects.ts';

@@ -1,7 +1,7 @@
 /** The steps that explain a violation of `serial-equivalence`: its operations, and what the servers did during the suspects. */
 
 import type { Conflict, Operation, SerialEvidence, Violation } from '../check/index.ts';
-import { labelOf } from '../run/attribution.ts';
+import { labelOf } from '../run/observing/attribution.ts';
 import type { TraceEvent, TraceEventOf } from '../world/events.ts';
 import type { Candidate, StatementRole } from './candidates.ts';
 import { lockingAmong, statementsOf, statementsOfRace } from './statements.ts';

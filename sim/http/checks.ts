@@ -1,9 +1,9 @@
 /** What is guaranteed for all programs, whatever they do. */
 import { duration } from '../../protocols/options.ts';
 import { atTheEnd, exposing, failed, passed, type Violation } from '../check/index.ts';
-import type { Check, FinishedRun } from '../scenario/content.ts';
-import { grace } from '../scenario/grace.ts';
-import { withOptions } from '../scenario/with-options.ts';
+import type { Check, FinishedRun } from '../scenario/catalogue/content.ts';
+import { grace } from '../scenario/catalogue/grace.ts';
+import { withOptions } from '../scenario/catalogue/with-options.ts';
 
 /** What programs expose about open HTTP requests. An entry changes whenever its response makes progress. */
 interface Exposed {

@@ -2,7 +2,7 @@
 import { duration } from '../../protocols/options.ts';
 import { addTo } from '../check/collections.ts';
 import { failed, inconclusive, passed, type Violation } from '../check/index.ts';
-import type { Check, FinishedRun } from '../scenario/content.ts';
+import type { Check, FinishedRun } from '../scenario/catalogue/content.ts';
 
 type KeptConnection = NonNullable<FinishedRun['keptConnections']>[number];
 

@@ -3,7 +3,7 @@ import type { z } from 'zod';
 import type { requestKeys } from '../http/requests/notation.ts';
 import type { balancerSchema, mockSchema } from '../http/servers/notation.ts';
 import type { WrittenMachine } from '../scenario/machines/section.ts';
-import type { WrittenScenario } from '../scenario/schema.ts';
+import type { WrittenScenario } from '../scenario/notation/schema.ts';
 
 /** A scenario as you write it in a file or module. Durations and probabilities are strings, and most keys are optional. */
 export interface ScenarioFile extends WrittenScenario {

@@ -1,16 +1,16 @@
 /** Reads scenario files, and the files that they extend. */
 import { readFile, realpath } from 'node:fs/promises';
 import { dirname, isAbsolute, join, resolve } from 'node:path';
-import { near } from '../loader/module-error.ts';
-import { loadModule } from '../loader/modules.ts';
+import { watchLoading } from '../harness/this-thread.ts';
+import { near } from '../modules/module-error.ts';
+import { loadModule } from '../modules/modules.ts';
 import { relativePath } from '../paths.ts';
-import { baseOf, extend } from '../scenario/extends.ts';
 import { nearest } from '../scenario/nearest.ts';
+import { baseOf, extend } from '../scenario/notation/extends.ts';
+import { type Draft, isMap, readValue, Source } from '../scenario/notation/source.ts';
+import { readYaml } from '../scenario/notation/yaml.ts';
 import type { ProblemDetails } from '../scenario/problem.ts';
-import { type Draft, isMap, readValue, Source } from '../scenario/source.ts';
-import { readYaml } from '../scenario/yaml.ts';
 import { builtInFolder, builtInScenarios, fileProblem } from './scenario-files.ts';
-import { watchLoading } from './this-thread.ts';
 
 const isModule = (file: string): boolean => /\.[cm]?[jt]s$/.test(file);
 const isPath = (name: string): boolean =>

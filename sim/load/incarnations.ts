@@ -1,8 +1,8 @@
 /** Gives every incarnation of a machine an instance of the user's module, as if it ran in a process of its own. */
 import type { Host } from '../../protocols/host.ts';
 import type { Protocol, Workload } from '../index.ts';
-import type { LoadedModule } from '../loader/modules.ts';
-import { validateModule } from '../scenario/validation.ts';
+import type { LoadedModule } from '../modules/modules.ts';
+import { validateModule } from '../scenario/catalogue/validation.ts';
 
 type Exports = LoadedModule['exports'];
 

@@ -1,11 +1,12 @@
 /** Loads the functions that a scenario names as `invariants`. */
-import { ModuleError, near } from '../loader/module-error.ts';
-import { loadModule } from '../loader/modules.ts';
-import type { DataInvariant } from '../scenario/content.ts';
+
+import { watchLoading } from '../harness/this-thread.ts';
+import { ModuleError, near } from '../modules/module-error.ts';
+import { loadModule } from '../modules/modules.ts';
+import type { DataInvariant } from '../scenario/catalogue/content.ts';
 import { splitModulePath } from '../scenario/module-path.ts';
 import type { InvariantSpec } from '../scenario/scenario.ts';
 import { joinModules, type WithMachines } from './machines.ts';
-import { watchLoading } from './this-thread.ts';
 
 /**
  * Adds the invariants to the catalogue. Their paths start from the folder of the machines' programs.

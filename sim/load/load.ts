@@ -2,6 +2,7 @@
 
 import { existsSync } from 'node:fs';
 import { basename, dirname, isAbsolute, join, resolve } from 'node:path';
+import { type Failure, FailureFileError, OnlyInTestError, readFailure } from '../findings/failure-file.ts';
 import { expandOpenApi } from '../http/openapi/expand.ts';
 import {
   asRegression,
@@ -13,21 +14,20 @@ import {
   programsOf,
   type Scenario,
 } from '../index.ts';
-import { EntryError, ModuleError } from '../loader/module-error.ts';
+import { EntryError, ModuleError } from '../modules/module-error.ts';
 import { relativePath } from '../paths.ts';
+import { ownProgramHash, sha256 } from '../program-hash.ts';
+import { choosesEngine, withEngineOverride } from '../project/engine-override.ts';
 import type { Driver } from '../run/driver.ts';
-import { missingFrom } from '../scenario/catalogue.ts';
+import { missingFrom } from '../scenario/catalogue/catalogue.ts';
 import { pathsOf } from '../scenario/machines/section.ts';
 import { unnamed } from '../scenario/machines/spec.ts';
 import type { Issue } from '../scenario/problem.ts';
 import { nothingRequired } from '../scenario/regression.ts';
+import type { Servers } from '../services/server-facts.ts';
 import { loadCatalogue, type Resolved } from './catalogue.ts';
 import { readDraft } from './drafts.ts';
-import { choosesEngine, withEngineOverride } from './engine-override.ts';
-import { type Failure, FailureFileError, OnlyInTestError, readFailure } from './failure-file.ts';
-import { ownProgramHash, sha256 } from './program-hash.ts';
 import { fileProblem } from './scenario-files.ts';
-import type { Servers } from './server-facts.ts';
 
 /** A scenario, ready to run. */
 export interface Loaded {

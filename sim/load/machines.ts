@@ -6,16 +6,16 @@ import { clientOn } from '../http/client/on-machine.ts';
 import { balancerProgram } from '../http/servers/balancer.ts';
 import { mockProgram } from '../http/servers/mock.ts';
 import type { BalancerSpec, MockSpec } from '../http/servers/notation.ts';
-import type { LoadedModule } from '../loader/modules.ts';
+import type { LoadedModule } from '../modules/modules.ts';
 import { relativePath } from '../paths.ts';
-import type { Catalogue } from '../scenario/catalogue.ts';
+import { sha256 } from '../program-hash.ts';
+import { infrastructureRole, loadVersions } from '../project/programs.ts';
+import type { Catalogue } from '../scenario/catalogue/catalogue.ts';
 import type { MachineSpec, Machines } from '../scenario/machines/spec.ts';
 import { partsOf } from '../scenario/machines/system.ts';
+import type { ServerFacts, Servers } from '../services/server-facts.ts';
 import { perPart } from './part-checks.ts';
-import { sha256 } from './program-hash.ts';
-import { infrastructureRole, loadVersions } from './programs.ts';
 import { withProtocol } from './protocols.ts';
-import type { ServerFacts, Servers } from './server-facts.ts';
 
 type Sources = Pick<LoadedModule, 'file' | 'sources' | 'hash' | 'modules'>;
 

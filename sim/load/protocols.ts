@@ -1,16 +1,16 @@
 /** Adds the protocols in modules of users to a catalogue. The compiler for such modules is imported on first use. */
 import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
-import { ModuleError, near } from '../loader/module-error.ts';
-import type { LoadedModule, Plant } from '../loader/modules.ts';
+import type { RealTime } from '../harness/real-time.ts';
+import { watchLoading } from '../harness/this-thread.ts';
+import { ModuleError, near } from '../modules/module-error.ts';
+import type { LoadedModule, Plant } from '../modules/modules.ts';
 import type { LoadedProgram } from '../process/process.ts';
-import { type Catalogue, withModule } from '../scenario/catalogue.ts';
+import { type Catalogue, withModule } from '../scenario/catalogue/catalogue.ts';
 import { isMaelstromNode } from '../scenario/machines/spec.ts';
 import { isModulePath, splitModulePath } from '../scenario/module-path.ts';
-import type { ProcessHost } from '../world/process-host.ts';
-import type { RealTime } from './real-time.ts';
-import type { Servers } from './server-facts.ts';
-import { watchLoading } from './this-thread.ts';
+import type { Servers } from '../services/server-facts.ts';
+import type { ProcessHost } from '../world/programs/process-host.ts';
 
 export interface Resolved {
   readonly catalogue: Catalogue;
@@ -45,7 +45,7 @@ export async function withProtocol(
   if (!isModulePath(protocol)) return { catalogue };
   const { path } = splitModulePath(protocol);
   if (isMaelstromNode(protocol)) return maelstromNode(catalogue, protocol, known ?? path, from);
-  const { loadModule } = await import('../loader/modules.ts');
+  const { loadModule } = await import('../modules/modules.ts');
   const { perIncarnation } = await import('./incarnations.ts');
   const module = await loadModule(known ?? path, { from, plant, watch: watchLoading });
   const added = withModule(catalogue, protocol, perIncarnation(module));
@@ -87,10 +87,10 @@ async function nodeProgram(
   from: string,
 ): Promise<LoadedProgram & { readonly realTime?: RealTime }> {
   if (!(await isScript(resolve(from, path)))) {
-    const { loadExecutable } = await import('./real-time.ts');
+    const { loadExecutable } = await import('../harness/real-time.ts');
     return loadExecutable(path, from);
   }
-  const { loadOnTestedNode } = await import('./self-test.ts');
+  const { loadOnTestedNode } = await import('../harness/self-test.ts');
   return loadOnTestedNode(path, from);
 }
 

@@ -2,11 +2,11 @@
 import { readdir, stat } from 'node:fs/promises';
 import { basename, normalize } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { isFailureFile } from '../findings/failure-file.ts';
 import { packageRoot } from '../installation.ts';
-import { near } from '../loader/module-error.ts';
+import { near } from '../modules/module-error.ts';
 import { joinPath, relativePath, withSlashes } from '../paths.ts';
 import type { Problem, ProblemDetails } from '../scenario/problem.ts';
-import { isFailureFile } from './failure-file.ts';
 
 export interface FoundScenarios {
   /** The files without duplicates, in the order of the arguments, and sorted within a folder. */

@@ -1,15 +1,15 @@
 import type { Role } from '../../protocols/protocol.ts';
 import type { Catalogue } from '../index.ts';
-import { ModuleError } from '../loader/module-error.ts';
-import type { LoadedModule } from '../loader/modules.ts';
+import { ModuleError } from '../modules/module-error.ts';
+import type { LoadedModule } from '../modules/modules.ts';
+import { sha256 } from '../program-hash.ts';
+import { serviceRole } from '../project/migrations/migration.ts';
+import { findEngine, imageOf, loadSteps } from '../project/migrations/preparation.ts';
 import type { Machines, ServiceSpec } from '../scenario/machines/spec.ts';
 import { type Instance, ServiceError } from '../services/engine.ts';
 import { kinds } from '../services/kinds.ts';
 import { recorded, replaying } from '../services/replies.ts';
-import { serviceRole } from './migration.ts';
-import { findEngine, imageOf, loadSteps } from './preparation.ts';
-import { sha256 } from './program-hash.ts';
-import type { ServerFacts } from './server-facts.ts';
+import type { ServerFacts } from '../services/server-facts.ts';
 
 type Sources = Pick<LoadedModule, 'file' | 'sources' | 'hash' | 'modules'>;
 

@@ -1,10 +1,11 @@
 /** Loads the module that a scenario names as `workload.run`. */
+
+import { watchLoading } from '../harness/this-thread.ts';
 import type { WorkloadFunctions } from '../http/workload/functions.ts';
 import { createHttpWorkload } from '../http/workload/workload.ts';
-import { ModuleError, near } from '../loader/module-error.ts';
-import { loadModule } from '../loader/modules.ts';
+import { ModuleError, near } from '../modules/module-error.ts';
+import { loadModule } from '../modules/modules.ts';
 import { joinModules, type WithMachines } from './machines.ts';
-import { watchLoading } from './this-thread.ts';
 
 /**
  * Replaces the workload `http` by one that runs the functions of the module.

@@ -24,8 +24,8 @@ import { version } from '../installation.ts';
 import type { Loaded } from '../load/load.ts';
 import { countsOf } from '../scenario/alternatives.ts';
 import { hasQuorum, protocolsOf, runsProcesses } from '../scenario/machines/spec.ts';
+import { workloadOf } from '../scenario/notation/workload-model.ts';
 import { isOpen } from '../scenario/open.ts';
-import { workloadOf } from '../scenario/workload-model.ts';
 import { bundleSimulator, type PageSimulator, pageText } from './page-simulator.ts';
 
 /** More seeds are not drawn one by one. */

@@ -1,6 +1,6 @@
 /** Notes the commands and servers that a program has not found, each with the line of a scenario that would supply it. */
 import { refusalHere } from '../guards/unsupported.ts';
-import type { ProcessHost } from '../world/process-host.ts';
+import type { ProcessHost } from '../world/programs/process-host.ts';
 import type { Endpoint } from '../world/sockets/api.ts';
 import type { EventLoop } from './loop/event-loop.ts';
 

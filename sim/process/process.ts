@@ -1,10 +1,10 @@
 /** Runs ordinary Node programs on simulated hosts. */
 import { createHash } from 'node:crypto';
 import { dirname, resolve, sep } from 'node:path';
-import { isSkerry, type LoadedModule, realFile } from '../loader/modules.ts';
-import { type Survey, survey } from '../loader/survey.ts';
+import { isSkerry, type LoadedModule, realFile } from '../modules/modules.ts';
+import { type Survey, survey } from '../modules/survey.ts';
 import { isInPackage, relativePath } from '../paths.ts';
-import type { ProcessHost } from '../world/process-host.ts';
+import type { ProcessHost } from '../world/programs/process-host.ts';
 import { createGlobals } from './globals.ts';
 import { addMocks, type ProgramMocks } from './mocks.ts';
 import { Project } from './project.ts';

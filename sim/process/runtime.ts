@@ -1,5 +1,5 @@
 /** The core of a simulated thread: its event loop, its copies of Node's modules, `process` and `console`. */
-import type { ProcessHost } from '../world/process-host.ts';
+import type { ProcessHost } from '../world/programs/process-host.ts';
 import { cryptoPart } from './crypto/crypto.ts';
 import { fractionOf, sourcesOf } from './crypto/randomness.ts';
 import { adaptIntrinsics } from './intrinsics/intrinsics.ts';

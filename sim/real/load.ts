@@ -2,7 +2,7 @@
 import type { Host, HostId } from '../../protocols/host.ts';
 import { measureAvailability } from '../check/availability.ts';
 import type { Availability, HistoryEvent, Invocation, Reply, Session } from '../index.ts';
-import { Recorder } from '../run/recorder.ts';
+import { Recorder } from '../run/observing/recorder.ts';
 
 /** Why the load ended: all operations were done, the time was up, the clients had finished, or nothing made progress. */
 export type LoadEnd = 'operations' | 'duration' | 'workload' | 'stalled' | 'interrupted';

@@ -7,7 +7,7 @@ import { createServer } from 'node:http';
 import { type Host, isRefused, type ReplyOf, type RequestOf, type Wire } from '../../protocols/host.ts';
 import type { NodeHostCounters } from '../../protocols/node-host.ts';
 import { headText, metricText, sampleText } from '../../reports/formats/exposition.ts';
-import { numbersIn, textsIn } from '../run/exposed.ts';
+import { numbersIn, textsIn } from '../run/observing/exposed.ts';
 
 type Outcome = 'ok' | 'refused' | 'failed';
 

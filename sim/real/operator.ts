@@ -2,7 +2,7 @@
 import { type CallOptions, type Host, type HostId, shape } from '../../protocols/host.ts';
 import { Unhandled } from '../../protocols/node/calls.ts';
 import type { OptionValues } from '../index.ts';
-import { toJson } from '../run/exposed.ts';
+import { toJson } from '../run/observing/exposed.ts';
 
 /** What a server runs. */
 export interface ServerAbout {

@@ -3,10 +3,10 @@
 import { type Catalogue, hintFor, type OptionTable, type OptionValues, type Protocol } from '../index.ts';
 import { loadCatalogue } from '../load/catalogue.ts';
 import { loadScenario } from '../load/load.ts';
-import { ModuleError } from '../loader/module-error.ts';
+import { ModuleError } from '../modules/module-error.ts';
 import { shortForm, systemName, unnamed } from '../scenario/machines/spec.ts';
 import { systemOf } from '../scenario/machines/system.ts';
-import { readOptions } from '../scenario/options.ts';
+import { readOptions } from '../scenario/notation/options.ts';
 
 /** A protocol, with the catalogue that includes its module. */
 export interface Chosen {

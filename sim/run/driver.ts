@@ -1,12 +1,12 @@
 /** A driver tells the clients of a run what to do. `drivers/` has those for workloads, scripts, test bodies and serial runs. */
 import type { AnyProgram } from '../../protocols/host.ts';
 import type { ConcurrentRun, Interruption, Operation, Verdict, Violation } from '../check/index.ts';
-import type { Catalogue } from '../scenario/catalogue.ts';
-import type { ConfiguredWorkload, SetUpFailure } from '../scenario/content.ts';
+import type { Catalogue } from '../scenario/catalogue/catalogue.ts';
+import type { ConfiguredWorkload, SetUpFailure } from '../scenario/catalogue/content.ts';
 import type { System } from '../scenario/machines/system.ts';
+import type { Recorder } from './observing/recorder.ts';
 import type { ReadBackRecord } from './outcome.ts';
-import type { Recorder } from './recorder.ts';
-import type { Recovery } from './recovery.ts';
+import type { Recovery } from './phases/recovery.ts';
 import type { Stage } from './strategy.ts';
 
 /** The check that a run violates if its driver fails or does not finish. */

@@ -2,7 +2,7 @@
 
 import { faultFreeScenario } from '../scenario/fault-free.ts';
 import type { Scenario } from '../scenario/index.ts';
-import { Timeouts } from '../world/timeouts.ts';
+import { Timeouts } from '../world/machines/timeouts.ts';
 import type { Run } from './build.ts';
 import type { Timescales } from './settings/timescales.ts';
 

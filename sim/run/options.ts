@@ -1,8 +1,8 @@
 /** What the caller of a run can ask for. */
 import type { BuildOptions } from './build.ts';
 import type { TimescalesCache } from './fault-free-run.ts';
-import type { GuardHooks } from './guard-reports.ts';
-import type { Probe } from './probe.ts';
+import type { GuardHooks } from './judging/guard-reports.ts';
+import type { Probe } from './observing/probe.ts';
 import type { SerialCache } from './serial-comparison.ts';
 import type { Observer } from './strategy.ts';
 

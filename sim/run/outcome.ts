@@ -4,16 +4,16 @@ import type { HostId, Sketch } from '../../protocols/host.ts';
 import type { Availability, ClientGap, History, Interruption, Omission, Violation } from '../check/index.ts';
 import type { Tape } from '../kernel/choices.ts';
 import type { ReadBackKind, Scenario } from '../scenario/scenario.ts';
-import type { Absence } from '../world/absences.ts';
-import type { DamageTotals } from '../world/damage-ledger.ts';
+import type { DamageTotals } from '../world/disk/damage-ledger.ts';
 import type { FaultFacts, ScriptedFault, TraceEvent } from '../world/events.ts';
 import type { IdleFault } from '../world/faults/script.ts';
-import type { Mishap } from '../world/network.ts';
-import type { ListeningPlace } from '../world/process-host.ts';
+import type { Mishap } from '../world/network/network.ts';
+import type { Absence } from '../world/programs/absences.ts';
+import type { ListeningPlace } from '../world/programs/process-host.ts';
 import type { FaultKind } from '../world/spec.ts';
 import type { CutOut } from './cut-out.ts';
+import type { RunReason } from './judging/reason.ts';
 import type { RaceCoverage } from './race-coverage.ts';
-import type { RunReason } from './reason.ts';
 import type { ChosenSetting } from './settings/chosen.ts';
 
 /**

@@ -11,7 +11,7 @@ import {
   readBy,
   wasCrashed,
 } from '../check/index.ts';
-import type { Access } from '../world/accesses.ts';
+import type { Access } from '../world/programs/accesses.ts';
 import { isCrashPoint } from './drivers/interruptions.ts';
 
 export interface RaceCoverage {

@@ -1,24 +1,24 @@
 /** One scenario and one seed give one outcome. */
 import type { Pump } from '../kernel/loop.ts';
-import type { Catalogue } from '../scenario/catalogue.ts';
+import type { Catalogue } from '../scenario/catalogue/catalogue.ts';
 import { faultFreeScenario } from '../scenario/fault-free.ts';
 import type { Scenario } from '../scenario/index.ts';
 import { type BuildOptions, buildRun, drawsSettings, type Run } from './build.ts';
-import { withCause } from './causes.ts';
 import type { Driver } from './driver.ts';
 import { measuredScenario, observeTimescales } from './fault-free-run.ts';
-import { watchGuards } from './guard-reports.ts';
-import { traceWaits } from './hangs.ts';
-import { describeRun, type Measurements, measure } from './measure.ts';
+import { withCause } from './judging/causes.ts';
+import { watchGuards } from './judging/guard-reports.ts';
+import { traceWaits } from './judging/hangs.ts';
+import { tryStart } from './judging/start-up.ts';
+import { judge } from './judging/verdict.ts';
+import { describeRun, type Measurements, measure } from './observing/measure.ts';
+import { attachProbe } from './observing/probe.ts';
 import type { RunControls, RunHooks } from './options.ts';
 import type { Outcome } from './outcome.ts';
-import { attachProbe } from './probe.ts';
+import { settle } from './phases/settle.ts';
 import { comparedSerially } from './serial-comparison.ts';
 import { needsTimescales, type Timescales } from './settings/timescales.ts';
-import { settle } from './settle.ts';
-import { tryStart } from './start-up.ts';
 import { plainSeed, type Seed } from './strategy.ts';
-import { judge } from './verdict.ts';
 
 /** Runs a seed, together with the fault-free runs that it needs before and after. */
 export async function runScenario(

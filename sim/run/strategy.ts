@@ -4,7 +4,7 @@ import type { Scenario } from '../scenario/index.ts';
 import type { Faults } from '../world/faults/faults.ts';
 import type { Nemesis } from '../world/faults/nemesis.ts';
 import type { World } from '../world/world.ts';
-import type { Phases } from './phases.ts';
+import type { Phases } from './phases/phases.ts';
 import type { ChosenSetting } from './settings/chosen.ts';
 
 /** A way to look for failures. A seed names the one that its run uses: `17+events`. */

@@ -2,7 +2,7 @@
 
 import { processFrames, stackHere } from '../guards/nondeterminism.ts';
 import type { Difference, Outcome, Probe } from '../index.ts';
-import { hasLostService } from '../run/reason.ts';
+import { hasLostService } from '../run/judging/reason.ts';
 
 /** How many words of the first run are kept for the comparison. Differences beyond them are found, but not located. */
 const wordsMax = 5_000_000;

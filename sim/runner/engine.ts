@@ -14,7 +14,7 @@ import {
   type Violation,
 } from '../index.ts';
 import type { Loaded } from '../load/load.ts';
-import { hasLostService } from '../run/reason.ts';
+import { hasLostService } from '../run/judging/reason.ts';
 import { isComparedSerially } from '../scenario/serial.ts';
 import { Branches } from '../search/branching.ts';
 import { combinedCoverage } from '../search/coverage.ts';

@@ -1,11 +1,11 @@
 /** What the pool and its workers exchange. */
 
 import type { Difference, Outcome, RunSettings, Scenario, Violation } from '../index.ts';
-import type { Servers } from '../load/server-facts.ts';
 import type { Coverage } from '../search/coverage.ts';
 import type { ShrinkBudget } from '../search/shrink/budget.ts';
 import type { ShrinkProgress, Shrunk } from '../search/shrink/shrink.ts';
 import type { Transcripts } from '../services/replies.ts';
+import type { Servers } from '../services/server-facts.ts';
 
 /** Shared by all jobs of a sweep. */
 export interface Shared {

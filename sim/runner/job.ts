@@ -1,8 +1,8 @@
 /** The job of a worker: one scenario with one seed. */
 
 import { holdGuards } from '../guards/guards.ts';
+import { runGuarded } from '../harness/guarded.ts';
 import { loadCatalogue, type Resolved } from '../load/catalogue.ts';
-import { runGuarded } from '../load/guarded.ts';
 import { tuneCollector } from '../threads/collector.ts';
 import type { JobContext } from '../threads/job.ts';
 import { FirstCalls } from './coverage/first-calls.ts';

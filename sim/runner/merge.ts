@@ -10,14 +10,14 @@ import {
   type StoredSweep,
   storedSweeps,
 } from '../../reports/index.ts';
+import type { Baseline } from '../findings/baseline.ts';
+import { areAllAccepted, identify, isSameFinding, withSeedsOf } from '../findings/triage.ts';
 import { judgeSweep, type Nondeterminism, type Outcome, type Sweep, type SweepReason } from '../index.ts';
-import type { Baseline } from '../load/baseline.ts';
 import { combinedCoverage } from '../search/coverage.ts';
 import { withoutAvoided } from '../search/seed.ts';
 import { seedsOf } from '../search/seeds.ts';
 import { hasTimings } from '../search/timings.ts';
 import { SpillFile } from './spill-file.ts';
-import { areAllAccepted, identify, isSameFinding, withSeedsOf } from './triage.ts';
 
 /** Two reports that cannot be merged, because they describe different things. */
 export class MergeConflict extends Error {

@@ -1,6 +1,8 @@
 /** Performs one job in the current thread, which may be a worker. */
 
 import { LoopError } from '../guards/endless-loop.ts';
+import { runGuarded } from '../harness/guarded.ts';
+import type { RealTime } from '../harness/real-time.ts';
 import {
   type Catalogue,
   type Outcome,
@@ -11,10 +13,8 @@ import {
   withoutRecord,
 } from '../index.ts';
 import type { Heartbeat } from '../kernel/heartbeat.ts';
-import { runGuarded } from '../load/guarded.ts';
 import type { Loaded } from '../load/load.ts';
-import type { RealTime } from '../load/real-time.ts';
-import { focusedOn } from '../run/causes.ts';
+import { focusedOn } from '../run/judging/causes.ts';
 import { runsProcesses } from '../scenario/machines/spec.ts';
 import { isComparedSerially } from '../scenario/serial.ts';
 import { collectingReplies } from '../services/replies.ts';

@@ -28,7 +28,7 @@ export async function readReport(
   });
 }
 
-/** Relies on the layout of `reports/json.ts`: every entry of a list is a line that begins with four spaces. */
+/** Relies on the layout of `reports/formats/json.ts`: every entry of a list is a line that begins with four spaces. */
 async function byLine(path: string): Promise<Partial<JsonReport>> {
   const report: Record<string, unknown> = {};
   const spillFile = new SpillFile();

@@ -1,9 +1,10 @@
 /** The loop under `skerry run` and under every test: sweep the seeds, then examine, shrink and save the failures. */
 
 import { counted, type ReportedFinding, type Result } from '../../reports/index.ts';
+import { areAllAccepted, looksTolerated, type TriageOptions, triage } from '../findings/triage.ts';
 import { judgeSweep, type Nondeterminism, type Outcome, type SeedRequest } from '../index.ts';
 import { expectsFailure, type Loaded } from '../load/load.ts';
-import { hasLostService } from '../run/reason.ts';
+import { hasLostService } from '../run/judging/reason.ts';
 import { withoutAvoided } from '../search/seed.ts';
 import { seedsForEvidence, seedsToFailure } from '../search/seeds.ts';
 import { hasTimings, timingSeeds } from '../search/timings.ts';
@@ -11,10 +12,9 @@ import { errorAsData } from '../threads/job.ts';
 import { abortedOutcome } from './aborted.ts';
 import { Allocation } from './allocation.ts';
 import { endsSweep, runFully, type SweepOptions, type SweepResult, sweep } from './engine.ts';
+import { type ExamineListener, isUnexpected, isWorthShrinking } from './examine.ts';
 import { asExplored, explore } from './explore.ts';
-import { type ExamineListener, isUnexpected, isWorthShrinking } from './findings.ts';
 import { callingThread } from './perform.ts';
-import { areAllAccepted, looksTolerated, type TriageOptions, triage } from './triage.ts';
 import { tryWorkload } from './trial.ts';
 
 /** A scenario with its seeds. */

@@ -1,9 +1,9 @@
 /** Tries the start of the programs, the set-up and the captures of a workload once, so that a mistake in them is reported before any seed runs. */
 
-import { startUpLines } from '../../reports/unhealthy.ts';
+import { startUpLines } from '../../reports/terminal/unhealthy.ts';
 import type { Loaded } from '../load/load.ts';
-import { ModuleError } from '../loader/module-error.ts';
-import { workloadOf } from '../scenario/workload-model.ts';
+import { ModuleError } from '../modules/module-error.ts';
+import { workloadOf } from '../scenario/notation/workload-model.ts';
 import { type OneRunOptions, runOne } from './engine.ts';
 
 /**

@@ -11,7 +11,11 @@ export {
   parseScenario,
   programsOf,
   readScenario,
-} from './parse.ts';
+} from './notation/parse.ts';
+export { editorJsonSchema, scenarioJsonSchema, type WrittenScenario } from './notation/schema.ts';
+export { formatDuration, parseDuration, parseOdds } from './notation/units.ts';
+export { targetsAbout } from './notation/values.ts';
+export { formatScenario, writeScenario } from './notation/write.ts';
 export {
   formatProblem,
   type Problem,
@@ -23,7 +27,3 @@ export type {
   Scenario,
   ScriptedOperation,
 } from './scenario.ts';
-export { editorJsonSchema, scenarioJsonSchema, type WrittenScenario } from './schema.ts';
-export { formatDuration, parseDuration, parseOdds } from './units.ts';
-export { targetsAbout } from './values.ts';
-export { formatScenario, writeScenario } from './write.ts';

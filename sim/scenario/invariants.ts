@@ -1,13 +1,13 @@
 /** The section `invariants`: queries and functions about the data of services. */
 import { z } from 'zod';
-import type { Catalogue } from './catalogue.ts';
-import { reject, unknownName, whenValid } from './issues.ts';
+import type { Catalogue } from './catalogue/catalogue.ts';
 import { machineKindOf } from './machines/section.ts';
 import { entriesOf, type Machines } from './machines/spec.ts';
 import { isModulePath } from './module-path.ts';
+import { reject, unknownName, whenValid } from './notation/issues.ts';
+import { map, nameOf, text } from './notation/values.ts';
 import type { Issue } from './problem.ts';
 import type { InvariantSpec } from './scenario.ts';
-import { map, nameOf, text } from './values.ts';
 
 const invariant = map({
   sql: text(10_000)

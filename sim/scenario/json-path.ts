@@ -4,9 +4,9 @@
  */
 import { exec, type JsonValue } from 'jsonpath-rfc9535';
 import parse from 'jsonpath-rfc9535/parser';
-import { reject, whenValid } from './issues.ts';
+import { reject, whenValid } from './notation/issues.ts';
+import { text } from './notation/values.ts';
 import type { ProblemDetails } from './problem.ts';
-import { text } from './values.ts';
 
 /** The name of a field, or the index of an element. */
 export type PathStep = string | number;

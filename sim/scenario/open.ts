@@ -2,12 +2,12 @@
 import type { OptionTable } from '../../protocols/options.ts';
 import { allowsFault } from '../world/faults/permissions.ts';
 import { alternativesOf, countsOf } from './alternatives.ts';
-import type { Catalogue } from './catalogue.ts';
+import type { Catalogue } from './catalogue/catalogue.ts';
 import { hasQuorum, protocolsOf, runsProcesses, soleProtocol } from './machines/spec.ts';
 import { systemOf } from './machines/system.ts';
+import { type DataMap, isMap } from './notation/source.ts';
 import type { Scenario, VariedSetting } from './scenario.ts';
 import { isComparedSerially } from './serial.ts';
-import { type DataMap, isMap } from './source.ts';
 
 /** The settings of swarm testing: the kinds of faults, how often they start, and how long they last. */
 const swarmPaths = ['nemesis.faults', 'nemesis.every', 'nemesis.lasts'];

@@ -1,6 +1,6 @@
 /** Saved failures as regression tests. */
 
-import type { Catalogue } from './catalogue.ts';
+import type { Catalogue } from './catalogue/catalogue.ts';
 import { withExistingHosts } from './hosts-named.ts';
 import { systemOf } from './machines/system.ts';
 import type { Scenario } from './scenario.ts';

@@ -1,5 +1,5 @@
 /** How a workload lets `model: self` direct its clients. */
-import type { Reply } from './session.ts';
+import type { Reply } from './catalogue/session.ts';
 
 /** The values that a client has chosen or captured, by name. Only the workload looks inside them. */
 export type VariableValues = Readonly<Record<string, unknown>>;

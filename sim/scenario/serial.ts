@@ -3,7 +3,7 @@
 import { z } from 'zod';
 import type { Consistency } from '../check/index.ts';
 import { jsonPath } from './json-path.ts';
-import { nameOf, whole } from './values.ts';
+import { nameOf, whole } from './notation/values.ts';
 
 /** The value of `model` that compares the system with itself, given the same operations one at a time. */
 export const selfModel = 'self';

@@ -5,7 +5,7 @@
 import { combineHashes, hashText } from '../kernel/choices.ts';
 import type { Outcome } from '../run/outcome.ts';
 import type { Observer } from '../run/strategy.ts';
-import type { Machine } from '../world/machine.ts';
+import type { Machine } from '../world/machines/machine.ts';
 import { branchSeed } from './seed.ts';
 
 /** Only exposed values that are words count, such as roles and phases. Ids and data would make every state a new one. */

@@ -1,7 +1,7 @@
 /** Compares implementations: the same clients, and one kind of fault at a time. */
 import type { ServiceByPeriod } from '../check/index.ts';
 import type { Outcome } from '../run/outcome.ts';
-import type { Catalogue } from '../scenario/catalogue.ts';
+import type { Catalogue } from '../scenario/catalogue/catalogue.ts';
 import type { Scenario } from '../scenario/index.ts';
 import { withoutOpenSettings } from '../scenario/open.ts';
 import { combinedAvailability } from './statistics.ts';

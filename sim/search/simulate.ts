@@ -3,7 +3,7 @@ import type { Pump } from '../kernel/loop.ts';
 import type { RunControls, RunHooks } from '../run/options.ts';
 import type { Outcome } from '../run/outcome.ts';
 import { runScenario } from '../run/run.ts';
-import type { Catalogue } from '../scenario/catalogue.ts';
+import type { Catalogue } from '../scenario/catalogue/catalogue.ts';
 import type { Scenario } from '../scenario/index.ts';
 import { observeCoveragePoints } from './branching.ts';
 import { parseSeed } from './seed.ts';

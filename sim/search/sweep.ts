@@ -1,8 +1,8 @@
 /** Combines the runs of a scenario into one verdict. */
 
 import type { Violation } from '../check/index.ts';
+import { hasLostService } from '../run/judging/reason.ts';
 import type { Outcome } from '../run/outcome.ts';
-import { hasLostService } from '../run/reason.ts';
 import type { Scenario } from '../scenario/index.ts';
 import { isMaelstromNode, protocolsOf } from '../scenario/machines/spec.ts';
 import { isOpen } from '../scenario/open.ts';

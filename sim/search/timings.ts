@@ -5,7 +5,7 @@
 import { Choices, type RandomStream } from '../kernel/choices.ts';
 import type { Outcome } from '../run/outcome.ts';
 import type { Seed, Strategy } from '../run/strategy.ts';
-import type { Catalogue } from '../scenario/catalogue.ts';
+import type { Catalogue } from '../scenario/catalogue/catalogue.ts';
 import type { Scenario, ScriptedOperation } from '../scenario/index.ts';
 import { runsProcesses } from '../scenario/machines/spec.ts';
 import { isComparedSerially } from '../scenario/serial.ts';

@@ -1,6 +1,6 @@
 /** Joins the connections of a server to the sockets of its machine. */
 import type { ServiceSpec } from '../scenario/machines/spec.ts';
-import type { ProcessHost } from '../world/process-host.ts';
+import type { ProcessHost } from '../world/programs/process-host.ts';
 import type { Endpoint, StreamSocket } from '../world/sockets/api.ts';
 import type { Dialect } from './dialect.ts';
 import { type Peer, type Server, type ServerConnection, ServiceError, ServiceLimit } from './engine.ts';

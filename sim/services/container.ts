@@ -1,6 +1,6 @@
 /** The container that ships with skerry, for computers that cannot run the real servers. */
 import { shippedPath } from '../installation.ts';
-import { installRootOf } from '../loader/package-manager.ts';
+import { installRootOf } from '../modules/package-manager.ts';
 import { relativePath, withSlashes } from '../paths.ts';
 import { shellWord } from '../shell.ts';
 

@@ -1,8 +1,8 @@
 /** What differs between the kinds of service, whichever engine runs them: their wire protocols and their scripts. */
 
 import type { ServiceSpec } from '../scenario/machines/spec.ts';
-import type { Access, AccessOrigin } from '../world/accesses.ts';
 import type { StatementFacts } from '../world/events.ts';
+import type { Access, AccessOrigin } from '../world/programs/accesses.ts';
 
 export interface Dialect {
   readonly port: number;

@@ -3,7 +3,7 @@
 import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { extname, join, resolve } from 'node:path';
 import { deserialize, serialize } from 'node:v8';
-import { ModuleError, near } from '../loader/module-error.ts';
+import { ModuleError, near } from '../modules/module-error.ts';
 import type { InitProgram, ServiceSpec } from '../scenario/machines/spec.ts';
 import { type Dialect, QueryError, ScriptError } from './dialect.ts';
 import { type Image, type ServiceEngine, ServiceError } from './engine.ts';

@@ -3,11 +3,11 @@
 import type { Host, Timer } from '../../protocols/host.ts';
 import { refuse } from '../guards/unsupported.ts';
 import type { ServiceSpec } from '../scenario/machines/spec.ts';
-import type { KeptConnection, ServedConnection } from '../world/accesses.ts';
-import type { SimulatedDisk } from '../world/host-disk.ts';
-import type { Machine } from '../world/machine.ts';
-import type { ProcessHost } from '../world/process-host.ts';
-import type { Service } from '../world/service.ts';
+import type { SimulatedDisk } from '../world/disk/host-disk.ts';
+import type { Machine } from '../world/machines/machine.ts';
+import type { KeptConnection, ServedConnection } from '../world/programs/accesses.ts';
+import type { ProcessHost } from '../world/programs/process-host.ts';
+import type { Service } from '../world/programs/service.ts';
 import { addressOf } from '../world/sockets/addresses.ts';
 import type { Storage } from '../world/spec.ts';
 import type { ServiceProgram, World } from '../world/world.ts';

@@ -1,6 +1,6 @@
 /** Reports the statements of one connection: as accesses, and in the trace. */
-import type { Access, AccessOrigin } from '../world/accesses.ts';
-import type { ProcessHost } from '../world/process-host.ts';
+import type { Access, AccessOrigin } from '../world/programs/accesses.ts';
+import type { ProcessHost } from '../world/programs/process-host.ts';
 import type { StreamSocket } from '../world/sockets/api.ts';
 import type { World } from '../world/world.ts';
 import type {

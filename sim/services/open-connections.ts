@@ -1,5 +1,5 @@
 /** What the connections to a service show at the end of a run: which ones requests have kept, and on which they still wait. */
-import type { KeptConnection, ServedConnection } from '../world/accesses.ts';
+import type { KeptConnection, ServedConnection } from '../world/programs/accesses.ts';
 import type { World } from '../world/world.ts';
 import { shownText } from './dialect.ts';
 import type { ConnectionObserver } from './observer.ts';

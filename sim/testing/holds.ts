@@ -1,8 +1,8 @@
 /** The predicate that runs a generated scenario. */
 import * as fc from 'fast-check';
 import { reasonText } from '../../reports/index.ts';
+import { readFailure } from '../findings/failure-file.ts';
 import type { Outcome } from '../index.ts';
-import { readFailure } from '../load/failure-file.ts';
 import { seedsBetween } from '../search/seeds.ts';
 import { withVariable } from '../shell.ts';
 import { type CheckOptions, throwUnlessOk } from './check.ts';

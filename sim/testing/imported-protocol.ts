@@ -7,11 +7,11 @@ import type { Protocol } from '../index.ts';
 import { packageRoot } from '../installation.ts';
 import { loadCatalogue } from '../load/catalogue.ts';
 import { perIncarnation } from '../load/incarnations.ts';
-import { loadModule } from '../loader/modules.ts';
-import { originOf } from '../loader/origin.ts';
-import { SourceFiles } from '../loader/sources.ts';
-import { names } from '../loader/syntax.ts';
-import { validateModule } from '../scenario/validation.ts';
+import { loadModule } from '../modules/modules.ts';
+import { originOf } from '../modules/origin.ts';
+import { SourceFiles } from '../modules/sources.ts';
+import { names } from '../modules/syntax.ts';
+import { validateModule } from '../scenario/catalogue/validation.ts';
 
 const ofSkerry = ['dist/', 'protocols/', 'scenarios/'].map((folder) =>
   fileURLToPath(new URL(folder, packageRoot)),

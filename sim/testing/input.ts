@@ -19,13 +19,13 @@ import {
 import { loadCatalogue, type Resolved } from '../load/catalogue.ts';
 import type { ScenarioExtension } from '../load/define-scenario.ts';
 import { withBases } from '../load/drafts.ts';
-import { withEngineOverride } from '../load/engine-override.ts';
 import { createLoaded, type Loaded, loadScenario } from '../load/load.ts';
 import { fileProblem } from '../load/scenario-files.ts';
-import { ModuleError } from '../loader/module-error.ts';
-import { withEntries } from '../scenario/catalogue.ts';
+import { ModuleError } from '../modules/module-error.ts';
+import { withEngineOverride } from '../project/engine-override.ts';
+import { withEntries } from '../scenario/catalogue/catalogue.ts';
+import { readValue } from '../scenario/notation/source.ts';
 import { problemLines } from '../scenario/problem.ts';
-import { readValue } from '../scenario/source.ts';
 import { withOwnVariables } from './imported-protocol.ts';
 
 /** One operation of a client, as a scenario file writes it. */

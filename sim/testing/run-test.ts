@@ -18,6 +18,8 @@ import {
   testFailureText,
 } from '../../reports/index.ts';
 import { engineLimits } from '../../reports/words/engines.ts';
+import { Baseline } from '../findings/baseline.ts';
+import { looksTolerated } from '../findings/triage.ts';
 import {
   type Finding,
   type Nondeterminism,
@@ -26,13 +28,11 @@ import {
   testHostId,
   type Violation,
 } from '../index.ts';
-import { Baseline } from '../load/baseline.ts';
-import { ModuleError } from '../loader/module-error.ts';
+import { ModuleError } from '../modules/module-error.ts';
 import { runFully } from '../runner/engine.ts';
-import { isUnexpected, seedCommand } from '../runner/findings.ts';
+import { isUnexpected, seedCommand } from '../runner/examine.ts';
 import { callingThread } from '../runner/perform.ts';
 import { type Plan, runScenarios } from '../runner/scenarios.ts';
-import { looksTolerated } from '../runner/triage.ts';
 import { withWorkerPool } from '../runner/worker-pool.ts';
 import { withVariable } from '../shell.ts';
 import { identifyTest, showTrace, type TestLocation, testCommand } from './commands.ts';

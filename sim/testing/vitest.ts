@@ -9,7 +9,7 @@
  */
 import { expect, type TestContext, test } from 'vitest';
 import type { Model, TestWorld } from '../index.ts';
-import { near } from '../loader/module-error.ts';
+import { near } from '../modules/module-error.ts';
 import { assertBodyAt, type BodyOptions } from './body.ts';
 import type { CheckOptions } from './check.ts';
 import { callingLocation } from './commands.ts';

@@ -1,5 +1,5 @@
 import type { Sampler } from './distribution.ts';
-import type { Packet } from './packet.ts';
+import type { Packet } from './network/packet.ts';
 
 /**
  * How a search strategy changes the order in which machines get their messages and finish their file operations. It chooses among the

@@ -1,9 +1,9 @@
 /** The trace of a run: a plain object for everything that happens in a world. Only reports turn it into words. */
 
 import type { DiskErrorCode, HostId } from '../../protocols/host.ts';
-import type { Task } from './accesses.ts';
-import type { LostName } from './directory.ts';
-import type { LossReason, PacketRole, SocketFacts } from './packet.ts';
+import type { LostName } from './disk/directory.ts';
+import type { LossReason, PacketRole, SocketFacts } from './network/packet.ts';
+import type { Task } from './programs/accesses.ts';
 import type { Fault, Storage, TimedFault } from './spec.ts';
 
 /** Where an event stands in its run. */

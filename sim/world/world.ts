@@ -9,15 +9,11 @@ import type { Choices } from '../kernel/choices.ts';
 import type { EventHandle, EventQueue } from '../kernel/event-queue.ts';
 import { Fingerprint } from '../kernel/fingerprint.ts';
 import { type EventHandler, type Limits, Loop, type Pump, type Stop } from '../kernel/loop.ts';
-import { Absences } from './absences.ts';
-import { Accesses } from './accesses.ts';
 import { Buggify } from './buggify.ts';
-import type { PendingCall } from './call.ts';
-import { type DiskSamplers, eventKind, type WorldContext } from './context.ts';
-import { DamageLedger } from './damage-ledger.ts';
-import { type DiskTraits, StoredFiles } from './disk.ts';
+import { DamageLedger } from './disk/damage-ledger.ts';
+import { type DiskTraits, StoredFiles } from './disk/disk.ts';
+import type { PendingDiskOperation } from './disk/host-disk.ts';
 import { createSampler } from './distribution.ts';
-import { Disturbances } from './disturbances.ts';
 import type { EventOrder } from './event-order.ts';
 import type {
   HostEventFields,
@@ -26,21 +22,25 @@ import type {
   WorldEventFields,
   WorldEventType,
 } from './events.ts';
-import { HandlerSites } from './handler-sites.ts';
-import type { SimulatedTimer } from './host.ts';
-import type { PendingDiskOperation } from './host-disk.ts';
-import type { ProgramInspector } from './inspector.ts';
-import { Links } from './link.ts';
-import { Machine } from './machine.ts';
-import type { Membership } from './membership.ts';
-import { Network } from './network.ts';
-import type { Packet, Waiter } from './packet.ts';
-import type { Service } from './service.ts';
-import { SetUp } from './set-up.ts';
+import type { PendingCall } from './machines/call.ts';
+import { type DiskSamplers, eventKind, type WorldContext } from './machines/context.ts';
+import { HandlerSites } from './machines/handler-sites.ts';
+import type { SimulatedTimer } from './machines/host.ts';
+import { Machine } from './machines/machine.ts';
+import type { Membership } from './machines/membership.ts';
+import { TimeService } from './machines/time-service.ts';
+import { Links } from './network/link.ts';
+import { Network } from './network/network.ts';
+import type { Packet, Waiter } from './network/packet.ts';
+import type { NetworkContext } from './network/wire.ts';
+import { Absences } from './programs/absences.ts';
+import { Accesses } from './programs/accesses.ts';
+import { Disturbances } from './programs/disturbances.ts';
+import type { ProgramInspector } from './programs/inspector.ts';
+import type { Service } from './programs/service.ts';
+import { SetUp } from './programs/set-up.ts';
+import { SqliteDatabases } from './programs/sqlite-databases.ts';
 import type { BuggifySpec, ClockSpec, DiskSpec, NetworkSpec } from './spec.ts';
-import { SqliteDatabases } from './sqlite-databases.ts';
-import { TimeService } from './time-service.ts';
-import type { NetworkContext } from './wire.ts';
 
 export interface WorldSpec {
   readonly network: NetworkSpec;

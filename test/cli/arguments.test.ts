@@ -9,10 +9,10 @@ import {
 } from '../../sim/cli/arguments.ts';
 import { currentCommit } from '../../sim/cli/commit.ts';
 import { exitCodes, worst } from '../../sim/cli/exit.ts';
-import { progressLine, type Standing, timeLeftMs } from '../../sim/cli/progress.ts';
 import { checkSeed } from '../../sim/cli/seed.ts';
-import { UsageError } from '../../sim/cli/usage-error.ts';
+import { progressLine, type Standing, timeLeftMs } from '../../sim/cli/terminal/progress.ts';
 import { seedsOf } from '../../sim/search/seeds.ts';
+import { UsageError } from '../../sim/usage-error.ts';
 
 describe('seeds', () => {
   test.each([

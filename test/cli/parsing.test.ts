@@ -2,7 +2,7 @@
 import { afterEach, expect, test, vi } from 'vitest';
 import type { ParsedArgs } from '../../sim/cli/command.ts';
 import { commands } from '../../sim/cli/commands.ts';
-import { run } from '../../sim/cli/run.ts';
+import { run } from '../../sim/cli/run/run.ts';
 import { skerryHere } from './skerry.ts';
 
 afterEach(() => {

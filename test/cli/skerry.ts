@@ -6,9 +6,9 @@ import { dirname, join } from 'node:path';
 import { Writable } from 'node:stream';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll } from 'vitest';
-import type { JsonReport } from '../../reports/json.ts';
+import type { JsonReport } from '../../reports/formats/json.ts';
 import { program } from '../../sim/cli/program.ts';
-import { openTerminal } from '../../sim/cli/terminal.ts';
+import { openTerminal } from '../../sim/cli/terminal/terminal.ts';
 
 /** The built program. */
 export const main = fileURLToPath(new URL('../../dist/skerry.js', import.meta.url));

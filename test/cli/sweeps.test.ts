@@ -3,7 +3,7 @@ import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { beforeAll, expect, test } from 'vitest';
-import type { JsonReport } from '../../reports/json.ts';
+import type { JsonReport } from '../../reports/formats/json.ts';
 import { checkBody } from '../../sim/testing/body.ts';
 import { type Ended, readOnlyStore, scenario, workplace } from './skerry.ts';
 

@@ -1,7 +1,7 @@
 /** What the shrunk failure of a protocol shows. */
 import { expect, test } from 'vitest';
+import { runGuarded } from '../../sim/harness/guarded.ts';
 import { buildCounterexample, type Scenario, shrink, type Trial } from '../../sim/index.ts';
-import { runGuarded } from '../../sim/load/guarded.ts';
 import { loadScenario } from '../../sim/load/load.ts';
 import { withSingleFaults } from '../../sim/search/shrink/single-faults.ts';
 

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { briefly } from '../../reports/words/statements.ts';
 import { statementsOf, statementsOfRace, withoutRetries } from '../../sim/explain/statements.ts';
 import type { TraceEventOf } from '../../sim/index.ts';
-import { attributed } from '../../sim/run/attribution.ts';
+import { attributed } from '../../sim/run/observing/attribution.ts';
 import { footprintOf, loadParser } from '../../sim/services/postgres/footprint.ts';
 
 await loadParser();

@@ -1,7 +1,7 @@
 /** Requests from the end of the safety phase, with a recovery phase that is too short to judge them. */
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { runGuarded } from '../../sim/load/guarded.ts';
+import { runGuarded } from '../../sim/harness/guarded.ts';
 import { loadInput } from '../../sim/testing/input.ts';
 import { projectOf } from '../process/projects.ts';
 

@@ -9,8 +9,8 @@ import type { RequestSettings, WrittenFlow } from '../../sim/http/requests/notat
 import { planRequests } from '../../sim/http/requests/plan.ts';
 import { find } from '../../sim/http/responses/captures.ts';
 import { Memory } from '../../sim/http/workload/memory.ts';
+import { workloadIssues } from '../../sim/scenario/notation/workload-model.ts';
 import type { WorkloadSpec } from '../../sim/scenario/scenario.ts';
-import { workloadIssues } from '../../sim/scenario/workload-model.ts';
 
 describe('variables', () => {
   const sent = (request: string | WrittenFlow) => {

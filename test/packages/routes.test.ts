@@ -1,9 +1,9 @@
 /** How `skerry init` finds the routes of real frameworks. */
 import { describe, expect, test } from 'vitest';
-import { RouteFinder } from '../../sim/cli/init/routes/finder.ts';
-import { type ServiceRoute, titleOf } from '../../sim/cli/init/routes/route.ts';
+import { runGuarded } from '../../sim/harness/guarded.ts';
 import { parsed, type Received } from '../../sim/http/messages.ts';
-import { runGuarded } from '../../sim/load/guarded.ts';
+import { RouteFinder } from '../../sim/learn/routes/finder.ts';
+import { type ServiceRoute, titleOf } from '../../sim/learn/routes/route.ts';
 import { loadScenario } from '../../sim/load/load.ts';
 import type { Driver } from '../../sim/run/driver.ts';
 import { bodyDriver } from '../../sim/run/drivers/test-body/body-driver.ts';

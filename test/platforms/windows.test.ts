@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { posix, win32 } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { UserEdits } from '../../sim/cli/init/service/edits.ts';
+import { UserEdits } from '../../sim/learn/scenario/edits.ts';
 import { isInPackage, relativePath, withSlashes } from '../../sim/paths.ts';
 import { derive, NodeLibrary } from '../../sim/process/node-library.ts';
 import { linuxPart } from '../../sim/process/system/linux.ts';

@@ -8,8 +8,8 @@ import { Choices, type RandomStream } from '../../sim/kernel/choices.ts';
 import { addFiles, type FileUser } from '../../sim/process/files/fs.ts';
 import { EventLoop } from '../../sim/process/loop/event-loop.ts';
 import { NodeLibrary } from '../../sim/process/node-library.ts';
-import { StoredFiles } from '../../sim/world/disk.ts';
-import type { ProcessHost } from '../../sim/world/process-host.ts';
+import { StoredFiles } from '../../sim/world/disk/disk.ts';
+import type { ProcessHost } from '../../sim/world/programs/process-host.ts';
 import { type LooseHost, run, type Setting, seconds, worldOf } from '../world/fixture.ts';
 
 type Fs = typeof realFs;

@@ -1,6 +1,6 @@
 /** Runs in which a test takes part in the log of accesses. */
 import { join } from 'node:path';
-import { runGuarded } from '../../sim/load/guarded.ts';
+import { runGuarded } from '../../sim/harness/guarded.ts';
 import { loadScenario } from '../../sim/load/load.ts';
 import type { RunHooks } from '../../sim/run/options.ts';
 import type { World } from '../../sim/world/world.ts';

@@ -7,7 +7,7 @@ import { afterAll, expect, test } from 'vitest';
 import { ParsedArgs } from '../../sim/cli/command.ts';
 import { maelstromTest } from '../../sim/cli/maelstrom/maelstrom.ts';
 import { formatScenario, workloadNames } from '../../sim/cli/maelstrom/scenario.ts';
-import { runGuarded } from '../../sim/load/guarded.ts';
+import { runGuarded } from '../../sim/harness/guarded.ts';
 import { loadScenario } from '../../sim/load/load.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'skerry-workloads-'));

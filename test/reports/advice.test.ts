@@ -1,7 +1,7 @@
 /** The advice for a sweep that has proved nothing. */
 import { expect, test } from 'vitest';
-import { adviceFor } from '../../reports/advice.ts';
 import type { Result } from '../../reports/result.ts';
+import { adviceFor } from '../../reports/terminal/advice.ts';
 
 function advice(isAfterFaults: boolean): string {
   const reasons = [{ type: 'never-succeeded', f: 'put', attempts: 1, isAfterFaults }];

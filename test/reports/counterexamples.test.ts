@@ -5,7 +5,7 @@
 
 import { expect } from 'vitest';
 import { plainPalette } from '../../reports/palette.ts';
-import { resultText } from '../../reports/text.ts';
+import { resultText } from '../../reports/terminal/text.ts';
 import { catalogue } from '../../scenarios/catalogue.ts';
 import { buildFinding, judgeSweep, shrink, type Trial } from '../../sim/index.ts';
 import { loadedNamed, outcomeOf } from '../determinism/runs.ts';

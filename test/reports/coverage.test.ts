@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { coverageLines } from '../../reports/coverage.ts';
 import { type Report, reporters } from '../../reports/index.ts';
 import { plainPalette } from '../../reports/palette.ts';
+import { coverageLines } from '../../reports/terminal/coverage.ts';
 import type { Coverage } from '../../sim/index.ts';
 
 const coverage: Coverage = {

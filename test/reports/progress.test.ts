@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { progressLine, type Standing } from '../../sim/cli/progress.ts';
+import { progressLine, type Standing } from '../../sim/cli/terminal/progress.ts';
 
 const standing: Standing = {
   scenario: 'raft/partition',

@@ -1,7 +1,7 @@
 /** A small language that describes results, one fact per line, so that a transcript shows them next to their report. */
 
+import { type JsonReport, jsonReporter } from '../../reports/formats/json.ts';
 import { type Report, type Result, reporters, type Style } from '../../reports/index.ts';
-import { type JsonReport, jsonReporter } from '../../reports/json.ts';
 import { plainPalette } from '../../reports/palette.ts';
 import { plainStyle } from '../../reports/style.ts';
 import {

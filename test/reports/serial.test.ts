@@ -1,8 +1,8 @@
 /** The report of a race. */
 
 import { expect, test } from 'vitest';
-import { counterexampleLines, violationText } from '../../reports/counterexample.ts';
 import { plainStyle } from '../../reports/style.ts';
+import { counterexampleLines, violationText } from '../../reports/terminal/counterexample.ts';
 import { omissionLines } from '../../reports/words/omissions.ts';
 import { type Call, serialEquivalence } from '../../sim/check/index.ts';
 import type { Failed } from '../../sim/check/verdict.ts';

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { always, reachable, sometimes } from '../../protocols/assert.ts';
 import type { Violation } from '../../sim/check/index.ts';
 import { makePump } from '../../sim/guards/pump.ts';
-import { Assertions } from '../../sim/run/assertions.ts';
+import { Assertions } from '../../sim/run/judging/assertions.ts';
 import { ms, worldOf } from '../world/fixture.ts';
 
 /** The assertions of a run in which one host runs a program. */

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { catalogue } from '../../scenarios/catalogue.ts';
 import { parseScenario, type TraceEvent } from '../../sim/index.ts';
 import { restrictedTo } from '../../sim/scenario/hosts-named.ts';
-import { contentsOf } from '../../sim/world/contents.ts';
+import { contentsOf } from '../../sim/world/network/contents.ts';
 import { outcomeOf } from '../determinism/runs.ts';
 
 async function run(faults = '', record: 'full' | 'lean' = 'full') {

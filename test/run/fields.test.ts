@@ -4,7 +4,7 @@ import type { Host } from '../../protocols/host.ts';
 import { catalogue } from '../../scenarios/catalogue.ts';
 import { fieldChecks } from '../../scenarios/general/fields.ts';
 import { judgeSweep, parseScenario } from '../../sim/index.ts';
-import { formatScenario } from '../../sim/scenario/write.ts';
+import { formatScenario } from '../../sim/scenario/notation/write.ts';
 import { runOf, type Setup, scenarioOf } from './fixture.ts';
 
 /** The fixture lists its checks by name. */

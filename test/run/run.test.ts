@@ -8,7 +8,7 @@ import {
   type Verdict,
   type Violation,
 } from '../../sim/check/index.ts';
-import type { Check, FinishedRun } from '../../sim/scenario/content.ts';
+import type { Check, FinishedRun } from '../../sim/scenario/catalogue/content.ts';
 import { shortForm } from '../../sim/scenario/machines/spec.ts';
 import { loadedNamed, outcomeOf } from '../determinism/runs.ts';
 import { checkOf, runOf, type Setup } from './fixture.ts';

@@ -2,10 +2,10 @@
 
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { startUpLines } from '../../reports/unhealthy.ts';
-import { environmentOf } from '../../sim/cli/init/service/environment.ts';
-import { runGuarded } from '../../sim/load/guarded.ts';
+import { startUpLines } from '../../reports/terminal/unhealthy.ts';
+import { runGuarded } from '../../sim/harness/guarded.ts';
 import { loadScenario } from '../../sim/load/load.ts';
+import { environmentOf } from '../../sim/project/reading/environment.ts';
 import { printedBy, projectOf, simulated } from '../process/projects.ts';
 
 const server = (handler = 'response.end()') => `require('http').createServer((_, response) => ${handler})`;

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, expect, test } from 'vitest';
-import { loadModule } from '../../sim/loader/modules.ts';
+import { loadModule } from '../../sim/modules/modules.ts';
 import { activeMutant } from '../../sim/runner/job-data.ts';
 import { plantMutants } from '../../sim/runner/mutation/mutants.ts';
 

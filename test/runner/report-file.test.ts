@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { type Result, reporters } from '../../reports/index.ts';
 import { buildFinding, judgeSweep } from '../../sim/index.ts';
-import { writeWhole } from '../../sim/loader/whole-file.ts';
+import { writeWhole } from '../../sim/modules/whole-file.ts';
 import { readReport } from '../../sim/runner/report-file.ts';
 import { loadedNamed, recorded } from '../determinism/runs.ts';
 

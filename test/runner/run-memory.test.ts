@@ -1,8 +1,8 @@
 /** A failure costs as few runs as possible, and its file still has the replies of all that it rests on. */
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
+import { runGuarded } from '../../sim/harness/guarded.ts';
 import { loadCatalogue } from '../../sim/load/catalogue.ts';
-import { runGuarded } from '../../sim/load/guarded.ts';
 import type { Loaded } from '../../sim/load/load.ts';
 import type { ScenarioValue } from '../../sim/main.ts';
 import { runFully, sweep } from '../../sim/runner/engine.ts';

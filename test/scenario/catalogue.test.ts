@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { kvClients } from '../../protocols/clients.ts';
-import { createCatalogue, lookUp, withModule } from '../../sim/scenario/catalogue.ts';
-import type { Check, Module, Workload } from '../../sim/scenario/content.ts';
+import { createCatalogue, lookUp, withModule } from '../../sim/scenario/catalogue/catalogue.ts';
+import type { Check, Module, Workload } from '../../sim/scenario/catalogue/content.ts';
 import { editDistance, hintFor, nearest, readScenario } from '../../sim/scenario/index.ts';
 import { isModulePath, splitModulePath } from '../../sim/scenario/module-path.ts';
 import { catalogue, parse } from './fixture.ts';

@@ -2,7 +2,7 @@
 import { clientKind, kvClients } from '../../protocols/clients.ts';
 import type { Protocol } from '../../protocols/protocol.ts';
 import { passed, register } from '../../sim/check/index.ts';
-import { type Catalogue, createCatalogue } from '../../sim/scenario/catalogue.ts';
+import { type Catalogue, createCatalogue } from '../../sim/scenario/catalogue/catalogue.ts';
 import { type Parsed, type Problem, parseScenario } from '../../sim/scenario/index.ts';
 
 const program = () => () => {};

@@ -20,8 +20,8 @@ import {
   writeScenario,
 } from '../../sim/scenario/index.ts';
 import { shortForm, systemName } from '../../sim/scenario/machines/spec.ts';
-import { readValue } from '../../sim/scenario/source.ts';
-import { readYaml } from '../../sim/scenario/yaml.ts';
+import { readValue } from '../../sim/scenario/notation/source.ts';
+import { readYaml } from '../../sim/scenario/notation/yaml.ts';
 import { scenarioFiles } from './arbitrary.ts';
 import { catalogue, EXAMPLE, LEAST, parse } from './fixture.ts';
 

@@ -1,6 +1,6 @@
 /** With `+majorities`, a minority of the replicas may lose contact with only some roles. */
 import { expect, test } from 'vitest';
-import { runGuarded } from '../../sim/load/guarded.ts';
+import { runGuarded } from '../../sim/harness/guarded.ts';
 import { loadInput } from '../../sim/testing/input.ts';
 
 /** The roles from which minorities were cut off: `b` for the other brokers, and `k` for the controller. */

@@ -1,7 +1,7 @@
 /** What statements read, write and commit, and control over their results. */
 import { describe, expect, test } from 'vitest';
 import { footprintOf, loadParser } from '../../sim/services/postgres/footprint.ts';
-import type { Access } from '../../sim/world/accesses.ts';
+import type { Access } from '../../sim/world/programs/accesses.ts';
 import type { World } from '../../sim/world/world.ts';
 import { followed } from '../process/followed.ts';
 import { hasServers, withoutServers } from './servers.ts';

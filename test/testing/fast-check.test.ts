@@ -9,7 +9,7 @@ import { raft } from '../../protocols/raft/index.ts';
 import { catalogue } from '../../scenarios/catalogue.ts';
 import { starterProtocol } from '../../sim/cli/init/starter.ts';
 import { readScenario, type Workload } from '../../sim/index.ts';
-import { loadModule } from '../../sim/loader/modules.ts';
+import { loadModule } from '../../sim/modules/modules.ts';
 import type { SimulationError } from '../../sim/testing/check.ts';
 import {
   type FaultLine,

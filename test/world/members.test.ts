@@ -6,7 +6,7 @@ import { Choices } from '../../sim/kernel/choices.ts';
 import { limitsDefault } from '../../sim/kernel/loop.ts';
 import { chooseCore } from '../../sim/world/faults/core.ts';
 import { Faults } from '../../sim/world/faults/faults.ts';
-import { Membership } from '../../sim/world/membership.ts';
+import { Membership } from '../../sim/world/machines/membership.ts';
 import type { Fault } from '../../sim/world/spec.ts';
 import { World } from '../../sim/world/world.ts';
 

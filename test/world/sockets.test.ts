@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import type { TraceEvent } from '../../sim/world/events.ts';
 import { Faults } from '../../sim/world/faults/faults.ts';
-import type { ProcessHost } from '../../sim/world/process-host.ts';
+import type { ProcessHost } from '../../sim/world/programs/process-host.ts';
 import type { Endpoint, Sockets, StreamSocket } from '../../sim/world/sockets/api.ts';
 import type { Fault, NetworkSpec } from '../../sim/world/spec.ts';
 import type { World } from '../../sim/world/world.ts';

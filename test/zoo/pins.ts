@@ -3,8 +3,8 @@
  * for the run that they need, and merely start with the pin. `npm run pins` writes what they find into the scenario files.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
+import { runGuarded } from '../../sim/harness/guarded.ts';
 import type { Outcome } from '../../sim/index.ts';
-import { runGuarded } from '../../sim/load/guarded.ts';
 import type { Loaded } from '../../sim/load/load.ts';
 import { seedsToFailure } from '../../sim/search/seeds.ts';
 

@@ -15,7 +15,7 @@ import type { Protocol } from '../../protocols/protocol.ts';
 import { catalogue } from '../../scenarios/catalogue.ts';
 import { makePump } from '../../sim/guards/pump.ts';
 import { Choices, simulate, World } from '../../sim/index.ts';
-import { loadModule } from '../../sim/loader/modules.ts';
+import { loadModule } from '../../sim/modules/modules.ts';
 import { systemName } from '../../sim/scenario/machines/spec.ts';
 import { spec } from '../contract/simulated.ts';
 import { root } from '../determinism/runs.ts';

@@ -1,12 +1,12 @@
 /** Runs a scenario together with what was done by hand. */
 import { buildFinding } from '../../../sim/explain/finding.ts';
 import type { Outcome } from '../../../sim/run/outcome.ts';
-import type { Catalogue } from '../../../sim/scenario/catalogue.ts';
+import type { Catalogue } from '../../../sim/scenario/catalogue/catalogue.ts';
+import { formatScenario } from '../../../sim/scenario/notation/write.ts';
 import { nothingRequired } from '../../../sim/scenario/regression.ts';
 import type { Scenario } from '../../../sim/scenario/scenario.ts';
-import { formatScenario } from '../../../sim/scenario/write.ts';
 import { toScript } from '../../../sim/search/shrink/script.ts';
-import { jsonFinding } from '../../json.ts';
+import { jsonFinding } from '../../formats/json.ts';
 import { withActions } from '../cluster/actions.ts';
 import type { PageRun, SimulationRequest } from '../data.ts';
 

@@ -1,11 +1,11 @@
 /** The simulator inside the page, in a worker: runs a scenario with a seed, and answers with everything that happened. */
-import type { Catalogue } from '../../../sim/scenario/catalogue.ts';
+import type { Catalogue } from '../../../sim/scenario/catalogue/catalogue.ts';
 import { simulate } from '../../../sim/search/simulate.ts';
 import type { SimulationReply, SimulationRequest } from '../data.ts';
 import { PlaygroundBranches } from './branches.ts';
 import { browserPump } from './pump.ts';
 
-export { createCatalogue, withModule } from '../../../sim/scenario/catalogue.ts';
+export { createCatalogue, withModule } from '../../../sim/scenario/catalogue/catalogue.ts';
 
 /** Answers requests. The page sends the next one when it has the answer. */
 export function serve(catalogue: Catalogue): void {

@@ -5,18 +5,18 @@ import { cpSync, existsSync, mkdtempSync, realpathSync, rmSync, symlinkSync } fr
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { promisify } from 'node:util';
+import { readFailure } from '../../findings/failure-file.ts';
 import { type Programs, programsOf } from '../../index.ts';
 import { loadCatalogue } from '../../load/catalogue.ts';
 import { readDraft } from '../../load/drafts.ts';
-import { readFailure } from '../../load/failure-file.ts';
 import { relativePath } from '../../paths.ts';
 import { pathsOf } from '../../scenario/machines/section.ts';
 import { hasQuorum, protocolsOf } from '../../scenario/machines/spec.ts';
+import { fileTrouble, UsageError } from '../../usage-error.ts';
 import { quoted } from '../arguments.ts';
 import type { Command, CommandContext, ParsedArgs } from '../command.ts';
 import { type ExitCode, exitCodes } from '../exit.ts';
-import { asUsageError } from '../failure.ts';
-import { fileTrouble, UsageError } from '../usage-error.ts';
+import { asUsageError } from '../replay/failure.ts';
 
 const seedsDefault = '20';
 

@@ -8,14 +8,14 @@ import { sweep } from '../../runner/engine.ts';
 import { WorkerPool } from '../../runner/worker-pool.ts';
 import { systemOf } from '../../scenario/machines/system.ts';
 import { seedsOf } from '../../search/seeds.ts';
+import { UsageError } from '../../usage-error.ts';
 import { jobCount, seedChoice, seedsDefault } from '../arguments.ts';
 import { blamed } from '../blame.ts';
 import type { Command, CommandContext, ParsedArgs } from '../command.ts';
 import { type ExitCode, exitCodes } from '../exit.ts';
 import { jobsOption, jsonOption } from '../options.ts';
-import { Progress, Tally } from '../progress.ts';
 import { loadScenarios, scenarioNames, setOption } from '../targets.ts';
-import { UsageError } from '../usage-error.ts';
+import { Progress, Tally } from '../terminal/progress.ts';
 
 export const compare: Command = {
   name: 'analyze compare',

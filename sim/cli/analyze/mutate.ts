@@ -6,13 +6,13 @@ import type { Loaded } from '../../load/load.ts';
 import { type MutationProgress, mutateModule } from '../../runner/mutation/mutate.ts';
 import { systemName, unnamed } from '../../scenario/machines/spec.ts';
 import { seedsOf } from '../../search/seeds.ts';
+import { UsageError } from '../../usage-error.ts';
 import { jobCount, milliseconds, seedChoice, shellWord } from '../arguments.ts';
 import type { Command, CommandContext, ParsedArgs } from '../command.ts';
 import { codeOfVerdict, type ExitCode, exitCodes } from '../exit.ts';
 import { jobsOption, jsonOption } from '../options.ts';
-import { Progress } from '../progress.ts';
 import { loadScenarios, setOption } from '../targets.ts';
-import { UsageError } from '../usage-error.ts';
+import { Progress } from '../terminal/progress.ts';
 
 /**
  * The default number of seeds. It is high, because many bugs show only after a crash at the right moment; the budget

@@ -1,18 +1,18 @@
 /** `skerry check`: judges a recorded history. */
-import { type CheckReport, checkJson, checkText } from '../../../reports/check.ts';
+import { type CheckReport, checkJson, checkText } from '../../../reports/commands/check.ts';
 import { plainPalette } from '../../../reports/palette.ts';
 import { printable } from '../../../reports/printable.ts';
 import { checkers, checkersFor } from '../../check/checkers.ts';
 import { formats } from '../../check/formats/detect.ts';
 import { operationLine } from '../../check/formats/write.ts';
-import { writeWhole } from '../../loader/whole-file.ts';
+import { HistoryFileError } from '../../histories/files.ts';
+import type { Judged } from '../../histories/judged.ts';
+import { judgeFile } from '../../histories/judging.ts';
+import { writeWhole } from '../../modules/whole-file.ts';
+import { fileTrouble, UsageError } from '../../usage-error.ts';
 import { milliseconds, reporting, sentence, shellWord } from '../arguments.ts';
 import type { Command, CommandContext, ParsedArgs } from '../command.ts';
 import { codeOfVerdict, type ExitCode } from '../exit.ts';
-import { fileTrouble, UsageError } from '../usage-error.ts';
-import { HistoryFileError } from './histories/files.ts';
-import type { Judged } from './histories/judged.ts';
-import { judgeFile } from './histories/judging.ts';
 import { checkerOptions, givenOptions, sameSettings } from './options.ts';
 import { CheckProgress } from './progress.ts';
 import { buildReport, checkerGiven, refuse } from './report.ts';

@@ -1,7 +1,7 @@
 /** The progress of `skerry check` on standard error, if it takes long. */
 import { compact, duration } from '../../../reports/numbers.ts';
-import type { Terminal } from '../terminal.ts';
-import type { JudgingProgress } from './histories/judging.ts';
+import type { JudgingProgress } from '../../histories/judging.ts';
+import type { Terminal } from '../terminal/terminal.ts';
 
 const quickMs = 500;
 const redrawMs = 100;

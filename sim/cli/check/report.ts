@@ -1,15 +1,15 @@
 /** Turns the result of `skerry check` into a report or an error. */
 
-import type { CheckReport } from '../../../reports/check.ts';
+import type { CheckReport } from '../../../reports/commands/check.ts';
 import { type Checker, checkers } from '../../check/checkers.ts';
 import { formatFinding } from '../../check/formats/findings.ts';
+import { checkerFrom, isModelFile } from '../../histories/checkers.ts';
+import type { Judged } from '../../histories/judged.ts';
 import { version } from '../../installation.ts';
-import { ModuleError } from '../../loader/module-error.ts';
+import { ModuleError } from '../../modules/module-error.ts';
 import { formatProblem } from '../../scenario/problem.ts';
+import { UsageError } from '../../usage-error.ts';
 import { near, quoted } from '../arguments.ts';
-import { UsageError } from '../usage-error.ts';
-import { checkerFrom, isModelFile } from './histories/checkers.ts';
-import type { Judged } from './histories/judged.ts';
 
 /**
  * A checker by name, or one for the model in a module.

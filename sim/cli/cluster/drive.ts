@@ -9,6 +9,7 @@ import {
   grouped,
 } from '../../../reports/index.ts';
 import { catalogue } from '../../../scenarios/catalogue.ts';
+import { judgeFile } from '../../histories/judging.ts';
 import {
   type Checker,
   checkers,
@@ -23,14 +24,13 @@ import { type Abouts, type Driven, drive as start } from '../../real/drive.ts';
 import { LineFile } from '../../real/line-file.ts';
 import type { LoadFigures } from '../../real/load.ts';
 import type { Chosen } from '../../real/protocol.ts';
+import { fileTrouble, UsageError } from '../../usage-error.ts';
 import { milliseconds, quoted, sentence, shellWord } from '../arguments.ts';
-import { judgeFile } from '../check/histories/judging.ts';
 import { buildReport, checkerNamed, refuse } from '../check/report.ts';
 import type { Command, CommandContext, ParsedArgs } from '../command.ts';
 import { codeOfVerdict, type ExitCode, exitCodes, worst } from '../exit.ts';
 import { jsonOption, serversOption } from '../options.ts';
-import type { Terminal } from '../terminal.ts';
-import { fileTrouble, UsageError } from '../usage-error.ts';
+import type { Terminal } from '../terminal/terminal.ts';
 import { loadSecurity, securityOptions } from './security.ts';
 import { parseOptionValues, parseServers, protocolNamed } from './servers.ts';
 

@@ -3,8 +3,8 @@ import { readFile } from 'node:fs/promises';
 import { createSecureContext } from 'node:tls';
 import { secretLengthMin } from '../../../protocols/node/handshake.ts';
 import type { TlsOptions } from '../../../protocols/node-host.ts';
+import { fileTrouble, UsageError } from '../../usage-error.ts';
 import type { Command, ParsedArgs } from '../command.ts';
-import { fileTrouble, UsageError } from '../usage-error.ts';
 
 export const securityOptions: Command['options'] = {
   'secret-file': {

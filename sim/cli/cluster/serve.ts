@@ -7,10 +7,10 @@ import { isModulePath, type NamedRole, type OptionValues } from '../../index.ts'
 import { FolderInUse } from '../../real/folder-lock.ts';
 import { FolderTaken } from '../../real/folder-owner.ts';
 import { isFatal, ListenError, type Served, serve as start } from '../../real/serve.ts';
+import { fileTrouble, UsageError } from '../../usage-error.ts';
 import type { Command, CommandContext, ParsedArgs } from '../command.ts';
 import { type ExitCode, exitCodes } from '../exit.ts';
 import { jsonOption, protocolOption, serversOption } from '../options.ts';
-import { fileTrouble, UsageError } from '../usage-error.ts';
 import { loadSecurity, securityOptions } from './security.ts';
 import { jsonLog, readableLog, type ServerLog } from './server-log.ts';
 import {

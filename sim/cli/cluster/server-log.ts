@@ -1,6 +1,6 @@
 /** The log of a server: text or JSON lines. */
-import { toJson } from '../../run/exposed.ts';
-import type { Terminal } from '../terminal.ts';
+import { toJson } from '../../run/observing/exposed.ts';
+import type { Terminal } from '../terminal/terminal.ts';
 
 export interface ServerLog {
   /** The server is listening. */

@@ -9,10 +9,10 @@ import {
   roleOf,
   type Workload,
 } from '../../index.ts';
-import { ModuleError } from '../../loader/module-error.ts';
+import { ModuleError } from '../../modules/module-error.ts';
 import { type Chosen, chooseProtocol, optionValues } from '../../real/protocol.ts';
+import { badScenarios, UsageError } from '../../usage-error.ts';
 import { quoted, sentence } from '../arguments.ts';
-import { badScenarios, UsageError } from '../usage-error.ts';
 
 export interface Address {
   readonly host: string;

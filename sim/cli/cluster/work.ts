@@ -1,12 +1,12 @@
 /** `skerry cluster work`: performs runs for `skerry run --queue`. */
 import { counted } from '../../../reports/index.ts';
 import { type WorkerRefusal, workForQueue } from '../../runner/queue/worker.ts';
+import { badScenarios, UsageError } from '../../usage-error.ts';
 import { jobCount } from '../arguments.ts';
 import type { Command, CommandContext, ParsedArgs } from '../command.ts';
 import { type ExitCode, exitCodes } from '../exit.ts';
 import { jobsOption } from '../options.ts';
 import { queueTrouble, queueUrl } from '../queue.ts';
-import { badScenarios, UsageError } from '../usage-error.ts';
 
 export const work: Command = {
   name: 'cluster work',

@@ -3,13 +3,6 @@ import { realpathSync } from 'node:fs';
 import { mkdir, stat, writeFile } from 'node:fs/promises';
 import { basename, dirname, resolve, sep } from 'node:path';
 import { joinPath, relativePath, withSlashes } from '../../paths.ts';
-import { shellWord } from '../../shell.ts';
-import { milliseconds, quoted } from '../arguments.ts';
-import type { Command, CommandContext, ParsedArgs } from '../command.ts';
-import { type ExitCode, exitCodes } from '../exit.ts';
-import { defaultScenario } from '../targets.ts';
-import type { Terminal } from '../terminal.ts';
-import { fileTrouble, UsageError } from '../usage-error.ts';
 import {
   asRelative,
   isFile,
@@ -17,8 +10,15 @@ import {
   programOf,
   schemaLine,
   startProgram,
-} from './service/commands.ts';
-import { serviceFolders } from './service/workspaces.ts';
+} from '../../project/reading/scripts.ts';
+import { serviceFolders } from '../../project/reading/workspaces.ts';
+import { shellWord } from '../../shell.ts';
+import { fileTrouble, UsageError } from '../../usage-error.ts';
+import { milliseconds, quoted } from '../arguments.ts';
+import type { Command, CommandContext, ParsedArgs } from '../command.ts';
+import { type ExitCode, exitCodes } from '../exit.ts';
+import { defaultScenario } from '../targets.ts';
+import type { Terminal } from '../terminal/terminal.ts';
 import { starterProtocol, starterScenario, starterTest } from './starter.ts';
 
 const nameDefault = 'my-protocol';
@@ -63,7 +63,7 @@ async function initCommand(given: ParsedArgs, { terminal }: CommandContext): Pro
       'Specify its entry file: skerry init src/main.ts',
     );
   if (service.program === undefined) return initProtocol(path ?? nameDefault, terminal);
-  const { initService } = await import('./service/service.ts');
+  const { initService } = await import('./service.ts');
   const budgetMs = milliseconds('budget', given.text('budget') ?? budgetDefault)!;
   return initService(service.program, service.folder, terminal, { budgetMs, record });
 }

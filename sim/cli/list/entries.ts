@@ -17,7 +17,7 @@ import {
 import { loadScenario } from '../../load/load.ts';
 import { type BuiltInScenario, builtInScenarios } from '../../load/scenario-files.ts';
 import { dashed } from '../check/options.ts';
-import { allReporters } from '../output.ts';
+import { allReporters } from '../terminal/output.ts';
 
 export type Kind =
   | 'protocols'

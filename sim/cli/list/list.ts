@@ -1,9 +1,9 @@
 /** `skerry list`: everything that is built in, from an overview down to the page of one entry. */
 import { listed } from '../../index.ts';
+import { UsageError } from '../../usage-error.ts';
 import { near, quoted } from '../arguments.ts';
 import type { Command, CommandContext, ParsedArgs } from '../command.ts';
 import { type ExitCode, exitCodes } from '../exit.ts';
-import { UsageError } from '../usage-error.ts';
 import { allEntries, type Kind, type ListEntry, type ListStyle, paragraph, section } from './entries.ts';
 
 const kinds: Readonly<Record<Kind, string>> = {

@@ -3,14 +3,14 @@ import { existsSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import { basename } from 'node:path';
 import { createInterface } from 'node:readline';
-import { writeWhole } from '../../loader/whole-file.ts';
+import { writeWhole } from '../../modules/whole-file.ts';
 import { faultKinds } from '../../scenario/faults/kinds.ts';
+import { fileTrouble, UsageError } from '../../usage-error.ts';
 import { parseOptionValues, protocolNamed } from '../cluster/servers.ts';
 import type { Command, CommandContext, ParsedArgs } from '../command.ts';
 import { type ExitCode, exitCodes } from '../exit.ts';
 import { protocolOption } from '../options.ts';
-import { run } from '../run.ts';
-import { fileTrouble, UsageError } from '../usage-error.ts';
+import { run } from '../run/run.ts';
 import { formatScenario, topologies, workloadNames, workloadOf } from './scenario.ts';
 
 const folder = '.skerry/maelstrom';

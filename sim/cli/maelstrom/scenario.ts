@@ -6,9 +6,9 @@ import { isolationLevels } from '../../check/index.ts';
 import { relativePath } from '../../paths.ts';
 import { faultKinds } from '../../scenario/faults/kinds.ts';
 import { numbered } from '../../scenario/hosts.ts';
+import { UsageError } from '../../usage-error.ts';
 import { near, quoted } from '../arguments.ts';
 import type { ParsedArgs } from '../command.ts';
-import { UsageError } from '../usage-error.ts';
 
 /** What the scenario of a workload says besides its name. */
 interface Traits {

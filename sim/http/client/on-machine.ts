@@ -7,7 +7,7 @@ import type { Host } from '../../../protocols/host.ts';
 import { EventLoop } from '../../process/loop/event-loop.ts';
 import { derive, NodeLibrary } from '../../process/node-library.ts';
 import { addHttp } from '../../process/web/web.ts';
-import type { ProcessHost } from '../../world/process-host.ts';
+import type { ProcessHost } from '../../world/programs/process-host.ts';
 import { Connections } from './connections.ts';
 import { clientFetch } from './fetch.ts';
 

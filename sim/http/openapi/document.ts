@@ -2,7 +2,7 @@
 import { readFile } from 'node:fs/promises';
 import type SwaggerParser from '@apidevtools/swagger-parser';
 import { type Document, isNode, isPair, isScalar, LineCounter, parseDocument, visit } from 'yaml';
-import { ModuleError, near } from '../../loader/module-error.ts';
+import { ModuleError, near } from '../../modules/module-error.ts';
 import type { Problem } from '../../scenario/problem.ts';
 
 /** A JSON Schema without references. It may contain itself. */

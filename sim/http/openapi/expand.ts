@@ -1,10 +1,10 @@
 /** Replaces `workload.openapi` by the requests that the document describes, so that a failure file does not depend on it. */
 import { resolve } from 'node:path';
-import { ModuleError } from '../../loader/module-error.ts';
-import { importOptional } from '../../loader/optional-packages.ts';
-import { mergePatch } from '../../scenario/extends.ts';
+import { ModuleError } from '../../modules/module-error.ts';
+import { importOptional } from '../../modules/optional-packages.ts';
+import { mergePatch } from '../../scenario/notation/extends.ts';
+import { type DataMap, type Draft, isMap, type SourceData } from '../../scenario/notation/source.ts';
 import type { ProblemDetails } from '../../scenario/problem.ts';
-import { type DataMap, type Draft, isMap, type SourceData } from '../../scenario/source.ts';
 import { type ApiOperation, readOperations } from './document.ts';
 import { Generator } from './generator.ts';
 

@@ -1,6 +1,6 @@
 /** Writes the operations of an OpenAPI document as the `requests` and `variables` of a scenario. */
 import type * as FastCheck from 'fast-check';
-import type { DataMap, SourceData } from '../../scenario/source.ts';
+import type { DataMap, SourceData } from '../../scenario/notation/source.ts';
 import { builtInVariables } from '../requests/plan.ts';
 import { type ApiOperation, flattened, type Parameter, type Schema } from './document.ts';
 import { poolOf } from './pools.ts';

@@ -1,11 +1,11 @@
 /** What can be wrong with the requests of a scenario as a whole. */
 
-import { unknownName } from '../../scenario/issues.ts';
 import { jsonPathProblem } from '../../scenario/json-path.ts';
+import { unknownName } from '../../scenario/notation/issues.ts';
+import { needsSelfModel } from '../../scenario/notation/workload-model.ts';
 import type { Issue } from '../../scenario/problem.ts';
 import type { WorkloadSpec } from '../../scenario/scenario.ts';
 import { isComparedSerially } from '../../scenario/serial.ts';
-import { needsSelfModel } from '../../scenario/workload-model.ts';
 import { escapeHint, templateProblem } from '../template.ts';
 import type { RequestSettings } from './notation.ts';
 import { builtInVariables, planRequests, type RequestPlan, type RequestTemplate } from './plan.ts';

@@ -1,8 +1,8 @@
 /** The requests of a scenario in one form, however they were written. */
 
 import type { AcceptedDesign } from '../../check/index.ts';
+import { parseDuration } from '../../scenario/notation/units.ts';
 import type { Path } from '../../scenario/problem.ts';
-import { parseDuration } from '../../scenario/units.ts';
 import { variablesIn } from '../template.ts';
 import { isReadRequest, withEscapedSelections } from './graphql.ts';
 import type { FullStep, RequestSettings, WrittenFlow, WrittenStep } from './notation.ts';

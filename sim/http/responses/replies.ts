@@ -2,8 +2,8 @@
 import { always } from '../../../protocols/assert.ts';
 import { Refused } from '../../../protocols/host.ts';
 import { isServerFailure } from '../../check/index.ts';
+import type { Reply } from '../../scenario/catalogue/session.ts';
 import { endsAtEmptyData, isSingular, select } from '../../scenario/json-path.ts';
-import type { Reply } from '../../scenario/session.ts';
 import type { Received } from '../messages.ts';
 
 /** An error after which the outcome of an operation is unknown. */

@@ -3,7 +3,7 @@
 import type http from 'node:http';
 import type net from 'node:net';
 import { announceCall, callOn } from '../../process/tasks/calls.ts';
-import type { ProcessHost } from '../../world/process-host.ts';
+import type { ProcessHost } from '../../world/programs/process-host.ts';
 import { modulesOn } from '../client/on-machine.ts';
 import { type BalancerSpec, originOf } from './notation.ts';
 import { answer, type Http, serve, statusOf } from './serving.ts';

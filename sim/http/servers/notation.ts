@@ -2,11 +2,11 @@
 
 import { z } from 'zod';
 import type { Ratio } from '../../../protocols/host.ts';
-import { type Context, reject, report, unknownName, whenValid } from '../../scenario/issues.ts';
 import type { MachineKind } from '../../scenario/machines/kind.ts';
 import type { InfrastructureSpec, MachineSpec, Machines } from '../../scenario/machines/spec.ts';
-import { formatDuration, formatOdds } from '../../scenario/units.ts';
-import { map, odds, positiveDuration, text, whole } from '../../scenario/values.ts';
+import { type Context, reject, report, unknownName, whenValid } from '../../scenario/notation/issues.ts';
+import { formatDuration, formatOdds } from '../../scenario/notation/units.ts';
+import { map, odds, positiveDuration, text, whole } from '../../scenario/notation/values.ts';
 import { escapeHint, templateProblem, variablesIn } from '../template.ts';
 
 type Json = z.core.util.JSONType;

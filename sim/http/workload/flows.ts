@@ -1,9 +1,9 @@
 /** What clients do with the requests that a scenario lists. */
 
-import type { ScriptedInvocation, WorkloadContext } from '../../scenario/content.ts';
+import type { ScriptedInvocation, WorkloadContext } from '../../scenario/catalogue/content.ts';
+import type { Invocation } from '../../scenario/catalogue/session.ts';
+import { think } from '../../scenario/catalogue/think.ts';
 import type { ClientAction, Turn } from '../../scenario/rounds.ts';
-import type { Invocation } from '../../scenario/session.ts';
-import { think } from '../../scenario/think.ts';
 import type { Flow, RequestPlan, RequestTemplate } from '../requests/plan.ts';
 import { variablesIn } from '../template.ts';
 import { type Bindings, createMemory } from './memory.ts';

@@ -1,7 +1,7 @@
 /** Workloads that users write as plain functions with `fetch`. */
 
 import type { History } from '../../check/index.ts';
-import type { ScriptedInvocation, SetUpFailure } from '../../scenario/content.ts';
+import type { ScriptedInvocation, SetUpFailure } from '../../scenario/catalogue/content.ts';
 import type { Gate, Turn } from '../../scenario/rounds.ts';
 import { encodeBody } from '../client/body.ts';
 import type { Outgoing, Received } from '../messages.ts';

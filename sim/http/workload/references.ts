@@ -3,7 +3,7 @@
  * can repeat those requests with its own. A long random text is recognised by itself. A short value such as `7` could be anything,
  * so it only counts if the function was seen to read it.
  */
-import type { WorkloadContext } from '../../scenario/content.ts';
+import type { WorkloadContext } from '../../scenario/catalogue/content.ts';
 import { formatJsonPath, type PathStep, select } from '../../scenario/json-path.ts';
 import { bodyText, type Outgoing, parsed, type Received } from '../messages.ts';
 import type { Template } from '../requests/fill.ts';

@@ -3,9 +3,9 @@
 import type { ProgramClient } from '../../../protocols/clients.ts';
 import { hashText } from '../../../protocols/hash.ts';
 import type { Host } from '../../../protocols/host.ts';
-import type { WorkloadContext } from '../../scenario/content.ts';
+import type { WorkloadContext } from '../../scenario/catalogue/content.ts';
+import type { Invocation, Reply, Session } from '../../scenario/catalogue/session.ts';
 import type { Gate, TurnCue } from '../../scenario/rounds.ts';
-import type { Invocation, Reply, Session } from '../../scenario/session.ts';
 import { drawHangUpMs, type Sender, sendWithRetries } from '../client/exchange.ts';
 import { bodyText, type Outgoing, type Received } from '../messages.ts';
 import { fill, type Template } from '../requests/fill.ts';

@@ -2,11 +2,16 @@
 import { type ProgramClient, programClients } from '../../../protocols/clients.ts';
 import type { Host } from '../../../protocols/host.ts';
 import { duration } from '../../../protocols/options.ts';
-import type { ConfiguredWorkload, SerialSupport, Workload, WorkloadContext } from '../../scenario/content.ts';
+import type {
+  ConfiguredWorkload,
+  SerialSupport,
+  Workload,
+  WorkloadContext,
+} from '../../scenario/catalogue/content.ts';
+import { think } from '../../scenario/catalogue/think.ts';
 import { anyAction } from '../../scenario/rounds.ts';
 import type { WorkloadSpec } from '../../scenario/scenario.ts';
 import { isComparedSerially } from '../../scenario/serial.ts';
-import { think } from '../../scenario/think.ts';
 import { patientAnswers } from '../checks.ts';
 import type { Received } from '../messages.ts';
 import { requestIssues } from '../requests/issues.ts';

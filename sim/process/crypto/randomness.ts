@@ -3,7 +3,7 @@ import { type Cipher, createCipheriv, createHash } from 'node:crypto';
 import type { Random } from '../../../protocols/host.ts';
 import { unguarded } from '../../guards/guards.ts';
 import { framesOf, stackHere, whereIn } from '../../guards/nondeterminism.ts';
-import type { ProcessHost } from '../../world/process-host.ts';
+import type { ProcessHost } from '../../world/programs/process-host.ts';
 import { bitLength, integerOf } from './integers.ts';
 
 const word = (random: Random): number => random.below(2 ** 32, 'process');

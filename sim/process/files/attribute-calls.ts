@@ -1,6 +1,6 @@
 /** The functions of Node's binding `fs` that read or change the attributes of files. */
 import { constants } from 'node:fs';
-import type { StoredFiles } from '../../world/disk.ts';
+import type { StoredFiles } from '../../world/disk/disk.ts';
 import { nodeInternals } from '../node-library.ts';
 import { checkDescriptor, decodePath, modeOf, numbersOf, type PathArgument } from './arguments.ts';
 import { type Descriptors, deviceAt } from './descriptors.ts';

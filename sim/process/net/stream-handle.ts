@@ -1,6 +1,6 @@
 /** What the handles of TCP and Unix sockets have in common: a stream of libuv on a socket of the world. */
 
-import type { AccessOrigin, Dialled } from '../../world/accesses.ts';
+import type { AccessOrigin, Dialled } from '../../world/programs/accesses.ts';
 import type { ListeningSocket, SocketErrorCode, StreamSocket } from '../../world/sockets/api.ts';
 import { noteRefusedConnection } from '../missing.ts';
 import { nodeInternals } from '../node-library.ts';

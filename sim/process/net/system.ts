@@ -1,7 +1,7 @@
 /** What the simulated bindings of sockets have in common. */
 import net from 'node:net';
 import { originalOf } from '../../guards/guards.ts';
-import type { ProcessHost } from '../../world/process-host.ts';
+import type { ProcessHost } from '../../world/programs/process-host.ts';
 import type { Endpoint, SocketError } from '../../world/sockets/api.ts';
 import type { Handle } from '../active-handles.ts';
 import type { EventLoop } from '../loop/event-loop.ts';

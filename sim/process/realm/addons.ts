@@ -11,7 +11,7 @@ import { unguarded } from '../../guards/guards.ts';
 import { framesOf, isOwnFrame, stackHere } from '../../guards/nondeterminism.ts';
 import { restartRun } from '../../guards/restart.ts';
 import { packageOf, type Refusal, refusalHere, refuse } from '../../guards/unsupported.ts';
-import type { Encounter } from '../../world/absences.ts';
+import type { Encounter } from '../../world/programs/absences.ts';
 import { memoized } from '../crypto/memo.ts';
 import type { EventLoop } from '../loop/event-loop.ts';
 import type { SocketProcess } from '../net/system.ts';

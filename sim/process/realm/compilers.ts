@@ -7,7 +7,7 @@ import { createRequire } from 'node:module';
 import { dirname } from 'node:path';
 import { unguarded } from '../../guards/guards.ts';
 import { unsupported } from '../../guards/unsupported.ts';
-import type { Loader } from '../../loader/loader.ts';
+import type { Loader } from '../../modules/loader.ts';
 import { withSlashes } from '../../paths.ts';
 import { typeScriptHooks } from '../node-arguments.ts';
 import type { Untyped } from '../node-library.ts';

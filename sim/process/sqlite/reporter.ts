@@ -1,6 +1,6 @@
 /** Reports the statements of one connection to SQLite as a service would: as accesses, and in the trace. */
 
-import type { Access } from '../../world/accesses.ts';
+import type { Access } from '../../world/programs/accesses.ts';
 import type { SocketProcess } from '../net/system.ts';
 import type { Untyped } from '../node-library.ts';
 import type { PrivateDatabase } from './database.ts';

@@ -1,7 +1,7 @@
 /** What the end of a process means for its machine, and how signals reach it. */
 
 import { hideOwnFrames } from '../../guards/nondeterminism.ts';
-import type { ProcessHost } from '../../world/process-host.ts';
+import type { ProcessHost } from '../../world/programs/process-host.ts';
 import type { EventLoop } from '../loop/event-loop.ts';
 import type { Ending } from './lifetime.ts';
 import { signals } from './linux.ts';

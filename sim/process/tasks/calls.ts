@@ -2,8 +2,8 @@
 
 import type http from 'node:http';
 import type { Socket } from 'node:net';
-import type { OutgoingCall } from '../../world/accesses.ts';
-import type { ProcessHost } from '../../world/process-host.ts';
+import type { OutgoingCall } from '../../world/programs/accesses.ts';
+import type { ProcessHost } from '../../world/programs/process-host.ts';
 import type { StreamSocket } from '../../world/sockets/api.ts';
 import type { SocketProcess } from '../net/system.ts';
 import type { Untyped } from '../node-library.ts';

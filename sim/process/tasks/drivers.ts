@@ -5,7 +5,7 @@
  */
 
 import { withSlashes } from '../../paths.ts';
-import type { AccessOrigin, Claim, Task } from '../../world/accesses.ts';
+import type { AccessOrigin, Claim, Task } from '../../world/programs/accesses.ts';
 import type { Untyped } from '../node-library.ts';
 import { socketBelow } from './calls.ts';
 import type { Tasks } from './tasks.ts';

@@ -4,8 +4,8 @@
  */
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { afterSlice } from '../../guards/running.ts';
-import type { AccessOrigin } from '../../world/accesses.ts';
-import type { SharedRunState } from '../../world/process-host.ts';
+import type { AccessOrigin } from '../../world/programs/accesses.ts';
+import type { SharedRunState } from '../../world/programs/process-host.ts';
 import { callersHere, causesHook } from './causes.ts';
 
 const storage = new AsyncLocalStorage<AccessOrigin | undefined>();

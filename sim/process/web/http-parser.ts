@@ -1,6 +1,6 @@
 /** The binding `http_parser`: Node's own parser, and a list of connections that measures timeouts in virtual time. */
 import type { Clock } from '../../../protocols/host.ts';
-import type { ProcessHost } from '../../world/process-host.ts';
+import type { ProcessHost } from '../../world/programs/process-host.ts';
 import { bindClass, derive, nodeInternals, type Untyped } from '../node-library.ts';
 
 /** How far the request on a connection has come. */

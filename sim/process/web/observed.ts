@@ -2,7 +2,7 @@
 
 import { EventEmitter } from 'node:events';
 import type http from 'node:http';
-import type { OutgoingCall } from '../../world/accesses.ts';
+import type { OutgoingCall } from '../../world/programs/accesses.ts';
 import type { SocketProcess } from '../net/system.ts';
 import { Unanswered } from '../net/unanswered.ts';
 import { nodeInternals, type Untyped } from '../node-library.ts';

@@ -1,9 +1,9 @@
 /** The clients of a run, as all drivers that use the scenario's workload need them. */
 import type { AnyProgram, Host, HostId } from '../../../protocols/host.ts';
-import type { Reader, SetUpFailure, WorkloadContext } from '../../scenario/content.ts';
+import type { Reader, SetUpFailure, WorkloadContext } from '../../scenario/catalogue/content.ts';
 import { clientIds, hostsOf } from '../../scenario/hosts.ts';
-import { alarm } from '../../world/host.ts';
-import type { Incarnation } from '../../world/incarnation.ts';
+import { alarm } from '../../world/machines/host.ts';
+import type { Incarnation } from '../../world/machines/incarnation.ts';
 import type { DriverContext } from '../driver.ts';
 import { Interruptions } from './interruptions.ts';
 import { disturbanceKey } from './rounds/avoided.ts';

@@ -15,16 +15,16 @@ import {
   serialEquivalenceCheck,
   wasCrashed,
 } from '../../check/index.ts';
+import type { ScriptedInvocation } from '../../scenario/catalogue/content.ts';
 import { conditions } from '../../scenario/conditions.ts';
-import type { ScriptedInvocation } from '../../scenario/content.ts';
 import type { Scenario } from '../../scenario/index.ts';
 import { withoutSelected } from '../../scenario/json-path.ts';
 import { withoutMachineFaults } from '../../scenario/machines/spec.ts';
-import { type Access, guessRoute, type Task } from '../../world/accesses.ts';
-import { epochUs } from '../../world/clock.ts';
+import { epochUs } from '../../world/machines/clock.ts';
+import { type Access, guessRoute, type Task } from '../../world/programs/accesses.ts';
 import type { World } from '../../world/world.ts';
-import { createFaultTimeline } from '../availability.ts';
-import { toJson } from '../exposed.ts';
+import { createFaultTimeline } from '../observing/availability.ts';
+import { toJson } from '../observing/exposed.ts';
 import type { Clients } from './clients.ts';
 import { InTurn } from './in-turn.ts';
 import { serialSupportOf } from './serial-support.ts';

@@ -1,9 +1,9 @@
 /** Has clients perform operations one at a time, outside the history of the run. */
 import type { HostId } from '../../../protocols/host.ts';
 import type { Operation } from '../../check/index.ts';
-import type { ScriptedInvocation } from '../../scenario/content.ts';
-import type { Invocation } from '../../scenario/session.ts';
-import { Recorder } from '../recorder.ts';
+import type { ScriptedInvocation } from '../../scenario/catalogue/content.ts';
+import type { Invocation } from '../../scenario/catalogue/session.ts';
+import { Recorder } from '../observing/recorder.ts';
 import type { Clients } from './clients.ts';
 
 /** An operation without an answer by then is given up. */

@@ -1,7 +1,7 @@
 /** Steps into operations between two of their accesses: to let other operations go ahead, or to cut them off. */
 import { type Interruption, intersect } from '../../check/index.ts';
-import type { Access, PendingResult } from '../../world/accesses.ts';
 import type { Faults } from '../../world/faults/faults.ts';
+import type { Access, PendingResult } from '../../world/programs/accesses.ts';
 import type { World } from '../../world/world.ts';
 
 /** The label of the kills. Scripts leave them out, because their operations bring them about again. */

@@ -3,16 +3,16 @@
  * other is cut off, and it reads again. Otherwise a lost write would only be noticed if a random read happened to come before the next
  * write, and a wrong copy only if its server happened to take over.
  */
-import type { FinalReads, Reader } from '../../scenario/content.ts';
-import { readsBack } from '../../scenario/defaults.ts';
+import type { FinalReads, Reader } from '../../scenario/catalogue/content.ts';
+import type { Invocation, Reply } from '../../scenario/catalogue/session.ts';
 import { replicasAmong } from '../../scenario/hosts.ts';
+import { readsBack } from '../../scenario/notation/defaults.ts';
 import type { ReadBackKind } from '../../scenario/scenario.ts';
-import type { Invocation, Reply } from '../../scenario/session.ts';
-import { alarm } from '../../world/host.ts';
-import type { Machine } from '../../world/machine.ts';
+import { alarm } from '../../world/machines/host.ts';
+import type { Machine } from '../../world/machines/machine.ts';
 import type { DriverContext } from '../driver.ts';
+import type { Recorder } from '../observing/recorder.ts';
 import type { ReadBackRecord } from '../outcome.ts';
-import type { Recorder } from '../recorder.ts';
 import type { Clients } from './clients.ts';
 
 /** The label of the fault that restarts all servers. */

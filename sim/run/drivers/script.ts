@@ -3,7 +3,7 @@ import type { Host } from '../../../protocols/host.ts';
 import type { ScriptedOperation } from '../../scenario/index.ts';
 import type { Gate } from '../../scenario/rounds.ts';
 import { isComparedSerially } from '../../scenario/serial.ts';
-import { alarm } from '../../world/host.ts';
+import { alarm } from '../../world/machines/host.ts';
 import type { World } from '../../world/world.ts';
 import type { Driver } from '../driver.ts';
 import { Clients } from './clients.ts';

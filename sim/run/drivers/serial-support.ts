@@ -1,5 +1,5 @@
 /** How `model: self` uses a workload that knows nothing about it, such as that of a protocol. */
-import type { ConfiguredWorkload, SerialSupport, WorkloadContext } from '../../scenario/content.ts';
+import type { ConfiguredWorkload, SerialSupport, WorkloadContext } from '../../scenario/catalogue/content.ts';
 import { anyAction } from '../../scenario/rounds.ts';
 
 const isRead = (f: string): boolean => f === 'get' || f === 'read';

@@ -3,7 +3,7 @@
 import type { HostId } from '../../../protocols/host.ts';
 import type { Call, ConcurrentRun, SerialAnswer, SerialVariant } from '../../check/index.ts';
 import { finishesLater, isThrottled, sequenceShift } from '../../check/index.ts';
-import type { ScriptedInvocation } from '../../scenario/content.ts';
+import type { ScriptedInvocation } from '../../scenario/catalogue/content.ts';
 import type { Scenario } from '../../scenario/index.ts';
 import type { Driver } from '../driver.ts';
 import { Clients, slowSetUp } from './clients.ts';

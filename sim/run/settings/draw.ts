@@ -9,13 +9,13 @@
 import type { OptionTable } from '../../../protocols/options.ts';
 import type { Choices, Odds } from '../../kernel/choices.ts';
 import { alternativesOf, countsOf } from '../../scenario/alternatives.ts';
-import { type Catalogue, entryOf } from '../../scenario/catalogue.ts';
+import { type Catalogue, entryOf } from '../../scenario/catalogue/catalogue.ts';
 import { type System, systemOf } from '../../scenario/machines/system.ts';
+import { writeOption } from '../../scenario/notation/options.ts';
+import { formatOdds, rounded } from '../../scenario/notation/units.ts';
+import { writeDistribution, writeReorder } from '../../scenario/notation/write-values.ts';
 import { isOpen } from '../../scenario/open.ts';
-import { writeOption } from '../../scenario/options.ts';
 import type { Changes, Scenario, TemporarySetting } from '../../scenario/scenario.ts';
-import { formatOdds, rounded } from '../../scenario/units.ts';
-import { writeDistribution, writeReorder } from '../../scenario/write-values.ts';
 import { medianUs } from '../../world/distribution.ts';
 import { allowsFault } from '../../world/faults/permissions.ts';
 import type { Distribution } from '../../world/spec.ts';

@@ -3,7 +3,7 @@
  * their libraries retry. They break when those give up, or when trouble comes back while they are still recovering.
  */
 import type { Choices, RandomStream } from '../../kernel/choices.ts';
-import type { Catalogue } from '../../scenario/catalogue.ts';
+import type { Catalogue } from '../../scenario/catalogue/catalogue.ts';
 import { hostsOf } from '../../scenario/hosts.ts';
 import { systemOf } from '../../scenario/machines/system.ts';
 import type { Scenario } from '../../scenario/scenario.ts';

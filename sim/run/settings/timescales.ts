@@ -1,8 +1,8 @@
 /** How fast a protocol is. What seeds draw is scaled to it. */
 import type { OptionTable } from '../../../protocols/options.ts';
+import { rounded } from '../../scenario/notation/units.ts';
 import { isOpen } from '../../scenario/open.ts';
 import type { Scenario } from '../../scenario/scenario.ts';
-import { rounded } from '../../scenario/units.ts';
 import { medianUs } from '../../world/distribution.ts';
 
 /** What a fault-free run has shown. All times are in microseconds, and lists begin with the shortest. */

@@ -3,8 +3,8 @@ import { type Profiler, Session } from 'node:inspector';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { tokenizer } from 'acorn';
 import { packageRoot } from '../../installation.ts';
-import { near } from '../../loader/module-error.ts';
-import type { Compiled, SourceFile } from '../../loader/sources.ts';
+import { near } from '../../modules/module-error.ts';
+import type { Compiled, SourceFile } from '../../modules/sources.ts';
 import { isInPackage } from '../../paths.ts';
 
 /** The lines with code of one source file, and those that were executed. */

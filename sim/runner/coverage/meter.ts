@@ -1,6 +1,6 @@
 /** Measures what the runs of a seed exercise, in a worker. */
 import type { Outcome, Scenario } from '../../index.ts';
-import type { LoadedModule } from '../../loader/modules.ts';
+import type { LoadedModule } from '../../modules/modules.ts';
 import { faultKinds } from '../../scenario/faults/kinds.ts';
 import { type Coverage, combinedCoverage, exercisedIn, type FileCoverage } from '../../search/coverage.ts';
 import { type ExecutedLines, LineCounter } from './line-counter.ts';

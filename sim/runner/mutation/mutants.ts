@@ -8,7 +8,7 @@ import { fileURLToPath } from 'node:url';
 import { type Expression, getLineInfo, type Node, type PrivateIdentifier, parse, type Super } from 'acorn';
 import { simple } from 'acorn-walk';
 import { packageRoot, runsFromSource } from '../../installation.ts';
-import type { SourceFile } from '../../loader/sources.ts';
+import type { SourceFile } from '../../modules/sources.ts';
 import type { Mutant, MutationKind } from '../../search/mutation.ts';
 import { activeMutant } from '../job-data.ts';
 import { type CodeSpan, replacementsIn } from './stryker.ts';

@@ -1,7 +1,7 @@
 /** The mutants that Stryker knows for any program: changed conditions, operators and methods. */
 import type { Instrumenter } from '@stryker-mutator/instrumenter';
-import { remembered } from '../../loader/cache.ts';
-import { importOptional } from '../../loader/optional-packages.ts';
+import { remembered } from '../../modules/cache.ts';
+import { importOptional } from '../../modules/optional-packages.ts';
 import type { MutationKind } from '../../search/mutation.ts';
 
 /** Offsets in the code. */

@@ -1,7 +1,7 @@
 /** The connection to Redis, and what the queue in it contains. */
 import type { Redis } from 'ioredis';
 import type { Scenario } from '../../index.ts';
-import { importOptional } from '../../loader/optional-packages.ts';
+import { importOptional } from '../../modules/optional-packages.ts';
 import type { ErrorData } from '../../threads/job.ts';
 import type { Job, JobResult } from '../job-data.ts';
 

@@ -2,7 +2,7 @@
 import type { Job as Entry, Queue } from 'bullmq';
 import { version } from '../../installation.ts';
 import { type Loaded, loadFromValue } from '../../load/load.ts';
-import { ModuleError } from '../../loader/module-error.ts';
+import { ModuleError } from '../../modules/module-error.ts';
 import { errorAsData } from '../../threads/job.ts';
 import type { JobResult } from '../job-data.ts';
 import { WorkerPool } from '../worker-pool.ts';

@@ -1,7 +1,7 @@
 import type { FaultOf } from '../../world/spec.ts';
-import { whenValid } from '../issues.ts';
-import { bandwidthKeys, map, parseBandwidth, targets } from '../values.ts';
-import { writeBandwidth } from '../write-values.ts';
+import { whenValid } from '../notation/issues.ts';
+import { bandwidthKeys, map, parseBandwidth, targets } from '../notation/values.ts';
+import { writeBandwidth } from '../notation/write-values.ts';
 import { notation, writeTargets } from './notation.ts';
 
 export const bandwidth = notation({

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import type { FaultOf } from '../../world/spec.ts';
-import { whenValid } from '../issues.ts';
-import { hostList, map, targets, text } from '../values.ts';
+import { whenValid } from '../notation/issues.ts';
+import { hostList, map, targets, text } from '../notation/values.ts';
 import { among, notation, writeTargets } from './notation.ts';
 
 export const byzantine = notation({

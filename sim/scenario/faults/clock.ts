@@ -1,8 +1,8 @@
 import { z } from 'zod';
 import type { FaultOf } from '../../world/spec.ts';
-import { reject, whenValid } from '../issues.ts';
-import { formatDuration, formatPpm } from '../units.ts';
-import { duration, map, nameOf, ppm, signedDuration, targets } from '../values.ts';
+import { reject, whenValid } from '../notation/issues.ts';
+import { formatDuration, formatPpm } from '../notation/units.ts';
+import { duration, map, nameOf, ppm, signedDuration, targets } from '../notation/values.ts';
 import { exactlyOne, notation, writeTargets } from './notation.ts';
 
 const ways = ['offset', 'drift', 'freeze', 'skip'] as const;

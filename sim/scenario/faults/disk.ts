@@ -1,9 +1,9 @@
 import { z } from 'zod';
 import type { DiskFault, FaultOf } from '../../world/spec.ts';
-import { reject, whenValid } from '../issues.ts';
-import { formatOdds } from '../units.ts';
-import { distribution, map, nameOf, odds, targets, whole } from '../values.ts';
-import { writeDistribution } from '../write-values.ts';
+import { reject, whenValid } from '../notation/issues.ts';
+import { formatOdds } from '../notation/units.ts';
+import { distribution, map, nameOf, odds, targets, whole } from '../notation/values.ts';
+import { writeDistribution } from '../notation/write-values.ts';
 import { exactlyOne, notation, oneOf, writeTargets } from './notation.ts';
 
 const shapes = ['slow', 'io-error', 'full', 'corrupt', 'misdirect', 'lie'] as const;

@@ -1,7 +1,7 @@
 import type { FaultOf } from '../../world/spec.ts';
-import { whenValid } from '../issues.ts';
-import { formatOdds } from '../units.ts';
-import { map, odds, targets } from '../values.ts';
+import { whenValid } from '../notation/issues.ts';
+import { formatOdds } from '../notation/units.ts';
+import { map, odds, targets } from '../notation/values.ts';
 import { notation, writeTargets } from './notation.ts';
 
 export const dns = notation({

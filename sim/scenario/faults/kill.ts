@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import type { FaultOf } from '../../world/spec.ts';
-import { whenValid } from '../issues.ts';
-import { hostId, map, storage, targets, whole } from '../values.ts';
+import { whenValid } from '../notation/issues.ts';
+import { hostId, map, storage, targets, whole } from '../notation/values.ts';
 import { notation, writeTargets } from './notation.ts';
 
 export const kill = notation({

@@ -1,6 +1,6 @@
 /** All kinds of faults as scenario files write them, in the order in which help lists them. */
 import type { FaultKind } from '../../world/spec.ts';
-import { nameOf } from '../values.ts';
+import { nameOf } from '../notation/values.ts';
 import { bandwidth } from './bandwidth.ts';
 import { byzantine } from './byzantine.ts';
 import { clock } from './clock.ts';

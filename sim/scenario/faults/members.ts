@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import type { FaultOf } from '../../world/spec.ts';
-import { whenValid } from '../issues.ts';
-import { hostList, map, nameOf, targets } from '../values.ts';
+import { whenValid } from '../notation/issues.ts';
+import { hostList, map, nameOf, targets } from '../notation/values.ts';
 import { among, exactlyOne, notation, oneOf, writeTargets } from './notation.ts';
 
 const changes = ['add', 'addLearner', 'remove', 'replace'] as const;

@@ -2,11 +2,11 @@
 import { z } from 'zod';
 import { faultInjectors } from '../../world/faults/injectors.ts';
 import type { FaultKind, NemesisKind, NemesisSpec } from '../../world/spec.ts';
-import { type Context, reject, report, unknownName, whenValid } from '../issues.ts';
+import { type Context, reject, report, unknownName, whenValid } from '../notation/issues.ts';
+import { formatDuration, formatPpm } from '../notation/units.ts';
+import { distribution, map, nameOf, storage, targets, text, whole } from '../notation/values.ts';
+import { writeDistribution } from '../notation/write-values.ts';
 import type { ProblemDetails } from '../problem.ts';
-import { formatDuration, formatPpm } from '../units.ts';
-import { distribution, map, nameOf, storage, targets, text, whole } from '../values.ts';
-import { writeDistribution } from '../write-values.ts';
 import { clockLimits } from './clock.ts';
 import { faultKind } from './kinds.ts';
 import { writeTargets } from './notation.ts';

@@ -2,10 +2,10 @@
 import type { z } from 'zod';
 import type { HostId } from '../../../protocols/host.ts';
 import type { Fault, FaultKind, FaultOf, Targets } from '../../world/spec.ts';
-import { type Context, report } from '../issues.ts';
 import { listed } from '../nearest.ts';
+import { type Context, report } from '../notation/issues.ts';
+import { isMap, type SourceData } from '../notation/source.ts';
 import type { Path } from '../problem.ts';
-import { isMap, type SourceData } from '../source.ts';
 
 export interface FaultNotation<K extends FaultKind = FaultKind, W = unknown> {
   readonly kind: K;

@@ -1,9 +1,9 @@
 import { z } from 'zod';
 import type { FaultOf } from '../../world/spec.ts';
-import { reject, whenValid } from '../issues.ts';
-import { formatOdds } from '../units.ts';
-import { distribution, hostId, map, odds, reorder, targets } from '../values.ts';
-import { writeDistribution, writeReorder } from '../write-values.ts';
+import { reject, whenValid } from '../notation/issues.ts';
+import { formatOdds } from '../notation/units.ts';
+import { distribution, hostId, map, odds, reorder, targets } from '../notation/values.ts';
+import { writeDistribution, writeReorder } from '../notation/write-values.ts';
 import { among, notation, writeTargets } from './notation.ts';
 
 export const packet = notation({

@@ -1,8 +1,8 @@
 import { z } from 'zod';
 import type { FaultOf } from '../../world/spec.ts';
-import { report, whenValid } from '../issues.ts';
 import { listed } from '../nearest.ts';
-import { hostList, map, nameOf, targets } from '../values.ts';
+import { report, whenValid } from '../notation/issues.ts';
+import { hostList, map, nameOf, targets } from '../notation/values.ts';
 import { among, exactlyOne, notation, oneOf, writeTargets } from './notation.ts';
 
 const shapes = ['groups', 'one-way', 'isolate'] as const;

@@ -1,7 +1,7 @@
 import type { FaultOf } from '../../world/spec.ts';
-import { whenValid } from '../issues.ts';
-import { distribution, map, nameOf, targets, whole } from '../values.ts';
-import { writeDistribution } from '../write-values.ts';
+import { whenValid } from '../notation/issues.ts';
+import { distribution, map, nameOf, targets, whole } from '../notation/values.ts';
+import { writeDistribution } from '../notation/write-values.ts';
 import { notation, writeTargets } from './notation.ts';
 
 export const restart = notation({

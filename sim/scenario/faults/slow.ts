@@ -1,7 +1,7 @@
 import type { FaultOf } from '../../world/spec.ts';
-import { reject, whenValid } from '../issues.ts';
-import { distribution, map, targets } from '../values.ts';
-import { writeDistribution } from '../write-values.ts';
+import { reject, whenValid } from '../notation/issues.ts';
+import { distribution, map, targets } from '../notation/values.ts';
+import { writeDistribution } from '../notation/write-values.ts';
 import { notation, writeTargets } from './notation.ts';
 
 export const slow = notation({

@@ -1,10 +1,19 @@
 /** How one entry of `faults:` is written: what breaks, and when. */
 import { z } from 'zod';
 import type { FaultKind, TimedFault, Trigger } from '../../world/spec.ts';
-import { type Context, reject, report, whenValid } from '../issues.ts';
-import { formatDuration } from '../units.ts';
-import { distribution, duration, hostId, map, nameOf, positiveDuration, text, whole } from '../values.ts';
-import { writeDistribution } from '../write-values.ts';
+import { type Context, reject, report, whenValid } from '../notation/issues.ts';
+import { formatDuration } from '../notation/units.ts';
+import {
+  distribution,
+  duration,
+  hostId,
+  map,
+  nameOf,
+  positiveDuration,
+  text,
+  whole,
+} from '../notation/values.ts';
+import { writeDistribution } from '../notation/write-values.ts';
 import { faultKinds, faultNotations, notationOf } from './kinds.ts';
 import { exactlyOne, oneOf } from './notation.ts';
 

@@ -1,8 +1,8 @@
 /** The entries of `machines` that run an ordinary Node program. */
 import { z } from 'zod';
-import { whenValid } from '../issues.ts';
-import { formatDuration } from '../units.ts';
-import { map, positiveDuration, text, whole } from '../values.ts';
+import { whenValid } from '../notation/issues.ts';
+import { formatDuration } from '../notation/units.ts';
+import { map, positiveDuration, text, whole } from '../notation/values.ts';
 import type { MachineKind } from './kind.ts';
 import type { ProgramSpec } from './spec.ts';
 

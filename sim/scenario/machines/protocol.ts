@@ -1,7 +1,7 @@
 /** The entries of `machines` that run a protocol. */
 import { z } from 'zod';
-import { whenValid } from '../issues.ts';
-import { map, optionValue, text, whole } from '../values.ts';
+import { whenValid } from '../notation/issues.ts';
+import { map, optionValue, text, whole } from '../notation/values.ts';
 import type { MachineKind } from './kind.ts';
 import type { ProtocolSpec } from './spec.ts';
 

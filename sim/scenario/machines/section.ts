@@ -1,10 +1,10 @@
 /** The section `machines`, which has entries of all kinds. */
 
 import { z } from 'zod';
-import type { Catalogue } from '../catalogue.ts';
-import { reject, whenValid } from '../issues.ts';
+import type { Catalogue } from '../catalogue/catalogue.ts';
 import { withModulePath } from '../module-path.ts';
-import { text } from '../values.ts';
+import { reject, whenValid } from '../notation/issues.ts';
+import { text } from '../notation/values.ts';
 import { withRunPath } from './command.ts';
 import type { MachineKind } from './kind.ts';
 import { programKind, programSchema } from './program.ts';

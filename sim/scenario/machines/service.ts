@@ -1,9 +1,9 @@
 /** The entries of `machines` that are database servers. */
 
 import { z } from 'zod';
-import { type Context, reject, whenValid } from '../issues.ts';
-import { formatDuration } from '../units.ts';
-import { map, nameOf, positiveDuration, text } from '../values.ts';
+import { type Context, reject, whenValid } from '../notation/issues.ts';
+import { formatDuration } from '../notation/units.ts';
+import { map, nameOf, positiveDuration, text } from '../notation/values.ts';
 import { withRunPath } from './command.ts';
 import type { MachineKind } from './kind.ts';
 import { entriesOf, type InitProgram, type Machines, type ServiceSpec } from './spec.ts';

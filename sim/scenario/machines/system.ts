@@ -1,8 +1,8 @@
 /** The entries of `machines` together: the roles that make up a run, and the clients that can reach them. */
 import type { Protocol, Role } from '../../../protocols/protocol.ts';
 import { combine, type Part } from '../../../protocols/system.ts';
-import { type Catalogue, entryOf } from '../catalogue.ts';
-import { readOptions } from '../options.ts';
+import { type Catalogue, entryOf } from '../catalogue/catalogue.ts';
+import { readOptions } from '../notation/options.ts';
 import { entriesOf, hasQuorum, type Machines, systemName, unnamed } from './spec.ts';
 
 /** A role is called like its entry. The roles of a protocol in the short form keep their names, and the system has its options. */

@@ -2,7 +2,7 @@
 import type { Tape } from '../../kernel/choices.ts';
 import type { Scenario, ScriptedOperation } from '../../scenario/index.ts';
 import { Sampler } from '../../world/distribution.ts';
-import { readPacketLabel } from '../../world/packet-draws.ts';
+import { readPacketLabel } from '../../world/network/packet-draws.ts';
 import type { TimedFault } from '../../world/spec.ts';
 
 export type Decision =

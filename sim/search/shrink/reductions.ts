@@ -5,8 +5,8 @@ import { clientIds } from '../../scenario/hosts.ts';
 import { hostsIn, restrictedTo, withExistingHosts } from '../../scenario/hosts-named.ts';
 import type { Scenario } from '../../scenario/index.ts';
 import type { System } from '../../scenario/machines/system.ts';
+import { rounded } from '../../scenario/notation/units.ts';
 import { readBackKinds } from '../../scenario/scenario.ts';
-import { rounded } from '../../scenario/units.ts';
 import type { Distribution, Fault, TimedFault } from '../../world/spec.ts';
 
 export interface ReductionContext {

@@ -6,17 +6,17 @@
 
 import type { Violation } from '../../check/index.ts';
 import type { ChoicesOptions, Tape } from '../../kernel/choices.ts';
-import { causeOf, focusedOn } from '../../run/causes.ts';
 import { type CutOut, withCutOut } from '../../run/cut-out.ts';
 import { planRounds } from '../../run/drivers/rounds/plan.ts';
+import { causeOf, focusedOn } from '../../run/judging/causes.ts';
 import type { Outcome } from '../../run/outcome.ts';
 import type { ChosenSetting } from '../../run/settings/chosen.ts';
-import type { Catalogue } from '../../scenario/catalogue.ts';
+import type { Catalogue } from '../../scenario/catalogue/catalogue.ts';
 import type { Scenario, ScriptedOperation } from '../../scenario/index.ts';
 import { systemOf } from '../../scenario/machines/system.ts';
+import { workloadOf } from '../../scenario/notation/workload-model.ts';
 import { isProtocol } from '../../scenario/open.ts';
 import { asRegression } from '../../scenario/regression.ts';
-import { workloadOf } from '../../scenario/workload-model.ts';
 import type { TimedFault } from '../../world/spec.ts';
 import { parseSeed } from '../seed.ts';
 import { retimed } from '../timings.ts';

@@ -1,7 +1,7 @@
 /** Replaces random loss and delay by one fault for each packet, so that shrinking can find out which of them matter. */
 import type { RunRecord } from '../../run/outcome.ts';
 import type { Scenario } from '../../scenario/index.ts';
-import type { Mishap } from '../../world/network.ts';
+import type { Mishap } from '../../world/network/network.ts';
 import type { TimedFault } from '../../world/spec.ts';
 
 /**

@@ -4,9 +4,9 @@ import type { RandomStream } from '../../kernel/choices.ts';
 import type { Stage } from '../../run/strategy.ts';
 import { hasQuorum } from '../../scenario/machines/spec.ts';
 import type { Nemesis, PlannedFault } from '../../world/faults/nemesis.ts';
-import type { Machine } from '../../world/machine.ts';
+import type { Machine } from '../../world/machines/machine.ts';
+import { Timeouts } from '../../world/machines/timeouts.ts';
 import type { FaultKind, FaultOf } from '../../world/spec.ts';
-import { Timeouts } from '../../world/timeouts.ts';
 import type { World } from '../../world/world.ts';
 import { killOf } from './events/kill-moments.ts';
 

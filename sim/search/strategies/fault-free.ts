@@ -11,8 +11,8 @@ import type { Outcome } from '../../run/outcome.ts';
 import type { Stage, Strategy } from '../../run/strategy.ts';
 import type { Sampler } from '../../world/distribution.ts';
 import { type EventOrder, longest } from '../../world/event-order.ts';
-import type { Packet } from '../../world/packet.ts';
-import { aspects, labelSuffix, readPacketLabel } from '../../world/packet-draws.ts';
+import type { Packet } from '../../world/network/packet.ts';
+import { aspects, labelSuffix, readPacketLabel } from '../../world/network/packet-draws.ts';
 import type { Storage } from '../../world/spec.ts';
 import type { World } from '../../world/world.ts';
 

@@ -16,8 +16,8 @@ import { isOpen } from '../../scenario/open.ts';
 import { createSampler, medianUs } from '../../world/distribution.ts';
 import type { Nemesis } from '../../world/faults/nemesis.ts';
 import { allowsFault } from '../../world/faults/permissions.ts';
-import type { Packet } from '../../world/packet.ts';
-import type { Timeouts } from '../../world/timeouts.ts';
+import type { Timeouts } from '../../world/machines/timeouts.ts';
+import type { Packet } from '../../world/network/packet.ts';
 import { onAcknowledgedWrite, restartInstantly, startThinned, watchTimeouts } from './aim.ts';
 import { allowedFates, type Fate, type FaultSpan, MessageFaults } from './message-faults.ts';
 

@@ -2,10 +2,10 @@
 import type { RandomStream } from '../../kernel/choices.ts';
 import type { Stage } from '../../run/strategy.ts';
 import type { Nemesis } from '../../world/faults/nemesis.ts';
-import type { Machine } from '../../world/machine.ts';
-import type { MessageKind, Packet } from '../../world/packet.ts';
+import type { Machine } from '../../world/machines/machine.ts';
+import type { Timeouts } from '../../world/machines/timeouts.ts';
+import type { MessageKind, Packet } from '../../world/network/packet.ts';
 import type { FaultOf } from '../../world/spec.ts';
-import type { Timeouts } from '../../world/timeouts.ts';
 import { onAcknowledgedWrite, restartInstantly, watchTimeouts } from './aim.ts';
 
 export type Fate = 'lost' | 'held' | 'copied' | 'sender restarts';

@@ -6,11 +6,11 @@
  * An activity is the disk of a machine, or a group of messages. The lower its priority, the longer each of its steps takes. Timers
  * still fire on time, so the paper's bound on the probability of finding a bug does not apply.
  */
-import type { Phases } from '../../run/phases.ts';
+import type { Phases } from '../../run/phases/phases.ts';
 import type { Strategy } from '../../run/strategy.ts';
 import type { Sampler } from '../../world/distribution.ts';
 import { type EventOrder, longest } from '../../world/event-order.ts';
-import type { Packet } from '../../world/packet.ts';
+import type { Packet } from '../../world/network/packet.ts';
 import type { World } from '../../world/world.ts';
 import { starveMessages } from './starvation.ts';
 

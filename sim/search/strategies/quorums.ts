@@ -8,7 +8,7 @@ import type { Strategy } from '../../run/strategy.ts';
 import { replicasAmong } from '../../scenario/hosts.ts';
 import { hasQuorum } from '../../scenario/machines/spec.ts';
 import { allowsFault } from '../../world/faults/permissions.ts';
-import type { Packet } from '../../world/packet.ts';
+import type { Packet } from '../../world/network/packet.ts';
 import type { World } from '../../world/world.ts';
 import { restartAfterSending, startThinned } from './aim.ts';
 import { allowedFates, type Fate, type FaultSpan, MessageFaults } from './message-faults.ts';

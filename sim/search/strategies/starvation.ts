@@ -6,7 +6,7 @@
 import type { Stage } from '../../run/strategy.ts';
 import { createSampler } from '../../world/distribution.ts';
 import type { Nemesis } from '../../world/faults/nemesis.ts';
-import type { MessageKind } from '../../world/packet.ts';
+import type { MessageKind } from '../../world/network/packet.ts';
 import { watchTimeouts } from './aim.ts';
 
 /** The delays to choose from. They range from 10 to 640 ms, so that every timeout has one that is close to it. */

@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { chmodSync, readdirSync, readFileSync, statfsSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { createTemporaryFolder } from '../../loader/temporary-folder.ts';
+import { createTemporaryFolder } from '../../modules/temporary-folder.ts';
 import { ServiceError } from '../engine.ts';
 
 /** The process id that the first process of every server sees. */

@@ -1,5 +1,5 @@
 /** Limits the bandwidth of links. */
-import { BandwidthLimit } from '../link-faults.ts';
+import { BandwidthLimit } from '../network/link-faults.ts';
 import { addTo, aimedAt, type FaultInjector } from './injector.ts';
 
 const bytesPerSecondChoices = [100_000, 20_000, 4_000];

@@ -1,6 +1,7 @@
 /** Makes machines send conflicting messages. */
-import { Equivocation } from '../equivocation.ts';
-import type { Machine } from '../machine.ts';
+
+import type { Machine } from '../machines/machine.ts';
+import { Equivocation } from '../network/equivocation.ts';
 import type { FaultContext } from './context.ts';
 import { addTo, aimedAt, type FaultInjector } from './injector.ts';
 

@@ -1,6 +1,6 @@
 /** Makes clocks jump, run fast or slow, or stop. */
-import { eventKind } from '../context.ts';
-import type { Machine } from '../machine.ts';
+import { eventKind } from '../machines/context.ts';
+import type { Machine } from '../machines/machine.ts';
 import type { FaultOf } from '../spec.ts';
 import type { World } from '../world.ts';
 import { type FaultInjector, onEach } from './injector.ts';

@@ -1,9 +1,9 @@
 /** What a fault needs when it starts: its targets, random choices, and the other faults in force. */
 import type { HostId } from '../../../protocols/host.ts';
 import { invariant } from '../../kernel/invariant.ts';
-import type { Partition } from '../link-faults.ts';
-import type { Machine } from '../machine.ts';
-import type { Packet } from '../packet.ts';
+import type { Machine } from '../machines/machine.ts';
+import type { Partition } from '../network/link-faults.ts';
+import type { Packet } from '../network/packet.ts';
 import type { DamageBudget, Targets } from '../spec.ts';
 import type { World } from '../world.ts';
 

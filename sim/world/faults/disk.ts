@@ -1,9 +1,9 @@
 /** Makes disks slow, full, unreliable or corrupt. */
 import type { Ratio } from '../../../protocols/host.ts';
 import type { RandomStream } from '../../kernel/choices.ts';
-import type { DiskFaultHooks } from '../disk-faults.ts';
+import type { DiskFaultHooks } from '../disk/disk-faults.ts';
 import { createSampler } from '../distribution.ts';
-import type { Machine } from '../machine.ts';
+import type { Machine } from '../machines/machine.ts';
 import type { Fault, FaultOf } from '../spec.ts';
 import type { FaultContext } from './context.ts';
 import { addTo, type FaultInjector, onEach } from './injector.ts';

@@ -1,7 +1,7 @@
 /** Starts and ends the faults of a run. */
 import type { HostId } from '../../../protocols/host.ts';
 import type { FaultFacts, ScriptedFault } from '../events.ts';
-import type { Machine } from '../machine.ts';
+import type { Machine } from '../machines/machine.ts';
 import type { Fault, FaultKind } from '../spec.ts';
 import type { World } from '../world.ts';
 import { FaultContext, type FaultOptions, ReferenceCounts, type SharedFaultState } from './context.ts';

@@ -1,6 +1,6 @@
 /** Holds packets back, and delivers them when the fault ends. */
-import type { Hold } from '../link-faults.ts';
-import { labelSuffix } from '../packet-draws.ts';
+import type { Hold } from '../network/link-faults.ts';
+import { labelSuffix } from '../network/packet-draws.ts';
 import type { FaultOf } from '../spec.ts';
 import { addTo, aimedAt, type FaultInjector } from './injector.ts';
 

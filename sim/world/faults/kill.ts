@@ -1,5 +1,5 @@
 /** Kills machines and restarts them. */
-import type { Machine } from '../machine.ts';
+import type { Machine } from '../machines/machine.ts';
 import type { Storage } from '../spec.ts';
 import { type FaultInjector, onEach } from './injector.ts';
 

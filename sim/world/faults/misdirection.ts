@@ -1,10 +1,10 @@
 /** Misdirected writes on one machine. */
 import type { Ratio } from '../../../protocols/host.ts';
 import type { RandomStream } from '../../kernel/choices.ts';
-import type { DamageLedger } from '../damage-ledger.ts';
-import type { DiskFaultHooks } from '../disk-faults.ts';
-import type { Machine } from '../machine.ts';
-import type { StoredFile } from '../stored-file.ts';
+import type { DamageLedger } from '../disk/damage-ledger.ts';
+import type { DiskFaultHooks } from '../disk/disk-faults.ts';
+import type { StoredFile } from '../disk/stored-file.ts';
+import type { Machine } from '../machines/machine.ts';
 
 /** A write that succeeded, but will turn out to be misdirected. */
 interface StrayWrite {

@@ -1,9 +1,9 @@
 /** Makes links lose, duplicate, delay, reorder and corrupt packets, and reset connections. */
 import type { Ratio } from '../../../protocols/host.ts';
 import { createSampler } from '../distribution.ts';
-import type { Interception, PacketFault } from '../link-faults.ts';
-import type { Machine } from '../machine.ts';
-import { labelSuffix } from '../packet-draws.ts';
+import type { Machine } from '../machines/machine.ts';
+import type { Interception, PacketFault } from '../network/link-faults.ts';
+import { labelSuffix } from '../network/packet-draws.ts';
 import type { FaultOf } from '../spec.ts';
 import type { FaultContext } from './context.ts';
 import { addTo, aimedAt, type FaultInjector, type Injection } from './injector.ts';

@@ -1,8 +1,8 @@
 /** Stops machines from reaching each other. */
 import type { HostId } from '../../../protocols/host.ts';
 import { combineHashes, hashText } from '../../kernel/choices.ts';
-import type { Partition } from '../link-faults.ts';
-import type { Machine } from '../machine.ts';
+import type { Machine } from '../machines/machine.ts';
+import type { Partition } from '../network/link-faults.ts';
 import type { Fault, FaultOf } from '../spec.ts';
 import type { FaultContext } from './context.ts';
 import { addTo, aimedAt, type FaultInjector, type Injection } from './injector.ts';

@@ -1,5 +1,5 @@
 /** Suspends machines. */
-import type { Machine } from '../machine.ts';
+import type { Machine } from '../machines/machine.ts';
 import { type FaultInjector, onEach } from './injector.ts';
 
 export const pause: FaultInjector<'pause'> = {

@@ -2,7 +2,7 @@
  * What the nemesis of a scenario may do. Search strategies choose when faults begin and how long they last; for everything else
  * they ask here, because a failure under a fault that the scenario rules out is no bug.
  */
-import type { Machine } from '../machine.ts';
+import type { Machine } from '../machines/machine.ts';
 import type { FaultKind, NemesisSpec, Storage, Targets } from '../spec.ts';
 import type { World } from '../world.ts';
 import { storageChoices } from './kill.ts';

@@ -1,6 +1,6 @@
 /** Restarts machines one after another, or one machine again and again. */
 import { createSampler } from '../distribution.ts';
-import type { Machine } from '../machine.ts';
+import type { Machine } from '../machines/machine.ts';
 import { type FaultInjector, onEach } from './injector.ts';
 
 export const restart: FaultInjector<'restart'> = {

@@ -1,6 +1,6 @@
 /** Starts the faults of a script: at fixed times, repeatedly, or when something happens. */
 import { createSampler, type Sampler } from '../distribution.ts';
-import type { Machine } from '../machine.ts';
+import type { Machine } from '../machines/machine.ts';
 import type { FaultKind, TimedFault, Trigger } from '../spec.ts';
 import type { World } from '../world.ts';
 import type { Faults, StartedFault } from './faults.ts';

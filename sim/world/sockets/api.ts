@@ -2,7 +2,7 @@
  * The sockets of a machine, as its program uses them. They behave like those of Linux: `tcp.ts` describes what happens to a
  * connection under faults.
  */
-import type { NotedSocket } from '../accesses.ts';
+import type { NotedSocket } from '../programs/accesses.ts';
 
 /** A numeric IPv4 or IPv6 address, and a port. */
 export interface Endpoint {

@@ -1,5 +1,5 @@
 /** A socket that accepts connections. The network stack completes their handshakes, even while the program is paused. */
-import type { Waiter } from '../packet.ts';
+import type { Waiter } from '../network/packet.ts';
 import type { BoundSocket } from './addresses.ts';
 import type { Endpoint, ListeningSocket, ListenOptions, StreamSocket } from './api.ts';
 import type { SegmentPath } from './segment-path.ts';

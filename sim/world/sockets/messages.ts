@@ -3,7 +3,7 @@
  *
  * Invariant: a call ends with the connection that carries it. Its reply cannot arrive over another one.
  */
-import type { CallConnection, NetworkCall, Packet } from '../packet.ts';
+import type { CallConnection, NetworkCall, Packet } from '../network/packet.ts';
 import { packetOf, type SegmentPath } from './segment-path.ts';
 import type { Segment } from './segments.ts';
 import { type ConnectAnswer, Tcp } from './tcp.ts';

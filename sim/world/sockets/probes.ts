@@ -1,5 +1,5 @@
 /** How an end that has nothing in transit finds out whether the other one still exists. */
-import type { NetworkContext } from '../wire.ts';
+import type { NetworkContext } from '../network/wire.ts';
 import { Alarm, type NetworkStack } from './stack.ts';
 import { backedOffUs, type Tcp } from './tcp.ts';
 

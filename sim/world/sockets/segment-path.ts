@@ -1,10 +1,10 @@
 /** The way of TCP segments from one network stack to another. Each transmission meets the faults of its own moment. */
 import type { Ratio } from '../../../protocols/host.ts';
-import type { Link } from '../link.ts';
-import type { Carrier, MessageKind, MessageKinds, Packet } from '../packet.ts';
-import { aspects } from '../packet-draws.ts';
+import type { Link } from '../network/link.ts';
+import type { Carrier, MessageKind, MessageKinds, Packet } from '../network/packet.ts';
+import { aspects } from '../network/packet-draws.ts';
+import type { NetworkContext, Wire } from '../network/wire.ts';
 import type { NetworkSpec } from '../spec.ts';
-import type { NetworkContext, Wire } from '../wire.ts';
 import { NetworkStack } from './stack.ts';
 
 /** A connection that has lost a segment, and waits to send it again. */

@@ -1,5 +1,5 @@
 /** The segments of a TCP connection, and the queue in which they wait for their acknowledgement. */
-import type { Carrier, Packet, SocketFacts } from '../packet.ts';
+import type { Carrier, Packet, SocketFacts } from '../network/packet.ts';
 
 /** The end of a connection that has sent a segment. */
 export interface SegmentSender {

@@ -1,6 +1,6 @@
 /** The part of a machine's operating system that handles packets. It goes on while the program is paused, and after it has ended. */
 import type { EventHandle } from '../../kernel/event-queue.ts';
-import type { NetworkContext } from '../wire.ts';
+import type { NetworkContext } from '../network/wire.ts';
 
 /** The incarnation that has opened a socket. */
 export interface SocketOwner {

@@ -2,8 +2,9 @@
  * A TCP connection that carries bytes. It keeps no boundaries between writes: those of one turn may share a segment, long ones are cut
  * at multiples of the segment size, and the program reads all that has arrived at once.
  */
-import type { PendingResult, SocketNotes } from '../accesses.ts';
-import type { Packet, SocketFacts } from '../packet.ts';
+
+import type { Packet, SocketFacts } from '../network/packet.ts';
+import type { PendingResult, SocketNotes } from '../programs/accesses.ts';
 import {
   type Endpoint,
   SocketError,

@@ -13,7 +13,7 @@
  * 1. What one end has received is a prefix of what the other end has sent.
  * 2. A segment is in transit, or acknowledged, or the timer of its sender is set.
  */
-import type { Packet, SocketFacts, Waiter } from '../packet.ts';
+import type { Packet, SocketFacts, Waiter } from '../network/packet.ts';
 import { packetOf, type SegmentPath } from './segment-path.ts';
 import { Segment, type SegmentSender, UnacknowledgedSegments } from './segments.ts';
 import { Alarm, type NetworkStack } from './stack.ts';

@@ -1,5 +1,5 @@
 /** UDP sockets. Their datagrams meet the same faults as the messages of a `Host`. */
-import type { MessageKind, Packet, Waiter } from '../packet.ts';
+import type { MessageKind, Packet, Waiter } from '../network/packet.ts';
 import {
   type BoundSocket,
   boundTo,

@@ -6,7 +6,7 @@ import type { Protocol, Role } from '../../../protocols/protocol.ts';
 import { catalogue as builtIn } from '../../../scenarios/catalogue.ts';
 import { makePump } from '../../../sim/guards/pump.ts';
 import { type Outcome, parseScenario, readScenario, simulate, writeScenario } from '../../../sim/index.ts';
-import { withModule } from '../../../sim/scenario/catalogue.ts';
+import { withModule } from '../../../sim/scenario/catalogue/catalogue.ts';
 import { seedsBetween } from '../../../sim/search/seeds.ts';
 import { toScript } from '../../../sim/search/shrink/script.ts';
 

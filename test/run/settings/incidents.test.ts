@@ -1,11 +1,11 @@
 /** The long faults that seeds of programs draw. */
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { runGuarded } from '../../../sim/load/guarded.ts';
+import { runGuarded } from '../../../sim/harness/guarded.ts';
 import type { ScenarioValue } from '../../../sim/main.ts';
 import { settingsOf } from '../../../sim/run/build.ts';
 import { withSettings } from '../../../sim/run/settings/chosen.ts';
-import { writeScenario } from '../../../sim/scenario/write.ts';
+import { writeScenario } from '../../../sim/scenario/notation/write.ts';
 import { parseSeed } from '../../../sim/search/seed.ts';
 import { seedsBetween } from '../../../sim/search/seeds.ts';
 import { toScript } from '../../../sim/search/shrink/script.ts';

@@ -1,9 +1,9 @@
 /** A client's turn, seen from the round that directs it: each operation waits until the round lets it go. */
 import type { HostId } from '../../../../protocols/host.ts';
 import { type Interruption, isRefusal, isThrottled } from '../../../check/index.ts';
+import type { Reply } from '../../../scenario/catalogue/session.ts';
 import type { NextOperation, Turn, TurnCue, VariableValues } from '../../../scenario/rounds.ts';
-import type { Reply } from '../../../scenario/session.ts';
-import { alarm } from '../../../world/host.ts';
+import { alarm } from '../../../world/machines/host.ts';
 import type { Clients } from '../clients.ts';
 
 /** An operation that a round has let go. */

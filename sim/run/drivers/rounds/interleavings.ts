@@ -5,7 +5,7 @@
  */
 import { intersect, readBy } from '../../../check/index.ts';
 import type { RandomStream } from '../../../kernel/choices.ts';
-import type { Access } from '../../../world/accesses.ts';
+import type { Access } from '../../../world/programs/accesses.ts';
 import { avoidsCollision } from './avoided.ts';
 import type { Profile, Profiles } from './profiles.ts';
 

@@ -2,7 +2,7 @@
 import { changedBy, intersect, kindOfData, readBy } from '../../../check/index.ts';
 import type { RandomStream } from '../../../kernel/choices.ts';
 import type { ClientAction, VariableValues } from '../../../scenario/rounds.ts';
-import type { Access } from '../../../world/accesses.ts';
+import type { Access } from '../../../world/programs/accesses.ts';
 import type { Played } from './actor.ts';
 
 export interface Profile {

@@ -9,7 +9,7 @@ import {
   readBy,
 } from '../../../check/index.ts';
 import type { RandomStream } from '../../../kernel/choices.ts';
-import type { SerialSupport } from '../../../scenario/content.ts';
+import type { SerialSupport } from '../../../scenario/catalogue/content.ts';
 import type { ClientAction, NextOperation, Turn, TurnCue, VariableValues } from '../../../scenario/rounds.ts';
 import type { Clients } from '../clients.ts';
 import { Actor, type Played } from './actor.ts';

@@ -5,10 +5,10 @@
 import type { HostId } from '../../../../protocols/host.ts';
 import { changedBy, intersect, kindOfData, readBy } from '../../../check/index.ts';
 import type { RandomStream } from '../../../kernel/choices.ts';
-import type { SerialSupport } from '../../../scenario/content.ts';
+import type { SerialSupport } from '../../../scenario/catalogue/content.ts';
 import { clientIds } from '../../../scenario/hosts.ts';
 import type { ClientAction, Turn } from '../../../scenario/rounds.ts';
-import { alarm } from '../../../world/host.ts';
+import { alarm } from '../../../world/machines/host.ts';
 import type { Clients } from '../clients.ts';
 import { serialSupportOf } from '../serial-support.ts';
 import type { RoundsPlan } from './plan.ts';

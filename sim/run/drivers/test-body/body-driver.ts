@@ -14,14 +14,13 @@ import {
 } from '../../../../protocols/clients.ts';
 import { type Host, type HostId, type Random, TimedOut } from '../../../../protocols/host.ts';
 import type { History } from '../../../check/index.ts';
+import type { Invocation, Reply, Session } from '../../../scenario/catalogue/session.ts';
 import { testHostId } from '../../../scenario/hosts.ts';
 import { formatDuration, parseDuration } from '../../../scenario/index.ts';
-import type { Invocation, Reply, Session } from '../../../scenario/session.ts';
-import { alarm } from '../../../world/host.ts';
-import type { Incarnation } from '../../../world/incarnation.ts';
-import type { Machine } from '../../../world/machine.ts';
-import type { ProgramOutput } from '../../../world/process-host.ts';
-import { formatThrown } from '../../assertions.ts';
+import { alarm } from '../../../world/machines/host.ts';
+import type { Incarnation } from '../../../world/machines/incarnation.ts';
+import type { Machine } from '../../../world/machines/machine.ts';
+import type { ProgramOutput } from '../../../world/programs/process-host.ts';
 import {
   type ActiveDriver,
   type Driver,
@@ -29,6 +28,7 @@ import {
   type DriverReport,
   testCheck,
 } from '../../driver.ts';
+import { formatThrown } from '../../judging/assertions.ts';
 import { connectionOn } from './test-connection.ts';
 import { TestFaults } from './test-faults.ts';
 import type {

@@ -1,7 +1,7 @@
 /** Faults that the body of a test injects, written as in scenario files. */
 import type { HostId } from '../../../../protocols/host.ts';
 import { timedFault } from '../../../scenario/faults/timed-fault.ts';
-import { check } from '../../../scenario/issues.ts';
+import { check } from '../../../scenario/notation/issues.ts';
 import { formatPath } from '../../../scenario/problem.ts';
 import type { Faults, StartedFault } from '../../../world/faults/faults.ts';
 import type { World } from '../../../world/world.ts';

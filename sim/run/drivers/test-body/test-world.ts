@@ -2,9 +2,9 @@
 import type { ClientKind, KvClient } from '../../../../protocols/clients.ts';
 import type { Host, HostId, Random } from '../../../../protocols/host.ts';
 import type { History } from '../../../check/index.ts';
+import type { Invocation, Reply } from '../../../scenario/catalogue/session.ts';
 import type { WrittenScenario } from '../../../scenario/index.ts';
-import type { Invocation, Reply } from '../../../scenario/session.ts';
-import type { ProgramOutput } from '../../../world/process-host.ts';
+import type { ProgramOutput } from '../../../world/programs/process-host.ts';
 import type { Fault, Storage } from '../../../world/spec.ts';
 
 /** A duration of virtual time: milliseconds, or text with a unit, such as `2s` or `150ms`. */

@@ -2,9 +2,9 @@
 import type { Stage } from '../../../run/strategy.ts';
 import type { TurnPoint } from '../../../world/faults/context.ts';
 import type { FaultDraft, Nemesis, PlannedFault } from '../../../world/faults/nemesis.ts';
-import type { Machine } from '../../../world/machine.ts';
+import type { Machine } from '../../../world/machines/machine.ts';
+import type { Timeouts } from '../../../world/machines/timeouts.ts';
 import type { Fault, FaultOf } from '../../../world/spec.ts';
-import type { Timeouts } from '../../../world/timeouts.ts';
 import { nearTimeout, watchTimeouts } from '../aim.ts';
 import { EventKinds } from './event-kinds.ts';
 import { awaitMoment } from './kill-moments.ts';

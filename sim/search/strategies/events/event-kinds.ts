@@ -7,8 +7,8 @@
  */
 import type { RandomStream } from '../../../kernel/choices.ts';
 import type { TurnPoint } from '../../../world/faults/context.ts';
-import type { Machine } from '../../../world/machine.ts';
-import { MessageKind, type Packet } from '../../../world/packet.ts';
+import type { Machine } from '../../../world/machines/machine.ts';
+import { MessageKind, type Packet } from '../../../world/network/packet.ts';
 import type { World } from '../../../world/world.ts';
 import { EarlyAnswers } from './early-answers.ts';
 

@@ -4,8 +4,8 @@
  */
 import type { Strategy } from '../../../run/strategy.ts';
 import type { TurnPoint } from '../../../world/faults/context.ts';
-import type { Machine } from '../../../world/machine.ts';
-import { MessageKind } from '../../../world/packet.ts';
+import type { Machine } from '../../../world/machines/machine.ts';
+import { MessageKind } from '../../../world/network/packet.ts';
 import type { FaultOf, Storage } from '../../../world/spec.ts';
 import type { World } from '../../../world/world.ts';
 import { AimedFaults, quickUsMax } from './aimed-faults.ts';

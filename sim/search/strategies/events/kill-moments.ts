@@ -4,7 +4,7 @@
  */
 import type { RandomStream } from '../../../kernel/choices.ts';
 import type { Permissions } from '../../../world/faults/permissions.ts';
-import type { Machine } from '../../../world/machine.ts';
+import type { Machine } from '../../../world/machines/machine.ts';
 import type { Fault, FaultOf, Storage } from '../../../world/spec.ts';
 import type { EventKinds } from './event-kinds.ts';
 

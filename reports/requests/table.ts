@@ -1,0 +1,382 @@
+/** A counterexample with the request as its unit. The terminal and the page both show this model, each in its own way. */
+import type {
+  CounterexampleStep,
+  DifferingPart,
+  Operation,
+  Pattern,
+  SerialEvidence,
+  StatementRole,
+  TraceEventOf,
+  Violation,
+} from '../../sim/index.ts';
+import type { ReportedFinding, SourceExcerpt } from '../result.ts';
+import { answerText, invocationText, stepText } from '../words/counterexample.ts';
+import { type DataStore, remedies } from '../words/patterns.ts';
+import { briefly, outcomeText, placeText, queryText } from '../words/statements.ts';
+import { valueText } from '../words/values.ts';
+
+export interface RequestTable {
+  /** One for each request, and for each connection that works in the background. */
+  readonly columns: readonly RequestColumn[];
+  /** In the order of time. */
+  readonly rows: readonly RequestRow[];
+  /** The statements that conflict. The first has the number 1. */
+  readonly marks: readonly ConflictMark[];
+  /** The same requests one at a time, up to the answer that differs. */
+  readonly serial: readonly {
+    readonly request: string;
+    readonly answer: string;
+    readonly differs: boolean;
+  }[];
+  readonly differences: readonly {
+    readonly field: string;
+    readonly observed: string;
+    readonly serial: string;
+  }[];
+  readonly advice?: {
+    readonly pattern: string;
+    readonly about: string;
+    readonly fix: string;
+    readonly link: string | undefined;
+  };
+}
+
+interface RequestColumn {
+  /** A letter by which the marks refer to it. */
+  readonly name: string;
+  readonly title: string;
+  /** Its client, program and connections: `c1 → api2 → db#3`. */
+  readonly path: string;
+}
+
+export interface RequestRow {
+  readonly atUs: number;
+  /** Absent for faults, logs and other requests, which take the whole width. */
+  readonly column?: number;
+  readonly kind: 'statement' | 'response' | 'other';
+  readonly text: string;
+  /** What follows the text: `→ UPDATE 1`. */
+  readonly outcome?: string;
+  readonly where?: string | undefined;
+  readonly mark?: number;
+  /** Whether no serial order gives this answer, and (below) whether it is an error, a hang or a fault. */
+  readonly isWrong?: boolean;
+  readonly isFailure?: boolean;
+}
+
+export interface ConflictMark {
+  readonly note: string;
+  readonly where: string | undefined;
+  /** The line that has called the function with that line. */
+  readonly caller: string | undefined;
+  readonly source: SourceExcerpt | undefined;
+  /** The line that `where` names. */
+  readonly line: number;
+}
+
+export type Explainable = Pick<ReportedFinding, 'counterexample' | 'sources' | 'guide'>;
+type Statement = TraceEventOf<'statement'>;
+
+const notes: Readonly<Record<StatementRole, string>> = {
+  'stale read': 'reads data that is about to change',
+  change: 'changes that data',
+  'stale write': 'acts on what it read, which is now stale',
+  'early write': 'does this before its own change is committed',
+  write: 'changes data that the other request uses',
+  committed: 'makes this change permanent',
+  failed: 'fails to make this change',
+  'takes the lock': 'takes a lock',
+  'keeps the connection': 'sends this last statement, and then keeps the connection',
+  waits: 'waits here',
+};
+
+const withoutTheRest = { committed: ', but not the writes that belong with it' };
+const consequences: Partial<Record<Pattern, Partial<typeof notes>>> = {
+  'missing transaction': withoutTheRest,
+  'dual write': withoutTheRest,
+};
+
+const statementOf = (step: CounterexampleStep): Statement | undefined =>
+  step.type === 'event' && step.event.type === 'statement' ? step.event : undefined;
+
+const roleOf = (step: CounterexampleStep) => (step.type === 'event' ? step.role : undefined);
+
+const distinct = <T>(values: readonly T[]): T[] => [...new Set(values)];
+
+/** The lines of the user's code whose statements conflict, or else those that have answered the requests: `api.ts:12`. */
+export function conflictingLines(finding: Explainable): string[] {
+  const { marks = [], rows = [] } = requestTable(finding) ?? {};
+  const telling = marks.length > 0 ? marks : rows.filter(({ kind }) => kind === 'response');
+  return distinct(telling.flatMap(({ where }) => where ?? []));
+}
+
+/** The line that has sent a statement. A caller whose code spells it out is better than a helper that only passes it on. */
+function lineOf(
+  { where, callers = [], text }: Statement,
+  sources: Explainable['sources'] = {},
+): string | undefined {
+  const spellsItOut = (place = '') => {
+    const { lines = [], firstLine = 0 } = sources[place] ?? {};
+    return lines
+      .slice(Number(place.replace(/.*:/, '')) - firstLine)
+      .join(' ')
+      .replace(/\s+/g, ' ')
+      .includes(text.slice(0, 30));
+  };
+  return [where, ...callers].find(spellsItOut) ?? where;
+}
+
+/** Tokens, hashes and UUIDs are recognisable by their beginning. */
+const withShortTokens = (text: string): string =>
+  text.replace(
+    /\b(?=(?:[a-z_-]*\d){3})[\w-]{32,}(?:\.[\w-]{20,})*/gi,
+    (token) => `${token.slice(0, 8)}…${token.slice(-4)}`,
+  );
+
+/** Undefined if the counterexample is about messages between machines rather than about requests. */
+export function requestTable({ counterexample, sources = {}, guide }: Explainable): RequestTable | undefined {
+  const { steps = [], pattern } = counterexample ?? {};
+  const last = steps.at(-1);
+  const { evidence }: Partial<Violation> = last?.type === 'violation' ? last.violation : {};
+  const serial = evidence?.type === 'serial' ? evidence : undefined;
+  const statements = steps.flatMap((step) => statementOf(step) ?? []);
+  if (statements.length === 0 && serial === undefined && pattern === undefined) return undefined;
+
+  // Of what was seen by looking into a machine, only the differences are worth showing.
+  const told = steps.filter(
+    (step) =>
+      step.type !== 'violation' &&
+      !(step.type === 'operation' && step.isFinalRead && step.operation.callUs === undefined),
+  );
+  const ownerOf = (step: CounterexampleStep): string | undefined => {
+    const statement = statementOf(step);
+    if (statement !== undefined)
+      return statement.task.operation ?? `${statement.client} ${placeText(statement)}`;
+    if (step.type !== 'operation' || step.isFinalRead) return undefined;
+    const { label = `#${step.operation.call}` } = (step.operation.value ?? {}) as { readonly label?: string };
+    const hasColumn =
+      serial?.culprits.includes(step.operation.call) ||
+      statements.some(({ task }) => task.operation === label);
+    return hasColumn ? label : undefined;
+  };
+  const owners = distinct(told.flatMap((step) => ownerOf(step) ?? []));
+  const columns = owners.map((owner, at) =>
+    columnOf(
+      told.filter((step) => ownerOf(step) === owner),
+      at,
+    ),
+  );
+
+  // A statement in a loop gets one mark.
+  const markOf = (step: CounterexampleStep) =>
+    JSON.stringify([ownerOf(step), roleOf(step), lineOf(statementOf(step)!, sources)]);
+  const marked = [...new Map(told.filter(roleOf).map((step) => [markOf(step), step]))];
+  const written = marked.map(([, step]) => statementOf(step)!).filter(({ writes }) => writes.length > 0);
+  const wrong = serial?.rows.find(({ place }) => place === serial.wrongPlace)?.operation;
+  // A request that keeps a lock or a connection has usually taken a wrong way out of its handler.
+  const keeper =
+    evidence?.type === 'leak' ? evidence : evidence?.type === 'hang' ? evidence.holders[0] : undefined;
+  const exit = told
+    .filter((step) => step.type === 'operation')
+    .find((step) => step.where && keeper?.operation && ownerOf(step) === keeper.operation);
+  const rows = told.map((step): RequestRow => {
+    const [{ atUs }, statement, column] = [step, statementOf(step), owners.indexOf(ownerOf(step)!)];
+    if (statement === undefined) {
+      const isWrong = step.type === 'operation' && (step.isFinalRead || step.operation.call === wrong?.call);
+      return step.type === 'operation' && column >= 0
+        ? {
+            atUs,
+            column,
+            kind: 'response',
+            text: responseText(step.operation),
+            where: step.where,
+            ...(step === exit && { mark: marked.length + 1 }),
+            isFailure: step.operation.type !== 'ok',
+            isWrong,
+          }
+        : {
+            atUs,
+            kind: 'other',
+            isFailure: step.type === 'event' && ['kill', 'fault', 'halt'].includes(step.event.type),
+            text: withShortTokens(stepText(step, false)),
+            isWrong,
+          };
+    }
+    const brief = briefly(statement, written);
+    const isElsewhere = told.some(
+      (other) =>
+        ownerOf(other) === ownerOf(step) &&
+        placeText(statementOf(other) ?? statement) !== placeText(statement),
+    );
+    const mark = marked.findIndex(([key]) => key === markOf(step)) + 1;
+    const text = `${isElsewhere ? `${placeText(statement)}: ` : ''}${withShortTokens(queryText(brief))}`;
+    return {
+      atUs,
+      column,
+      kind: 'statement',
+      isFailure: (statement.isError ?? statement.unanswered) !== undefined,
+      text,
+      outcome: withShortTokens(outcomeText(brief)),
+      // These mostly come from a helper, whose line says nothing.
+      where: /^(begin|commit|rollback|start transaction)\b/i.test(statement.text)
+        ? undefined
+        : lineOf(statement, sources),
+      ...(mark > 0 && { mark }),
+    };
+  });
+  const marks = marked.map(([, step]): ConflictMark => {
+    const { callers = [] } = statementOf(step)!;
+    const where = lineOf(statementOf(step)!, sources);
+    const caller = callers[callers.indexOf(where!) + 1];
+    const note = `${columns[owners.indexOf(ownerOf(step)!)]!.name} ${notes[roleOf(step)!]}${(pattern && consequences[pattern]?.[roleOf(step)!]) ?? ''}`;
+    return { note, where, caller, source: sources[where ?? ''], line: Number(where?.replace(/.*:/, '')) };
+  });
+  if (exit !== undefined) {
+    const note = `${columns[owners.indexOf(keeper!.operation!)]!.name} responds here, without having released it`;
+    marks.push({
+      note,
+      where: exit.where,
+      caller: undefined,
+      source: sources[exit.where!],
+      line: Number(exit.where!.replace(/.*:/, '')),
+    });
+  }
+  const nameOf = (operation: Operation) =>
+    columns[owners.indexOf(ownerOf({ type: 'operation', atUs: 0, operation })!)]?.name;
+  // Writes that rest on no read show no check, so that was made in memory.
+  const isInMemory = marked.every(
+    ([, step]) => roleOf(step) === 'write' && pattern !== 'missing transaction',
+  );
+  const { about, fix, elsewhere } = (pattern && remedies[pattern]) ?? {};
+  return {
+    columns,
+    rows,
+    marks,
+    serial: serial === undefined ? [] : serialRows(serial, told, nameOf),
+    differences: (serial?.differences ?? []).map(differenceOf),
+    ...(pattern && {
+      advice: {
+        pattern,
+        about: about!,
+        fix: elsewhere?.[storeOf(isInMemory ? undefined : statementOf(marked[0]![1]))] ?? fix!,
+        link: guide,
+      },
+    }),
+  };
+}
+
+/** The code around the marks, file by file. `isAfterGap`: the line before is left out. */
+export function listingsOf(marks: readonly ConflictMark[], before: number, after: number) {
+  const fileOf = ({ where }: ConflictMark) => where?.replace(/:\d+$/, '');
+  const listed = marks.filter(({ source }) => source !== undefined);
+  return distinct(listed.map(fileOf)).map((file) => {
+    const inFile = listed.filter((mark) => fileOf(mark) === file);
+    const texts = new Map(
+      inFile.flatMap(({ source }) =>
+        source!.lines.map((text, at) => [source!.firstLine + at, text] as const),
+      ),
+    );
+    const numbers = [...texts.keys()]
+      .filter((number) => inFile.some(({ line }) => line - before <= number && number <= line + after))
+      .sort((left, right) => left - right);
+    const lines = numbers.map((number, at) => ({
+      number,
+      text: texts.get(number)!,
+      marks: inFile.filter(({ line }) => line === number),
+      isAfterGap: at > 0 && numbers[at - 1] !== number - 1,
+    }));
+    return { file, lines };
+  });
+}
+
+function columnOf(steps: readonly CounterexampleStep[], index: number): RequestColumn {
+  const statements = steps.flatMap((step) => statementOf(step) ?? []);
+  const operation = steps.find((step) => step.type === 'operation')?.operation;
+  const [first] = statements;
+  const hops = [
+    [operation?.client ?? first?.request?.client ?? []].flat(),
+    statements.map(({ client }) => client),
+    statements.filter(({ client, host }) => client !== host).map(placeText),
+  ];
+  return {
+    name: String.fromCharCode(65 + (index % 26)),
+    title: operation === undefined ? first!.task.name : withShortTokens(invocationText(operation)),
+    path: hops.flatMap((names) => (names.length === 0 ? [] : distinct(names).join(', '))).join(' → '),
+  };
+}
+
+function responseText(operation: Operation): string {
+  const answer = withShortTokens(answerText(operation));
+  if (answer !== '') return `responds ${answer}`;
+  return { ok: 'succeeds', fail: 'is refused', info: 'its client gets no response' }[operation.type];
+}
+
+function storeOf(statement: Statement | undefined): DataStore {
+  if (statement === undefined) return 'memory';
+  if (
+    /^(select|insert|update|delete|with|merge)\s(?!\/)|^(GET|PUT|POST|PATCH|DELETE) \//i.test(statement.text)
+  )
+    return 'sql';
+  return statement.connection === undefined ? 'file' : 'redis';
+}
+
+function serialRows(
+  { rows, finalRead, wrongPlace, differences }: SerialEvidence,
+  steps: readonly CounterexampleStep[],
+  nameOf: (operation: Operation) => string | undefined,
+): RequestTable['serial'] {
+  const isShown = ({ call }: Operation) =>
+    steps.some((step) => step.type === 'operation' && !step.isFinalRead && step.operation.call === call);
+  const placed = [
+    ...rows.filter(({ operation }) => isShown(operation)),
+    ...(finalRead === undefined ? [] : [finalRead]),
+  ]
+    .filter(({ place }) => place !== undefined)
+    .sort((left, right) => left.place! - right.place!);
+  // What comes before the requests that conflict is the same in both runs.
+  const first = placed.findIndex((row) => row !== finalRead && nameOf(row.operation) !== undefined);
+  return placed.slice(Math.max(0, first)).map((row) => {
+    const { operation, place } = row;
+    const [serial, differs] = [row.serial!, place === wrongPlace];
+    const isLabelled = serial.answer?.label !== undefined;
+    // The other bodies are those above, with other ids.
+    const hasBody = (differs && differences.length === 0) || (!isLabelled && operation.title === undefined);
+    const answer =
+      serial.type === 'ok' || isLabelled
+        ? answerText(hasBody ? serial : { answer: serial.answer })
+        : 'no answer';
+    const who = row === finalRead ? 'in the end' : (nameOf(operation) ?? operation.client);
+    const label = operation.answer?.label;
+    const contrast =
+      differs && label !== undefined && label !== serial.answer?.label ? `, where this run got ${label}` : '';
+    return {
+      request: `${who}: ${withShortTokens(invocationText(operation))}`,
+      answer: answer + contrast,
+      differs,
+    };
+  });
+}
+
+function differenceOf({ field, observed, serial }: DifferingPart): RequestTable['differences'][number] {
+  const textOf = (value: unknown, other: unknown) =>
+    value === undefined ? '(none)' : valueText(differingFirst(value, other));
+  return {
+    field: field.filter((step) => step !== '*').join('.'),
+    observed: textOf(observed, serial),
+    serial: textOf(serial, observed),
+  };
+}
+
+/** Long values are cut, which must not happen where they differ. The first field stays in front, because it mostly names the row. */
+function differingFirst(value: unknown, other: unknown): unknown {
+  if ([value, other].some((side) => typeof side !== 'object' || side === null || Array.isArray(side)))
+    return value;
+  const [first, ...entries] = Object.entries(value as object);
+  const isSame = ([key, part]: [string, unknown]) =>
+    JSON.stringify(part) === JSON.stringify(Reflect.get(other as object, key));
+  return Object.fromEntries([
+    ...(first ? [first] : []),
+    ...entries.filter((entry) => !isSame(entry)),
+    ...entries.filter(isSame),
+  ]);
+}

@@ -1,0 +1,135 @@
+/** A `RequestTable` for the terminal. */
+import { moment } from '../numbers.ts';
+import { indented, type Style, wrapped } from '../style.ts';
+import { type ConflictMark, listingsOf, type RequestRow, type RequestTable } from './table.ts';
+
+/** The width for files and pipes. */
+const columnsDefault = 120;
+/** In narrower columns, statements cannot be read. */
+const widthMin = 30;
+
+/** Paragraphs, with an empty line before each. */
+export function requestLines(table: RequestTable, style: Style): string[] {
+  const paragraphs = [
+    timeline(table, style),
+    comparison(table, style),
+    markLines(table.marks, style),
+    adviceLines(table, style),
+  ];
+  return paragraphs.flatMap((lines) => (lines.length === 0 ? [] : ['', ...lines]));
+}
+
+/** The requests side by side, or one below the other if there is no room for that. */
+function timeline({ columns, rows }: RequestTable, style: Style): string[] {
+  const { palette, isAscii, columns: total = columnsDefault } = style;
+  const timeWidth = Math.max(0, ...rows.map(({ atUs }) => moment(atUs).length));
+  const margin = ' '.repeat(timeWidth + 4);
+  const whole = Math.max(widthMin, total - margin.length);
+  const share = Math.floor((whole + 3) / columns.length) - 3;
+  const areSideBySide = share >= widthMin;
+  const rule = ` ${palette.faint(isAscii ? '|' : '│')} `;
+  const beside = (cells: readonly (readonly string[])[], paint: (text: string) => string) =>
+    Array.from({ length: Math.max(...cells.map(({ length }) => length)) }, (_, at) =>
+      cells
+        .map(({ [at]: text = '' }) => (text && paint(text)) + ' '.repeat(Math.max(0, share - text.length)))
+        .join(rule)
+        .trimEnd(),
+    );
+  const heading = areSideBySide
+    ? [
+        ...beside(
+          columns.map(({ name, title }) => folded(`${name}: ${title}`, share)),
+          palette.strong,
+        ),
+        ...beside(
+          columns.map(({ path }) => folded(path, share)),
+          palette.faint,
+        ),
+      ]
+    : columns.flatMap(({ name, title, path }) =>
+        folded(`${name}: ${title} (${path})`, whole).map((line) => palette.strong(line)),
+      );
+  const linesOf = (row: RequestRow): string[] => {
+    const paint = row.isWrong ? palette.bad : row.mark ? palette.doubt : (text: string) => text;
+    if (row.column !== undefined && areSideBySide)
+      return beside(
+        columns.map((_, at) => (at === row.column ? folded(cellText(row), share) : [])),
+        paint,
+      );
+    const text = `${row.column === undefined ? '' : `${columns[row.column]!.name}: `}${cellText(row)}`;
+    return (style.columns === undefined ? [text] : folded(text, whole)).map((line) => paint(line));
+  };
+  const first = rows.find(({ column }) => column !== undefined);
+  return rows.flatMap((row) => [
+    ...(row === first ? heading.map((line) => margin + line) : []),
+    ...linesOf(row).map(
+      (line, at) => (at === 0 ? `  ${palette.faint(moment(row.atUs).padStart(timeWidth))}  ` : margin) + line,
+    ),
+  ]);
+}
+
+/** A path would fill a column, so only the list of marks has it. */
+const cellText = ({ mark, text, outcome, where }: RequestRow): string =>
+  [mark && `<${mark}>`, text, outcome, where && `(${where.replace(/.*[\\/]/, '')})`]
+    .filter(Boolean)
+    .join(' ');
+
+function comparison({ serial, differences }: RequestTable, style: Style): string[] {
+  const { palette, columns } = style;
+  if (serial.length === 0) return [];
+  return [
+    indented('One at a time, in the order that comes closest:', style),
+    ...serial.map(({ request, answer, differs }) => {
+      const text = wrapped(answer === '' ? request : `${request} → ${answer}`, 6, 4, columns);
+      return differs ? `  ${palette.bad('≠')} ${palette.strong(text)}` : `    ${text}`;
+    }),
+    ...differences.flatMap(({ field, observed, serial: expected }) => {
+      const line = (label: string, value: string) =>
+        `      ${wrapped(`${label} ${field && `${field}: `}${value}`, 8, 6, columns)}`;
+      return [palette.good(line('expected', expected)), palette.bad(line('received', observed))];
+    }),
+  ];
+}
+
+function markLines(marks: readonly ConflictMark[], { palette, columns = columnsDefault }: Style): string[] {
+  const notes = marks.map(({ note, where, caller }, at) => {
+    const isNew = caller !== undefined && marks.findIndex((other) => other.caller === caller) === at;
+    const place = where === undefined ? '' : `: ${palette.command(where)}`;
+    return `  ${palette.doubt(`<${at + 1}>`)} ${note}${place}${isNew ? palette.faint(`, called from ${caller}`) : ''}`;
+  });
+  const code = listingsOf(marks, 0, 2).flatMap(({ file, lines }, _, all) => [
+    ...(all.length > 1 ? [palette.faint(`      ${file}`)] : []),
+    ...lines.map(({ number, text, marks: here }) => {
+      const line =
+        `    ${here.length > 0 ? '>' : ' '} ${String(number).padStart(3)} | ${text.replaceAll('\t', '  ')}`.trimEnd();
+      const cut = line.length > columns ? `${line.slice(0, columns - 1)}…` : line;
+      return here.length > 0 ? cut : palette.faint(cut);
+    }),
+  ]);
+  return [...notes, ...code];
+}
+
+function adviceLines({ advice }: RequestTable, { palette, columns = columnsDefault }: Style): string[] {
+  if (advice === undefined) return [];
+  const { pattern, about, fix, link } = advice;
+  const paragraph = (label: string, text: string) =>
+    `  ${palette.strong(label)} ${wrapped(text, 2, label.length + 3, columns)}`.split('\n');
+  return [
+    ...paragraph(`Pattern: ${pattern}.`, about),
+    ...paragraph('Usual fix:', fix),
+    ...(link === undefined ? [] : [`  ${palette.faint('examples:')} ${palette.command(link)}`]),
+  ];
+}
+
+/** Breaks between words if it can, and indents all lines but the first. */
+function folded(text: string, width: number): string[] {
+  const lines: string[] = [];
+  let rest = text.replace(/\s+/g, ' ');
+  while (rest.length > width) {
+    const space = rest.lastIndexOf(' ', width);
+    const end = space > 2 ? space : width;
+    lines.push(rest.slice(0, end));
+    rest = `  ${rest.slice(end).trimStart()}`;
+  }
+  return [...lines, rest];
+}

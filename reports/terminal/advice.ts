@@ -1,0 +1,90 @@
+/** Advice for scenarios that proved nothing, or did not fail as expected. */
+import type { Outcome, SweepReason } from '../../sim/index.ts';
+import type { Result } from '../result.ts';
+
+/** With this many seeds, more seeds will not help. */
+const SEEDS_MANY = 1000;
+
+const waiver = 'If that is intended, write atLeast: { operations: 0 }.';
+
+const proofAdvice: Partial<Record<SweepReason['type'], string>> = {
+  'nothing-happened': `Add a workload, and make sure that the programs start their servers. ${waiver}`,
+  'never-succeeded': `Check that the request has the path, body and credentials that the system expects. ${waiver}`,
+  'never-compared': 'Fix that finding, or remove the request that causes it from this scenario.',
+  interrupted: 'Give the sweep more time with --budget.',
+  'never-collided': `Add a request that writes, and use at least two clients and a few seeds. ${waiver}`,
+  'never-read': `Add a request that reads what the others write. ${waiver}`,
+};
+
+/** The request itself is right, since it has succeeded before. */
+const recoveryAdvice =
+  'It succeeded earlier, so give it more attempts with more seeds or a longer recovery, and make sure that the workload does not ' +
+  'use up what it needs, such as a stock or a quota.';
+
+const adviceOn = (reason: SweepReason): string | undefined =>
+  reason.type === 'never-succeeded' && reason.isAfterFaults ? recoveryAdvice : proofAdvice[reason.type];
+
+/** One sentence for each problem of the sweep. */
+export function adviceFor(result: Result): string[] {
+  const { sweep, scenario } = result;
+  if (result.stopped === 'interrupt' || result.sweep.reasons.some(({ type }) => type === 'aborted-seeds'))
+    return [];
+  const { atLeast } = scenario;
+  const { medians, outcomes } = sweep;
+  if (outcomes.length === 0) return ['Give it more time (--budget) or remove the limit.'];
+  if (sweep.verdict === 'passed') return [missing(result)];
+  const unproven = new Set(sweep.reasons.flatMap((reason) => adviceOn(reason) ?? []));
+  if (unproven.size > 0) return [...unproven];
+  const inconclusive = outcomes.filter(({ verdict }) => verdict === 'inconclusive');
+  const isMistake = (reason: Outcome['reasons'][number]) =>
+    reason.type === 'check' && reason.path !== undefined;
+  if (inconclusive.some(({ reasons }) => reasons.some(isMistake)))
+    return ['Correct that entry of the scenario.'];
+  if (inconclusive.length * 10 > outcomes.length) {
+    const [reason] = inconclusive[0]!.reasons;
+    const check = scenario.checks.find(({ name }) => reason?.type === 'check' && name === reason.check);
+    if (check?.options.fields !== undefined)
+      return [`Correct the fields of ${check.name}, or what the protocol exposes.`];
+    if (reason?.type === 'idle-fault')
+      return ['Aim that fault at machines or links that are in use, make it last longer, or remove it.'];
+    const look = `To inspect one of these runs: skerry run ${sweep.file} --seed ${inconclusive[0]!.seed} --reporter verbose.`;
+    const why =
+      'If a checker gave up, use fewer operations or more keys. If a run did too little, use a longer duration, more ' +
+      'clients or milder faults.';
+    return outcomes.length === 1 ? [why] : [look, why];
+  }
+  const sentences: string[] = [];
+  if (medians.operations < atLeast.operations) {
+    sentences.push('Raise workload.rate or duration, use milder faults, or lower atLeast.operations.');
+  }
+  if (medians.overlapping * atLeast.overlapping[1] < atLeast.overlapping[0]) {
+    sentences.push(
+      'Raise workload.clients or workload.rate, or lower workload.keys, so that operations overlap. Alternatively, lower atLeast.overlapping.',
+    );
+  }
+  if (medians.faults < atLeast.faults) {
+    sentences.push('Inject faults more often (nemesis.every), or lower atLeast.faults.');
+  }
+  const never = Object.entries(sweep.sometimes).filter(([, count]) => count === 0);
+  if (never.length > 0 && sentences.length === 0) {
+    const names = never.map(([name]) => name).join(', ');
+    sentences.push(
+      `Try longer or more frequent faults, or other targets. If the condition is not relevant to this scenario, take ${names} out of checks.`,
+    );
+  }
+  const idle = sweep.reasons.flatMap((reason) => (reason.type === 'idle-nemesis' ? [reason.kind] : []));
+  if (idle.length > 0) {
+    sentences.push(
+      `Allow it in nemesis.budget, use more servers or a longer duration, or take ${idle.join(', ')} out of nemesis.faults.`,
+    );
+  }
+  return sentences;
+}
+
+function missing({ sweep, seedsAsked }: Result): string {
+  const more =
+    seedsAsked >= SEEDS_MANY ? '' : `Try more seeds (skerry run ${sweep.file} --seeds ${SEEDS_MANY}) and `;
+  const pin =
+    'pin the seed that fails (seeds: [17]). If the scenario can no longer fail, set expect: passed.';
+  return more === '' ? `${pin[0]!.toUpperCase()}${pin.slice(1)}` : `${more}${pin}`;
+}

@@ -1,0 +1,86 @@
+/** Violations, and the counterexamples that explain them, in lines. */
+import type { Counterexample, CounterexampleStep, Finding, Violation } from '../../sim/index.ts';
+import { buildDiagram } from '../diagram.ts';
+import { moment } from '../numbers.ts';
+import { type Explainable, requestTable } from '../requests/table.ts';
+import { requestLines } from '../requests/text.ts';
+import { indented, type Style, spoken, wrapped } from '../style.ts';
+import { stepText } from '../words/counterexample.ts';
+import { hangText } from '../words/patterns.ts';
+import { plainContradiction } from '../words/plain.ts';
+import { diagramLines } from './diagram-text.ts';
+
+/** `mutual exclusion: c2 and c5 both held "orders"`. */
+export function violationText(violation: Violation): string {
+  const { check, cause, evidence, message } = violation;
+  if (cause?.kind === undefined) return `${spoken(check)}: ${plainContradiction(violation) ?? message}`;
+  const kind = `${cause.severity === 'warning' ? 'harmless ' : ''}${cause.kind}`;
+  return `${kind[0]!.toUpperCase()}${kind.slice(1)}: ${evidence?.type === 'hang' ? hangText(evidence) : message}`;
+}
+
+/** The first violation of each check in the smallest run. */
+export function violationsOf({ outcome, run }: Pick<Finding, 'outcome' | 'run'>): Violation[] {
+  const { violations } = run?.outcome ?? outcome;
+  // What else a run with a race or a hang violates is a consequence, or a finding of its own.
+  if (violations[0]?.cause?.kind !== undefined) return violations.slice(0, 1);
+  return violations.filter(({ check }, at) => violations.findIndex((other) => other.check === check) === at);
+}
+
+/** Whether the counterexample shows something that happened during an operation. */
+const isOverlapping = (step: CounterexampleStep, steps: Counterexample['steps']): boolean =>
+  step.type === 'operation' &&
+  steps.some((other) => {
+    const { callUs = step.atUs } = step.operation;
+    const begins = other.type === 'operation' ? (other.operation.callUs ?? other.atUs) : other.atUs;
+    const isLog = other.type === 'event' && other.event.type === 'log';
+    return (
+      other !== step && !isLog && other.type !== 'violation' && begins < step.atUs && other.atUs > callUs
+    );
+  });
+
+/**
+ * The steps of a counterexample, one a line, each after its time.
+ * @param shown a violation that the reader has just seen: it is not repeated at the end
+ */
+export function counterexampleLines(
+  finding: Explainable,
+  shown: Violation | undefined,
+  style: Style,
+): string[] {
+  const table = requestTable(finding);
+  if (table !== undefined) return requestLines(table, style);
+  const { steps = [] } = finding.counterexample ?? {};
+  const last = steps.at(-1);
+  const isKnown = last?.type === 'violation' && last.violation.message === shown?.message;
+  const told = isKnown ? steps.slice(0, -1) : steps;
+  const width = Math.max(0, ...told.map(({ atUs }) => moment(atUs).length));
+  return told.map((step) => {
+    const at = `  ${style.palette.faint(moment(step.atUs).padStart(width))}  `;
+    return at + wrapped(stepText(step, isOverlapping(step, steps)), width + 4, width + 4, style.columns);
+  });
+}
+
+/** How the settings of the run differ from those that the scenario file gives. */
+export function settingLines({ settings = [] }: Pick<Finding, 'settings'>, style: Style): string[] {
+  if (settings.length === 0) return [];
+  const texts = settings.map(({ path, value }) => `${path} ${value}`);
+  return [indented(`with ${texts.join(', ')}`, style, style.palette.faint)];
+}
+
+/** The counterexample as a space-time diagram, followed by the violation. Without a record of the run, its steps alone. */
+export function drawnCounterexample(finding: Finding, shown: Violation | undefined, style: Style): string[] {
+  const { counterexample } = finding;
+  if (counterexample === undefined) return [];
+  // Statements and requests are too long for the lanes of a diagram.
+  const diagram = requestTable(finding) === undefined ? buildDiagram(finding) : undefined;
+  const drawn = diagram === undefined ? [] : diagramLines(diagram, style);
+  if (drawn.length === 0) return counterexampleLines(finding, shown, style);
+  return [
+    ...drawn,
+    ...counterexampleLines(
+      { counterexample: { ...counterexample, steps: counterexample.steps.slice(-1) } },
+      shown,
+      style,
+    ),
+  ];
+}

@@ -1,0 +1,73 @@
+/** The short list with which a report ends. */
+import type { Severity } from '../../sim/index.ts';
+import { causeText, type FailureGroup, groupFailures } from '../groups.ts';
+import { counted } from '../numbers.ts';
+import type { Report } from '../result.ts';
+import { type Style, wrapped } from '../style.ts';
+
+const severityTexts: Readonly<Record<Severity, string>> = {
+  data: 'wrong data',
+  error: 'error',
+  warning: 'warning',
+};
+
+export const standingText = ({ state, severity }: FailureGroup): string =>
+  state === 'accepted' ? state : severityTexts[severity];
+
+/** Where and how often a bug has occurred. */
+export function occurrenceText(
+  { lines, seeds, unexamined, state, scenarios }: FailureGroup,
+  namesScenarios = false,
+): string {
+  const doubt =
+    state === 'accepted' && unexamined > 0
+      ? `, of which ${unexamined} only resemble it and were not fully shrunk`
+      : '';
+  const where = namesScenarios
+    ? ` of ${scenarios.length > 3 ? counted(scenarios.length, 'scenario') : scenarios.join(', ')}`
+    : '';
+  return [...lines.slice(0, 3), `in ${counted(seeds, 'seed')}${where}${doubt}`].join(', ');
+}
+
+/** A sentence for each accepted finding that did not occur. */
+export const absenceTexts = ({ absent }: Pick<Report, 'absent'>): string[] =>
+  (absent?.entries ?? []).map(
+    ({ finding: name, faults }) =>
+      `"${causeText({ name, faults })}" is accepted, but no longer occurs with these seeds. If it is fixed, delete it from ${absent!.baseline}.`,
+  );
+
+/** Empty if there is nothing to list. */
+export function findingLines(report: Report, { palette, columns }: Style): string[] {
+  const groups = groupFailures(report.results);
+  const width = Math.max(0, ...groups.map((group) => standingText(group).length));
+  const indent = width + 6;
+  const below = (text: string, paint = palette.faint) =>
+    ' '.repeat(indent) + paint(wrapped(text, indent, indent, columns));
+  const rows = groups.flatMap((group) => {
+    const { state, title, headline, reason, example } = group;
+    const [sign, paint] = (
+      { new: ['✗', palette.bad], warning: ['!', palette.doubt], accepted: ['-', palette.faint] } as const
+    )[state];
+    const isShownAbove = state === 'new' && !report.isMerged;
+    return [
+      `  ${paint(`${sign} ${standingText(group).padEnd(width)}`)}  ${wrapped(title, indent, indent, columns)}`,
+      ...(state === 'warning' ? [below(headline)] : []),
+      below(
+        `${occurrenceText(group, report.results.length > 1)}${reason === undefined ? '' : `; reason: ${reason}`}`,
+      ),
+      ...(isShownAbove || state === 'accepted'
+        ? []
+        : [`${below('replay:')} ${palette.command(example.replay)}`]),
+    ];
+  });
+  const file = groups.find(({ state, example }) => state === 'new' && example.file)?.example.file;
+  const hint = `  ${palette.faint('keep it as a test:')} ${palette.command(`skerry keep ${file}`)} ${palette.faint('(to accept it instead, add --accept "reason")')}`;
+  const heading = `${counted(groups.length, 'finding')}${groups.length > 1 ? ', worst first' : ''}:`;
+  return [
+    ...(groups.length === 0 ? [] : [`\n${palette.strong(heading)}`, ...rows]),
+    ...(file === undefined ? [] : [groups.length > 1 ? hint.replace('keep it', 'keep one') : hint]),
+    ...absenceTexts(report).map(
+      (text, at) => `${at === 0 ? '\n' : ''}${palette.doubt(wrapped(text, 2, 0, columns))}`,
+    ),
+  ];
+}

@@ -1,0 +1,47 @@
+/** What many sweeps say together: rare coverage points and slow seeds. */
+import { counted, duration, grouped } from '../numbers.ts';
+import type { Result } from '../result.ts';
+import { type Style, spoken } from '../style.ts';
+
+/** At most this many entries of each list are shown. */
+const shownMax = 10;
+const slowestMax = 3;
+
+export function overviewLines(results: readonly Result[], style: Style): string[] {
+  return [...coveragePoints(results, style), ...slowest(results, style)];
+}
+
+/** The rarest coverage points first: more seeds or other faults would show more of them. */
+function coveragePoints(results: readonly Result[], style: Style): string[] {
+  const all = results.flatMap(({ sweep }) =>
+    Object.entries(sweep.sometimes).map(([name, count]) => ({ name, count, sweep })),
+  );
+  const share = ({ count, sweep }: (typeof all)[number]) => count / Math.max(1, sweep.outcomes.length);
+  const rare = all.sort((left, right) => share(left) - share(right)).slice(0, shownMax);
+  const rows = rare.map(({ name, count, sweep }) => {
+    const text = `${sweep.scenario}: ${spoken(name)} in ${grouped(count)} of ${counted(sweep.outcomes.length, 'seed')}`;
+    return `  ${count === 0 ? style.palette.doubt(text) : text}`;
+  });
+  return section('Coverage points that were reached least often', rows, style);
+}
+
+function slowest(results: readonly Result[], style: Style): string[] {
+  const slow = results
+    .flatMap(({ sweep }) => {
+      const first = sweep.outcomes.reduce(
+        (worst, outcome) => (outcome.wallMs > worst.wallMs ? outcome : worst),
+        {
+          seed: '',
+          wallMs: 0,
+        },
+      );
+      return first.seed === '' ? [] : [{ scenario: sweep.scenario, ...first }];
+    })
+    .sort((left, right) => right.wallMs - left.wallMs)
+    .slice(0, slowestMax);
+  const rows = slow.map(({ scenario, seed, wallMs }) => `  ${scenario} seed ${seed}: ${duration(wallMs)}`);
+  return section('Slowest seeds', rows, style);
+}
+
+const section = (heading: string, rows: readonly string[], { palette }: Style): string[] =>
+  rows.length === 0 ? [] : [`\n${palette.strong(heading)}`, ...rows];

@@ -1,0 +1,105 @@
+/** How small a failure became, and which faults it needs. */
+import type { NotShrunkReason, Shrunk } from '../../sim/index.ts';
+import { counted, grouped, moment, virtual } from '../numbers.ts';
+import { indented, type Style } from '../style.ts';
+import { faultName } from '../words/faults.ts';
+
+/** `shrunk: 9 faults → 1, 150 operations → 3, 5 servers → 3`. */
+export const shrunkLine = (shrunk: Shrunk): string => `  shrunk: ${sizes(shrunk)}`;
+
+/** The faults of the final reads appear in a counterexample, but are not among those that shrinking counts. */
+const finalFaults = {
+  none: '',
+  reads: '',
+  failovers: ' plus the final partitions',
+  restart: ' plus the final restart',
+  'power-failure': ' plus the final restart',
+};
+
+/** `9 faults → 1, 150 operations → 3`, without what did not change. */
+export function sizes({ before, after, scenario }: Shrunk): string {
+  const parts = [
+    change(before.faults, after.faults, 'fault')?.concat(finalFaults[scenario.readBack ?? 'none']),
+    change(before.operations, after.operations, 'operation'),
+    change(before.nodes, after.nodes, 'server'),
+    change(before.clients, after.clients, 'client'),
+    before.virtualUs <= after.virtualUs * 1.01
+      ? undefined
+      : `${virtual(before.virtualUs)} → ${moment(after.virtualUs)}`,
+  ].filter((part) => part !== undefined);
+  return parts.length === 0 ? 'nothing was removed' : parts.join(', ');
+}
+
+const change = (before: number, after: number, noun: string): string | undefined =>
+  before === after ? undefined : `${counted(before, noun)} → ${grouped(after)}`;
+
+/** More faults than this are only counted. */
+const namedMax = 6;
+
+/** For each remaining fault, whether the failure needs it: `without the pause of c2 at 5.1 s, the check passes`. */
+export function necessityLines({ necessity, scenario }: Shrunk, style: Style): string[] {
+  const needed = necessity.filter(({ isNeeded }) => isNeeded);
+  const unknown = necessity.filter(({ isNeeded }) => !isNeeded);
+  const namesOf = (some: typeof necessity, all: string) =>
+    some.length > namedMax ? [all] : some.map(({ line }) => faultName(line));
+  const lines = [
+    ...namesOf(needed, `any one of ${unknown.length === 0 ? 'these ' : ''}${needed.length} faults`).map(
+      (name) => indented(`without ${name}, the check passes`, style),
+    ),
+    ...namesOf(unknown, `${unknown.length} of the faults`).map((name) =>
+      indented(`${name} may not be needed`, style, style.palette.faint),
+    ),
+  ];
+  if (scenario.readBack === 'failovers')
+    return [
+      ...lines,
+      indented('at the end, servers were cut off in turn to read what the others had stored', style),
+    ];
+  if (scenario.readBack !== 'restart' && scenario.readBack !== 'power-failure') return lines;
+  const excuse =
+    'if the protocol is not meant to survive that, limit the nemesis with budget: { down: minority }';
+  // A single server has no majority that could keep its data.
+  const hasMajority = Object.values(scenario.nodes).some((count) => count > 2);
+  return [
+    ...lines,
+    indented('without the restart of all servers at the end, the check passes', style),
+    ...(hasMajority ? [indented(excuse, style, style.palette.faint)] : []),
+  ];
+}
+
+/**
+ * Why a failure was not shrunk, and what to do next.
+ * @param scenario as a word of a command, as is `seed`
+ */
+export function notShrunkLines(reason: NotShrunkReason, scenario: string, seed: string): string[] {
+  const words = `${scenario} --seed ${seed}`;
+  switch (reason) {
+    case 'passes':
+      return [
+        `seed ${seed} violates no check, so there is nothing to shrink`,
+        `  To find a seed that does: skerry run ${scenario}`,
+      ];
+    case 'script-differs':
+      return [
+        `seed ${seed} could not be shrunk: the run changes when its faults and operations are listed explicitly`,
+        `  To see the whole run: skerry replay ${words} --no-shrink`,
+        `  To learn which kinds of faults it needs: skerry analyze compare --ablate ${scenario}`,
+      ];
+    case 'not-deterministic':
+      return [
+        `seed ${seed} could not be shrunk: the smallest run was different when it was repeated`,
+        `  To find the cause: skerry run ${words} --check-determinism`,
+      ];
+    case 'no-time':
+      return [`seed ${seed} was not shrunk: the budget ran out`, `  To shrink it: skerry replay ${words}`];
+    case 'lost':
+      return [
+        `seed ${seed} could not be shrunk: it hangs or runs out of memory, so its faults and operations are not known`,
+        `  To see the state of every machine before that: skerry replay ${words} --until 1s`,
+      ];
+    case 'real-time':
+      return [
+        `seed ${seed} could not be shrunk: its program is a child process, which runs in real time and is not deterministic`,
+      ];
+  }
+}

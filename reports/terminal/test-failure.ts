@@ -1,0 +1,84 @@
+/** The message of a failing test: what failed, how it came about, and what to type next. */
+
+import type { Finding, Shrunk, Sweep } from '../../sim/index.ts';
+import { printableLines } from '../printable.ts';
+import type { ReportedFinding } from '../result.ts';
+import { plainStyle } from '../style.ts';
+import { reasonText } from '../words/reasons.ts';
+import { unsupportedText } from '../words/unsupported.ts';
+import { counterexampleLines, settingLines, violationText } from './counterexample.ts';
+import { shrunkLine } from './shrunk.ts';
+import { unhealthyLines } from './unhealthy.ts';
+
+/** A command and what it is for. */
+export interface SuggestedCommand {
+  readonly what: string;
+  readonly command: string;
+}
+
+export interface TestFailure {
+  /** The test or scenario. */
+  readonly name: string;
+  readonly finding: Finding & Pick<ReportedFinding, 'file' | 'page'>;
+  /** How many seeds were to be run. */
+  readonly seeds: number;
+  readonly commands: readonly SuggestedCommand[];
+  /** What went wrong while the failure was examined or saved. */
+  readonly warnings?: readonly string[];
+  /** What to use instead of real time or randomness. Default: the suggestion of the guard. */
+  readonly instead?: string;
+  /** Leaves out the violations, which the error of the test has stated already. */
+  readonly isStated?: boolean;
+}
+
+/** One failing seed. */
+export function testFailureText(failure: TestFailure): string {
+  const { name, finding, seeds, commands, isStated = false } = failure;
+  const { outcome, shrunk, file, page } = finding;
+  const { nondeterminismSource: source, unsupported, reasons, verdict } = outcome;
+  const { violations } = shrunk?.outcome ?? outcome;
+  const result = unsupported
+    ? 'is unsupported'
+    : { passed: 'passed', failed: 'failed', inconclusive: 'is inconclusive' }[verdict];
+  const of = seeds > 1 ? ` (one of ${seeds})` : '';
+  const lines = [
+    `${name}: seed ${outcome.seed}${of} ${source === undefined ? result : 'is not deterministic'}`,
+  ];
+  if (source !== undefined) {
+    const where = source.where === undefined ? '' : `, in ${source.where}`;
+    lines.push(`  ${source.host} used ${source.what}${where}: ${failure.instead ?? source.instead}`);
+  } else if (unsupported !== undefined) {
+    lines.push(`  ${unsupportedText(unsupported)}`, `  ${unsupported.instead}`);
+  } else {
+    if (!isStated) lines.push(...new Set(violations.map((violation) => `  ${violationText(violation)}`)));
+    lines.push(...settingLines(finding, plainStyle));
+    lines.push(...counterexampleLines(finding, violations[0], plainStyle));
+    if (shrunk !== undefined && isSmaller(shrunk)) lines.push(shrunkLine(shrunk));
+    lines.push(...reasons.map((reason) => `  ${reasonText(reason)}`), ...unhealthyLines(outcome, plainStyle));
+  }
+  const files = Object.entries({ 'failure file': file, page }).flatMap(([what, path]) =>
+    path === undefined ? [] : [{ what, command: path }],
+  );
+  const warnings = (failure.warnings ?? []).map((warning) => `  ${warning}`);
+  return printableLines([...lines, ...warnings, ...commandLines([...files, ...commands])]);
+}
+
+/** Often nothing can be removed around the body of a test. */
+const isSmaller = ({ before, after }: Shrunk): boolean =>
+  after.faults < before.faults || after.operations < before.operations || after.nodes < before.nodes;
+
+/** A sweep that failed although no single seed is to blame. */
+export function sweepFailureText(
+  name: string,
+  verdict: Sweep['verdict'],
+  reasons: readonly string[],
+  commands: readonly SuggestedCommand[],
+): string {
+  const lines = reasons.map((reason) => `  ${reason}`);
+  return printableLines([`${name}: ${verdict}`, ...lines, ...commandLines(commands)]);
+}
+
+function commandLines(commands: readonly SuggestedCommand[]): string[] {
+  const width = Math.max(0, ...commands.map(({ what }) => what.length));
+  return commands.map(({ what, command }) => `  ${`${what}:`.padEnd(width + 1)} ${command}`);
+}

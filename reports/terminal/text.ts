@@ -1,0 +1,341 @@
+/** The default report: one line per scenario, and for unexpected results the explanation and the next command. */
+
+import type { Explored, Nondeterminism, Outcome } from '../../sim/index.ts';
+import { isMaelstromNode, protocolsOf } from '../../sim/scenario/machines/spec.ts';
+import { compact, counted, duration, formatSeeds, grouped, moment, virtual } from '../numbers.ts';
+import {
+  countViolations,
+  isNew,
+  type Report,
+  type ReportedFinding,
+  type Result,
+  statusOf,
+  statusTexts,
+  totalsOf,
+} from '../result.ts';
+import { indented, type Reporter, type Style, spoken, wrapped } from '../style.ts';
+import { absenceLines } from '../words/absences.ts';
+import { gapText, isLong } from '../words/availability.ts';
+import { coveredLines } from '../words/covered.ts';
+import { causeLines, differenceText } from '../words/difference.ts';
+import { engineLimits } from '../words/engines.ts';
+import { gradingText } from '../words/maelstrom.ts';
+import { omissionLines } from '../words/omissions.ts';
+import { idleFaultText, reasonText } from '../words/reasons.ts';
+import { unsupportedText } from '../words/unsupported.ts';
+import { adviceFor } from './advice.ts';
+import { counterexampleLines, settingLines, violationsOf, violationText } from './counterexample.ts';
+import { coverageLines } from './coverage.ts';
+import { explanationText, formatReplay } from './explanation.ts';
+import { findingLines } from './findings.ts';
+import { overviewLines } from './overview.ts';
+import { necessityLines, shrunkLine } from './shrunk.ts';
+import { unhealthyLines } from './unhealthy.ts';
+
+export const textReporter: Reporter = {
+  name: 'default',
+  about: 'one line per scenario, and a counterexample for each failure',
+  result: resultText,
+  end: endText,
+};
+
+const texts = { passed, found, failed, inconclusive, nondeterministic, unsupported };
+
+export function resultText(result: Result, style: Style): string {
+  const { coverage, explored, outcomes } = result.sweep;
+  // Other shards run the few seeds of this scenario.
+  if (outcomes.length === 0 && result.origin?.asked.some(({ shard }) => shard !== undefined)) return '';
+  return lines(
+    texts[statusOf(result)](result, result.replay === undefined ? style : { ...style, isExplained: true }),
+    statusOf(result) === 'failed' ? '' : replayLine(result, style),
+    ...(statusOf(result) === 'passed'
+      ? coveredLines(result).map((line, at) =>
+          indented(line, style, at > 0 ? style.palette.faint : undefined),
+        )
+      : []),
+    ...(result.sweep.verdict === 'failed' ? [] : notCompared(result, style)),
+    ...outcomes.flatMap(({ idleFault }) =>
+      idleFault ? [indented(idleFaultText(idleFault), style, style.palette.faint)] : [],
+    ),
+    ...absenceLines(outcomes).map((text) => indented(text, style, style.palette.faint)),
+    ...engineLimits(result.scenario).map((text) => indented(text, style, style.palette.doubt)),
+    ...(explored === undefined ? [] : [indented(exploredText(explored), style)]),
+    ...(coverage === undefined ? [] : coverageLines(coverage, style)),
+  );
+}
+
+/** `✓ raft/partition   500 seeds   1.2M events   97% succeeded   9.8s (virtual 2h46m)   partition×1204`. */
+function passed(result: Result, style: Style): string {
+  return lines(
+    `${style.palette.good('✓')} ${summary(result, style)}`,
+    protocolsOf(result.scenario.machines).some(isMaelstromNode)
+      ? indented(gradingText(result.sweep.outcomes), style)
+      : unserved(result, style),
+    // A replay has no list of findings, and was asked to show this one.
+    ...(result.replay === undefined
+      ? []
+      : result.findings.map((finding) => findingText(result, finding, style))),
+    cutShort(result, style),
+  );
+}
+
+/** A pass says nothing about what was left out, so that is listed. */
+function notCompared({ sweep }: Result, style: Style): string[] {
+  const [first, ...others] = omissionLines(sweep.outcomes);
+  const { faint } = style.palette;
+  if (first === undefined) return [];
+  if (others.length === 0) return [indented(`not compared: ${first}`, style, faint)];
+  const items = [first, ...others].map((line) => `    ${faint(wrapped(line, 6, 4, style.columns))}`);
+  return [indented('not compared:', style, faint), ...items];
+}
+
+/** How well clients were served. It is shown even if the scenario has no check for it. */
+function unserved({ sweep: { availability, outcomes } }: Result, style: Style): string {
+  if (availability === undefined) return '';
+  const { medianGap } = availability;
+  if (!isLong(medianGap)) return '';
+  const typically = outcomes.length === 1 ? '' : `in the median run (seed ${medianGap.seed}), `;
+  return indented(`${typically}${gapText(medianGap)}`, style, style.palette.faint);
+}
+
+/** An expected failure is a success of the scenario, but not of the system, so it has a sign of its own. */
+function found(result: Result, style: Style): string {
+  const { palette } = style;
+  const [first] = result.findings;
+  const sign = palette.doubt('●');
+  if (first === undefined) return `${sign} ${summary(result, style)}`;
+  const [violation] = violationsOf(first);
+  const head = `${name(result, style)}  fails as expected in ${palette.strong(`seed ${first.outcome.seed}`)}: `;
+  const used = style.nameWidth + `fails as expected in seed ${first.outcome.seed}: `.length + 4;
+  const text = violation === undefined ? 'it failed' : violationText(violation);
+  return lines(
+    `${sign} ${head}${wrapped(text, 2, used, style.columns)}`,
+    ...counterexample(first, style),
+    ...next('replay', first.replay, style),
+    ...next('page', first.page, style),
+  );
+}
+
+function failed(result: Result, style: Style): string {
+  const { sweep, findings } = result;
+  const { palette } = style;
+  const sign = palette.bad('✗');
+  if (sweep.verdict !== 'failed') {
+    const reasons = sweep.reasons.map((reason) => indented(reasonText(reason), style, palette.bad));
+    return lines(`${sign} ${summary(result, style)}`, ...reasons, ...advice(result, style));
+  }
+  const shown = findings.filter((finding) => finding.cause === undefined || isNew(result.scenario, finding));
+  const blocks = shown.map((finding, index) => {
+    const { seed } = finding.outcome;
+    const of = `of ${grouped(result.seedsAsked)}`;
+    // The seeds of a range or a shard are not counted from 1.
+    const all = result.seedsAsked === 1 ? '' : Number(seed) <= result.seedsAsked ? ` ${of}` : ` (one ${of})`;
+    const head = `${index === 0 ? '' : '\n'}${sign} ${name(result, style)}  ${palette.strong(`seed ${seed}`)}${all}`;
+    return lines(head, findingText(result, finding, style));
+  });
+  return lines(...blocks, ...others(result, style), ...formatReasons(result, style), cutShort(result, style));
+}
+
+/** What happened, how it came about, and how to see it again. */
+export function findingText(result: Result, finding: ReportedFinding, style: Style): string {
+  const { bad, doubt } = style.palette;
+  const paint = isNew(result.scenario, finding) ? bad : doubt;
+  return lines(
+    ...violationsOf(finding).map((violation) => indented(violationText(violation), style, paint)),
+    ...finding.outcome.reasons.map((reason) => indented(reasonText(reason), style, doubt)),
+    ...counterexample(finding, style),
+    ...unhealthyLines(finding.outcome, style),
+    statusOf(result) === 'failed' ? replayLine(result, style) : '',
+    ...next('replay', finding.replay, style),
+    ...next('page', finding.page, style),
+  );
+}
+
+function inconclusive(result: Result, style: Style): string {
+  const { doubt } = style.palette;
+  return lines(
+    `${doubt('?')} ${summary(result, style)}`,
+    ...result.sweep.reasons.map((reason) => indented(`inconclusive: ${reasonText(reason)}`, style, doubt)),
+    ...unhealthyLines(
+      result.sweep.outcomes.find(({ unhealthy }) => unhealthy),
+      style,
+    ),
+    cutShort(result, style),
+    ...result.findings.flatMap(({ replay, cause }) => (cause ? [] : next('replay', replay, style))),
+    ...advice(result, style),
+  );
+}
+
+function nondeterministic(result: Result, style: Style): string {
+  const { palette } = style;
+  const uncontrolled = result.sweep.outcomes.filter((outcome) => outcome.nondeterminismSource !== undefined);
+  const seeds = new Set([...uncontrolled, ...result.nondeterministic].map(({ seed }) => seed));
+  const of = `${grouped(seeds.size)} of ${counted(result.seedsAsked, 'seed')}`;
+  const why = 'A run must depend on its scenario and its seed alone, or it cannot be replayed.';
+  return lines(
+    `${palette.bad('!')} ${name(result, style)}  not deterministic in ${of}`,
+    ...result.nondeterministic.flatMap((difference) => divergence(difference, style)),
+    ...nondeterminismSources(uncontrolled, style),
+    indented(why, style, palette.faint),
+  );
+}
+
+/** Each capability once, however many seeds needed it. */
+function unsupported(result: Result, style: Style): string {
+  const { doubt, faint } = style.palette;
+  const refused = result.sweep.outcomes.filter((outcome) => outcome.unsupported !== undefined);
+  const told = new Map<string, string>();
+  for (const { seed, unsupported: need } of refused) {
+    if (need === undefined || told.has(need.capability)) continue;
+    const text = indented(`seed ${seed}: ${unsupportedText(need)}`, style, doubt);
+    told.set(need.capability, lines(text, indented(need.instead, style)));
+  }
+  const of = `${grouped(refused.length)} of ${counted(result.sweep.outcomes.length, 'seed')}`;
+  return lines(
+    `${doubt('?')} ${name(result, style)}  unsupported in ${of}`,
+    ...told.values(),
+    indented('This is a limitation of skerry. It does not mean that your program has a bug.', style, faint),
+  );
+}
+
+function divergence({ seed, cause, ...difference }: Nondeterminism, style: Style): string[] {
+  const { bad, faint } = style.palette;
+  const lines = [indented(`seed ${seed}: ${differenceText(difference)}`, style, bad)];
+  const [text, ...stack] = causeLines({ cause });
+  if (text === undefined) return lines;
+  return [...lines, indented(text, style), ...stack.map((frame) => faint(`    ${frame}`))];
+}
+
+/** One sentence for each line of code that used real time or randomness, however many seeds reached it. */
+function nondeterminismSources(outcomes: readonly Outcome[], style: Style): string[] {
+  const told = new Map<string, string>();
+  for (const outcome of outcomes) {
+    if (outcome.nondeterminismSource === undefined) continue;
+    const { what, instead, host, atUs, where } = outcome.nondeterminismSource;
+    const culprit = `${what} ${where}`;
+    if (told.has(culprit)) continue;
+    const place = where === undefined ? '' : `, in ${where}`;
+    const text = `seed ${outcome.seed}: ${host} used ${what} at ${moment(atUs)}${place}`;
+    told.set(culprit, lines(indented(text, style, style.palette.bad), indented(instead, style)));
+  }
+  return [...told.values()];
+}
+
+/** `complete: every run with up to 1 change to the fault-free run. With 2 changes: 500 of 10,000 runs`. */
+function exploredText({ changes, next }: Explored): string {
+  const complete =
+    changes === undefined
+      ? []
+      : [`complete: every run with up to ${counted(changes, 'change')} to the fault-free run`];
+  if (next === undefined) return complete.join('');
+  const more = counted((changes ?? -1) + 1, 'change');
+  return [...complete, `with ${more}: ${grouped(next.done)} of ${counted(next.runs, 'run')}`].join('; ');
+}
+
+/** The line of figures. */
+function summary(result: Result, style: Style): string {
+  const { seeds, events, virtualUs, faults } = totalsOf(result.sweep.outcomes);
+  const time = `${duration(result.wallMs)} (virtual ${virtual(virtualUs)})`;
+  const cells = [
+    counted(seeds, 'seed').padStart(9),
+    `${compact(events)} events`.padStart(11),
+    successText(result.sweep.outcomes),
+    faults.length === 0 ? time : time.padEnd(20),
+    faults.map(([kind, count]) => `${kind}×${count}`).join(' '),
+  ];
+  return `${name(result, style)}  ${cells.filter((cell) => cell !== '').join('   ')}`;
+}
+
+/** The share of the operations that succeeded or were properly turned down, rounded down so that only everything is 100%. */
+function successText(outcomes: readonly Outcome[]): string {
+  let [ended, succeeded, turnedDown] = [0, 0, 0];
+  for (const kind of outcomes.flatMap(({ exercised }) => Object.values(exercised?.kinds ?? {}))) {
+    ended += kind.ended;
+    succeeded += kind.succeeded;
+    turnedDown += kind.turnedDown ?? 0;
+  }
+  const share = Math.floor((100 * (succeeded + turnedDown)) / ended);
+  return ended === 0 ? '' : `${share}% ${turnedDown > 0 ? 'answered' : 'succeeded'}`.padStart(14);
+}
+
+const name = ({ sweep }: Result, style: Style): string =>
+  style.palette.strong(sweep.scenario.padEnd(style.nameWidth));
+
+function counterexample(finding: ReportedFinding, style: Style): string[] {
+  if (style.isExplained) return [explanationText(finding, style)];
+  const { shrunk } = finding;
+  const [shown] = violationsOf(finding);
+  return [
+    ...settingLines(finding, style),
+    counterexampleLines(finding, shown, style).join('\n'),
+    ...(shrunk === undefined
+      ? []
+      : [...necessityLines(shrunk, style), style.palette.faint(shrunkLine(shrunk))]),
+  ];
+}
+
+function replayLine({ replay, sweep }: Result, style: Style): string {
+  const text = replay && formatReplay(replay, sweep.outcomes[0]?.violations[0]?.check);
+  return text === undefined ? '' : indented(text, style);
+}
+
+const next = (label: string, what: string | undefined, { palette }: Style): string[] =>
+  what === undefined ? [] : [`  ${palette.faint(`${label}:`)} ${palette.command(what)}`];
+
+/** Reasons that concern the sweep and not a single seed. */
+const formatReasons = ({ sweep, scenario }: Result, style: Style): string[] =>
+  sweep.reasons
+    .filter(({ type }) => scenario.expect.verdict === 'failed' || type === 'missing-shards')
+    .map((reason) => indented(reasonText(reason), style));
+
+const advice = (result: Result, style: Style): string[] =>
+  adviceFor(result).map((sentence) => indented(sentence, style, style.palette.faint));
+
+/** How many seeds failed by which check, if not all of them are shown. */
+function others({ sweep, findings }: Result, style: Style): string[] {
+  const seeds = sweep.outcomes.filter(({ verdict }) => verdict === 'failed').map(({ seed }) => seed);
+  // The list of findings says how many seeds each has. Other seeds of a race or a hang would show the same.
+  if (seeds.length <= findings.length || findings.some(({ cause, accepted }) => cause?.kind ?? accepted))
+    return [];
+  const parts = [...countViolations(sweep.outcomes)].map(([check, count]) => `${spoken(check)}×${count}`);
+  const text = `${counted(seeds.length, 'seed')} failed (${parts.join(', ')}): ${formatSeeds(seeds)}`;
+  return [indented(text, style, style.palette.faint)];
+}
+
+function cutShort({ stopped, sweep, seedsAsked }: Result, style: Style): string {
+  if (stopped === undefined || sweep.outcomes.length >= seedsAsked) return '';
+  const why = {
+    bail: 'stopped at the first failure',
+    budget: 'the time budget ran out',
+    interrupt: 'interrupted',
+  }[stopped];
+  const text = `${why} after ${grouped(sweep.outcomes.length)} of ${counted(seedsAsked, 'seed')}`;
+  return indented(text, style, style.palette.doubt);
+}
+
+function endText(report: Report, style: Style): string {
+  const { results, wallMs, isMerged, interruption } = report;
+  const { palette } = style;
+  if (results.every(({ replay }) => replay !== undefined)) return '';
+  const { seeds, events } = totalsOf(results.flatMap(({ sweep }) => sweep.outcomes));
+  const counts = new Map<string, number>();
+  for (const result of results) {
+    const word = statusTexts[statusOf(result)];
+    counts.set(word, (counts.get(word) ?? 0) + 1);
+  }
+  const paint = new Map([
+    ['passed', interruption ? palette.doubt : palette.good],
+    ['failed as expected', palette.doubt],
+    ['inconclusive', palette.doubt],
+    ['unsupported', palette.doubt],
+  ]);
+  const parts = [...counts].map(([word, count]) => (paint.get(word) ?? palette.bad)(`${count} ${word}`));
+  const notRun = interruption?.notRun ?? 0;
+  if (notRun > 0) parts.push(palette.doubt(`${notRun} not run (interrupted)`));
+  const rate = wallMs >= 1 ? `, ${compact((events * 1000) / wallMs)} events/s` : '';
+  const figures = `${counted(seeds, 'seed')}, ${compact(events)} events in ${duration(wallMs)}${rate}`;
+  const all = `\n${counted(results.length + notRun, 'scenario')}: ${parts.join(', ')}   ${palette.faint(figures)}`;
+  return lines(...(isMerged ? overviewLines(results, style) : []), ...findingLines(report, style), all);
+}
+
+const lines = (...parts: readonly string[]): string => parts.filter((part) => part !== '').join('\n');

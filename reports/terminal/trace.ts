@@ -1,0 +1,40 @@
+/** What happened in a run, line by line: operations, faults, and what machines logged; no packets and timers. */
+
+import type { Outcome, TraceEvent } from '../../sim/index.ts';
+import { moment } from '../numbers.ts';
+import type { Style } from '../style.ts';
+import { plainStyle } from '../style.ts';
+import { faultBegan, faultEnded } from '../words/faults.ts';
+import { fieldsText, lifeText } from './state.ts';
+
+/** One line for each event: its time, its machine, and what happened. Empty unless the run was recorded. */
+export function traceLines(outcome: Outcome, { palette }: Pick<Style, 'palette'> = plainStyle): string[] {
+  const lines = (outcome.record?.trace ?? []).flatMap((event) => {
+    const text = formatEvent(event);
+    return text === undefined ? [] : [{ at: moment(event.atUs), host: event.host ?? '', text }];
+  });
+  const hostWidth = Math.max(0, ...lines.map(({ host }) => host.length));
+  const atWidth = Math.max(0, ...lines.map(({ at }) => at.length));
+  return lines.map(
+    ({ at, host, text }) => `  ${palette.faint(at.padStart(atWidth))}  ${host.padEnd(hostWidth)}  ${text}`,
+  );
+}
+
+function formatEvent(event: TraceEvent): string | undefined {
+  switch (event.type) {
+    case 'operation': {
+      const { stage, f, key, value } = event;
+      const what = key === undefined ? f : `${f} ${JSON.stringify(key)}`;
+      const shown = value === undefined ? '' : ` ${JSON.stringify(value)}`;
+      return stage === 'invoke' ? `${what}${shown} …` : `${what}: ${stage}${shown}`;
+    }
+    case 'fault':
+      return faultBegan(event);
+    case 'heal':
+      return faultEnded(event);
+    case 'recovery':
+      return `recovery phase${fieldsText({ healed: event.core.join(', ') })}`;
+    default:
+      return lifeText(event);
+  }
+}

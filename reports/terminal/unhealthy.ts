@@ -1,0 +1,116 @@
+/** The diagnosis of programs that died or served nobody: what they printed, where they listened, and what to change. */
+import type { Outcome, UnhealthyProgram } from '../../sim/index.ts';
+import { printable } from '../printable.ts';
+import { indented, type Style } from '../style.ts';
+
+const programsMax = 3;
+
+/** Copies of one program usually say the same, so of those that fared alike only the first is shown. */
+export function unhealthyLines(outcome: Outcome | undefined, style: Style): string[] {
+  const setUp = outcome?.reasons.find((reason) => reason.type === 'set-up');
+  if (setUp !== undefined)
+    return startUpLines(outcome!.unhealthy ?? [], setUp.failure).map((line) => `  ${line}`);
+  const told = new Map<string, string[]>();
+  for (const program of outcome?.unhealthy ?? []) {
+    const { host, stdout, stderr } = program;
+    const output = [...stdout, ...stderr].map((line) => style.palette.faint(`    │ ${printable(line)}`));
+    const key = `${host.replace(/\d+$/, '')} ${fateOf(program)}`;
+    const text = `${host} ${fateOf(program)}${output.length === 0 ? ', and printed nothing' : '. Its output ends with:'}`;
+    // The violation says the rest.
+    const isTold =
+      ['no-uncaught-error', 'assertions', 'requests-answered'].includes(
+        outcome!.violations[0]?.check ?? '',
+      ) &&
+      (output.length === 0 || program.exitStatus === undefined);
+    const variables = outcome!.verdict === 'failed' ? [] : variableLines(program, envOf(program));
+    if (!told.has(key) && !isTold)
+      told.set(key, [indented(text, style), ...output, ...variables.map((line) => indented(line, style))]);
+  }
+  return [...told.values()].slice(0, programsMax).flat();
+}
+
+type Programs = readonly UnhealthyProgram[];
+
+const entryOf = ({ host }: UnhealthyProgram): string => host.replace(/\d+$/, '');
+const envOf = (program: UnhealthyProgram): string => `machines.${entryOf(program)}.env`;
+
+/** Explains why the programs could not start, or could not be set up. */
+export function startUpLines(
+  programs: Programs,
+  { unreached }: { readonly unreached?: string } = {},
+): string[] {
+  const url = unreached !== undefined && URL.canParse(unreached) ? new URL(unreached) : undefined;
+  const isAddressed = (program: UnhealthyProgram) =>
+    [program.host, entryOf(program)].includes(url?.hostname ?? '');
+  const suspects = programs.filter(
+    (program) => program.crash ?? (program.exitStatus || isAddressed(program)),
+  );
+  const shown = (suspects.length > 0 ? suspects : programs)
+    .filter((program, at, all) => all.findIndex((other) => entryOf(other) === entryOf(program)) === at)
+    .slice(0, programsMax);
+  return shown.flatMap((program) => {
+    const { host, listened, exitStatus } = program;
+    const evidence = evidenceLines(program, envOf(program));
+    const open = listened.find(({ address }) => address === undefined);
+    // Nothing is wrong with a silent program that has answered.
+    if (open !== undefined && url === undefined && !exitStatus && evidence.length === 0) return [];
+    const address =
+      url && open && !exitStatus && (isAddressed(program) || shown.length === 1)
+        ? [`To reach it, write ${url.protocol}//${host}:${open.port}.`]
+        : [];
+    const ending =
+      !exitStatus && !program.crash && listened.length === 0 && (exitStatus === 0 || shown.length === 1)
+        ? [
+            'Check that "run" names the program that starts the server, and whether it needs a setting such as NODE_ENV.',
+          ]
+        : [];
+    return [`${host} ${fateOf(program)}.`, ...evidence, ...address, ...ending];
+  });
+}
+
+/**
+ * What a program has printed and thrown, and the variables that were missing.
+ * @param place where these can be set
+ */
+export function evidenceLines(program: UnhealthyProgram, place: string): string[] {
+  const { stdout, stderr, crash = [], missed = [] } = program;
+  const quoted = (title: string, lines: readonly string[]) =>
+    lines.length === 0 ? [] : [title, ...lines.map((line) => `  │ ${printable(line)}`)];
+  return [
+    ...quoted('It printed:', [...stdout, ...stderr]),
+    ...quoted('It crashed with:', crash.join().includes('the process exited with status') ? [] : crash),
+    ...missed.map(({ capability, instead }) =>
+      printable(`It did not find ${capability}. If it needs that, ${instead}.`),
+    ),
+    ...variableLines(program, place),
+  ];
+}
+
+function variableLines({ unset = [] }: UnhealthyProgram, place: string): string[] {
+  const [named, others] = [true, false].map((wanted) =>
+    printable(unset.flatMap(({ name, isMentioned }) => (isMentioned === wanted ? [name] : [])).join(', ')),
+  );
+  const rest = named
+    ? `It also found no value for ${others}.`
+    : `It found no value for ${others}. Set the variables that it needs in ${place}.`;
+  return [
+    ...(named
+      ? [`It found no value for ${named}. Add ${named.includes(',') ? 'them' : 'it'} to ${place}.`]
+      : []),
+    ...(others ? [rest] : []),
+  ];
+}
+
+/** `port 8080`, `port 8080 of 127.0.0.1`. */
+const placeText = ({ port, address }: UnhealthyProgram['listened'][number]): string =>
+  address === undefined ? `port ${port}` : `port ${port} of ${address}`;
+
+function fateOf({ exitStatus, listened, crash }: UnhealthyProgram): string {
+  if (exitStatus === undefined && crash !== undefined) return 'crashed';
+  if (exitStatus === undefined) {
+    if (listened.length === 0) return 'never listened on a port';
+    const isLocal = listened.every(({ address = '' }) => address.startsWith('127.') || address === '::1');
+    return `listened on ${listened.map(placeText).join(' and ')}${isLocal ? ', which other machines cannot reach (use 0.0.0.0)' : ''}`;
+  }
+  return `exited with status ${exitStatus}${listened.length === 0 ? ' before it listened on a port' : ''}`;
+}

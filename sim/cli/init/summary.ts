@@ -1,0 +1,175 @@
+/** Tells the user on one screen what a trial has shown to work, and what they must fill in. */
+
+import { counted } from '../../../reports/numbers.ts';
+import type { Palette } from '../../../reports/palette.ts';
+import { startUpLines } from '../../../reports/terminal/unhealthy.ts';
+import { absenceLines } from '../../../reports/words/absences.ts';
+import type { RouteCoverage } from '../../learn/coverage.ts';
+import type { LearntRequest, ServiceKnowledge, SignIn } from '../../learn/knowledge.ts';
+import { isWrite } from '../../learn/requests/names.ts';
+import { titleOf } from '../../learn/routes/route.ts';
+import type { TrialResult } from '../../learn/trial.ts';
+import { mockText } from '../../project/draft/mocks.ts';
+import { programName, type ServiceProject } from '../../project/reading/project.ts';
+import { isFile, workerScript } from '../../project/reading/scripts.ts';
+import type { Terminal } from '../terminal/terminal.ts';
+
+export interface InitSummary {
+  readonly project: ServiceProject;
+  readonly trial: TrialResult;
+  readonly coverage: RouteCoverage;
+  /** Why a likelier way to prepare the database was given up. */
+  readonly notes: readonly string[];
+  /** As the scenario has them, with the user's edits, and (below) the number of those edits. */
+  readonly machines: Readonly<
+    Record<
+      string,
+      { readonly run?: string; readonly service?: string; readonly init?: unknown; readonly env?: object }
+    >
+  >;
+  readonly edits: number;
+}
+
+/** So many routes that were left out are shown with their responses. */
+const examplesMax = 8;
+const columnsDefault = 200;
+
+export function summaryOf(summary: InitSummary, { palette, columns = columnsDefault }: Terminal): string[] {
+  const { project, trial, coverage, notes, machines, edits } = summary;
+  const { knowledge } = trial;
+  const [good, doubt] = [palette.good('✓'), palette.doubt('?')];
+  const cut = (line: string) => (line.length > columns ? `${line.slice(0, columns - 1)}…` : line);
+  const trouble = troubleOf(trial);
+  const hasFailed = coverage.leftOut.some(({ kind }) => kind === 'error');
+  const unset =
+    trouble || hasFailed ? project.unset.filter((name) => !(name in (machines[programName]!.env ?? {}))) : [];
+  const worker =
+    Object.values(machines).filter(({ run }) => run !== undefined).length === 1 && workerScript();
+  const gaps = [
+    ...(worker
+      ? [
+          `the script "${worker}" is not started. To test its jobs, add a machine with "run: npm run ${worker}"`,
+        ]
+      : []),
+    ...(unset.length > 0 ? [`the program reads ${unset.join(', ')}; no value was found`] : []),
+    ...(trial.tables === 0 && isFile('prisma/schema.prisma')
+      ? [
+          'without migrations, Prisma can generate the schema as SQL: npx prisma migrate diff --from-empty --to-schema prisma/schema.prisma --script --output schema.sql',
+        ]
+      : []),
+    ...project.otherImages.map((image) => `${image} from the Compose file is not simulated`),
+    ...(trial.isThrottled
+      ? ['the service\'s rate limit will reject many requests: raise it under "env"']
+      : []),
+  ];
+
+  return [
+    ...signInTrouble(trial, coverage).map((line, at) =>
+      at === 0 ? `${palette.bad('✗')} ${line}` : cut(line),
+    ),
+    ...notes.map((line) => (line.startsWith(' ') ? line : `${doubt} ${line}`)),
+    ...(edits > 0 ? [`${good} kept ${counted(edits, 'manual edit')}`] : []),
+    ...Object.entries(machines).flatMap(
+      ([name, machine]) => databaseLine(name, machine, trial, palette) ?? [],
+    ),
+    `${trouble ? doubt : good} ${programName}: ${machines[programName]!.run} ${trouble ?? `listens on port ${trial.port}`}`,
+    ...(trial.mocks ?? []).map((mock) => `${good} ${mockText(mock)}`),
+    ...accountLines(knowledge?.signIn).map((line) => `${good} ${line}`),
+    ...(knowledge ? routeLines(knowledge, coverage, palette, cut) : []),
+    ...absenceLines([trial.outside ?? {}]).map((line) => palette.faint(cut(`- ${line}`))),
+    ...gaps.map((gap) => `${doubt} ${gap}`),
+    ...(trouble && trial.health ? startUpLines([trial.health]) : []),
+  ];
+}
+
+function signInTrouble({ knowledge, tables }: TrialResult, { leftOut }: RouteCoverage): string[] {
+  const { account, refusals = [], isUnrepeatable, guarded } = knowledge?.signIn ?? {};
+  const denied = leftOut.find(({ kind }) => kind === 'refused')?.routes.length ?? 0;
+  const isOutside = account === 'missing' || (account === 'written' && guarded === undefined);
+  if (!isUnrepeatable && !(isOutside && denied > 0)) return [];
+  return [
+    `could not sign in${denied > 0 ? `, and access to ${counted(denied, 'route')} was denied` : ''}`,
+    ...(refusals.length > 0 || account === 'written'
+      ? [...new Set(refusals)].slice(0, 3)
+      : ['No route for signing up or logging in was found.']
+    ).map((line) => `    ${line}`),
+    ...(tables === 0
+      ? []
+      : [
+          '  Describe the login under "workload", for an account from your seed data, and run skerry init again:',
+          '    setup:',
+          '      - { request: POST /login, json: { email: ann@example.com, password: secret }, capture: { token: $.token } }',
+          "    headers: { authorization: 'Bearer {token}' } # or an API key; cookies need neither this nor the capture",
+        ]),
+  ];
+}
+
+function accountLines(signIn: SignIn | undefined): string[] {
+  if (signIn === undefined || signIn.isUnrepeatable) return [];
+  const { account, setup, login, adminHeaders, guarded } = signIn;
+  const titles = (steps: readonly LearntRequest[]) =>
+    steps.flatMap(({ route }) => (isWrite(route) ? titleOf(route) : [])).join(', then ');
+  if (account === 'own')
+    return [
+      `each client signs up: ${titles(login)}`,
+      ...(adminHeaders
+        ? ['an administrator sends the requests that ordinary users are not allowed to send']
+        : []),
+    ];
+  if (account === 'shared')
+    return [`all clients share ${titles(setup) ? `one account: ${titles(setup)}` : 'a key from "env"'}`];
+  return account === 'written' && guarded !== undefined
+    ? ['clients sign in as described in the scenario']
+    : [];
+}
+
+function routeLines(
+  { routes, origins, obstacles }: ServiceKnowledge,
+  { working, leftOut }: RouteCoverage,
+  palette: Palette,
+  cut: (line: string) => string,
+): string[] {
+  const doubt = palette.doubt('?');
+  if (routes.length === 0)
+    return [
+      `${doubt} no routes were found: add an openapi.yaml, or record requests with ${palette.command('skerry init --record "npm test"')}`,
+    ];
+  const [writes, workingWrites] = [routes, working].map((some) => some.filter(isWrite).length);
+  const shown = Math.max(1, Math.floor(examplesMax / leftOut.length));
+  const shares = `${working.length} of ${counted(routes.length, 'route')} and ${workingWrites} of ${counted(writes!, 'write')} work`;
+  return [
+    `${workingWrites! > 0 ? palette.good('✓') : doubt} ${palette.strong(shares)} ${palette.faint(`(from ${new Intl.ListFormat('en-GB').format(origins)})`)}`,
+    ...leftOut
+      .filter(({ kind }) => kind !== 'no-data')
+      .flatMap(({ kind, reason, routes: some }) => [
+        `${doubt} ${some.length} left out because ${reason}${kind === 'time' ? ': raise --budget' : some.length > shown ? ', such as' : ''}`,
+        ...some.slice(0, kind === 'time' ? 0 : shown).map((route) => {
+          const detail = obstacles.get(titleOf(route))?.detail;
+          return palette.faint(cut(`    ${titleOf(route)}${detail ? ` → ${detail}` : ''}`));
+        }),
+      ]),
+  ];
+}
+
+/** Only tables show that migrations have worked. */
+function databaseLine(
+  name: string,
+  { service, init = [] }: InitSummary['machines'][string],
+  { tables }: TrialResult,
+  palette: Palette,
+): string | undefined {
+  if (service !== 'postgres') return service && `${palette.good('✓')} ${name}: Redis`;
+  const [line, steps] = [`${name}: Postgres`, [init].flat().join(' and ')];
+  if (tables) return `${palette.good('✓')} ${line}, prepared by ${steps || 'the service itself'}`;
+  if (tables === undefined) return `${palette.faint('-')} ${line}${steps && `, with ${steps}`}`;
+  return `${palette.doubt('?')} ${line} has no tables${steps && ` after ${steps}`}: put your migrations under "init"`;
+}
+
+function troubleOf({ port, unsupported, failure }: TrialResult): string | undefined {
+  if (unsupported !== undefined) {
+    const { capability, instead, package: asker } = unsupported;
+    return `needs ${capability}${asker ? ` for ${asker}` : ''}, which is not simulated; ${instead}`;
+  }
+  if (failure !== undefined) return `has failed: ${failure}`;
+  return port === undefined ? 'does not accept requests' : undefined;
+}

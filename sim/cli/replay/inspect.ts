@@ -1,0 +1,94 @@
+/** `skerry replay --inspect`: performs one run in this thread, where a debugger can stop it. */
+import inspector from 'node:inspector';
+import { logLines, moment } from '../../../reports/index.ts';
+import { unguarded } from '../../guards/guards.ts';
+import { runGuarded } from '../../harness/guarded.ts';
+import type { Outcome, TraceEvent } from '../../index.ts';
+import type { Loaded } from '../../load/load.ts';
+import type { Moment } from '../../run/observing/probe.ts';
+import { UsageError } from '../../usage-error.ts';
+import { milliseconds } from '../arguments.ts';
+import type { CommandContext } from '../command.ts';
+import { pauseInUserCode } from './debugger.ts';
+
+/** Whether the run has come to the place of `--pause-at`. */
+type IsReached = (now: Moment) => boolean;
+
+/** Listens for a debugger, unless Node already does. Returns whether it had to. Modules loaded afterwards get source maps. */
+export function listenForDebugger(): boolean {
+  if (inspector.url() !== undefined) return false;
+  inspector.open();
+  // The usual port is taken.
+  if (inspector.url() === undefined) inspector.open(0);
+  return true;
+}
+
+/**
+ * @param text a virtual time, or the `seq` of a trace event
+ * @param rehearse performs the run without a debugger
+ */
+export async function placeToPause(text: string, rehearse: () => Promise<Outcome>): Promise<IsReached> {
+  if (!/^\d+$/.test(text)) {
+    const fromUs = /^0m?s$/.test(text) ? 0 : Math.round(milliseconds('pause-at', text)! * 1000);
+    return ({ atUs }) => atUs >= fromUs;
+  }
+  const trace = (await rehearse()).record?.trace ?? [];
+  const wanted = trace[Number(text)];
+  if (wanted !== undefined) return ({ event }) => event >= wanted.event;
+  throw new UsageError(
+    `--pause-at ${text}: the run has only ${trace.length} events, numbered from 0`,
+    'A time needs a unit: --pause-at 1.5s',
+  );
+}
+
+interface InspectOptions {
+  /** Whether to wait until a debugger has attached, and to dismiss it afterwards. */
+  readonly awaitsDebugger: boolean;
+  readonly isReached: IsReached | undefined;
+}
+
+/** Nothing limits the real time of the run. What its machines print appears at once. */
+export async function inspectRun(
+  { scenario, catalogue, isRealTime }: Loaded,
+  seed: string,
+  { awaitsDebugger, isReached }: InspectOptions,
+  { terminal }: CommandContext,
+): Promise<void> {
+  if (isRealTime) {
+    throw new UsageError('--inspect cannot stop a program that runs as a child process');
+  }
+  const say = (text: string) => unguarded(() => terminal.say(terminal.sayPalette.faint(text)));
+  let [isArmed, hasPaused] = [false, false];
+  const probe = (_: number, now: () => Moment): void => {
+    if (isArmed || !isReached?.(now())) return;
+    isArmed = true;
+    pauseInUserCode(() => {
+      hasPaused = true;
+      say(`paused at ${moment(now().atUs)} on ${now().host ?? 'no machine'}`);
+    });
+  };
+  const watchTrace = (event: TraceEvent): void => {
+    if (event.type !== 'log' || !['console', 'stdout', 'stderr'].includes(event.name)) return;
+    for (const line of logLines([event], [event.host])) unguarded(() => terminal.say(line));
+  };
+  await withDefaultSignals(async () => {
+    if (awaitsDebugger) {
+      say('waiting for a debugger: attach from VS Code, or open chrome://inspect in Chrome');
+      inspector.waitForDebugger();
+    }
+    await runGuarded(scenario, seed, catalogue, { record: 'full', isAlone: true, probe, watchTrace });
+  });
+  if (isReached !== undefined && !hasPaused) say('none of your code ran at or after --pause-at');
+  if (awaitsDebugger) inspector.close();
+}
+
+/** A thread that waits for a debugger cannot call listeners, so Ctrl-C must end the process by itself. */
+async function withDefaultSignals(task: () => Promise<void>): Promise<void> {
+  const signals = (['SIGINT', 'SIGTERM'] as const).map((name) => [name, process.listeners(name)] as const);
+  for (const [name] of signals) process.removeAllListeners(name);
+  try {
+    await task();
+  } finally {
+    for (const [name, listeners] of signals) for (const listener of listeners) process.on(name, listener);
+  }
+}

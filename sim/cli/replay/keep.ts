@@ -1,0 +1,231 @@
+/** `skerry keep`: turns a failure into a regression test, or accepts findings. */
+
+import { existsSync } from 'node:fs';
+import { causeText, counted, type Result, statusOf, violationText } from '../../../reports/index.ts';
+import { engineLimits } from '../../../reports/words/engines.ts';
+import { Baseline } from '../../findings/baseline.ts';
+import { isFailureFile } from '../../findings/failure-file.ts';
+import { saveRegression } from '../../findings/regression-file.ts';
+import { identify } from '../../findings/triage.ts';
+import { asRegression, type Scenario, type Violation } from '../../index.ts';
+import { near } from '../../modules/module-error.ts';
+import { joinPath } from '../../paths.ts';
+import { causeOf } from '../../run/judging/causes.ts';
+import { withWorkerPool } from '../../runner/worker-pool.ts';
+import { fileTrouble, UsageError } from '../../usage-error.ts';
+import { jobCount, quoted, seedChoice, shellWord } from '../arguments.ts';
+import type { Command, CommandContext, ParsedArgs } from '../command.ts';
+import { type ExitCode, exitCodes } from '../exit.ts';
+import { mergeReports } from '../run/merge.ts';
+import { type CommandPlan, sweeps } from '../run/sweeps.ts';
+import { checkSeed } from '../seed.ts';
+import { loadScenarios } from '../targets.ts';
+import { shrinkBudget, shrinkEventsDefault } from '../terminal/shrinking.ts';
+import { loadSubject, reproduce } from './failure.ts';
+
+const shrinkEvents = 10_000_000;
+
+export const keep: Command = {
+  name: 'keep',
+  takes: '<failure.json | scenario --seed S> [name]',
+  options: {
+    seed: { value: 'S', about: 'With a scenario: the seed that fails', example: '17' },
+    accept: {
+      value: 'REASON',
+      about:
+        'Instead of writing a test, add the finding to skerry-baseline.yaml. Pass scenarios or JSON reports to accept all their findings',
+      example: '"see ticket 212"',
+    },
+  },
+  examples: [
+    ['skerry keep .skerry/failures/raft-partition-17.json lost-vote', 'writes regressions/lost-vote.yaml'],
+    [
+      'skerry keep .skerry/failures/shop-3.json --accept "likes may be off by one"',
+      'this finding no longer fails a sweep',
+    ],
+    ['skerry keep shop.yaml --accept "found before we used skerry"', 'only new findings fail from now on'],
+  ],
+  details: `Shrinks the failure if necessary, and saves it as a short scenario that you can read and edit. The file is written to \
+scenarios/regressions, or to regressions if there is no folder called scenarios. Running it tries its operations and faults with \
+many timings, so it fails until the bug is fixed.`,
+  run: (given, context) => (given.flag('accept') ? accept(given, context) : writeRegression(given, context)),
+};
+
+/** Next to the other scenarios, so that `skerry run scenarios` includes it. */
+const regressionFolder = (): string =>
+  existsSync('scenarios') ? joinPath('scenarios', 'regressions') : 'regressions';
+
+/** Undefined after an interrupt. */
+async function smallestFailure(target: string, given: ParsedArgs, context: CommandContext) {
+  const subject = await loadSubject(target, { seed: checkSeed(given.text('seed')) });
+  const { loaded, failure } = subject;
+  const budget = shrinkBudget('budget', undefined, shrinkEvents);
+  const { outcome, finding, nondeterministic, timings } = await withWorkerPool(undefined, (pool) =>
+    reproduce(subject, { shrunk: 'any', budget, pool }, context),
+  );
+  if (context.signal.aborted) return undefined;
+  // Even if the bug is already fixed, the failure that the file has recorded is still worth a test.
+  const stillFails = outcome.verdict === 'failed';
+  const shrunk = (stillFails && finding.shrunk) || failure?.shrunk;
+  const [violation] =
+    (stillFails ? (finding.run?.outcome ?? outcome) : (failure?.shrunk ?? failure))?.violations ?? [];
+  if (violation === undefined) {
+    throw new UsageError(
+      `seed ${subject.seed} of ${loaded.name} does not fail, so there is nothing to keep`,
+      `To find a seed that does: skerry run ${shellWord(loaded.file)}`,
+    );
+  }
+  // A run can also stop failing because it never reaches the bug, for example if the service lacks its configuration.
+  const isFixed =
+    outcome.verdict === 'passed' && timings?.verdict !== 'inconclusive' && nondeterministic.length === 0;
+  return { subject, finding, shrunk, violation, stillFails, isFixed };
+}
+
+async function writeRegression(given: ParsedArgs, context: CommandContext): Promise<ExitCode> {
+  given.atMost(2);
+  const [target, name] = given.positional;
+  if (target === undefined) {
+    throw new UsageError('no failure file was specified', 'skerry run writes them to .skerry/failures.');
+  }
+  if (name !== undefined && !/^[\w][\w.-]*$/.test(name)) {
+    throw new UsageError(`${quoted(name)} is not a valid file name`, 'Use letters, digits and hyphens.');
+  }
+  const smallest = await smallestFailure(target, given, context);
+  if (smallest === undefined) return exitCodes.interrupted;
+  const {
+    subject: { loaded, seed, words },
+    finding,
+    shrunk,
+    violation,
+    stillFails,
+    isFixed,
+  } = smallest;
+  const title = name ?? slugOf(violation);
+  const path = joinPath(regressionFolder(), `${title}.yaml`);
+  if (existsSync(path)) {
+    throw new UsageError(`${path} already exists`, `Choose another name: skerry keep ${words} NAME`);
+  }
+  const regression: Scenario = {
+    ...asRegression(shrunk?.scenario ?? loaded.scenario, violation.check, loaded.catalogue),
+    name: title,
+    about: `Found as seed ${seed} of ${loaded.name}. ${violationText(violation)}`.slice(0, 1000),
+    seeds: [shrunk?.seed ?? seed],
+    ...(causeOf(violation).severity === 'warning' && { warnings: 'fail' }),
+  };
+  await saveRegression(path, regression, loaded, finding.shrunk?.outcome).catch((error) => {
+    throw new UsageError(`${path} could not be written: ${fileTrouble(error)}`);
+  });
+  context.terminal.print(path);
+  for (const line of engineLimits(regression)) context.terminal.say(line);
+  const state = stillFails
+    ? 'It fails until the bug is fixed'
+    : isFixed
+      ? 'The failure no longer occurs, so the test passes'
+      : 'The failure could not be reproduced here, but it may not be fixed. Check that the test works';
+  context.terminal.say(`${state}: skerry run ${shellWord(path)}`);
+  return exitCodes.ok;
+}
+
+const slugOf = (violation: Violation): string =>
+  causeText(causeOf(violation))
+    .toLowerCase()
+    .replace(/[^a-z0-9]+/g, '-')
+    .slice(0, 80)
+    .replace(/^-|-$/g, '');
+
+type Accepted = Parameters<Baseline['accept']>[0][number];
+
+async function accept(given: ParsedArgs, context: CommandContext): Promise<ExitCode> {
+  const { terminal, signal } = context;
+  const reason = given.text('accept')!.trim();
+  if (reason === '' || reason.length > 2000 || (/\.(json|ya?ml)$/.test(reason) && existsSync(reason))) {
+    throw new UsageError(
+      '--accept needs a short reason, which is saved in the baseline',
+      'For example: skerry keep FILE --accept "see ticket 212"',
+    );
+  }
+  const baseline = await Baseline.load();
+  const [findings, reports, scenarios]: [Accepted[], string[], string[]] = [[], [], []];
+  for (const target of given.positional) {
+    if (given.flag('seed') || (await isFailureFile(target)))
+      findings.push(...(await findingOf(target, given, context)));
+    else (/\.json$/i.test(target) ? reports : scenarios).push(target);
+  }
+  const results = await mergeReports(reports, baseline);
+  const vague = results
+    .flatMap((result) => result.findings)
+    .find(
+      ({ outcome, cause, accepted }) => !accepted && outcome.violations[0]?.cause?.faults && !cause?.faults,
+    );
+  if (vague !== undefined)
+    terminal.say(
+      `warning: "${vague.cause!.name}" was not shrunk, so its entry accepts it regardless of which faults cause it`,
+    );
+  findings.push(...results.flatMap(findingsIn));
+  if (scenarios.length > 0 || given.positional.length === 0)
+    findings.push(...(await sweepFor(scenarios, baseline, context)));
+  if (signal.aborted) return exitCodes.interrupted;
+
+  const path = near(baseline.path);
+  const added = await baseline.accept(findings, reason).catch((error) => {
+    throw new UsageError(`${path} could not be written: ${fileTrouble(error)}`);
+  });
+  for (const { finding: name, faults } of added) terminal.print(`accepted: ${causeText({ name, faults })}`);
+  terminal.say(
+    added.length === 0
+      ? 'There was no new finding to accept.'
+      : `Added ${counted(added.length, 'finding')} to ${path}. Commit that file, and only new findings will fail.`,
+  );
+  return exitCodes.ok;
+}
+
+async function findingOf(target: string, given: ParsedArgs, context: CommandContext): Promise<Accepted[]> {
+  const smallest = await smallestFailure(target, given, context);
+  if (smallest === undefined) return [];
+  const {
+    subject: { loaded },
+    finding,
+    stillFails,
+  } = smallest;
+  if (!stillFails) throw new UsageError(`${target} no longer fails, so there is nothing to accept`);
+  // A failure file is loaded as a regression test, but stands for its scenario.
+  const scenario = smallest.subject.failure?.scenario.value ?? loaded.scenario;
+  return [{ ...loaded, scenario, cause: identify(loaded, finding).cause! }];
+}
+
+const findingsIn = ({ sweep, scenario, findings }: Result): Accepted[] =>
+  findings.flatMap(({ cause, accepted }) =>
+    cause === undefined || accepted || scenario.expect.verdict === 'failed'
+      ? []
+      : { name: sweep.scenario, file: sweep.file, scenario, cause },
+  );
+
+/** Runs scenarios as `skerry run` does by default. */
+async function sweepFor(
+  named: readonly string[],
+  baseline: Baseline,
+  context: CommandContext,
+): Promise<Accepted[]> {
+  const scenarios = await loadScenarios(named);
+  const plan: CommandPlan = {
+    shrink: { what: 'unexpected', budget: shrinkBudget('budget', undefined, shrinkEventsDefault) },
+    asked: { seeds: seedChoice(undefined, undefined) },
+    hasSeeds: false,
+    jobs: jobCount(undefined),
+    named,
+    set: [],
+    baseline,
+    isThorough: true,
+  };
+  return withWorkerPool(undefined, async (pool) => {
+    const findings: Accepted[] = [];
+    for await (const { loaded, result } of sweeps(scenarios, plan, context, { pool })) {
+      findings.push(...findingsIn(result).map((finding) => ({ ...loaded, ...finding })));
+      if (!['passed', 'found', 'failed'].includes(statusOf(result)) && !context.signal.aborted)
+        context.terminal.say(
+          `${loaded.name} neither passes nor fails; to see why: skerry run ${shellWord(loaded.file)}`,
+        );
+    }
+    return findings;
+  });
+}

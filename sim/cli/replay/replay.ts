@@ -1,0 +1,333 @@
+/** `skerry replay`: repeats one run, from a failure file or by its seed, and explains its failure. */
+import {
+  counted,
+  logLines,
+  printable,
+  type ReportedFinding,
+  stateText,
+  statusOf,
+} from '../../../reports/index.ts';
+import { readFailure, saveFailure } from '../../findings/failure-file.ts';
+import { sourcesOf } from '../../findings/sources.ts';
+import { identify } from '../../findings/triage.ts';
+import { buildFinding, judgeSweep, operationLine } from '../../index.ts';
+import type { Loaded } from '../../load/load.ts';
+import { writeWhole } from '../../modules/whole-file.ts';
+import { findPointOfNoReturn } from '../../runner/point-of-no-return.ts';
+import { withReplies } from '../../runner/recorded-services.ts';
+import { withWorkerPool } from '../../runner/worker-pool.ts';
+import { fileTrouble, UsageError } from '../../usage-error.ts';
+import { milliseconds, shellWord } from '../arguments.ts';
+import type { Command, CommandContext, ParsedArgs } from '../command.ts';
+import { codeOf, type ExitCode, exitCodes } from '../exit.ts';
+import { checkSeed } from '../seed.ts';
+import { scenarioNames, setOption } from '../targets.ts';
+import { outputOptions, ResultPrinter } from '../terminal/output.ts';
+import { printedLines } from '../terminal/printed.ts';
+import { whileLoading } from '../terminal/progress.ts';
+import { shrinkBudget, shrinkEventsDefault } from '../terminal/shrinking.ts';
+import {
+  loadSubject,
+  type NamedRun,
+  type ReproduceOptions,
+  type Reproduction,
+  reproduce,
+  runOnce,
+  warnOfChanges,
+} from './failure.ts';
+
+/** The point of no return of a failure that would need more events is not looked for. */
+const pointOfNoReturnEvents = 3_000_000;
+
+export const replay: Command = {
+  name: 'replay',
+  takes: '<failure.json | scenario --seed S>',
+  operands: scenarioNames,
+  options: {
+    seed: {
+      value: 'S',
+      about: "The seed to replay. Default: the scenario's first pinned seed",
+      example: '17',
+    },
+    set: { ...setOption, about: 'Override a value when replaying a scenario' },
+    'no-shrink': { about: 'Show the original run instead of the shrunk one' },
+    shrink: { about: 'Shrink the original run again' },
+    budget: {
+      value: 'EVENTS|TIME',
+      about: `Shrink again with this budget, in events or real time. Default: ${shrinkEventsDefault}. event=TIME limits a single event`,
+      example: '30s',
+      parts: ['event'],
+    },
+    until: {
+      value: 'TIME',
+      about: 'Stop at this virtual time, and show the state of every machine',
+      example: '7.4s',
+    },
+    log: {
+      value: 'MACHINE',
+      about: 'Print what a machine logged and what happened to it',
+      example: 'n2',
+      repeatable: true,
+    },
+    inspect: {
+      about: 'Wait for a debugger, and stop at its breakpoints in your code',
+      conflicts: ['until', 'shrink', 'budget'],
+    },
+    'pause-at': {
+      value: 'TIME|EVENT',
+      about:
+        'Like --inspect, and pause in your code at this virtual time, or at the event with this seq in the trace',
+      example: '7.4s',
+      conflicts: ['until', 'shrink', 'budget'],
+    },
+    trace: { value: 'PATH', about: 'Write all events, one JSON object per line', example: 'trace.ndjson' },
+    history: {
+      value: 'PATH',
+      about: 'Write the operations of the clients as JSON lines, for skerry check',
+      example: 'history.jsonl',
+    },
+    html: {
+      value: 'PATH',
+      about: 'Write an HTML report, even if the run passes',
+      example: 'page.html',
+    },
+    'point-of-no-return': { about: 'Find the moment after which the original run was bound to fail' },
+    ...outputOptions,
+  },
+  examples: [
+    ['skerry replay .skerry/failures/raft-partition-17.json', 'a failure that skerry run has found'],
+    ['skerry replay raft/partition --seed 17', 'any seed of any scenario'],
+    [
+      'skerry replay raft/partition --seed 17 --until 7.4s --log n2',
+      'the state at a time, and how n2 got there',
+    ],
+  ],
+  details: `Runs your current code, and shows the shrunk failure with its diagram. A failure file fails as long as its shrunk \
+run, another timing of that run, or its original run does. --until, --log, --inspect, --trace and --history never start shrinking: they look at the shrunk run of a failure \
+file, and otherwise at the original run.
+Exit codes: 0 passed, 1 failed (even if the scenario expects that), 2 inconclusive, 3 the run differs although nothing has changed, \
+64 bad arguments. With --until, no checks run and the exit code is 0.`,
+  run: replayCommand,
+};
+
+async function replayCommand(given: ParsedArgs, context: CommandContext): Promise<ExitCode> {
+  given.atMost(1);
+  const [target] = given.positional;
+  if (target === undefined) {
+    throw new UsageError(
+      'no failure file or scenario was specified',
+      'Pass a failure file (skerry replay .skerry/failures/….json) or a scenario with a seed.',
+    );
+  }
+  const watchdogMs = milliseconds('budget event', given.text('budget event'));
+  const untilMs = milliseconds('until', given.text('until'));
+  const budget = shrinkBudget('budget', given.text('budget'), shrinkEventsDefault);
+  if (await showIfOnlyInTest(target, context)) return exitCodes.inconclusive;
+  const debugging = isInspected(given) ? await import('./inspect.ts') : undefined;
+  const awaitsDebugger = debugging?.listenForDebugger() === true;
+  const subject = await whileLoading(context.terminal, () =>
+    loadSubject(target, { seed: checkSeed(given.text('seed')), set: given.list('set') }),
+  );
+  const shrunk = shrunkRunWanted(given, subject);
+  await warnOfChanges(subject, context);
+  return withWorkerPool(undefined, async (pool) => {
+    const options = { shrunk, budget, pool, ...(watchdogMs !== undefined && { watchdogMs }) };
+    if (debugging !== undefined) {
+      const stored = shrunk === 'none' ? undefined : subject.failure?.shrunk;
+      const { seed } = stored ?? subject;
+      const loaded = { ...subject.loaded, ...(stored && { scenario: stored.scenario }) };
+      const place = given.text('pause-at');
+      const rehearse = () => runOnce(loaded, seed, options);
+      const isReached = place === undefined ? undefined : await debugging.placeToPause(place, rehearse);
+      await debugging.inspectRun(loaded, seed, { awaitsDebugger, isReached }, context);
+    }
+    return untilMs === undefined
+      ? showResult(subject, options, given, context)
+      : showState(subject, { ...options, untilUs: Math.round(untilMs * 1000) }, given, context);
+  });
+}
+
+const isInspected = (given: ParsedArgs): boolean => given.flag('inspect') || given.flag('pause-at');
+
+/** A test body, or a protocol that is a value, exists only in its test. Whether the bug still exists is then inconclusive. */
+async function showIfOnlyInTest(target: string, { terminal }: CommandContext): Promise<boolean> {
+  // `loadSubject` reports what is wrong with other files.
+  const { test } = (await readFailure(target).catch(() => undefined)) ?? {};
+  if (test === undefined) return false;
+  const lines = [
+    test.report,
+    '',
+    'inconclusive: this is the failure as it was recorded. Only its test can run it again:',
+    `  ${test.command}`,
+  ];
+  terminal.printText(printable(lines.join('\n')));
+  return true;
+}
+
+function shrunkRunWanted(given: ParsedArgs, subject: NamedRun): ReproduceOptions['shrunk'] {
+  const afresh = ['shrink', 'budget'].find((name) => given.flag(name));
+  if (given.flag('no-shrink')) {
+    if (afresh === undefined) return 'none';
+    throw new UsageError(`--${afresh} and --no-shrink cannot be used together`, 'Remove one of them.');
+  }
+  if (afresh !== undefined) return 'new';
+  const looksInside = ['until', 'log', 'trace', 'history'].some((name) => given.flag(name));
+  return looksInside || isInspected(given) || isRegression(subject) ? 'stored' : 'any';
+}
+
+/** A regression test was shrunk when it was kept. */
+const isRegression = ({ failure, loaded }: NamedRun): boolean =>
+  failure === undefined && loaded.scenario.regression !== undefined;
+
+async function showResult(
+  subject: NamedRun,
+  options: ReproduceOptions,
+  given: ParsedArgs,
+  context: CommandContext,
+): Promise<ExitCode> {
+  const startMs = performance.now();
+  const output = new ResultPrinter(given, context.terminal, [subject.loaded]);
+  const reproduction = await reproduce(subject, options, context);
+  const { loaded, outcome, recorded, timings, doubts = [], nondeterministic } = reproduction;
+  const hasFailed = outcome.verdict === 'failed';
+  const finding: ReportedFinding = {
+    ...reproduction.finding,
+    ...identify(loaded, reproduction.finding),
+    ...sourcesOf(reproduction.finding),
+    ...(hasFailed && given.flag('point-of-no-return') && (await pointOfNoReturn(reproduction, context))),
+    replay: `skerry replay ${await wordsToRepeat(subject, reproduction, options, context)}`,
+  };
+  // The same options must look at the same run before and after a fix, so that the two can be compared.
+  const kept = finding.shrunk === undefined && outcome.verdict === 'passed' && subject.failure?.shrunk;
+  const small = options.shrunk !== 'none' && kept && { ...loaded, scenario: kept.scenario };
+  const shown = small
+    ? buildFinding(small.scenario, await runOnce(small, kept.seed, options), loaded.catalogue.checks)
+    : finding;
+  await lookInside(loaded, { ...shown, replay: finding.replay }, given, context);
+
+  // `expect` is a statement about a sweep. A replay says whether the bug is there.
+  const scenario = { ...loaded.scenario, expect: { verdict: 'passed' } } as const;
+  const isExpected = subject.failure === undefined && loaded.scenario.expect.verdict === 'failed';
+  const result = {
+    sweep: {
+      scenario: loaded.name,
+      file: loaded.file,
+      outcomes: [outcome],
+      ...judgeSweep(scenario, [outcome]),
+      ...(timings?.verdict === 'inconclusive' && {
+        verdict: timings.verdict,
+        expected: false,
+        reasons: doubts,
+      }),
+    },
+    scenario,
+    wallMs: performance.now() - startMs,
+    seedsAsked: 1,
+    findings: hasFailed ? [finding] : [],
+    nondeterministic,
+    replay: { isExpected, ...(recorded && { recorded }), ...(timings && { timings }) },
+  };
+  output.result(result, loaded);
+  await output.end();
+  return codeOf(statusOf(result));
+}
+
+async function showState(
+  subject: NamedRun,
+  { untilUs, ...options }: ReproduceOptions & { readonly untilUs: number },
+  given: ParsedArgs,
+  context: CommandContext,
+): Promise<ExitCode> {
+  const { loaded, failure, words } = subject;
+  const stored = options.shrunk === 'none' ? undefined : failure?.shrunk;
+  const shrunk =
+    options.shrunk === 'new' ? (await reproduce(subject, options, context)).finding.shrunk : stored;
+  const { scenario, seed } = shrunk ?? { scenario: loaded.scenario, seed: subject.seed };
+  const outcome = await runOnce({ ...loaded, scenario }, seed, { ...options, untilUs });
+  const replay = `skerry replay ${words}${shrunk ? '' : ' --no-shrink'}`;
+  await lookInside(
+    loaded,
+    { ...buildFinding(scenario, outcome, loaded.catalogue.checks), replay },
+    given,
+    context,
+  );
+  const name = shrunk ? `${loaded.name}, shrunk` : loaded.name;
+  context.terminal.printText(stateText(name, outcome, { ...context.terminal, nameWidth: 0 }));
+  return exitCodes.ok;
+}
+
+/** The arguments that show the same run again. A newly shrunk failure is saved for that. */
+async function wordsToRepeat(
+  subject: NamedRun,
+  { finding, isNewlyShrunk, timings }: Reproduction,
+  options: ReproduceOptions,
+  { terminal }: CommandContext,
+): Promise<string> {
+  const { loaded, failure, words } = subject;
+  if (timings?.verdict === 'failed')
+    return failure ? words : words.replace(/(?<= --seed )\S+/, finding.outcome.seed);
+  if (finding.shrunk === undefined) {
+    return finding.outcome.verdict === 'failed' && !isRegression(subject) ? `${words} --no-shrink` : words;
+  }
+  if (!isNewlyShrunk) return words;
+  const source = failure ? { ...loaded, ...failure.scenario, scenario: failure.scenario.value } : loaded;
+  const services = await withReplies(loaded, finding, options);
+  return saveFailure({ ...source, services }, finding).then(shellWord, (error) => {
+    terminal.say(
+      terminal.sayPalette.doubt(`warning: the shrunk failure was not saved: ${fileTrouble(error)}`),
+    );
+    return `${words} --shrink`;
+  });
+}
+
+/** Examines the run as it was found: in a shrunk run, little is left to chance. */
+async function pointOfNoReturn(
+  { loaded, outcome }: Reproduction,
+  { terminal, signal }: CommandContext,
+): Promise<Pick<ReportedFinding, 'pointOfNoReturn'>> {
+  const { faint, doubt } = terminal.sayPalette;
+  const onRun = (runs: number): void =>
+    terminal.rewrite(faint(`looking for the point of no return   ${counted(runs, 'run')}`));
+  const found = await findPointOfNoReturn(loaded, outcome, { events: pointOfNoReturnEvents, signal, onRun });
+  terminal.rewrite('');
+  if (found !== undefined) return { pointOfNoReturn: found };
+  if (!signal.aborted) {
+    terminal.say(doubt('no point of no return: the run fails whatever happens, or is too long to examine'));
+  }
+  return {};
+}
+
+/** Prints the logs, and writes the files, that the options ask for. */
+async function lookInside(
+  loaded: Loaded,
+  finding: ReportedFinding,
+  given: ParsedArgs,
+  { terminal }: CommandContext,
+): Promise<void> {
+  const { history = [], trace = [], hosts = [] } = finding.run?.outcome.record ?? {};
+  const machines = hosts.map(({ host }) => host);
+  const missing = given.list('log').find((name) => !machines.includes(name));
+  if (missing !== undefined) {
+    const hint = `Machines: ${machines.join(', ')}.`;
+    throw new UsageError(`--log ${missing}: there is no such machine in this run`, hint);
+  }
+  const write = async (what: string, path: string | undefined, text: () => Promise<string> | string[]) => {
+    if (path === undefined) return;
+    await writeWhole(path, await text()).catch((error) => {
+      throw new UsageError(`the ${what} could not be written to ${path}: ${fileTrouble(error)}`);
+    });
+  };
+  await write('history', given.text('history'), () =>
+    history.map((operation) => `${operationLine(operation)}\n`),
+  );
+  await write('trace', given.text('trace'), () => trace.map((event) => `${JSON.stringify(event)}\n`));
+  await write('page', given.text('html'), async () =>
+    (await import('../../pages/page.ts')).findingPage(loaded, finding),
+  );
+  if (given.flag('log')) for (const line of logLines(trace, given.list('log'))) terminal.print(line);
+  else if (finding.run !== undefined && !isInspected(given)) {
+    // The output of other reporters may be read by a program.
+    const write = given.flag('reporter') ? terminal.say : terminal.print;
+    for (const line of printedLines(finding.run.outcome)) write(line);
+  }
+}

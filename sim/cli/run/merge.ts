@@ -1,0 +1,143 @@
+/** `skerry merge`: one report of many. */
+import { type JsonReport, type ReportedFinding, type Result, statusOf } from '../../../reports/index.ts';
+import { Baseline } from '../../findings/baseline.ts';
+import { saveFailure } from '../../findings/failure-file.ts';
+import { type Loaded, loadFromValue } from '../../load/load.ts';
+import { ModuleError } from '../../modules/module-error.ts';
+import { MergeConflict, Merger } from '../../runner/merge.ts';
+import { readReport } from '../../runner/report-file.ts';
+import { badScenarios, fileTrouble, UsageError } from '../../usage-error.ts';
+import { shellWord } from '../arguments.ts';
+import type { Command, CommandContext, ParsedArgs } from '../command.ts';
+import { codeOf, type ExitCode, exitCodes, exitCodesHelp, worst } from '../exit.ts';
+import { outputOptions, ResultPrinter } from '../terminal/output.ts';
+import type { Terminal } from '../terminal/terminal.ts';
+import { absentFrom } from './baseline.ts';
+import { warnNotSaved } from './sweeps.ts';
+
+export const merge: Command = {
+  name: 'merge',
+  takes: '<report.json …>',
+  options: outputOptions,
+  examples: [
+    ['skerry merge reports/*.json', 'get one verdict for all shards of a sweep'],
+    [
+      'skerry merge reports/*.json --reporter html --reporter json:all.json',
+      'also write an HTML report and a JSON report',
+    ],
+  ],
+  details: `Takes the reports that skerry run --reporter json:PATH wrote, in any order. A seed that occurs in several of them \
+counts once. For each finding, the smallest failure is reported and saved in .skerry/failures.\n\n${exitCodesHelp}`,
+  run: mergeCommand,
+};
+
+async function mergeCommand(given: ParsedArgs, { terminal }: CommandContext): Promise<ExitCode> {
+  if (given.positional.length === 0) {
+    throw new UsageError(
+      'no report was specified',
+      'For example: skerry merge reports/*.json',
+      'skerry run … --reporter json:reports/1.json writes a report.',
+    );
+  }
+  const baseline = await Baseline.load();
+  const results = await mergeReports(given.positional, baseline);
+  const output = new ResultPrinter(
+    given,
+    terminal,
+    results.map(({ sweep }) => ({ name: sweep.scenario })),
+  );
+  for (const result of results) {
+    const findings = await Promise.all(result.findings.map((finding) => keptHere(result, finding, terminal)));
+    output.result({ ...result, findings }, output.hasPage ? await programOf(result) : undefined);
+  }
+  const wallMs = results.reduce((sum, result) => sum + result.wallMs, 0);
+  await output.end({ isMerged: true, wallMs, ...absentFrom(results, baseline) });
+  // Scenarios that an interrupted command has not begun are not in its report.
+  const isCutShort = results.some(({ stopped }) => stopped === 'interrupt');
+  return worst([
+    ...results.map((result) => codeOf(statusOf(result))),
+    ...(isCutShort ? [exitCodes.inconclusive] : []),
+  ]);
+}
+
+/** @throws UsageError a file is no report, or the reports do not belong together */
+export async function mergeReports(paths: readonly string[], baseline: Baseline): Promise<Result[]> {
+  const merger = new Merger();
+  for (const path of paths) add(merger, path, await reportIn(path));
+  return merger.results(baseline);
+}
+
+async function reportIn(path: string): Promise<JsonReport> {
+  const report = await readReport(path).catch((error) => {
+    if (!(error instanceof SyntaxError)) {
+      throw new UsageError(`the report ${path} cannot be read: ${fileTrouble(error)}`);
+    }
+    const hint = 'Run that shard again, or leave out its report.';
+    throw new UsageError(`the report ${path} is not JSON, or was cut off`, hint);
+  });
+  if (report?.tool !== 'skerry' || !Array.isArray(report.sweeps) || !Array.isArray(report.results)) {
+    throw new UsageError(
+      `${path} is not a report from skerry run`,
+      'skerry run … --reporter json:PATH writes one.',
+    );
+  }
+  if (report.sweeps.every(({ origin }) => origin !== undefined)) return report as JsonReport;
+  throw new UsageError(
+    `${path} does not say what was run, so it cannot be merged`,
+    `Use reports from skerry run; this one was written by another command, or by skerry ${report.version}.`,
+  );
+}
+
+function add(merger: Merger, path: string, report: JsonReport): void {
+  try {
+    merger.add(path, report);
+  } catch (error) {
+    if (!(error instanceof MergeConflict)) throw error;
+    const { scenario, reports, differs } = error;
+    const what = {
+      version: 'were written by different versions of skerry',
+      program: `ran ${scenario} with different versions of its program`,
+      scenario: `ran ${scenario} with different values`,
+    }[differs];
+    throw new UsageError(
+      `${reports.join(' and ')} ${what}`,
+      'Merge only reports from the same commit and command.',
+    );
+  }
+}
+
+/** The failure file that the other machine wrote is not here. */
+async function keptHere(
+  { sweep, scenario, origin }: Result,
+  finding: ReportedFinding,
+  terminal: Terminal,
+): Promise<ReportedFinding> {
+  const isRegression = scenario.regression !== undefined;
+  if (
+    isRegression ||
+    finding.accepted ||
+    finding.outcome.verdict !== 'failed' ||
+    finding.repeatedAs !== undefined
+  )
+    return finding;
+  const { hash, program } = origin!;
+  const source = { name: sweep.scenario, file: sweep.file, hash, scenario };
+  try {
+    const file = await saveFailure(
+      { ...source, programHash: program.hash, modules: program.modules },
+      finding,
+    );
+    return { ...finding, file, replay: `skerry replay ${shellWord(file)}` };
+  } catch (error) {
+    warnNotSaved(terminal, finding.outcome.seed, error);
+    return finding;
+  }
+}
+
+/** The page contains the program, so that it can simulate. */
+async function programOf({ sweep, scenario }: Result): Promise<Loaded> {
+  return loadFromValue(sweep.scenario, sweep.file, scenario).catch((error) => {
+    if (!(error instanceof ModuleError)) throw error;
+    throw badScenarios(error.problems);
+  });
+}

@@ -1,0 +1,231 @@
+/** `skerry run`: scenarios, each with many seeds. */
+import { counted, type Result, statusOf } from '../../../reports/index.ts';
+import { Baseline } from '../../findings/baseline.ts';
+import type { Shrinking } from '../../runner/examine.ts';
+import { Journal } from '../../runner/journal.ts';
+import { type JobRunner, WorkerPool } from '../../runner/worker-pool.ts';
+import { fileTrouble, UsageError } from '../../usage-error.ts';
+import {
+  jobCount,
+  milliseconds,
+  parseShard,
+  quoted,
+  seedChoice,
+  seedsDefault,
+  shellWord,
+} from '../arguments.ts';
+import type { Command, CommandContext, ParsedArgs } from '../command.ts';
+import { codeOf, type ExitCode, exitCodes, exitCodesHelp, worst } from '../exit.ts';
+import { sayInternalError } from '../internal-error.ts';
+import { jobsOption } from '../options.ts';
+import { failingRun } from '../replay/failure.ts';
+import { checkSeed } from '../seed.ts';
+import { loadScenarios, scenarioNames, setOption } from '../targets.ts';
+import { outputOptions, ResultPrinter } from '../terminal/output.ts';
+import { sayPrinted } from '../terminal/printed.ts';
+import { whileLoading } from '../terminal/progress.ts';
+import { shrinkBudget, shrinkEventsDefault } from '../terminal/shrinking.ts';
+import { absentFrom } from './baseline.ts';
+import { dryRun } from './dry-run.ts';
+import { type CommandPlan, type SweepResources, sweeps } from './sweeps.ts';
+
+export const run: Command = {
+  name: 'run',
+  takes: '<scenario.yaml|folder …>',
+  operands: scenarioNames,
+  options: {
+    seed: { group: 'Seeds', value: 'S', about: 'Run only this seed', example: '42', conflicts: ['seeds'] },
+    seeds: {
+      group: 'Seeds',
+      value: 'N|FROM..TO|commit:N',
+      about: `A count, a range, or a count derived from the git commit. Pinned seeds come first. Default: ${seedsDefault}`,
+      example: '1..5000',
+    },
+    shard: { group: 'Seeds', value: 'I/N', about: 'Run one of N shards; see skerry merge', example: '3/20' },
+    exhaustive: {
+      group: 'Seeds',
+      value: 'N',
+      about: 'Instead of seeds, try every run with up to N lost or late messages, slow disks and crashes',
+      example: '2',
+      conflicts: ['seed', 'seeds', 'shard', 'coverage'],
+    },
+    jobs: { group: 'Effort', ...jobsOption },
+    queue: {
+      group: 'Effort',
+      value: 'redis://HOST',
+      about: 'Distribute runs to workers; see skerry cluster work',
+      example: 'redis://localhost',
+      conflicts: ['coverage'],
+    },
+    budget: {
+      group: 'Effort',
+      value: 'TIME',
+      about:
+        'Stop after this much real time. shrink=TIME or shrink=EVENTS limits the shrinking of a failure, event=TIME a single event',
+      example: '60s',
+      parts: ['shrink', 'event'],
+      repeatable: true,
+    },
+    bail: { group: 'Effort', about: 'Stop at the first finding that is neither accepted nor a warning' },
+    shrink: { group: 'Effort', about: 'Also shrink expected failures', conflicts: ['no-shrink'] },
+    'no-shrink': { group: 'Effort', about: 'Do not shrink failures' },
+    set: setOption,
+    'dry-run': { about: 'Validate the scenarios without running them' },
+    coverage: { about: 'Measure the operations, faults and lines reached' },
+    'check-determinism': { about: 'Run every seed twice, and compare the runs' },
+    ...outputOptions,
+  },
+  examples: [
+    ['skerry run scenarios/raft --seeds 1000', 'all scenarios in a folder, a thousand seeds each'],
+    ['skerry run raft/partition --seed 42', 'one built-in scenario with one seed'],
+    ['skerry run scenarios --seeds 100000 --shard 3/20', 'the third of twenty machines'],
+    [
+      'skerry run my.yaml --set network.loss=5% --seeds 100000 --budget 60s',
+      'override the packet loss, and stop after a minute',
+    ],
+  ],
+  details: `Failures are shrunk, and saved in .skerry/failures for skerry replay. Warnings, and the findings in \
+skerry-baseline.yaml, do not fail the command. A scenario with "expect: failed" passes if its \
+bug is found. With --reporter json:PATH, an interrupted sweep resumes when you repeat the command.
+
+${exitCodesHelp}`,
+  run: runCommand,
+};
+
+function parseShrinking(given: ParsedArgs): Shrinking {
+  const [all, none] = [given.flag('shrink'), given.flag('no-shrink')];
+  const budget = shrinkBudget('budget shrink', given.text('budget shrink'), shrinkEventsDefault);
+  return { what: all ? 'all' : none ? 'nothing' : 'unexpected', budget };
+}
+
+function buildPlan(given: ParsedArgs): CommandPlan {
+  const shard = parseShard(given.text('shard'));
+  const seeds = seedChoice(checkSeed(given.text('seed')), given.text('seeds'));
+  const budgetMs = milliseconds('budget', given.text('budget'));
+  // A budget that is given for shrinking comes on top.
+  const isTotal = budgetMs !== undefined && given.text('budget shrink') === undefined;
+  return {
+    shrink: parseShrinking(given),
+    asked: { seeds, ...(shard && { shard }) },
+    hasSeeds: given.flag('seed') || given.flag('seeds'),
+    named: given.positional,
+    changesMax: changesMax(given),
+    jobs: jobCount(given.text('jobs')),
+    bail: given.flag('bail'),
+    budgetMs,
+    ...(isTotal && { totalMs: budgetMs }),
+    watchdogMs: milliseconds('budget event', given.text('budget event')),
+    checkDeterminism: given.flag('check-determinism'),
+    coverage: given.flag('coverage') || given.list('reporter').some((name) => /^lcov(:|$)/.test(name)),
+    isRecorded: given.list('reporter').some((name) => /^(prometheus|perfetto|shiviz|jepsen)(:|$)/.test(name)),
+    set: given.list('set'),
+  };
+}
+
+function changesMax(given: ParsedArgs): number | undefined {
+  const text = given.text('exhaustive');
+  if (text === undefined) return undefined;
+  if (!/^\d$/.test(text)) {
+    throw new UsageError(
+      `--exhaustive ${quoted(text)} is not a number from 0 to 9`,
+      'Start with --exhaustive 1.',
+    );
+  }
+  return Number(text);
+}
+
+async function runCommand(given: ParsedArgs, commandContext: CommandContext): Promise<ExitCode> {
+  const plan = { ...buildPlan(given), baseline: await Baseline.load() };
+  if (given.flag('dry-run')) {
+    // The printer is created only so that it rejects unknown reporters.
+    new ResultPrinter(given, commandContext.terminal, []);
+    return dryRun(given, commandContext);
+  }
+  const named = await whileLoading(commandContext.terminal, () => loadScenarios(given.positional, plan));
+  const scenarios = [];
+  for (const loaded of named) scenarios.push(await failingRun(loaded));
+  const output = new ResultPrinter(given, commandContext.terminal, scenarios);
+  const codes: ExitCode[] = [];
+  const pool = new WorkerPool();
+  const queue = await openQueue(given.text('queue'), plan, commandContext);
+  const journal = await openJournal(output.jsonPath, commandContext);
+  const context: SweepResources = {
+    pool,
+    around: (local) => journal?.around(queue ?? local) ?? queue ?? local,
+  };
+  let isFinished = false;
+  try {
+    for await (const { loaded, result } of sweeps(scenarios, plan, commandContext, context)) {
+      if (!commandContext.signal.aborted)
+        await sayPrinted(loaded, result.sweep.outcomes, pool, commandContext.terminal);
+      output.result(result, loaded);
+      const status = statusOf(result);
+      codes.push(codeOf(status), ...codesOfErrors(result, commandContext));
+      if (plan.bail && status === 'failed') break;
+    }
+    const notRun = scenarios.length - output.results.length;
+    await output.end({
+      ...absentFrom(output.results, plan.baseline),
+      ...(commandContext.signal.aborted && { interruption: { notRun } }),
+    });
+    isFinished = !commandContext.signal.aborted;
+    if (!isFinished && journal) commandContext.terminal.say('to continue, repeat the command');
+  } finally {
+    await pool.close();
+    queue?.close();
+    journal?.close(isFinished);
+  }
+  return worst(codes);
+}
+
+async function openQueue(
+  text: string | undefined,
+  { coverage }: CommandPlan,
+  { terminal }: CommandContext,
+): Promise<(JobRunner & { close(): void }) | undefined> {
+  if (text === undefined) return undefined;
+  if (coverage) throw new UsageError('coverage cannot be measured with --queue', 'Leave out one of them.');
+  const [{ queueTrouble, queueUrl }, { QueueRunner }] = await Promise.all([
+    import('../queue.ts'),
+    import('../../runner/queue/sender.ts'),
+  ]);
+  const url = queueUrl(text, '--queue');
+  let isTold = false;
+  const onIdle = () => {
+    if (!isTold) terminal.say(`no worker is connected; to start one: skerry cluster work ${shellWord(url)}`);
+    isTold = true;
+  };
+  return QueueRunner.open(url, onIdle).catch((error) => {
+    throw queueTrouble(error, url);
+  });
+}
+
+/**
+ * The journal of a command that writes a JSON report; it lies next to the report.
+ * @throws UsageError nothing can be written there: better now than after hours
+ */
+async function openJournal(
+  report: string | undefined,
+  { terminal }: CommandContext,
+): Promise<Journal | undefined> {
+  if (report === undefined || report.startsWith('/dev/')) return undefined;
+  const path = `${report}.journal`;
+  const journal = await Journal.open(path).catch((error) => {
+    throw new UsageError(`the report could not be written to ${report}: ${fileTrouble(error)}`);
+  });
+  if (journal.size > 0) {
+    terminal.say(`continuing after ${counted(journal.size, 'run')}; to start over, delete ${path}`);
+  }
+  return journal;
+}
+
+/** The codes for errors that ended runs; prints the first one that is a bug in skerry. */
+function codesOfErrors({ sweep }: Result, { terminal }: CommandContext): ExitCode[] {
+  const errors = sweep.outcomes
+    .flatMap(({ reasons }) => reasons)
+    .flatMap((reason) => (reason.type === 'aborted' && reason.cause === 'error' ? [reason] : []));
+  const bug = errors.find(({ where }) => where === undefined);
+  if (bug === undefined) return errors.map(() => exitCodes.usage);
+  sayInternalError(bug.stack ?? bug.text, process.argv.slice(2), terminal);
+  return [exitCodes.internal];
+}

@@ -1,0 +1,127 @@
+/** Chooses the seeds of `skerry run`, and shows how its sweeps are going. */
+
+import { dirname, resolve } from 'node:path';
+import { notShrunkLines, printable, type Result, violationText } from '../../../reports/index.ts';
+import type { SeedRequest } from '../../index.ts';
+import type { Loaded } from '../../load/load.ts';
+import { Deadline } from '../../runner/deadline.ts';
+import { seedCommand } from '../../runner/examine.ts';
+import {
+  type Plan as RunnerPlan,
+  runScenarios,
+  type ScenarioListener,
+  type Target,
+} from '../../runner/scenarios.ts';
+import { seedsOf } from '../../search/seeds.ts';
+import { shellWord } from '../../shell.ts';
+import { fileTrouble } from '../../usage-error.ts';
+import type { CommandContext } from '../command.ts';
+import { Progress, Tally } from '../terminal/progress.ts';
+import { scenarioWords, shrinkingLine } from '../terminal/shrinking.ts';
+import type { Terminal } from '../terminal/terminal.ts';
+
+/** What the command line asks for. */
+export interface CommandPlan extends Omit<RunnerPlan, keyof SweepResources> {
+  readonly asked: SeedRequest;
+  readonly hasSeeds: boolean;
+  /** The real time for sweeping and shrinking together. */
+  readonly totalMs?: number;
+  /** The files and folders that the command names. */
+  readonly named: readonly string[];
+  readonly set: readonly string[];
+}
+
+export type SweepResources = Pick<RunnerPlan, 'pool' | 'around'>;
+
+/** A failure is announced if its result takes longer than this. */
+const announceAfterMs = 1_000;
+/**
+ * The default number of seeds for child processes, whose runs take real time. A single run may miss what its faults
+ * should hit.
+ */
+const realTimeSeeds = 4;
+
+export async function* sweeps(
+  scenarios: readonly Loaded[],
+  plan: CommandPlan,
+  { terminal, signal }: CommandContext,
+  context: SweepResources,
+): AsyncGenerator<{ readonly loaded: Loaded; readonly result: Result }> {
+  for (const { name } of scenarios.filter(({ isRealTime }) => isRealTime)) {
+    terminal.say(
+      `${name} is not deterministic: its program is a child process, which runs in real time. Its runs cannot be replayed.`,
+    );
+  }
+  const announcements = new Map<Loaded, NodeJS.Timeout>();
+  const failed: ScenarioListener['failed'] = (loaded, { seed, violations }) => {
+    if (announcements.has(loaded) || plan.isThorough) return;
+    const announce = () => {
+      terminal.say(
+        terminal.sayPalette.bad(
+          printable(`${loaded.name} fails with seed ${seed}: ${violationText(violations[0]!)}`),
+        ),
+      );
+      terminal.say(
+        terminal.sayPalette.faint(
+          `  the counterexample follows; to see it now: ${seedCommand(loaded, seed)}`,
+        ),
+      );
+    };
+    announcements.set(loaded, setTimeout(announce, announceAfterMs));
+  };
+  const targets = scenarios.map((loaded) => createTarget(loaded, plan));
+  const listener = { ...createListener(terminal), failed };
+  const deadline = plan.totalMs === undefined ? undefined : new Deadline(plan.totalMs);
+  const whole = { ...plan, ...context, signal, listener, deadline };
+  try {
+    for await (const { loaded, result } of runScenarios(targets, whole)) {
+      clearTimeout(announcements.get(loaded));
+      yield { loaded, result };
+    }
+  } finally {
+    for (const timer of announcements.values()) clearTimeout(timer);
+  }
+}
+
+function createTarget(loaded: Loaded, plan: CommandPlan): Target {
+  const asked = requestFor(loaded, plan);
+  const seeds = seedsOf(asked.seeds, loaded.scenario, asked.shard);
+  return { loaded, asked, seeds, hasDefaultSeeds: !plan.hasSeeds };
+}
+
+function requestFor(loaded: Loaded, { asked, hasSeeds, named }: CommandPlan): SeedRequest {
+  const { isRealTime, file } = loaded;
+  const { regression } = loaded.scenario;
+  // A regression test has timings of its own. Further seeds are for commands that name it, or its folder.
+  const isNamed = named.some((path) => [resolve(file), dirname(resolve(file))].includes(resolve(path)));
+  if (hasSeeds && (regression === undefined || isNamed)) return asked;
+  if (regression !== undefined && loaded.scenario.seeds.length > 0)
+    return { ...asked, seeds: { kind: 'pinned' } };
+  return isRealTime ? { ...asked, seeds: { kind: 'range', from: 1, to: realTimeSeeds } } : asked;
+}
+
+function createListener(terminal: Terminal): ScenarioListener {
+  const warn = (text: string) => terminal.say(terminal.sayPalette.doubt(text));
+  return {
+    sweeping({ seeds, ...facts }) {
+      const tally = new Tally(seeds);
+      const progress = new Progress(terminal, () => ({ ...facts, ...tally.standing() }));
+      return {
+        note: (outcome) => tally.note(outcome),
+        expect: (runs) => tally.expect(runs),
+        stop: () => progress.stop(),
+      };
+    },
+    shrinking: ({ name }, seed) => shrinkingLine(terminal, name, seed),
+    notShrunk(loaded, seed, reason) {
+      for (const line of notShrunkLines(reason, scenarioWords(loaded), shellWord(seed))) warn(line);
+    },
+    notRepeated: (seed, error) => warn(`seed ${seed} could not be repeated: ${error.message}`),
+    notSaved: (seed, error) => warnNotSaved(terminal, seed, error),
+  };
+}
+
+export function warnNotSaved(terminal: Terminal, seed: string, error: unknown): void {
+  const text = `warning: could not save the failure file for seed ${seed} in .skerry/failures: ${fileTrouble(error)}`;
+  terminal.say(terminal.sayPalette.doubt(text));
+}

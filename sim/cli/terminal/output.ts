@@ -1,0 +1,172 @@
+/** Passes results to the chosen reporters, and their text to standard output or files. */
+import { mkdir } from 'node:fs/promises';
+import {
+  isGood,
+  plainPalette,
+  printable,
+  type Report,
+  type Reporter,
+  type Result,
+  reporters,
+  type Style,
+  statusOf,
+  withoutLineBreaks,
+} from '../../../reports/index.ts';
+import { version } from '../../installation.ts';
+import type { Loaded } from '../../load/load.ts';
+import { writeWhole } from '../../modules/whole-file.ts';
+import type { LoadedResult } from '../../pages/page.ts';
+import { joinPath } from '../../paths.ts';
+import { fileTrouble, UsageError } from '../../usage-error.ts';
+import { reporting } from '../arguments.ts';
+import type { OptionSpec, ParsedArgs } from '../command.ts';
+import { withLocations } from './location.ts';
+import type { Terminal } from './terminal.ts';
+
+/** Written to a file, never printed. */
+const html = { name: 'html', about: `an HTML report, written to ${joinPath('.skerry', 'report.html')}` };
+export const allReporters = [...reporters.values(), html];
+const names = allReporters.map(({ name }) => name);
+
+/** The options of all commands with reporters. */
+export const outputOptions: Readonly<Record<string, OptionSpec>> = {
+  reporter: {
+    value: 'NAME[:PATH]',
+    about: `What to print, or to write to a file: ${names.join(', ')}. See skerry list reporters`,
+    example: 'junit:report.xml',
+    suggestions: names,
+    repeatable: true,
+  },
+};
+
+/** Prints results as they arrive; `end` prints the summary and writes the files. */
+export class ResultPrinter {
+  readonly #terminal: Terminal;
+  readonly #printed: readonly Reporter[];
+  readonly #files: readonly {
+    readonly reporter: Reporter;
+    readonly path: string;
+    readonly parts: string[];
+  }[];
+  readonly #nameWidth: number;
+  readonly #results: Result[] = [];
+  /** The results, with the line breaks in their data made harmless. */
+  readonly #shown: Result[] = [];
+  /** The path of the page, if one was asked for, and what it shows. */
+  readonly #page: string | undefined;
+  readonly #pageResults: LoadedResult[] = [];
+  readonly #startMs = performance.now();
+
+  /** @throws UsageError there is no such reporter */
+  constructor(given: ParsedArgs, terminal: Terminal, scenarios: readonly { readonly name: string }[]) {
+    const chosen = reporting(given.list('reporter'), names);
+    const isPageAsked = chosen.printed.includes(html.name);
+    const page = chosen.files.find(({ reporter }) => reporter === html.name);
+    this.#page = page?.path ?? (isPageAsked ? joinPath('.skerry', 'report.html') : undefined);
+    const printed = chosen.printed.filter((name) => name !== html.name);
+    this.#terminal = terminal;
+    this.#printed = (isPageAsked && printed.length === 0 ? ['default'] : printed).map(
+      (name) => reporters.get(name)!,
+    );
+    this.#files = chosen.files
+      .filter(({ reporter }) => reporter !== html.name)
+      .map(({ reporter, path }) => ({
+        reporter: reporters.get(reporter)!,
+        path,
+        parts: [],
+      }));
+    this.#nameWidth = Math.max(0, ...scenarios.map(({ name }) => name.length));
+  }
+
+  /** Whether a page will be written: then `result` needs the scenario as it was loaded. */
+  get hasPage(): boolean {
+    return this.#page !== undefined;
+  }
+
+  /** All results so far. */
+  get results(): readonly Result[] {
+    return this.#results;
+  }
+
+  /** Where the JSON report will be written, if anywhere. */
+  get jsonPath(): string | undefined {
+    return this.#files.find(({ reporter }) => reporter.name === 'json')?.path;
+  }
+
+  result(result: Result, loaded?: Loaded): void {
+    const shown = withoutLineBreaks(result);
+    this.#tell((reporter, style) => {
+      const reported = reporter.isForPrograms ? result : shown;
+      return reporter.result?.(reporter.name === 'github' ? withLocations(reported) : reported, style) ?? '';
+    });
+    if (this.hasPage && loaded !== undefined) this.#pageResults.push({ loaded, result });
+    const shorten = isGood(statusOf(result)) ? withoutLongRuns : (whole: Result) => whole;
+    this.#results.push(shorten(result));
+    this.#shown.push(shorten(shown));
+  }
+
+  /** @throws UsageError a file cannot be written */
+  async end(
+    about: Partial<Pick<Report, 'isMerged' | 'wallMs' | 'absent' | 'interruption'>> = {},
+  ): Promise<readonly Result[]> {
+    const report: Report = {
+      version: version(),
+      results: this.#results,
+      wallMs: performance.now() - this.#startMs,
+      ...about,
+    };
+    const shown = { ...report, results: this.#shown };
+    this.#tell((reporter, style) => reporter.end(reporter.isForPrograms ? report : shown, style));
+    for (const { path, parts, reporter } of this.#files) {
+      await this.#write(
+        path,
+        reporter.lines ? printedLines(reporter.lines(report)) : `${parts.join('\n')}\n`,
+      );
+    }
+    if (this.#page !== undefined) {
+      const { sweepPage } = await import('../../pages/page.ts');
+      await mkdir('.skerry', { recursive: true });
+      await this.#write(this.#page, await sweepPage(this.#pageResults));
+      this.#terminal.say(`page: ${this.#page}`);
+    }
+    return this.#results;
+  }
+
+  async #write(path: string, text: string | Iterable<string>): Promise<void> {
+    await writeWhole(path, text).catch((error) => {
+      throw new UsageError(`the report could not be written to ${path}: ${fileTrouble(error)}`);
+    });
+  }
+
+  /** Reporters that write lines do so at the end. */
+  #tell(text: (reporter: Reporter, style: Style) => string): void {
+    const { palette, columns, isAscii } = this.#terminal;
+    const style: Style = {
+      palette,
+      nameWidth: this.#nameWidth,
+      isAscii,
+      ...(columns !== undefined && { columns }),
+    };
+    for (const reporter of this.#printed) {
+      const part = text(reporter, style);
+      if (part !== '') this.#terminal.printText(part);
+    }
+    for (const { reporter, parts } of this.#files) {
+      if (reporter.lines !== undefined) continue;
+      const part = text(reporter, { palette: plainPalette, nameWidth: this.#nameWidth });
+      if (part !== '') parts.push(printable(part));
+    }
+  }
+}
+
+function* printedLines(lines: Iterable<string>): Iterable<string> {
+  for (const line of lines) yield `${printable(line)}\n`;
+}
+
+/** The records of expected failures that were not shrunk would fill the memory of a long command. */
+const withoutLongRuns = (result: Result): Result => ({
+  ...result,
+  findings: result.findings.map(({ run, ...finding }) =>
+    finding.shrunk === undefined ? finding : { ...finding, ...(run && { run }) },
+  ),
+});

@@ -1,0 +1,41 @@
+/** Shows what the machines of a protocol have printed with `console.log`: of one run, with times and machines. */
+import { counted, logLines } from '../../../reports/index.ts';
+import type { Outcome } from '../../index.ts';
+import type { Loaded } from '../../load/load.ts';
+import { runFully } from '../../runner/engine.ts';
+import type { JobRunner } from '../../runner/worker-pool.ts';
+import { shellWord } from '../../shell.ts';
+import type { Terminal } from './terminal.ts';
+
+/** Of a sweep with several seeds, only this many lines are shown. */
+const linesMax = 40;
+
+export function printedLines({ record }: Outcome): string[] {
+  const { trace = [], hosts = [] } = record ?? {};
+  const printed = trace.filter((event) => event.type === 'log' && event.name === 'console');
+  const machines = hosts.map(({ host }) => host);
+  return logLines(printed, machines);
+}
+
+/** Repeats the first failed run that has printed something, or else the first such run, and writes its lines to standard error. */
+export async function sayPrinted(
+  loaded: Loaded,
+  outcomes: readonly Outcome[],
+  pool: JobRunner,
+  terminal: Terminal,
+): Promise<void> {
+  const printing = outcomes.filter(({ hasPrinted }) => hasPrinted);
+  const chosen = printing.find(({ verdict }) => verdict === 'failed') ?? printing[0];
+  if (chosen === undefined) return;
+  const lines = printedLines(await runFully(loaded, chosen.seed, { pool }));
+  const shown = outcomes.length === 1 ? lines : lines.slice(-linesMax);
+  const { faint } = terminal.sayPalette;
+  terminal.say(faint(`${loaded.name} printed with seed ${chosen.seed}:`));
+  if (shown.length < lines.length) {
+    const set = (loaded.set ?? []).flatMap((value) => ['--set', value]);
+    const words = [loaded.file, '--seed', chosen.seed, ...set].map(shellWord).join(' ');
+    const hidden = counted(lines.length - shown.length, 'earlier line');
+    terminal.say(faint(`… ${hidden}: skerry replay ${words} --no-shrink`));
+  }
+  for (const line of shown) terminal.say(line);
+}

@@ -1,0 +1,124 @@
+/** The progress of a sweep on standard error: one line that is rewritten, or a line every ten seconds without a terminal. */
+import { compact, counted, duration, grouped } from '../../../reports/index.ts';
+import type { Outcome } from '../../index.ts';
+import type { Terminal } from './terminal.ts';
+
+const redrawMs = 100;
+const lineMs = 10_000;
+const barWidth = 16;
+
+/** The state of a sweep. */
+export interface Standing {
+  readonly scenario: string;
+  /** The number of the scenario, from 1, and of all scenarios. */
+  readonly position: readonly [index: number, count: number];
+  readonly done: number;
+  readonly total: number;
+  readonly events: number;
+  readonly failures: number;
+  /** Whether failures are expected: then they are counted as `found`. */
+  readonly isFailureExpected: boolean;
+  readonly elapsedMs: number;
+  /** The limit of real time, if there is one. */
+  readonly limitMs?: number;
+}
+
+/** One line of at most `columns` characters. To fit, it drops the rate, then the bar, then the start of the name. */
+export function progressLine(standing: Standing, columns: number, withBar: boolean): string {
+  const { scenario, position, done, total, events, failures, isFailureExpected, elapsedMs } = standing;
+  const [index, count] = position;
+  const left = timeLeftMs(standing);
+  const name = count > 1 ? `${scenario} (${index} of ${count})` : scenario;
+  const seeds = `${grouped(done)} of ${counted(total, 'seed')}`;
+  const rate = `${compact(elapsedMs > 0 ? (events * 1000) / elapsedMs : 0)} events/s`;
+  const failed = isFailureExpected ? `${grouped(failures)} found` : counted(failures, 'failure');
+  const start = withBar ? [bar(done, total)] : [];
+  const end = left === undefined ? [] : [`${duration(left)} left`];
+  const layouts = [
+    [...start, name, seeds, rate, failed, ...end],
+    [...start, name, seeds, failed, ...end],
+    [name, seeds, failed, ...end],
+  ].map((parts) => parts.join('   '));
+  const shortest = layouts.at(-1)!;
+  return (
+    layouts.find((line) => line.length <= columns) ?? `…${shortest.slice(shortest.length - columns + 1)}`
+  );
+}
+
+/** Undefined before the first seed has finished, and after the last one. */
+export function timeLeftMs({ done, total, elapsedMs, limitMs }: Standing): number | undefined {
+  if (done === 0 || done === total) return undefined;
+  const left = (elapsedMs / done) * (total - done);
+  const whole = Math.ceil(left / 1000) * 1000;
+  return limitMs === undefined ? whole : Math.max(0, Math.min(whole, limitMs - elapsedMs));
+}
+
+function bar(done: number, total: number): string {
+  const full = Math.floor((done / total) * barWidth);
+  return '━'.repeat(full) + '╌'.repeat(barWidth - full);
+}
+
+export type Counted = Pick<Standing, 'done' | 'total' | 'events' | 'failures' | 'elapsedMs'>;
+
+/** Counts what has been done. */
+export class Tally {
+  readonly #startMs = performance.now();
+  #total: number;
+  #done = 0;
+  #events = 0;
+  #failures = 0;
+
+  /** @param total the number of runs */
+  constructor(total: number) {
+    this.#total = total;
+  }
+
+  /** Announces that this many runs follow. */
+  expect(runs: number): void {
+    this.#total = this.#done + runs;
+  }
+
+  note({ events, verdict }: Outcome): void {
+    this.#done += 1;
+    // Branches come on top of the seeds.
+    this.#total = Math.max(this.#total, this.#done);
+    this.#events += events;
+    if (verdict === 'failed') this.#failures += 1;
+  }
+
+  standing(): Counted {
+    const elapsedMs = performance.now() - this.#startMs;
+    const [done, total, events, failures] = [this.#done, this.#total, this.#events, this.#failures];
+    return { done, total, events, failures, elapsedMs };
+  }
+}
+
+/** Shows the progress of one sweep until it is stopped. */
+export class Progress {
+  readonly #terminal: Terminal;
+  readonly #timer: NodeJS.Timeout;
+
+  constructor(terminal: Terminal, standing: () => Standing) {
+    this.#terminal = terminal;
+    const { isLive, sayColumns, sayPalette } = terminal;
+    const show = (): void => {
+      if (isLive) terminal.rewrite(sayPalette.faint(progressLine(standing(), sayColumns - 1, true)));
+      else terminal.say(progressLine(standing(), sayColumns, false));
+    };
+    if (isLive) show();
+    this.#timer = setInterval(show, isLive ? redrawMs : lineMs);
+    // The line must not keep the program alive.
+    this.#timer.unref();
+  }
+
+  stop(): void {
+    clearInterval(this.#timer);
+    this.#terminal.rewrite('');
+  }
+}
+
+/** Keeps a terminal from staying empty while scenarios load. Creating their databases and running migrations can take many seconds. */
+export function whileLoading<T>(terminal: Terminal, load: () => Promise<T>): Promise<T> {
+  terminal.rewrite(terminal.sayPalette.faint('preparing the simulation'));
+  return load().finally(() => terminal.rewrite(''));
+}

@@ -1,0 +1,379 @@
+/** Failure files: everything that it takes to repeat a failed run, as JSON. */
+
+import { mkdir, open, readFile } from 'node:fs/promises';
+import { dirname, resolve } from 'node:path';
+import { z } from 'zod';
+import { jsonTape } from '../../reports/formats/json.ts';
+import { parseTape } from '../../reports/formats/stored.ts';
+import { bySeverity } from '../check/index.ts';
+import type { Finding } from '../explain/finding.ts';
+import { version } from '../installation.ts';
+import { near } from '../modules/module-error.ts';
+import { writeWhole } from '../modules/whole-file.ts';
+import { joinPath } from '../paths.ts';
+import { sha256 } from '../program-hash.ts';
+import { causeOf } from '../run/judging/causes.ts';
+import type { Outcome } from '../run/outcome.ts';
+import type { Scenario } from '../scenario/scenario.ts';
+import { withoutAvoided } from '../search/seed.ts';
+import type { Shrunk } from '../search/shrink/shrink.ts';
+import type { Servers } from '../services/server-facts.ts';
+
+export interface Failure {
+  /** The version of skerry that wrote the file. */
+  readonly version: string;
+  /** The version of Node on which it ran: `24.1.0`. Older files lack it. */
+  readonly node?: string | undefined;
+  readonly scenario: {
+    /** The name of the scenario in reports: `raft/partition`. */
+    readonly name: string;
+    readonly file: string;
+    /** SHA-256 of the JSON of `value`, in hexadecimal. */
+    readonly hash: string;
+    readonly value: Scenario;
+    /** The `--set` options that turned `file` into `value`. Absent if `value` cannot be compared with the file. */
+    readonly set?: readonly string[] | undefined;
+    /** The test that defines or generates the scenario, if it has no file of its own. */
+    readonly owner?: string | undefined;
+  };
+  /** The program that ran; see `LoadedModule` for a user's module. */
+  readonly program: { readonly hash: string; readonly modules: readonly string[] };
+  /** The servers that ran, with their replies if the runs could be repeated to record them. */
+  readonly services?: Servers | undefined;
+  readonly seed: string;
+  readonly verdict: Outcome['verdict'];
+  readonly violations: Outcome['violations'];
+  readonly fingerprint: string;
+  readonly events: number;
+  /** The smallest failure found for the seed. */
+  readonly shrunk?: KeptShrunk;
+  /** Set if only a test can repeat the run, because the protocol or the test body is a value in that test. */
+  readonly test?: {
+    /** Runs the test with this failure. */
+    readonly command: string;
+    /** The counterexample as the test reported it. */
+    readonly report: string;
+  };
+}
+
+/** A shrunk failure. Its scenario and seed reproduce the record of the run. */
+export interface KeptShrunk extends Omit<Shrunk, 'outcome'> {
+  readonly violations: Outcome['violations'];
+  readonly fingerprint: string;
+  readonly events: number;
+}
+
+/** The file is not a failure file, or this version cannot read it. */
+export class FailureFileError extends Error {
+  override readonly name = 'FailureFileError';
+  readonly file: string;
+  /** `other`: the file was written by another program or command. `damaged`: edited, cut off, or not JSON. */
+  readonly code:
+    | 'not-found'
+    | 'unreadable'
+    | 'empty'
+    | 'damaged'
+    | 'other'
+    | 'newer-version'
+    | 'older-version'
+    | 'only-in-test';
+  /** What is wrong, without the file name. */
+  readonly reason: string;
+  constructor(file: string, code: FailureFileError['code'], reason: string) {
+    super(`${near(file)}: ${reason}`);
+    this.file = file;
+    this.code = code;
+    this.reason = reason;
+  }
+}
+
+/** The failure file is valid, but only its test can run it. */
+export class OnlyInTestError extends FailureFileError {
+  readonly test: NonNullable<Failure['test']>;
+  constructor(file: string, test: NonNullable<Failure['test']>) {
+    super(file, 'only-in-test', `this failure can only be replayed by its test: ${test.command}`);
+    this.test = test;
+  }
+}
+
+const schemaNumber = 2;
+const word = z.string();
+const count = z.number().int().nonnegative();
+
+const StoredViolation = z.looseObject({
+  check: word,
+  message: word,
+  about: z.looseObject({}).default({}),
+  atUs: z.number().optional(),
+});
+
+const fingerprint = z.string().regex(/^[0-9a-f]{16}$/, 'expected 16 hexadecimal digits');
+const StoredSize = z.object({
+  faults: count,
+  operations: count,
+  nodes: count,
+  clients: count,
+  virtualUs: z.number(),
+});
+
+const StoredSmallest = z.object({
+  scenario: z.looseObject({ schema: z.number() }),
+  /** `hashOf(scenario)`. */
+  hash: word,
+  seed: word,
+  check: word,
+  violations: z.array(StoredViolation).min(1),
+  fingerprint,
+  events: count,
+  before: StoredSize,
+  after: StoredSize,
+  runs: count,
+  wallMs: z.number(),
+  isCutShort: z.boolean(),
+  ranOutOfTime: z.boolean().default(false),
+  /** `fault` is a line of the scenario's script, from 1. */
+  necessity: z.array(z.object({ fault: count, isNeeded: z.boolean() })),
+  /** The values of the draws, by label and ordinal. */
+  draws: z.record(word, z.record(word, count)).optional(),
+});
+
+const Stored = z.object({
+  schema: z.literal(schemaNumber),
+  tool: z.literal('skerry'),
+  version: word,
+  node: word.optional(),
+  scenario: z.object({
+    name: word,
+    file: word,
+    hash: word,
+    value: z.looseObject({ schema: z.number() }),
+    set: z.array(word).optional(),
+    owner: word.optional(),
+  }),
+  program: z.object({ hash: word, modules: z.array(word) }),
+  seed: word,
+  verdict: z.enum(['passed', 'failed', 'inconclusive']),
+  violations: z.array(StoredViolation),
+  fingerprint,
+  events: count,
+  shrunk: StoredSmallest.optional(),
+  services: z
+    .record(
+      word,
+      z.object({
+        engine: z.enum(['installed', 'embedded']),
+        version: word,
+        hash: word,
+        replies: word.optional(),
+      }),
+    )
+    .optional(),
+  test: z.object({ command: word, report: word }).optional(),
+});
+
+/** SHA-256 of plain data in hexadecimal. The order of keys does not matter. */
+export function hashOf(value: unknown): string {
+  const sorted = JSON.stringify(value, (_, part: unknown) => {
+    if (typeof part !== 'object' || part === null || Array.isArray(part)) return part;
+    return Object.fromEntries(Object.entries(part).sort(([a], [b]) => (a < b ? -1 : 1)));
+  });
+  return sha256(sorted);
+}
+
+/**
+ * The path of a failure file: `.skerry/failures/raft-partition-42.json`.
+ * @param variant tells scenarios with the same name apart; the path gets its hash
+ */
+export function failurePath(scenario: string, seed: string, variant?: unknown): string {
+  const name = `${scenario}-${seed}`;
+  let plain = name.replace(/[^\w.]+/g, '-').replace(/^[-.]+/, '');
+  // Seeds may be any text, so different names could become the same file name.
+  if (variant !== undefined || !/^[\w.-]{1,40}(\+[a-z-]+)?$/.test(seed) || plain.length > 120) {
+    plain = `${plain.slice(0, 100)}-${hashOf([name, variant]).slice(0, 8)}`;
+  }
+  return joinPath('.skerry', 'failures', `${plain}.json`);
+}
+
+/**
+ * Writes a failure file atomically, and creates its folder if necessary.
+ * @param folder default: the working directory
+ * @param path in that folder. Default: `failurePath`
+ * @returns `path`
+ */
+export async function writeFailure(
+  failure: Omit<Failure, 'version' | 'node'>,
+  folder = '.',
+  path = failurePath(failure.scenario.name, failure.seed),
+): Promise<string> {
+  const { shrunk, ...rest } = failure;
+  const stored = {
+    schema: schemaNumber,
+    tool: 'skerry',
+    version: version(),
+    node: process.versions.node,
+    ...rest,
+    ...(shrunk !== undefined && { shrunk: packShrunk(shrunk) }),
+  };
+  const file = resolve(folder, path);
+  await mkdir(dirname(file), { recursive: true });
+  await writeWhole(file, `${JSON.stringify(stored, undefined, 2)}\n`);
+  return path;
+}
+
+/** What a failure file says about where the failure comes from; a `Loaded` has all of it. */
+export interface FailureSource extends Omit<Failure['scenario'], 'value'> {
+  readonly scenario: Scenario;
+  readonly programHash: string;
+  readonly modules: readonly string[];
+  readonly services?: Servers | undefined;
+}
+
+/** A path that no other scenario uses. The plain name belongs to the first scenario file that fails with it, and runs without `--set`. */
+export async function ownFailurePath(
+  { name, file, hash, set, owner }: FailureSource,
+  { seed: whole, violations }: Pick<Outcome, 'seed' | 'violations'>,
+): Promise<string> {
+  // One run may show several bugs, of which the worst gets the plain name. And what a seed avoids would make a long name.
+  const [cause, ...others] = violations.map(causeOf);
+  const hasSeveral = others.some((other) => other.name !== cause!.name && bySeverity(other, cause!) <= 0);
+  const mark =
+    hasSeveral || whole !== withoutAvoided(whole) ? `-${hashOf([whole, cause?.name]).slice(0, 4)}` : '';
+  const seed = withoutAvoided(whole).replace(/(?=\+)|$/, mark);
+  const specific = failurePath(name, seed, owner ?? [near(resolve(file)), set ?? hash]);
+  if (owner !== undefined || set?.length) return specific;
+  const plain = failurePath(name, seed);
+  const there = (await readFailure(plain).catch(() => undefined))?.scenario ?? { file, hash };
+  return resolve(there.file) === resolve(file) && (set !== undefined || there.hash === hash)
+    ? plain
+    : specific;
+}
+
+/** Writes the failure file of a finding to `.skerry/failures`, and returns its path. */
+export async function saveFailure(
+  source: FailureSource,
+  { outcome, shrunk }: Finding,
+  test?: Failure['test'],
+): Promise<string> {
+  const { name, file, hash, set, owner, scenario, programHash, modules, services } = source;
+  const { seed, verdict, violations, fingerprint, events } = outcome;
+  const failure = {
+    // With an absolute path, a copy of the project would replay the program of the original.
+    scenario: { name, file: near(file), hash, set, owner, value: scenario },
+    seed,
+    program: { hash: programHash, modules },
+    verdict,
+    violations,
+    fingerprint,
+    events,
+    ...(shrunk !== undefined && { shrunk: keptOf(shrunk) }),
+    ...(test && { test }),
+    ...(services && { services }),
+  };
+  return writeFailure(failure, '.', await ownFailurePath(source, outcome));
+}
+
+function keptOf({ outcome: { violations, fingerprint, events }, ...shrunk }: Shrunk): KeptShrunk {
+  return { ...shrunk, violations, fingerprint, events };
+}
+
+/** Whether a file looks like a failure file, judging by its first bytes. */
+export async function isFailureFile(file: string): Promise<boolean> {
+  const handle = await open(file).catch(() => undefined);
+  if (handle === undefined) return false;
+  try {
+    const { buffer, bytesRead } = await handle.read(Buffer.alloc(200), 0, 200, 0);
+    const head = buffer.toString('utf8', 0, bytesRead);
+    return /^\s*\{\s*"schema":\s*\d+,\s*"tool":\s*"skerry"/.test(head);
+  } catch {
+    return false;
+  } finally {
+    await handle.close();
+  }
+}
+
+/** @throws FailureFileError the file is missing, damaged, or was written by another tool or a newer version */
+export async function readFailure(file: string): Promise<Failure> {
+  const text = await readFile(file, 'utf8').catch((error: NodeJS.ErrnoException) => {
+    if (error.code === 'ENOENT') throw new FailureFileError(file, 'not-found', 'there is no such file');
+    const reason = error.code === 'EISDIR' ? 'it is a folder' : `it cannot be read (${error.code})`;
+    throw new FailureFileError(file, 'unreadable', reason);
+  });
+  return parseFailure(text, file);
+}
+
+function parseFailure(text: string, file: string): Failure {
+  const raw = parse(text, file);
+  if (typeof raw !== 'object' || raw === null || (raw as { tool?: unknown }).tool !== 'skerry') {
+    const reason = 'it is JSON, but not a skerry failure file ("tool" is not "skerry")';
+    throw new FailureFileError(file, 'other', reason);
+  }
+  const { schema, version: writer } = raw as { schema?: unknown; version?: unknown };
+  if (typeof schema === 'number' && schema > schemaNumber) {
+    const reason = `it was written by skerry ${writer}, which is newer than this one (${version()})`;
+    throw new FailureFileError(file, 'newer-version', `${reason}; update skerry to replay it`);
+  }
+  if (typeof schema === 'number' && schema < schemaNumber) {
+    const reason =
+      'it has a format that this version of skerry no longer reads; run its scenario again to get a new one';
+    throw new FailureFileError(file, 'older-version', reason);
+  }
+  if (schema === undefined) {
+    const reason = 'skerry wrote it, but it is not a failure file: it has no "schema"';
+    throw new FailureFileError(file, 'other', reason);
+  }
+  const parsed = Stored.safeParse(raw);
+  if (!parsed.success) {
+    const { path, message } = parsed.error.issues[0]!;
+    throw new FailureFileError(file, 'damaged', `it was edited or damaged: ${path.join('.')}: ${message}`);
+  }
+  const { scenario, shrunk, tool: _, schema: __, ...rest } = parsed.data;
+  const value = scenario.value as unknown as Scenario;
+  return {
+    ...rest,
+    scenario: { ...scenario, value },
+    ...(shrunk !== undefined && { shrunk: unpackShrunk(shrunk, file) }),
+  } as Failure;
+}
+
+function packShrunk({ draws, necessity, ...shrunk }: KeptShrunk): object {
+  return {
+    ...shrunk,
+    hash: hashOf(shrunk.scenario),
+    necessity: necessity.map(({ isNeeded }, index) => ({ fault: index + 1, isNeeded })),
+    ...(draws !== undefined && { draws: jsonTape(draws) }),
+  };
+}
+
+function unpackShrunk(
+  { hash, draws, necessity, ...stored }: z.infer<typeof StoredSmallest>,
+  file: string,
+): KeptShrunk {
+  if (hashOf(stored.scenario) !== hash) {
+    const reason = 'its shrunk scenario was edited or damaged: it does not match its hash';
+    throw new FailureFileError(file, 'damaged', reason);
+  }
+  const scenario = stored.scenario as unknown as Scenario;
+  return {
+    ...(stored as Omit<KeptShrunk, 'scenario' | 'necessity' | 'draws'>),
+    scenario,
+    necessity: necessity.flatMap(({ fault, isNeeded }) => {
+      const line = scenario.faults[fault - 1];
+      return line === undefined ? [] : [{ line, isNeeded }];
+    }),
+    ...(draws !== undefined && { draws: parseTape(draws) }),
+  };
+}
+
+function parse(text: string, file: string): unknown {
+  if (text.trim() === '') throw new FailureFileError(file, 'empty', 'it is empty');
+  try {
+    return JSON.parse(text);
+  } catch (error) {
+    // A complete file ends with a brace.
+    const isCut = text.trimStart().startsWith('{') && !text.trimEnd().endsWith('}');
+    const reason = isCut
+      ? `it was cut off after ${text.length} characters`
+      : `it is not JSON: ${(error as Error).message}`;
+    throw new FailureFileError(file, 'damaged', reason);
+  }
+}

@@ -1,0 +1,104 @@
+/** Writes regression tests as short files that run where they are. */
+import { mkdir } from 'node:fs/promises';
+import { dirname, resolve } from 'node:path';
+import { Document, isCollection, isSeq, visit } from 'yaml';
+import { type Catalogue, type Outcome, type Scenario, writeScenario } from '../index.ts';
+import { fileNamed, type Loaded } from '../load/load.ts';
+import { writeWhole } from '../modules/whole-file.ts';
+import { relativePath } from '../paths.ts';
+import { relocatePrograms } from '../scenario/notation/extends.ts';
+import { readScenario } from '../scenario/notation/parse.ts';
+import { type DataMap, isMap } from '../scenario/notation/source.ts';
+import { hashOf } from './failure-file.ts';
+
+/** A map or a list whose JSON has at most this length is written on one line. */
+const oneLineMax = 100;
+
+/**
+ * Writes a scenario to a file in any folder, without its defaults, and adjusts the paths in it.
+ * @param loaded the scenario as it was loaded, or a variant of it
+ * @param outcome of its run. The requests that this has not sent are left out.
+ * @throws the system's error if the file cannot be written
+ */
+export async function saveRegression(
+  path: string,
+  scenario: Scenario,
+  { catalogue, module }: Pick<Loaded, 'catalogue' | 'module'>,
+  outcome?: Outcome,
+): Promise<void> {
+  const folder = dirname(resolve(path));
+  const written = structuredClone(writeScenario(scenario, catalogue)) as DataMap;
+  if (outcome?.exercised && scenario.workload.script) removeUnsent(written, outcome.exercised, catalogue);
+  removeDefaults(written, catalogue);
+  const moved = (file: string) => {
+    const fromFolder = relativePath(folder, fileNamed(file, { scenario, module }));
+    return fromFolder.startsWith('.') ? fromFolder : `./${fromFolder}`;
+  };
+  if (module !== undefined) relocatePrograms(written, moved);
+  await mkdir(folder, { recursive: true });
+  await writeWhole(path, compactYaml(written));
+}
+
+/** Undefined if the scenario is invalid. */
+function meaningOf(written: DataMap, catalogue: Catalogue): string | undefined {
+  const parsed = readScenario(structuredClone(written), { file: '', catalogue });
+  return parsed.ok ? hashOf(parsed.scenario) : undefined;
+}
+
+/** Removes a key if the condition holds without it. Otherwise the map keeps its order. */
+function removeIf(map: DataMap, key: string, holds: () => boolean): boolean {
+  const entries = Object.entries(map);
+  delete map[key];
+  if (holds()) return true;
+  for (const [name, value] of entries) {
+    delete map[name];
+    map[name] = value;
+  }
+  return false;
+}
+
+/** Defaults depend on each other and on the machines, so this tries each key. */
+function removeDefaults(written: DataMap, catalogue: Catalogue): void {
+  const meaning = meaningOf(written, catalogue);
+  const prune = (map: DataMap, depth: number) => {
+    for (const [key, value] of Object.entries(map)) {
+      const isRemoved = removeIf(map, key, () => meaningOf(written, catalogue) === meaning);
+      if (!isRemoved && isMap(value) && depth > 0) prune(value, depth - 1);
+    }
+  };
+  if (meaning !== undefined) prune(written, 2);
+}
+
+function removeUnsent(
+  written: DataMap,
+  { kinds }: NonNullable<Outcome['exercised']>,
+  catalogue: Catalogue,
+): void {
+  const { requests } = written.workload as DataMap;
+  if (!isMap(requests)) return;
+  delete (written.workload as DataMap).leftOut;
+  const sent = Object.keys(kinds).filter((f) => kinds[f]!.ended > 0);
+  // A request may capture what a later one needs.
+  for (const name of Object.keys(requests).reverse()) {
+    const isSent = sent.some((f) => f === name || f.startsWith(`${name}/`));
+    if (!isSent) removeIf(requests, name, () => meaningOf(written, catalogue) !== undefined);
+  }
+}
+
+/** One line for each machine, operation and fault. */
+function compactYaml(written: DataMap): string {
+  const document = new Document(written, { version: '1.2', aliasDuplicateObjects: false });
+  const lists = [
+    ['machines'],
+    ['faults'],
+    ['workload'],
+    ['workload', 'script'],
+    ['workload', 'requests'],
+  ].map((path) => document.getIn(path));
+  visit(document, (_, node, ancestors) => {
+    if (!isCollection(node) || node === document.contents || lists.includes(node)) return;
+    const parent = ancestors.at(-1);
+    node.flow = (isSeq(parent) && lists.includes(parent)) || JSON.stringify(node).length <= oneLineMax;
+  });
+  return document.toString({ lineWidth: 0 });
+}

@@ -1,0 +1,71 @@
+/** Which routes of a service work, and why the others are left out. */
+
+import type { FullStep } from '../http/requests/notation.ts';
+import type { Obstacle, ServiceKnowledge } from './knowledge.ts';
+import { isLogout, isWrite } from './requests/names.ts';
+import { type ServiceRoute, titleOf } from './routes/route.ts';
+import { isRequestTo, neededRequests } from './scenario/workload.ts';
+
+/** Each completes the sentence "These routes were left out because …". */
+const reasons: Readonly<Record<Obstacle['kind'], string>> = {
+  refused: 'access was denied',
+  invalid: 'no accepted input was found',
+  missing: 'they need something that no working request creates',
+  error: 'the service failed',
+  unsupported: 'they need something that is not simulated',
+  upload: 'they take a file',
+  'locks-out': 'they would lock the clients out',
+  unrepeatable: 'they failed in a second run',
+  'no-data': 'they work, but show no stored data',
+  time: 'the time ran out',
+};
+
+export interface RouteCoverage {
+  readonly working: readonly ServiceRoute[];
+  /** The largest group comes first, and in each the writes. */
+  readonly leftOut: readonly {
+    readonly kind: Obstacle['kind'];
+    readonly reason: string;
+    readonly routes: readonly ServiceRoute[];
+  }[];
+}
+
+/** @param written the user's own requests, whose routes are never left out */
+export function coverageOf(knowledge: ServiceKnowledge, written: readonly FullStep[]): RouteCoverage {
+  const { routes, requests, obstacles, signIn } = knowledge;
+  const entrances = [...(signIn?.setup ?? []), ...(signIn?.login ?? [])].map(({ route }) => titleOf(route));
+  const working = routes.filter(
+    (route) => requests.has(titleOf(route)) || entrances.includes(titleOf(route)),
+  );
+  const isWritten = (route: ServiceRoute) => written.some((step) => isRequestTo(route, step));
+  const included = [...entrances, ...neededRequests(knowledge).requests.map(({ route }) => titleOf(route))];
+  const kindOf = (route: ServiceRoute) =>
+    working.includes(route) ? 'no-data' : (obstacles.get(titleOf(route))?.kind ?? 'time');
+  const others = routes
+    .filter((route) => !included.includes(titleOf(route)) && !isWritten(route))
+    .sort((left, right) => Number(isWrite(right)) - Number(isWrite(left)));
+  const leftOut = Object.entries(reasons).map(([kind, reason]) => ({
+    kind: kind as Obstacle['kind'],
+    reason,
+    routes: others.filter((route) => kindOf(route) === kind),
+  }));
+  return {
+    working,
+    leftOut: leftOut
+      .filter((group) => group.routes.length > 0)
+      .sort((left, right) => right.routes.length - left.routes.length),
+  };
+}
+
+/** Whether the scenario changes data. Signing up is not enough if the service has other writes, and neither is the little that strangers may do. */
+export function testsWrite({ requests, signIn }: ServiceKnowledge, { leftOut }: RouteCoverage): boolean {
+  const denied = leftOut.find(({ kind }) => kind === 'refused')?.routes.filter(isWrite) ?? [];
+  const writes = [...requests.values()].filter(({ route }) => isWrite(route));
+  if (signIn?.account === 'missing' && denied.length > writes.length) return false;
+  const hasOthers = leftOut.some(({ routes }) => routes.some(isWrite));
+  const entrances = hasOthers ? (signIn?.login ?? []).map(({ route }) => titleOf(route)) : [];
+  return writes.some(
+    ({ id, route, read, changed }) =>
+      !isLogout(route) && !entrances.includes(id) && (changed.length > 0 || read.length === 0),
+  );
+}

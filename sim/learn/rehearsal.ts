@@ -1,0 +1,84 @@
+/** Repeats what was learnt in a new run, without watching the program. A request may have owed its success to an earlier attempt, or to the seed. */
+import { find } from '../http/responses/captures.ts';
+import type { LearntRequest, Obstacle } from './knowledge.ts';
+import { isLogout, isWrite } from './requests/names.ts';
+import { afterAnotherWrite } from './requests/preconditions.ts';
+import { hasSucceeded, obstacleIn, type Reaction } from './requests/reaction.ts';
+import type { TrialSession } from './requests/session.ts';
+import { isSessionToken } from './requests/sources.ts';
+import { replaced } from './requests/values.ts';
+import { titleOf } from './routes/route.ts';
+import { neededRequests } from './scenario/workload.ts';
+
+/** Forgets the requests that fail, and those that depend on them. */
+export async function rehearse(session: TrialSession): Promise<void> {
+  const { knowledge, signIn } = session;
+  const failure =
+    (await session.setUp()) ??
+    (await session.logIn('c1')) ??
+    (await session.logIn('c2')) ??
+    (await session.logIn('c3'));
+  if (failure !== undefined) {
+    signIn.refusals.unshift(
+      `${titleOf(failure.request.route)} got ${obstacleIn(failure.seen).detail} when it was repeated for three clients`,
+    );
+    signIn.isUnrepeatable = true;
+    return;
+  }
+  const { requests, sources } = neededRequests(knowledge);
+  let last: Reaction | undefined;
+  const problemOf = async (request: LearntRequest): Promise<string | undefined> => {
+    if (isWrite(request.route)) session.startAfresh();
+    if (session.sourcesIn(request.step).some(isSessionToken)) await session.renew();
+    const seen = await session.perform(request);
+    last = seen;
+    if (request.logsOut) await session.renew();
+    if (!hasSucceeded(seen) && !(isLogout(request.route) && seen.response?.answer.kind === 'success'))
+      return obstacleIn(seen).detail;
+    // The request works, and so do those that need its other values.
+    const lost = sources.filter(
+      (source) => source.request === request.id && find(source.capture, seen.response!) === undefined,
+    );
+    for (const { id, step } of requests) {
+      const source = lost.length > 0 && session.sourcesIn(step).find((other) => lost.includes(other));
+      if (source)
+        forget(knowledge, id, { kind: 'unrepeatable', detail: `${request.id} has no ${source.capture}` });
+    }
+    return undefined;
+  };
+  for (const request of requests) {
+    if (!knowledge.requests.has(request.id)) continue;
+    session.onRoute(request.id);
+    if ((await problemOf(request)) === undefined) continue;
+    await session.renew();
+    const detail = await problemOf(request);
+    if (detail === undefined) continue;
+    // While it was learnt, its keys were longer, and earlier attempts may have left what it needs.
+    const { route, step } = request;
+    const failed = { step, seen: last! };
+    request.step = replaced(step, 'key', '{key}xx');
+    if ((await problemOf(request)) === undefined) continue;
+    request.step = step;
+    const later = new Set(requests.slice(requests.indexOf(request)).map(({ id }) => id));
+    const helped =
+      isWrite(route) &&
+      !hasSucceeded(failed.seen) &&
+      (await afterAnotherWrite(session, route, failed, later));
+    if (helped) [request.step, request.after] = [helped.step, helped.after];
+    else forget(knowledge, request.id, { kind: 'unrepeatable', detail });
+  }
+}
+
+/** Leaves out a route, and the requests that need it. */
+export function forget(knowledge: TrialSession['knowledge'], id: string, obstacle: Obstacle): void {
+  const { requests, sources, obstacles } = knowledge;
+  obstacles.set(id, obstacle);
+  if (!requests.delete(id)) return;
+  for (const source of sources) source.isLost ||= source.request === id;
+  const placeholders = sources.flatMap(({ request, variable }) => (request === id ? `{${variable}}` : []));
+  for (const other of requests.values()) {
+    const text = JSON.stringify(other.step);
+    if (other.after === id || placeholders.some((placeholder) => text.includes(placeholder)))
+      forget(knowledge, other.id, { kind: 'missing', detail: `it needs ${id}` });
+  }
+}

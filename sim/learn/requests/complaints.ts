@@ -1,0 +1,129 @@
+/** Finds out from error messages which fields a service objects to. A wrong reading only costs another attempt. */
+import { parsed } from '../../http/messages.ts';
+import { plainText, type Reaction } from './reaction.ts';
+
+export interface FieldComplaint {
+  readonly text: string;
+  /** The fields that it is about, each as the end of a path. Empty if it names none in a known way. */
+  readonly subjects: readonly (readonly string[])[];
+}
+
+/** The keys under which validators give the place of an error. */
+const placeKeys = ['instancePath', 'dataPath', 'path', 'field', 'property', 'param', 'pointer', 'loc'];
+/** Keys that belong to the error rather than to the request. */
+const envelope =
+  /^(_?errors?|messages?|msg|details?|issues|(field|form|validation)_?errors|validation|fields|properties|constraints|data|json|zodError|extensions|originalError|response|result|reason|cause|meta|error_?(message|description))$/i;
+const noise =
+  /^(stack(trace)?|timestamp|time|locations|url|method|instance|target|value|(request|trace|correlation)_?id)$/i;
+
+const name = String.raw`["'\x60]?[A-Za-z_][\w./[\]-]*["'\x60]?`;
+const names = `${name}(?:(?:, and |, or |, ?| and | or )${name})*`;
+const subjectPatterns = [
+  `unrecognized keys?(?:\\(s\\) in object)?: (${names})`,
+  `(?:null value in column|constraint failed:|argument|notNull Violation:) (?:\\w+\\.)?(${name})`,
+  `(?:missing|required|provide)(?: (?:an?|the|required|mandatory|valid|body|query|fields?|param\\w*|propert\\w+|keys?))*:? (?!at |in |for |to |when |type |and |or )(${names})`,
+  `(${names})(?: (?:fields?|query|param\\w*|property|header))* (?:must|should|cannot|can't|can not|(?:is |are )?(?:an? )?(?:required|missing|mandatory)|is not allowed|of required type)\\b`,
+  ` at ("[\\w.[\\]]+")`,
+  `^(${name}): (?:required|invalid|expected)`,
+].map((pattern) => new RegExp(pattern, 'i'));
+const ordinaryWord =
+  /^(is|are|it|you|this|that|an?|the|all|one|some|have|be|and|or|at|error|fields?|input|request|string|number|array|required|missing|invalid|param\w*|propert\w+|arguments?|credentials|authentication)$/i;
+
+const stepsIn = (place: unknown): string[] =>
+  [place]
+    .flat()
+    .flatMap((step) => String(Object(step).key ?? step).match(/[\p{L}\d_$-]+/gu) ?? [])
+    .map((step) =>
+      /^\d+$/.test(step) ? '0' : step.replace('querystring', 'query').replace(/^params$/, 'parameters'),
+    )
+    .filter((step, at) => at > 0 || step !== 'request');
+
+function inSentence(text: string): FieldComplaint {
+  // Ajv names the object and its missing property apart.
+  const [, owner = '', missing] = /(\S*) ?(?:must|should) have required property '(.+?)'/.exec(text) ?? [];
+  if (missing !== undefined) return { text, subjects: [[...stepsIn(owner), missing.replace(/^\./, '')]] };
+  const readings = subjectPatterns.map((pattern) =>
+    (pattern.exec(text)?.[1]?.split(/, and |, or |, ?| and | or /) ?? [])
+      .filter((word) => !ordinaryWord.test(word.replace(/\.$/, '')))
+      .map((word) =>
+        stepsIn(
+          word.replace(/^[A-Z]\w*\.(?=\w)/, '').replace(/^[A-Z](?=[a-z])/, (letter) => letter.toLowerCase()),
+        ),
+      ),
+  );
+  return { text, subjects: readings.find(({ length }) => length > 0) ?? [] };
+}
+
+/** @param keys those above the value that may be the names of fields */
+function inValue(value: unknown, keys: readonly string[], depth: number): FieldComplaint[] {
+  if (depth > 10) return [];
+  if (typeof value === 'string') {
+    const inner = parsed(value.replace(/^[\w :]*(?=[[{])/, ''));
+    if (typeof inner === 'object') return inValue(inner, keys, depth + 1);
+    if (keys.length > 0 && keys.join() !== 'body') return [{ text: value, subjects: [keys] }];
+    return plainText(value)
+      .split(/; |\. (?=["A-Z])|, ?(?="[\w.[\]]+" [a-z]|[\w/.]+ (?:must|should|is) |[\w.]+: )|✖/)
+      .slice(0, 30)
+      .map((sentence) => inSentence(sentence.slice(0, 500)));
+  }
+  if (typeof value !== 'object' || value === null) return [];
+  if (Array.isArray(value)) return value.flatMap((part) => inValue(part, keys, depth + 1));
+  const error = value as Readonly<Record<string, unknown>>;
+  // The outermost object has the path of the URL, and GraphQL that of the result.
+  const isWhole =
+    depth === 0 || ['locations', 'statusCode', 'httpStatus', 'timestamp'].some((key) => key in error);
+  const place = placeKeys.find((key) => error[key] !== undefined && !(isWhole && key === 'path'));
+  const entries = Object.entries(error).filter(([key]) => !noise.test(key) && !placeKeys.includes(key));
+  if (place === undefined) {
+    const hasMessage = isWhole || ['message', 'issues', 'details'].some((key) => key in error);
+    return entries.flatMap(([key, part]) => {
+      const isField =
+        !envelope.test(key) &&
+        !(
+          /^(code|type|status|name)$/.test(key) &&
+          typeof part === 'string' &&
+          (/^[A-Z]\w*$/.test(part) || inSentence(part).subjects.length > 0)
+        ) &&
+        (!hasMessage || Array.isArray(part));
+      return inValue(part, isField ? [...keys, ...stepsIn(key)] : keys, depth + 1);
+    });
+  }
+  const path = stepsIn(error[place]);
+  if (Array.isArray(error.children) && error.children.length > 0)
+    return inValue(error.children, [], depth + 1).map(({ text, subjects }) => ({
+      text,
+      subjects: subjects.map((end) => [...path, ...end]),
+    }));
+  const text = JSON.stringify(Object.fromEntries(entries));
+  const { missingProperty, additionalProperty } = Object(error.params);
+  const ends = [
+    missingProperty ?? additionalProperty ?? error.keys ?? /required property '(.+?)'/.exec(text)?.[1] ?? [],
+  ].flat();
+  const subjects =
+    ends.length > 0 ? ends.map((end) => (path.at(-1) === end ? path : [...path, String(end)])) : [path];
+  return [{ text, subjects: subjects.filter(({ length }) => length > 0) }];
+}
+
+/** The complaints in a response and in the errors of its statements. If they name no field, those in the program's output follow. */
+export function complaintsIn({ response, errors, printed, issues }: Reaction): FieldComplaint[] {
+  const found = inValue(issues, [], 0).filter(({ subjects }) => subjects.length > 0);
+  const said = [...errors.map(inSentence), ...inValue(response?.body, [], 0)];
+  const named = said.flatMap(({ subjects }) => subjects.map((end) => end.at(-1)));
+  // A validator also has issues with the alternatives that it has tried in vain, so the response has the last word if they agree.
+  const isHidden =
+    found.length > 0 &&
+    errors.length === 0 &&
+    [400, 422, 500].includes(response?.status ?? 500) &&
+    !found.some(({ subjects }) => named.includes(subjects[0]!.at(-1)));
+  if (isHidden) return found;
+  if (named.length > 0) return said;
+  const logged = printed.filter((line) => !/^\s+at /.test(line)).slice(0, 60);
+  const messages = logged.map((line) => {
+    const entry = Object(parsed(line));
+    return String(entry.err?.message ?? entry.error?.message ?? entry.message ?? entry.msg ?? line);
+  });
+  const telling = inValue(messages, [], 0).filter(
+    ({ text, subjects }) => subjects.length > 0 || /TypeError|Cannot/.test(text),
+  );
+  return [...said, ...telling];
+}

@@ -1,0 +1,409 @@
+/** The fields of a request that is being worked out, with the values that each has had. */
+import { flattened, type Schema } from '../../http/openapi/document.ts';
+import type { FullStep } from '../../http/requests/notation.ts';
+import { asText, escapeTemplate, variablesIn } from '../../http/template.ts';
+import { shapeOf } from '../routes/paths.ts';
+import type { ServiceRoute } from '../routes/route.ts';
+import { isPassword, isRemoval, nounOf, routeSubject, routeWords, subjectOf } from './names.ts';
+import type { RequestPlace } from './reads.ts';
+import type { TrialSession } from './session.ts';
+import { looksLikeReference, type ReferringField, sourcesFor, twinOf } from './sources.ts';
+import type { Column } from './tables.ts';
+import { emailTemplate, literal, replaced, someList, type ValueClues, valuesFor } from './values.ts';
+
+export interface RequestField extends Omit<ValueClues, 'column'> {
+  readonly path: RequestPlace;
+  readonly complaints: string[];
+  readonly mismatches: ValueClues['mismatches'][number][];
+  /** Whether the service has asked for it. Other fields are dropped if they cause trouble. */
+  isRequired: boolean;
+  /** A template; undefined while the field is not sent. The fields below it count if it is an empty object or `someList`. */
+  value: unknown;
+  readonly tried: unknown[];
+}
+
+/** Values to try before all others for the field with this name. */
+export type Preferences = (name: string) => readonly unknown[];
+
+const depthMax = 7;
+const sourcesMax = 4;
+const variantsMax = 6;
+
+export const holdsFields = (value: unknown): boolean => value === someList || JSON.stringify(value) === '{}';
+
+export class RequestFields {
+  readonly route: ServiceRoute;
+  isForm: boolean;
+  /** The tables that attempts have reached, the latest first. */
+  tables: readonly string[] = [];
+  readonly #session: TrialSession;
+  readonly #preferences: Preferences;
+  readonly #all = new Map<string, RequestField>();
+
+  constructor(route: ServiceRoute, session: TrialSession, preferences: Preferences = () => []) {
+    this.route = route;
+    this.isForm = route.encoding?.kind === 'form';
+    this.#session = session;
+    this.#preferences = preferences;
+    for (const [, name] of route.path.matchAll(/\{(.+?)\}/g)) this.add(['parameters', name!], true);
+    for (const part of ['query', 'headers']) this.add([part], true);
+    if (route.method !== 'GET' || route.encoding?.kind === 'trpc') this.add(['body'], true);
+  }
+
+  /** The fields that are sent, without the parts of the request that hold them. */
+  get sent(): RequestField[] {
+    const below = (field: RequestField): RequestField[] =>
+      this.#childrenOf(field).flatMap((child) => [child, ...below(child)]);
+    return [...this.#all.values()].filter(({ path }) => path.length === 1).flatMap(below);
+  }
+
+  /** Also finds a field that has been dropped. */
+  at(path: RequestPlace): RequestField | undefined {
+    return this.#all.get(path.join('.'));
+  }
+
+  /** Adds a field with its likeliest value, and the fields above it. Undefined if it is known already. */
+  add(path: RequestPlace, isRequired: boolean, complaint?: string): RequestField | undefined {
+    if (this.at(path) !== undefined || path.length > depthMax) return undefined;
+    const [above, key] = [path.slice(0, -1), path.at(-1)!];
+    // Credentials come from signing in.
+    if (
+      above[0] === 'headers' &&
+      (key.toLowerCase() in this.#session.signIn.headers ||
+        /^(authorization|cookie|content-type)$|api-key|(auth|access|csrf)-token/i.test(key))
+    )
+      return undefined;
+    const parent = above.length === 0 ? undefined : (this.at(above) ?? this.add(above, isRequired));
+    // A GraphQL schema is complete.
+    const declared =
+      this.route.encoding?.kind === 'graphql' && path[0] !== 'headers'
+        ? path[0] === 'query'
+          ? {}
+          : parent?.schema.properties
+        : undefined;
+    if (above.length > 0 && (parent === undefined || (declared !== undefined && !(key in declared))))
+      return undefined;
+    if (parent !== undefined) parent.value = key === '0' ? someList : {};
+    if (this.at(path) !== undefined) return this.at(path);
+    const schema: Schema | undefined =
+      parent === undefined
+        ? this.route[key as 'body']
+        : key === '0'
+          ? parent.schema.items
+          : parent.schema.properties?.[key];
+    const name = key === '0' ? parent!.name.replace(/ies$/, 'y').replace(/(s|List)$/, '') : key;
+    const complaints = complaint === undefined ? [] : [complaint];
+    const field = {
+      path,
+      name,
+      schema: flattened(schema ?? {}),
+      isRequired,
+      complaints,
+      mismatches: [],
+      tried: [],
+      value: undefined,
+    };
+    this.#all.set(path.join('.'), field);
+    this.change(field);
+    return field;
+  }
+
+  /** Gives a field the likeliest value that it has not had. Returns false if there is none. */
+  change(field: RequestField): boolean {
+    const tried = field.tried.map((value) => JSON.stringify(value));
+    const value = this.#candidatesFor(field).find((candidate) => !tried.includes(JSON.stringify(candidate)));
+    if (value !== undefined) this.set(field, value);
+    return value !== undefined;
+  }
+
+  set(field: RequestField, value: unknown): void {
+    field.tried.push(value);
+    field.value = value;
+    const { required = [], properties = {} } = field.schema;
+    const keys =
+      value === someList
+        ? ['0']
+        : holdsFields(value)
+          ? required.filter((key) => !properties[key]?.readOnly)
+          : [];
+    for (const key of keys) this.add([...field.path, key], true);
+  }
+
+  /** The body and the objects in it. */
+  get objects(): RequestField[] {
+    return [this.at(['body']), ...this.sent].flatMap((field) =>
+      field && field.value !== someList && holdsFields(field.value) ? field : [],
+    );
+  }
+
+  /** The columns that the route is likely to fill. */
+  get columns(): Column[] {
+    const { columns } = this.#session.probe;
+    const subject = routeSubject(this.route);
+    const named = columns.filter(({ table }) => nounOf(table) === subject);
+    return [...named, ...this.tables.flatMap((table) => columns.filter((column) => column.table === table))];
+  }
+
+  referenceOf({ path, name }: Pick<RequestField, 'path' | 'name'>): ReferringField {
+    const { route } = this;
+    const isParameter = path[0] === 'parameters';
+    const before = isParameter ? route.path.split(`{${name}}`)[0]! : (route.operation ?? route.path);
+    const owner = path.slice(1, -1).findLast((key) => !/^(0|input|data|where|ids)$/.test(key));
+    const foreign = this.#columnOf(name)?.references ?? this.#columnOf(`${name}Id`)?.references;
+    const subject = subjectOf(owner ?? before);
+    const wanted = nounOf(name).replace(/id$/, '') || subject;
+    const named = this.#session.probe.columns.find(({ table }) => nounOf(table) === wanted)?.table;
+    const tables = [foreign ?? named ?? this.tables[0] ?? []].flat();
+    const link = route.links?.[path.join('.')];
+    return {
+      name,
+      isParameter,
+      link,
+      path: before,
+      subject,
+      tables,
+    };
+  }
+
+  /** Whether a field should refer to something, and has a value that was made up instead. */
+  isDangling = (field: RequestField): boolean =>
+    !holdsFields(field.value) &&
+    looksLikeReference(this.referenceOf(field)) &&
+    ![...this.#session.knowledge.names.values()].includes(String(field.value)) &&
+    variablesIn(field.value).every((name) => ['key', 'uuid'].includes(name));
+
+  get step(): FullStep {
+    const { method, path, encoding } = this.route;
+    const [parameters = {}, query = {}, headers = {}, body] = ['parameters', 'query', 'headers', 'body'].map(
+      (part) => this.#valueOf(this.at([part])) as Record<string, string> | undefined,
+    );
+    const isEmpty = JSON.stringify(body ?? {}) === '{}';
+    const json =
+      encoding?.kind === 'graphql'
+        ? { query: escapeTemplate(encoding.document), ...(!isEmpty && { variables: body }) }
+        : encoding?.kind === 'trpc' && encoding.isWrapped
+          ? { json: body }
+          : body;
+    // In a URL, the JSON of tRPC is text, so a variable that stands for a number must lose its quotes.
+    const input = () =>
+      JSON.stringify(json).replace(/"\{(\w+)\}"/g, (whole, name) =>
+        typeof this.#session.values[name] === 'number' ? `{${name}}` : whole,
+      );
+    const search = pairsOf({
+      ...query,
+      ...(method === 'GET' && json !== undefined && { input: input() }),
+    }).map((pair) => pair.map(inUrl).join('='));
+    const address = path.replace(/\{(.+?)\}/g, (_, name) => inUrl(parameters[name]));
+    const hasBody = method !== 'GET' && !(isEmpty && method === 'DELETE');
+    return {
+      request: `${method} ${address}${search.length > 0 ? `?${search.join('&')}` : ''}`,
+      ...(Object.keys(headers).length > 0 && { headers: Object.fromEntries(pairsOf(headers)) }),
+      ...(hasBody && (this.isForm ? { form: Object.fromEntries(pairsOf(body ?? {})) } : { json })),
+    };
+  }
+
+  /** The request with each other choice that one of its fields has. */
+  variants(): FullStep[] {
+    const identity = Object.values(this.#session.signIn.identity).map((value) =>
+      String(value).replace('{client}', '{key}'),
+    );
+    const choicesOf = ({ name, value, schema, mismatches }: RequestField): readonly unknown[] => {
+      if (typeof value === 'boolean') return [!value];
+      if (value === 1 && /amount|credit|balance|stock|quantity/i.test(name)) return [100];
+      if (typeof value === 'string' && identity.includes(value))
+        return /mail|username/i.test(name) ? [value.replace('{key}', 'guest')] : [];
+      const lists = [schema.enum, this.#columnOf(name)?.options, ...mismatches].filter(
+        (list) => Array.isArray(list) && list.includes(value),
+      );
+      return [...new Set(lists.flat())]
+        .filter((other) => other !== value)
+        .slice(0, 3)
+        .map(literal);
+    };
+    return this.sent
+      .flatMap((field) => {
+        const { value } = field;
+        const steps = choicesOf(field).map((choice) => {
+          field.value = choice;
+          return this.step;
+        });
+        field.value = value;
+        return steps;
+      })
+      .slice(0, variantsMax);
+  }
+
+  #childrenOf({ path, value }: RequestField): RequestField[] {
+    if (!holdsFields(value)) return [];
+    return [...this.#all.values()].filter(
+      (child) =>
+        child.value !== undefined &&
+        child.path.slice(0, -1).join('.') === path.join('.') &&
+        (child.path.at(-1) === '0') === (value === someList),
+    );
+  }
+
+  #valueOf(field: RequestField | undefined): unknown {
+    if (field === undefined || !holdsFields(field.value)) return field?.value;
+    const entries = this.#childrenOf(field).map((child) => [child.name, this.#valueOf(child)]);
+    if (field.value !== someList) return Object.fromEntries(entries);
+    const told = /(?:at least|>=|fewer than) ?(\d)\b/.exec(field.complaints.join())?.[1];
+    const length = Math.min(9, Number(told ?? field.schema.minItems ?? 1) || 1);
+    return entries.flatMap(([, element]) =>
+      Array.from({ length }, (_, at) => replaced(element, 'key', `{key}${at || ''}`)),
+    );
+  }
+
+  isColumn(name: string): boolean {
+    return this.#session.probe.columns.some(
+      (column) => nounOf(column.name) === nounOf(name) && !/json|\[/.test(column.type),
+    );
+  }
+
+  #columnOf(name: string): Column | undefined {
+    const noun = nounOf(name);
+    const isMeant = (column: Column) => nounOf(column.name) === noun;
+    const anywhere = this.#session.probe.columns.filter(isMeant);
+    if (anywhere.length === 0) return undefined;
+    const isUnambiguous =
+      new Set(anywhere.map(({ type, references, options }) => [type, references, options].join())).size === 1;
+    return this.columns.find(isMeant) ?? (isUnambiguous ? anywhere[0] : undefined);
+  }
+
+  #candidatesFor(field: RequestField): readonly unknown[] {
+    const { name, path, schema, complaints } = field;
+    const column = this.#columnOf(name);
+    if (schema.items !== undefined || schema.type === 'array')
+      return [someList, ...(/object/.test(complaints.join()) ? [{}] : []), []];
+    if (schema.properties !== undefined || (path.length === 1 && (schema.type ?? 'object') === 'object'))
+      return [{}];
+    const preferred = this.#preferences(name);
+    if (preferred.length > 0) return preferred;
+    // A generic API names a table in its path.
+    if (
+      path[0] === 'parameters' &&
+      /^(entity|collection|model|resource)$/.test(name) &&
+      this.#session.probe.columns.length > 0
+    )
+      return [
+        ...new Set(
+          this.#session.probe.columns.flatMap(({ table }) =>
+            /migration|admin|user|session/i.test(table) ? [] : [`${nounOf(table)}s`, table],
+          ),
+        ),
+        'items',
+      ];
+    const reference = this.referenceOf(path.length === 1 ? { path, name: 'id' } : field);
+    const chosen = reference.isParameter && this.#session.knowledge.names.get(shapeOf(reference.path));
+    if (chosen) return [chosen];
+    const madeUp = valuesFor({ ...field, column }).filter(
+      (value) =>
+        (path[0] === 'body' || typeof value !== 'object') && !(path.at(-1) === '0' && Array.isArray(value)),
+    );
+    const [ofAccount, referred] = [this.#accountValues(field), this.#referredValues(field, reference)];
+    const isStructured = typeof madeUp[0] === 'object' || schema.enum !== undefined;
+    if ((looksLikeReference(reference) || column?.references) && !isStructured) {
+      const ids = /id$/i.test(name)
+        ? schema.format === 'uuid' || /uuid|string/i.test(complaints.join() + schema.type)
+          ? ['{uuid}', '1']
+          : [1, '{uuid}']
+        : [];
+      return [...ofAccount.first, ...referred, ...ids, ...ofAccount.later, ...madeUp.slice(0, 4)];
+    }
+    // As in `{ "article": { "title": … } }`.
+    const isWrapper =
+      path.length === 2 &&
+      path[0] === 'body' &&
+      schema.type === undefined &&
+      column === undefined &&
+      routeWords(this.route).split(' ').map(nounOf).includes(name);
+    const isAsked = /not.found|exist|unknown|uuid/i.test(complaints[0] ?? '');
+    const early = isAsked ? 1 : complaints.length > 0 ? 6 : 2;
+    return [
+      ...ofAccount.first,
+      ...(isWrapper && field.tried.length === 1 ? [{}] : []),
+      ...[...new Set(madeUp)].toSpliced(early, 0, ...ofAccount.later, ...referred),
+    ];
+  }
+
+  /** The password and the addresses of the accounts that clients have. */
+  #accountValues({ name }: RequestField): Record<'first' | 'later', unknown[]> {
+    const { knowledge, values } = this.#session;
+    const identity = Object.entries(knowledge.signIn?.identity ?? {});
+    if (/csrf|xsrf|^authenticity/i.test(name) && 'csrf' in values) return { first: ['{csrf}'], later: [] };
+    if (isPassword(name)) {
+      const other = /confirm|repeat|2$/i.test(name)
+        ? this.sent.findLast((field) => isPassword(field.name))
+        : undefined;
+      const value = other?.value ?? identity.find(([key]) => isPassword(key))?.[1];
+      return { first: value === undefined ? [] : [value], later: [] };
+    }
+    const mine = identity.flatMap(([key, value]) =>
+      /mail|username/i.test(key) && nounOf(name).endsWith(nounOf(key)) ? String(value) : [],
+    );
+    const updatesSelf = /^P(UT|ATCH) [^{]*$/.test(`${this.route.method} ${this.route.path}`);
+    if (updatesSelf || /forg[oe]t|reset|resend|recover|verif|magic/.test(routeWords(this.route)))
+      return { first: mine, later: [] };
+    return {
+      first: [],
+      later: [
+        ...mine.map((value) => value.replace('{client}', 'guest')),
+        ...mine,
+        ...(/mail/i.test(name) ? [emailTemplate] : []),
+      ],
+    };
+  }
+
+  /** Values from responses, and then the keys of rows that the seeds have inserted. */
+  #referredValues(field: RequestField, reference: ReferringField): unknown[] {
+    const { knowledge, probe } = this.#session;
+    const others = this.sent.filter((other) => other !== field).map(({ value }) => value);
+    const deletesIt = isRemoval(this.route) && /^[^{]*\{[^{]*\}\/?$/.test(this.route.path);
+    const ranked = sourcesFor(reference, knowledge.sources).filter(
+      ({ origin }) => !(deletesIt && origin === 'guest'),
+    );
+    // Other places that have the same value are no second opinion.
+    const kinds = ranked.map(({ origin, resource, field, request }) =>
+      [origin, resource, field, origin === 'mail' && request].join(),
+    );
+    const captured = ranked
+      .filter((_, at) => kinds.indexOf(kinds[at]!) === at || at === 1)
+      .slice(0, sourcesMax)
+      .flatMap((source) => {
+        const isPlain = [source.field, source.resource + source.field].includes(nounOf(field.name));
+        const twin =
+          !isPlain && others.includes(`{${source.variable}}`) ? twinOf(knowledge, source) : undefined;
+        return [twin ?? [], source].flat().map(({ variable }) => `{${variable}}`);
+      });
+    const noun = nounOf(field.name);
+    const tables = [...reference.tables.map(nounOf), noun.replace(/id$/, '') || reference.subject];
+    const seeded = probe.columns
+      .filter(
+        ({ table, name }) =>
+          tables.includes(nounOf(table)) &&
+          /^(.*id|slug|code|sku|key)$/.test(nounOf(name)) &&
+          (name === 'id' || noun.endsWith(nounOf(name))),
+      )
+      .flatMap(({ samples }) =>
+        samples.filter((value) => ['string', 'number'].includes(typeof value)).slice(0, 2),
+      )
+      .map(literal);
+    const [isTaken, isFree] = [true, false].map(
+      (wanted) => (value: unknown) => others.includes(value) === wanted,
+    );
+    return [...captured, ...[...seeded.filter(isFree!), ...seeded.filter(isTaken!)].slice(0, 2)];
+  }
+}
+
+/** Percent-encodes a template, except for its placeholders. */
+const inUrl = (value: unknown): string =>
+  encodeURIComponent(asText(value ?? 1)).replace(/%7B(\w+)%7D/g, '{$1}');
+
+/** The fields of a form or a query. Nested ones are written as `user[name]`. */
+const pairsOf = (fields: object, prefix?: string): [string, string][] =>
+  Object.entries(fields).flatMap(([key, value]) => {
+    const name = prefix === undefined ? key : `${prefix}[${key}]`;
+    // An empty object would vanish, and the program could not be seen to look into it.
+    if (JSON.stringify(value) === '{}') return [[`${name}[field]`, '1']];
+    return typeof value === 'object' && value !== null ? pairsOf(value, name) : [[name, asText(value)]];
+  });

@@ -1,0 +1,48 @@
+/** What the names of routes and fields suggest. They decide what is tried, and the service decides what works. */
+import { resourceOf } from '../../http/openapi/sources.ts';
+import type { ServiceRoute } from '../routes/route.ts';
+
+/** `from account id` for `fromAccountId`. */
+export const wordsOf = (name: string): string =>
+  name
+    .replace(/([a-z\d])([A-Z])/g, '$1 $2')
+    .toLowerCase()
+    .replace(/[^a-z\d]+/g, ' ')
+    .trim();
+
+/** Each field is compared with each column, of which a product has a thousand. */
+const nouns = new Map<string, string>();
+
+/** In the singular, in lower case and without separators: `lineitem` for `line_items`. */
+export function nounOf(name: string): string {
+  const noun = nouns.get(name) ?? resourceOf(wordsOf(name));
+  nouns.set(name, noun);
+  return noun;
+}
+
+const verbs = /\b(create|add|new|update|edit|delete|remove|get|find|all|list|by id|one|many|my)\b/g;
+
+/** The words of a route's operation, or else of its path. */
+export const routeWords = ({ path, operation }: ServiceRoute): string =>
+  wordsOf(operation ?? path.replace(/\{.*?\}/g, ''));
+
+/** What a path or the name of an operation is about: `post` for `/posts/{id}/edit`, `post.create` and `createPost`. */
+export const subjectOf = (path: string): string =>
+  path
+    // In `post.like`, the router says more than the procedure.
+    .replace(/\.[a-z]+$/, '')
+    .split(/[/.]/)
+    .map((part) => (part.startsWith('{') ? '' : nounOf(wordsOf(part).replace(verbs, ''))))
+    .findLast(Boolean) ?? '';
+
+export const routeSubject = ({ path, operation }: ServiceRoute): string => subjectOf(operation ?? path);
+
+export const isWrite = ({ method, encoding }: ServiceRoute): boolean =>
+  encoding?.kind === 'graphql' ? /^\s*mutation\b/.test(encoding.document) : method !== 'GET';
+
+export const isRemoval = (route: ServiceRoute): boolean =>
+  route.method === 'DELETE' || /\b(delete|remove|destroy|revoke)\b/.test(routeWords(route));
+
+export const isLogout = (route: ServiceRoute): boolean => /\b(log|sign) ?(out|off)/.test(routeWords(route));
+
+export const isPassword = (name: string): boolean => /password|^(pass|pwd?|passwd|passphrase)$/i.test(name);

@@ -1,0 +1,127 @@
+/** What a service has done with one request, and what that means. */
+import type { CookieJar } from '../../http/client/cookies.ts';
+import type { Outgoing, Received } from '../../http/messages.ts';
+import type { Obstacle } from '../knowledge.ts';
+import type { WatchedReads } from './reads.ts';
+import type { Column } from './tables.ts';
+
+export interface Reaction extends WatchedReads {
+  /** Undefined if there was none in time. */
+  readonly response: Received | undefined;
+  /** The tables, keys and files that it has read, tried to write, and changed, in order. */
+  readonly read: readonly string[];
+  readonly written: readonly string[];
+  readonly changed: readonly string[];
+  /** The errors of its statements, and (below) what the program has printed or thrown. */
+  readonly errors: readonly string[];
+  readonly printed: readonly string[];
+  /** What it has needed that is not simulated. */
+  readonly lacks?: string | undefined;
+}
+
+/** A running service, as the learner sees it. */
+export interface ServiceProbe {
+  /** Such as `http://app:3000`. */
+  readonly target: string;
+  readonly env: Readonly<Record<string, string>>;
+  readonly columns: readonly Column[];
+  /** The machines that may receive mail. */
+  readonly mailboxes: readonly string[];
+  /** What it has printed while it started. */
+  readonly banner: string;
+  /** Makes each table count its ids from another number, so that the id of one thing cannot pass for that of another. */
+  spreadIds(): Promise<unknown>;
+  /** @throws Interrupted */
+  send(request: Outgoing, jar: CookieJar): Promise<Reaction>;
+}
+
+/** Ends learning in this run. */
+export class Interrupted extends Error {
+  /** `mock`: the service calls a host that has no mock yet. `damage`: its data is spoilt, as when a request has locked the clients out. */
+  readonly reason: 'time' | 'mock' | 'damage';
+  constructor(reason: Interrupted['reason']) {
+    super(reason);
+    this.reason = reason;
+  }
+}
+
+/** What it has changed, apart from the bookkeeping that even a rejected request may cause. */
+export const effectsOf = ({ changed }: Pick<Reaction, 'changed'>): string[] =>
+  changed.filter((name) => !/^sess(ions?$|:)|_session$|rate.?limit|throttl|^rl:|\.log$/i.test(name));
+
+const locationOf = ({ response }: Reaction): string =>
+  response !== undefined && response.status >= 300 ? (response.headers.get('location') ?? '') : '';
+
+/** A status below 400 is not enough: services also report errors in the body, or by redirecting to the form. */
+export function hasSucceeded(seen: Reaction): boolean {
+  const { response, errors } = seen;
+  if (response?.answer.kind !== 'success') return false;
+  const hasEffect = effectsOf(seen).length > 0;
+  if (response.status >= 300) return hasEffect;
+  const body = Object(response.body);
+  const payloads = [body, ...Object.values(Object(body.data)).map(Object)];
+  const admitsFailure =
+    [body.success, body.ok, body.status].some((flag) => [false, 'error', 'fail'].includes(flag)) ||
+    [body.statusCode, body.status, body.code].some(
+      (code) => code >= 400 && code < 600 && ('message' in body || 'msg' in body),
+    ) ||
+    payloads.some(
+      (part) => part.error || part.errorCode || part.errors?.length > 0 || /Error$/.test(part.__typename),
+    );
+  return hasEffect || !(admitsFailure || errors.length > 0);
+}
+
+const asksForSession =
+  /unauthori[sz]ed|unauthenticated|forbidden|not (currently )?(logged|signed|authori|authenti)|must be (logged|signed)|authori[sz]ation (header|token)|no (auth\w* )?token|access denied|jwt m/i;
+
+/** Whether the service has turned the request away because of who has sent it. */
+export function isRefused(seen: Reaction): boolean {
+  const { status = 0, text = '' } = seen.response ?? {};
+  if (hasSucceeded(seen)) return false;
+  return (
+    [401, 403, 419].includes(status) ||
+    /log-?in|sign-?in/i.test(locationOf(seen)) ||
+    asksForSession.test(text)
+  );
+}
+
+/** Grows with the distance that a request has got into its handler. */
+export function progressOf({ response, read, written, errors, lookups }: Reaction): number {
+  const status = response?.status ?? 500;
+  const isPastValidation =
+    ![400, 415, 422].includes(status) && status < 500 && (status !== 404 || read.length > 0);
+  const statements = new Set(read).size + 2 * new Set(written).size + Math.min(read.length, 9) / 10;
+  return 100 * (statements - errors.length / 2) + 5 * Number(isPastValidation) + lookups.length / 10;
+}
+
+/** The body of a response on one line, without the markup and the stack trace of an error page. */
+export const plainText = (text: string): string =>
+  text
+    .slice(0, 20_000)
+    .replace(/<(head|style|script)\b.*?<\/\1>|<\/?[a-z!][^>]*>|&nbsp;/gis, ' ')
+    .replace(/&#39;|&#x27;/g, "'")
+    .replace(/&quot;/g, '"')
+    .replace(/\s{2,}at .*/s, '')
+    .replace(/\s+/g, ' ')
+    .trim();
+
+export function obstacleIn(seen: Reaction): Obstacle {
+  const { response, lacks, errors, printed } = seen;
+  if (lacks !== undefined) return { kind: 'unsupported', detail: `it needs ${lacks}` };
+  const { status = 500, text = '', answer } = response ?? {};
+  const message = status === 200 ? Object(response?.body).errors?.[0]?.message : undefined;
+  const cause =
+    status < 500 ? message && String(message) : (errors[0] ?? printed.find((line) => /Error\b/.test(line)));
+  const detail =
+    `${answer?.label ?? 'no response'} ${cause?.trim() ?? (locationOf(seen) || plainText(text))}`.trim();
+  if (/multipart|no files? |\bfiles?\W+(is )?(required|expected|should be provided)/i.test(detail))
+    return { kind: 'upload', detail };
+  if (isRefused(seen)) return { kind: 'refused', detail };
+  if (status >= 500) return { kind: 'error', detail };
+  if (hasSucceeded(seen))
+    return { kind: 'missing', detail: `${status}, but the request did not find or change any data` };
+  return {
+    kind: answer?.kind === 'missing' || /not.(found|find)/i.test(text) ? 'missing' : 'invalid',
+    detail,
+  };
+}

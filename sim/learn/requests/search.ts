@@ -1,0 +1,593 @@
+/**
+ * Searches for a request that a route accepts. After each failure it repairs the fields that the service has complained about, or else adds
+ * those that the program has looked for, or else changes one field and keeps the change if the request gets further.
+ */
+import type { FullStep } from '../../http/requests/notation.ts';
+import { fillText } from '../../http/template.ts';
+import type { HeaderTemplates } from '../knowledge.ts';
+import type { ServiceRoute } from '../routes/route.ts';
+import { complaintsIn, type FieldComplaint } from './complaints.ts';
+import { holdsFields, type Preferences, type RequestField, RequestFields } from './fields.ts';
+import { isPassword, isRemoval, isWrite, nounOf, routeSubject, wordsOf } from './names.ts';
+import { effectsOf, hasSucceeded, isRefused, obstacleIn, progressOf, type Reaction } from './reaction.ts';
+import type { RequestPlace } from './reads.ts';
+import type { TrialSession } from './session.ts';
+import { looksLikeReference, missedSource, twinOf } from './sources.ts';
+import { hintedValues, someList } from './values.ts';
+
+export interface RequestAttempt {
+  readonly step: FullStep;
+  readonly seen: Reaction;
+  readonly works: boolean;
+  /** The `{key}` with which it was sent. */
+  readonly key: string;
+  /** See `LearntRequest`. */
+  readonly variants?: readonly FullStep[];
+}
+
+export interface RequestSearchOptions {
+  readonly preferences?: Preferences;
+  readonly headers?: HeaderTemplates;
+  /** Replaces the usual judgement of a response. */
+  readonly accepts?: (seen: Reaction, step: FullStep) => Promise<boolean>;
+  /** Whether an address and a password are worth trying if the service gives no clue. */
+  readonly isAboutAccount?: boolean;
+}
+
+interface FieldChange {
+  readonly field: RequestField;
+  readonly before: unknown;
+}
+
+const attemptsMax = { write: 45, read: 10, optional: 8 };
+/** How many values a field gets after complaints, and how many changes in a row may be in vain. */
+const valuesMax = { required: 10, optional: 3 };
+const futileMax = 16;
+/** A request that works gets optional fields until it has so many. */
+const fieldsWanted = 4;
+const unwanted =
+  /should not exist|not allowed(?! to)|unrecognized|unknown (key|field|arg|prop)|additional ?prop|not defined by type|does not exist in|no column named|of relation \S+ does not exist/i;
+/** Headers that belong to a single request, rather than to its client. */
+const requestHeader = /idempotency|^if-match$|^x-.*(?<!access|auth|srf)-token$/;
+const listMethod = /^(map|forEach|length|reduce|filter|some|every|join|0)$/;
+
+export class RequestSearch {
+  readonly fields: RequestFields;
+  readonly #session: TrialSession;
+  readonly #options: RequestSearchOptions;
+  /** The complaints that have made it add fields. If one comes again, that was the wrong name or place. */
+  readonly #reasons = new Map<RequestField, string>();
+  #hasTriedForm = false;
+
+  constructor(route: ServiceRoute, session: TrialSession, options: RequestSearchOptions = {}) {
+    this.fields = new RequestFields(route, session, options.preferences);
+    this.#session = session;
+    this.#options = options;
+  }
+
+  /** Returns a request that works, or else the one that has got furthest. */
+  async run(limit?: number): Promise<RequestAttempt> {
+    const { route } = this.fields;
+    const found = await this.#search(limit ?? attemptsMax[isWrite(route) ? 'write' : 'read']);
+    if (!found.works || !isWrite(route) || isRemoval(route) || this.#options.accepts) return found;
+    const guessed = this.fields.sent.filter(({ isRequired, value }) => !isRequired && !holdsFields(value));
+    const doubtful = guessed.filter(
+      ({ value }) => guessed.length > fieldsWanted || (guessed.length > 1 && value === true),
+    );
+    return doubtful.length > 0 ? this.#without(doubtful, found) : this.#withOptionalFields(found);
+  }
+
+  /** Drops the guesses that a request can do without. Some would change its meaning, as `banned: true` does. */
+  async #without(guessed: readonly RequestField[], found: RequestAttempt): Promise<RequestAttempt> {
+    let best = found;
+    for (const field of guessed
+      .filter(({ path, name }) => !isContent(path) && !isPassword(name) && !/mail/i.test(name))
+      .slice(0, attemptsMax.optional)) {
+      const { value } = field;
+      field.value = undefined;
+      const next = await this.attempt();
+      if (next.works && effectsOf(next.seen).length >= effectsOf(found.seen).length) best = next;
+      else field.value = value;
+    }
+    return best;
+  }
+
+  async attempt(): Promise<RequestAttempt> {
+    const { fields } = this;
+    const { headers, accepts } = this.#options;
+    const { values } = this.#session;
+    const step = { ...fields.step, ...(headers && { headers: { ...fields.step.headers, ...headers } }) };
+    const seen = await this.#session.send(step);
+    const key = String(values.key);
+    for (const { value, mismatches } of fields.sent)
+      if (typeof value === 'string') mismatches.push(...(seen.mismatches.get(fillText(value, values)) ?? []));
+    if (await this.#switchesToForm(step, seen)) return this.attempt();
+    fields.tables = [...new Set([...seen.written.toReversed(), ...seen.read.toReversed(), ...fields.tables])];
+    // Many services report success for a thing that does not exist, or show the form again.
+    const isPage =
+      /html/.test(seen.response?.headers.get('content-type') ?? '') && /<form/i.test(seen.response!.text);
+    const isIdle =
+      isWrite(fields.route) &&
+      effectsOf(seen).length === 0 &&
+      (isPage ||
+        fields.sent.some(
+          ({ value }) => JSON.stringify(value) === '[]' && this.#session.probe.columns.length > 0,
+        ) ||
+        (seen.read.length + seen.written.length > 0 && fields.sent.some(fields.isDangling)));
+    const variants = hasSucceeded(seen)
+      ? fields
+          .variants()
+          .map((variant) => ({ ...step, ...variant, ...(step.headers && { headers: step.headers }) }))
+      : [];
+    return {
+      step,
+      seen,
+      key,
+      variants,
+      works: accepts ? await accepts(seen, step) : hasSucceeded(seen) && !isIdle,
+    };
+  }
+
+  async #search(limit: number): Promise<RequestAttempt> {
+    let current = await this.attempt();
+    let best = current;
+    for (let count = 1, futile = 0; count < limit && futile < futileMax && !current.works; count += 1) {
+      const { seen } = current;
+      if (this.#isHopeless(seen)) break;
+      const hinted = this.#followHint(seen);
+      const isInformed =
+        hinted === undefined &&
+        (this.#repair(seen) ||
+          this.#addLookedFor(seen) ||
+          this.#dropHyphens(seen) ||
+          this.#referToMissed(seen) ||
+          this.#addDeclared(seen));
+      const change = isInformed ? undefined : (hinted ?? this.#changeOne(seen));
+      if (!isInformed && change === undefined) break;
+      const next = await this.attempt();
+      const isAnswered =
+        hinted !== undefined &&
+        progressOf(next.seen) >= progressOf(seen) &&
+        obstacleIn(next.seen).kind === obstacleIn(seen).kind &&
+        hintedValues(this.#vagueText(next.seen))[0] !== hinted.field.value;
+      if (change === undefined || next.works || isAnswered || this.#isFurther(next.seen, seen, change.field))
+        [current, futile] = [next, 0];
+      else [change.field.value, futile] = [change.before, futile + 1];
+      const scoreOf = ({ seen: reaction, step }: RequestAttempt) =>
+        progressOf(reaction) + 10 * this.#session.sourcesIn(step).length;
+      // Once a request is well-formed, its first values are the likeliest.
+      if (
+        current.works ||
+        scoreOf(current) > scoreOf(best) ||
+        (scoreOf(current) === scoreOf(best) && best.seen.response?.status === 400)
+      )
+        best = current;
+    }
+    return best;
+  }
+
+  /** An update without fields succeeds, but tests nothing. */
+  async #withOptionalFields(found: RequestAttempt): Promise<RequestAttempt> {
+    const { fields } = this;
+    let best = found;
+    for (let round = 0; round < 2; round += 1) {
+      const present = fields.sent.filter(({ path, value }) => path[0] === 'body' && !holdsFields(value));
+      const known = [
+        ...this.#lookups(best.seen).filter(([part]) => part === 'body'),
+        ...this.#declaredPaths(),
+      ];
+      const paths =
+        known.length > 0 || present.length > 0 || !best.seen.isEnumerated ? known : this.#columnPaths(false);
+      const isCreation = fields.route.method === 'POST';
+      const added: RequestField[] = [];
+      for (const path of paths.toSorted(
+        (left, right) => Number(isContent(right)) - Number(isContent(left)),
+      )) {
+        if (present.length + added.length >= fieldsWanted || fields.at(path) !== undefined) continue;
+        const field = fields.add(path, false);
+        if (field === undefined) continue;
+        const isRisky =
+          field.name === 'id' ||
+          /\b(ttl|timeout|delay|expir\w+)\b/.test(wordsOf(field.name)) ||
+          (!isCreation && (isPassword(field.name) || /mail|username|role|slug/i.test(field.name)));
+        // A flag or a structure changes what a request means, so it is only sent if there is nothing else.
+        const isSpecial =
+          present.length + added.length > 0 && ['boolean', 'object'].includes(typeof field.value);
+        if (isRisky || isSpecial || fields.isDangling(field)) field.value = undefined;
+        else added.push(field);
+      }
+      if (added.length === 0) break;
+      this.#session.startAfresh();
+      const richer = await this.#search(attemptsMax.optional);
+      if (!richer.works) break;
+      best = richer;
+    }
+    return best;
+  }
+
+  /** No other body will help. */
+  #isHopeless(seen: Reaction): boolean {
+    if (
+      ['unsupported', 'upload'].includes(obstacleIn(seen).kind) ||
+      [405, 429, 501, 503].includes(seen.response?.status ?? 0)
+    )
+      return true;
+    const { sent } = this.fields;
+    const mayBeOwnership = sent.some(
+      (field) =>
+        field.tried.length < 4 &&
+        !holdsFields(field.value) &&
+        looksLikeReference(this.fields.referenceOf(field)),
+    );
+    const usesBody = this.#lookups(seen).some(([part, name]) => part === 'body' || requestHeader.test(name!));
+    const isUnread =
+      seen.isParsed &&
+      !seen.isEnumerated &&
+      !usesBody &&
+      !this.#lookups(seen).some(([part]) => part === 'query') &&
+      this.fields.route.encoding === undefined &&
+      seen.response?.status !== 500 &&
+      this.#vagueText(seen) !== '';
+    return !mayBeOwnership && (isUnread || (isRefused(seen) && !this.#options.accepts && !usesBody));
+  }
+
+  async #switchesToForm({ json, ...step }: FullStep, seen: Reaction): Promise<boolean> {
+    const needsBody = !hasSucceeded(seen) || seen.lookups.some(([part]) => part === 'body');
+    if (json === undefined || seen.isParsed || this.#hasTriedForm || this.fields.route.encoding || !needsBody)
+      return false;
+    this.#hasTriedForm = true;
+    const { isParsed, response } = await this.#session.send({ ...step, form: { field: 1 } });
+    this.fields.isForm = isParsed || (seen.response?.status === 415 && response?.status !== 415);
+    return this.fields.isForm;
+  }
+
+  /** The fields that the program has looked for, as paths of this request. */
+  #lookups({ lookups }: Reaction): RequestPlace[] {
+    const { encoding } = this.fields.route;
+    if (encoding?.kind === 'graphql') return [];
+    const inner =
+      encoding?.kind === 'trpc' && encoding.isWrapped
+        ? lookups.flatMap(([, key, ...rest]) => (key === 'json' ? [['body', ...rest]] : []))
+        : lookups;
+    const { ambient } = this.#session.knowledge;
+    return inner.filter(
+      (path) =>
+        path.length > 1 &&
+        !ambient.has(path.join('.')) &&
+        holdsFields(this.fields.at(path.slice(0, -1))?.value),
+    );
+  }
+
+  /** A parameter of the path cannot be what is missing, even if it has the same name. */
+  #suspectsOf(text: string): RequestField[] {
+    return this.fields.sent.filter(
+      ({ path }) => path[0] !== 'parameters' || !/required|missing|undefined/i.test(text),
+    );
+  }
+
+  /** The fields that are sent and that a complaint is about. */
+  #blamedBy({ text, subjects }: FieldComplaint): RequestField[] {
+    const sent = this.#suspectsOf(text);
+    const named = subjects.flatMap((end) =>
+      sent
+        .filter(({ path }) => endsWith(path, end))
+        .sort((left, right) => left.path.length - right.path.length)
+        .slice(0, 1),
+    );
+    if (named.length > 0 || subjects.some(({ length }) => length > 1))
+      return /each value/.test(text)
+        ? named.map((field) => this.fields.at([...field.path, '0']) ?? field)
+        : named;
+    const words = ` ${wordsOf(text)} `;
+    const { values } = this.#session;
+    const isQuoted = (value: unknown) =>
+      ['string', 'number'].includes(typeof value) && text.endsWith(`: "${fillText(String(value), values)}"`);
+    const quoted = sent.filter(({ value }) => isQuoted(value));
+    return quoted.length > 0
+      ? quoted
+      : sent.filter(({ name, value }) => !holdsFields(value) && words.includes(` ${wordsOf(name)} `));
+  }
+
+  /** Returns whether anything has changed. */
+  #repair(seen: Reaction): boolean {
+    const { fields } = this;
+    const before = JSON.stringify(fields.step);
+    const blamed = new Set<RequestField>();
+    const complaints = complaintsIn(seen).map((complaint) => ({
+      ...complaint,
+      culprits: this.#blamedBy(complaint),
+    }));
+    const old = new Set(fields.sent);
+    for (const { text, subjects, culprits } of complaints) {
+      if (this.#repairShape(text, seen)) continue;
+      if (unwanted.test(text) && culprits.length > 0) {
+        for (const field of culprits) field.value = undefined;
+        continue;
+      }
+      for (const field of culprits) field.complaints.unshift(text);
+      for (const end of subjects) {
+        const field = this.#suspectsOf(text).find(({ path }) => endsWith(path, end));
+        if (field !== undefined && !old.has(field)) {
+          // Several complaints about a missing field describe it together.
+          field.complaints.push(text);
+          field.tried.length = 0;
+          fields.change(field);
+        } else if (field === undefined || this.#isMisplaced(field, text, seen))
+          this.#addNamed(end, text, seen, field);
+      }
+      if (culprits.length === 1 && subjects.length < 2) blamed.add(culprits[0]!);
+    }
+    // A field that was never sent is a likelier cause than one whose name merely occurs in a message.
+    const isVague = complaints.every(({ subjects }) => subjects.length === 0);
+    if (isVague && before === JSON.stringify(fields.step) && this.#addLookedFor(seen)) return true;
+    for (const field of blamed) {
+      const holdsNew = fields.sent.some(
+        (other) => !old.has(other) && other.path.join('.').startsWith(`${field.path.join('.')}.`),
+      );
+      if (
+        field.value === undefined ||
+        holdsNew ||
+        (field.value === someList && before !== JSON.stringify(fields.step))
+      )
+        continue;
+      if (field.tried.length < valuesMax[field.isRequired ? 'required' : 'optional'] && fields.change(field))
+        continue;
+      field.value = field.isRequired ? field.tried[0] : undefined;
+    }
+    return before !== JSON.stringify(fields.step);
+  }
+
+  /** A handler without a validator shows by a `TypeError` that it expects an object or a list. */
+  #repairShape(text: string, seen: Reaction): boolean {
+    const { fields } = this;
+    if (
+      /^[^.]*(expected|must be an?) array/i.test(text) &&
+      fields.at(['body']) &&
+      !fields.sent.some(({ path }) => path[0] === 'body') &&
+      this.#lookups(seen).every(([part]) => part !== 'body') &&
+      !seen.isEnumerated
+    )
+      return fields.add(['body', '0'], true) !== undefined;
+    const [, member] = /(?:undefined \(reading|destructure property) '(\w+)'/.exec(text) ?? [];
+    const inBody = this.#lookups(seen).filter(([part]) => part === 'body');
+    const [, list] =
+      /(\w+)(?: is not iterable|\.(?:map|forEach|reduce|filter) is not a function)/.exec(text) ?? [];
+    const absent = inBody.filter((path) => fields.at(path) === undefined);
+    const path =
+      list !== undefined
+        ? inBody.find((other) => other.at(-1) === list)
+        : absent.length === 1
+          ? absent[0]
+          : undefined;
+    const isText = member !== undefined && member in String.prototype;
+    if (path === undefined || isText || (member ?? list) === undefined) return false;
+    // What is undefined may also be the row that a missing key has failed to find.
+    if (list === undefined && (fields.isColumn(path.at(-1)!) || /\bid$/.test(wordsOf(path.at(-1)!))))
+      return false;
+    return (
+      fields.add([...path, member === undefined || listMethod.test(member) ? '0' : member], true) !==
+      undefined
+    );
+  }
+
+  #isMisplaced(field: RequestField, text: string, seen: Reaction): boolean {
+    const isLookedFor = this.#lookups(seen).some((path) => fieldKey(path) === fieldKey(field.path));
+    return (
+      this.#reasons.get(field) === text && !isLookedFor && /required|missing|empty|blank|null/i.test(text)
+    );
+  }
+
+  /** Messages often give only the name of a field, and in another spelling. Each place where it could be is tried in turn. */
+  #addNamed(end: RequestPlace, text: string, seen: Reaction, misplaced: RequestField | undefined): void {
+    const { fields } = this;
+    // As in "The ticket must be resolved first".
+    if ([403, 404, 409].includes(seen.response?.status ?? 0) && !/required|missing/i.test(text)) return;
+    if (misplaced !== undefined) misplaced.value = undefined;
+    const lookups = this.#lookups(seen);
+    const isRooted = end.length > 1 && fields.at(end.slice(0, 1)) !== undefined;
+    const mentioned = [...lookups, ...this.#declaredPaths()].filter(
+      (path) =>
+        endsWith(path, end) ||
+        (nounOf(path.at(-1)!).includes(nounOf(end.at(-1)!)) &&
+          ` ${wordsOf(text)} `.includes(` ${wordsOf(path.at(-1)!)} `)),
+    );
+    const absent = lookups.filter((path) => path[0] === 'body' && fields.at(path) === undefined);
+    const owners = [
+      ...(absent.length === 1 ? absent : []).filter(
+        (path) => nounOf(path.at(-1)!) === routeSubject(fields.route) || path.at(-1) === 'user',
+      ),
+      ...fields.objects.map(({ path }) => path).reverse(),
+      ['query'],
+    ];
+    // A program that looks for its fields one by one has shown all that it wants.
+    const isComplete =
+      !seen.isEnumerated && lookups.some(([part]) => part === 'body') && owners[0] !== absent[0];
+    const camel = end.map((key) => key.replace(/_([a-z])/g, (_, letter) => letter.toUpperCase()));
+    const guesses = /header/i.test(text)
+      ? [['headers', end.at(-1)!.toLowerCase()]]
+      : isComplete
+        ? []
+        : owners.flatMap((owner) => [
+            [...owner, ...end],
+            [...owner, ...camel],
+          ]);
+    const nested = end.length > 1 && fields.at(['body', end[0]!]) !== undefined ? [['body', ...end]] : [];
+    for (const path of isRooted ? [end] : [...nested, ...mentioned, ...guesses]) {
+      const dropped = fields.at(path);
+      if (dropped !== undefined && !dropped.isRequired) {
+        dropped.isRequired = true;
+        return void fields.change(dropped);
+      }
+      const field = fields.add(path, true, text);
+      if (field !== undefined) return void this.#reasons.set(field, text);
+    }
+  }
+
+  /** Fields such as `source` and `destination` do not say what they refer to, and may only work together. */
+  #referToMissed(seen: Reaction): boolean {
+    const { fields } = this;
+    const { knowledge, values } = this.#session;
+    const source = missedSource(seen, knowledge.sources);
+    if (source === undefined || fields.sent.some(({ tried }) => tried.includes(`{${source.variable}}`)))
+      return false;
+    const madeUp = fields.sent
+      .filter(({ path }) => path[0] !== 'headers')
+      .filter(
+        (field) =>
+          fields.isDangling(field) ||
+          (!isContent(field.path) && /-\{key\}$|^\{uuid\}$/.test(String(field.value))),
+      );
+    const isInKey = ({ value }: RequestField) =>
+      Number(seen.read.join().includes(fillText(String(value), values)));
+    const [first, second] = madeUp.sort((left, right) => isInKey(right) - isInKey(left));
+    if (first !== undefined) fields.set(first, `{${source.variable}}`);
+    if (second !== undefined) fields.set(second, `{${(twinOf(knowledge, source) ?? source).variable}}`);
+    return first !== undefined;
+  }
+
+  /** Several names at once may have to be identifiers. */
+  #dropHyphens({ response, errors }: Reaction): boolean {
+    const isAboutSigns = /syntax error|alphanumeric|special char/i.test([response?.text, ...errors].join());
+    const texts = isAboutSigns
+      ? this.fields.sent.filter(({ value }) => String(value).endsWith('-{key}'))
+      : [];
+    for (const field of texts) this.fields.set(field, String(field.value).replaceAll('-', ''));
+    return texts.length > 0;
+  }
+
+  #addLookedFor(seen: Reaction): boolean {
+    const lookups = this.#lookups(seen).filter(
+      ([part, name]) => part !== 'headers' || requestHeader.test(name!),
+    );
+    // Middleware looks for many parameters, so they only come in when the body has had its turn.
+    const parts = [
+      'body',
+      'headers',
+      ...(this.fields.sent.some(({ path }) => path[0] === 'body') || isRefused(seen) ? [] : ['query']),
+    ];
+    return parts.some((part) => this.#addAll(lookups.filter((path) => path[0] === part)));
+  }
+
+  /** Schemas often fail to say what is required, and some bodies go into a table as they are. */
+  #addDeclared(seen: Reaction): boolean {
+    const { isAboutAccount } = this.#options;
+    if (!isAboutAccount && !['invalid', 'error'].includes(obstacleIn(seen).kind)) return false;
+    const lacksPassword = isAboutAccount && !this.fields.sent.some(({ name }) => isPassword(name));
+    const usual = lacksPassword
+      ? ['email', 'username', 'name', 'password'].map((name) => [
+          ...(this.fields.objects.at(-1)?.path ?? ['body']),
+          name,
+        ])
+      : [];
+    const isBare = !this.fields.sent.some(({ path, value }) => path[0] === 'body' && !holdsFields(value));
+    const declared = this.#declaredPaths().filter(
+      (path) => isBare || /(id|name|title|password|email)$/i.test(path.at(-1)!),
+    );
+    return (
+      this.#addAll(declared.slice(0, 12)) ||
+      this.#addAll(usual) ||
+      (isBare && (seen.isEnumerated || !seen.isParsed) && this.#addAll(this.#columnPaths(true)))
+    );
+  }
+
+  #addAll(paths: readonly RequestPlace[]): boolean {
+    return paths.map((path) => this.fields.add(path, false)).some(Boolean);
+  }
+
+  #declaredPaths(): RequestPlace[] {
+    return this.fields.objects.flatMap(({ path, schema }) =>
+      Object.entries(schema.properties ?? {}).flatMap(([key, part]) =>
+        part?.readOnly ? [] : [[...path, key]],
+      ),
+    );
+  }
+
+  #columnPaths(onlyRequired: boolean): RequestPlace[] {
+    const { columns, objects } = this.fields;
+    const names = columns
+      .filter(
+        ({ table, name, isRequired }) =>
+          table === columns[0]!.table &&
+          ((onlyRequired && isRequired) || isContent([name])) &&
+          !/^id$|ed at$/.test(wordsOf(name)),
+      )
+      .map(({ name }) => (isPassword(name) ? 'password' : name));
+    return objects.slice(-1).flatMap(({ path }) => names.map((name) => [...path, name]));
+  }
+
+  /** What the service has said, unless that names a field. */
+  #vagueText(seen: Reaction): string {
+    const complaints = complaintsIn(seen);
+    const isVague = complaints.every(
+      (complaint) => complaint.subjects.length === 0 && this.#blamedBy(complaint).length === 0,
+    );
+    return isVague ? complaints.map(({ text }) => text).join(' ') : '';
+  }
+
+  /** A message such as "URL is not valid" says what is wanted, but not where. */
+  #followHint(seen: Reaction): FieldChange | undefined {
+    const [value] = obstacleIn(seen).kind === 'invalid' ? hintedValues(this.#vagueText(seen)) : [];
+    const field = this.fields.sent.find(
+      (other) => String(other.value).endsWith('-{key}') && !other.tried.includes(value),
+    );
+    if (value === undefined || field === undefined) return undefined;
+    const before = field.value;
+    this.fields.set(field, value);
+    return { field, before };
+  }
+
+  /** Changes or drops the field that is likeliest to be wrong. */
+  #changeOne(seen: Reaction): FieldChange | undefined {
+    const { fields } = this;
+    const isAboutThings = obstacleIn(seen).kind !== 'invalid';
+    const costOf = (field: RequestField) =>
+      field.tried.length -
+      2 * Number(field.mismatches.length > 0) -
+      2 * Number(isAboutThings && looksLikeReference(fields.referenceOf(field))) +
+      3 * Number(holdsFields(field.value) || isPassword(field.name) || field.schema.type !== undefined);
+    // No value that is made up will name a thing that exists.
+    const isSpent = (field: RequestField) => fields.isDangling(field) && field.tried.length > 3;
+    for (const field of fields.sent
+      .filter((other) => !isSpent(other))
+      .sort((left, right) => costOf(left) - costOf(right))) {
+      const before = field.value;
+      if (
+        !field.isRequired &&
+        !field.tried.includes(undefined) &&
+        (field.tried.length > 1 || fields.isDangling(field))
+      )
+        fields.set(field, undefined);
+      else if (!fields.change(field)) continue;
+      return { field, before };
+    }
+    return undefined;
+  }
+
+  #isFurther(next: Reaction, last: Reaction, changed: RequestField): boolean {
+    const gain = progressOf(next) - progressOf(last);
+    // A thing that does not exist gives another error, but no better one.
+    if (
+      this.fields.isDangling(changed) &&
+      changed.tried.some((value) => this.#session.sourcesIn(value).length > 0)
+    )
+      return false;
+    if (gain !== 0) return gain > 0;
+    // A validator that stops at the first mistake now complains about another field.
+    const old = complaintsIn(last).map(({ text }) => text);
+    const fresh = complaintsIn(next).filter(({ text }) => !old.includes(text));
+    const blamed = fresh.flatMap((complaint) => this.#blamedBy(complaint));
+    return changed.value !== undefined && blamed.length > 0 && !blamed.includes(changed);
+  }
+}
+
+const fieldKey = (path: RequestPlace): string =>
+  path.map((key) => wordsOf(key).replaceAll(' ', '')).join('.');
+
+const endsWith = (path: RequestPlace, end: RequestPlace): boolean =>
+  fieldKey(path.slice(1).slice(-end.length)) === fieldKey(end) ||
+  (end.length > 1 && fieldKey(path) === fieldKey(end));
+
+const isContent = (path: RequestPlace): boolean =>
+  /\b(name|title|description|text|content|body|bio|amount|quantity|stock|balance)$/.test(
+    wordsOf(path.at(-1)!),
+  );

@@ -1,0 +1,136 @@
+/** One client of the service in one run. It sends templates, and first makes whatever their variables stand for. */
+import { CookieJar } from '../../http/client/cookies.ts';
+import type { Received } from '../../http/messages.ts';
+import { fill } from '../../http/requests/fill.ts';
+import type { FullStep } from '../../http/requests/notation.ts';
+import { planRequests } from '../../http/requests/plan.ts';
+import { find } from '../../http/responses/captures.ts';
+import { variablesIn } from '../../http/template.ts';
+import type { LearntRequest, ServiceKnowledge, SignIn, ValueSource } from '../knowledge.ts';
+import { hasSucceeded, isRefused, type Reaction, type ServiceProbe } from './reaction.ts';
+import { literal } from './values.ts';
+
+export class TrialSession {
+  readonly probe: ServiceProbe;
+  readonly knowledge: ServiceKnowledge;
+  /** Is called before a route is tried, so that it can be left out if it ends the run. */
+  readonly onRoute: (title: string) => void;
+  jar = new CookieJar();
+  /** The values of the variables. `key` is that of the last request. */
+  readonly values: Record<string, unknown> = { client: 'c1' };
+  /** The messages that have been read. */
+  readonly mails = new Set<string>();
+  readonly #keyOf: (count: number) => string;
+  /** The requests whose latest responses are still good to use. */
+  readonly #fresh = new Set<string>();
+  #count = 0;
+  #keys = 0;
+
+  /** @param keyOf gives a new `{key}` for each number, so that no attempt conflicts with an earlier one */
+  constructor(
+    probe: ServiceProbe,
+    knowledge: ServiceKnowledge,
+    keyOf: (count: number) => string,
+    onRoute: (title: string) => void,
+  ) {
+    this.onRoute = onRoute;
+    this.probe = probe;
+    this.knowledge = knowledge;
+    this.#keyOf = keyOf;
+  }
+
+  get signIn(): SignIn {
+    return this.knowledge.signIn!;
+  }
+
+  /** The next requests get new things to work on. */
+  startAfresh(): void {
+    this.#fresh.clear();
+  }
+
+  sourcesIn(template: unknown): ValueSource[] {
+    const names = variablesIn(template);
+    return this.knowledge.sources.filter(({ variable }) => names.includes(variable));
+  }
+
+  /** @param keepsKey whether it continues the flow of the request before it */
+  async send(step: FullStep, keepsKey = false): Promise<Reaction> {
+    const { values, probe, knowledge } = this;
+    for (const { request } of this.sourcesIn(step)) {
+      const producer = knowledge.requests.get(request);
+      if (producer !== undefined && !this.#fresh.has(request)) await this.perform(producer);
+    }
+    Object.assign(values, knowledge.signIn?.variables);
+    this.#count += 1;
+    if (!keepsKey && (variablesIn(step).includes('key') || !('key' in values)))
+      values.key = this.#keyOf(this.#keys++);
+    values.uuid = `00000000-0000-4000-8000-${String(this.#count).padStart(12, '0')}`;
+    values.value = this.#count;
+    const known = Object.entries(knowledge.signIn?.headers ?? {}).filter(([, value]) =>
+      variablesIn(value).every((name) => name in values),
+    );
+    const [template] = planRequests({ headers: Object.fromEntries(known), observe: [step] }).observe;
+    return probe.send(fill(template!, values, probe.target), this.jar);
+  }
+
+  /** Sends a request that is no template. */
+  sendExactly(method: string, url: string, json: unknown): Promise<Reaction> {
+    return this.send(literal({ request: `${method} ${url}`, json }) as FullStep);
+  }
+
+  /** Sends a request that has worked before. If it fails now, its variables keep their old values, as they do in a scenario. */
+  async perform(request: LearntRequest): Promise<Reaction> {
+    this.#fresh.add(request.id);
+    const before = this.knowledge.requests.get(request.after ?? '');
+    if (before !== undefined) await this.perform(before);
+    const seen = await this.send(request.step, before !== undefined);
+    if (seen.response?.answer.kind === 'success') this.capture(request, seen.response);
+    return seen;
+  }
+
+  capture({ id, step }: LearntRequest, response: Received): void {
+    const sources = this.knowledge.sources.filter(({ request }) => request === id);
+    for (const [name, query] of [
+      ...sources.map(({ variable, capture }) => [variable, capture] as const),
+      ...Object.entries(step.capture ?? {}),
+    ]) {
+      const [found] = find(query, response) ?? [];
+      if (found !== undefined) this.values[name] = found.value;
+    }
+  }
+
+  /** Returns the first step that fails, with what has happened to it. */
+  async performAll(requests: readonly LearntRequest[]) {
+    for (const request of requests) {
+      const seen = await this.perform(request);
+      const isRedirect = seen.response?.answer.kind === 'success' && seen.response.status >= 300;
+      if (!hasSucceeded(seen) && !isRedirect) return { request, seen };
+    }
+    return undefined;
+  }
+
+  /** Sends `setup` as a scenario does. */
+  setUp() {
+    return this.performAll(this.signIn.setup);
+  }
+
+  /** Becomes a new client, and sends `login` as a scenario does. */
+  logIn(client = this.#keyOf(this.#keys++)) {
+    const { login } = this.signIn;
+    if (login.length > 0) this.jar = new CookieJar();
+    for (const name of login.flatMap(({ step }) => Object.keys(step.capture ?? {}))) delete this.values[name];
+    this.values.client = client;
+    this.startAfresh();
+    return this.performAll(login);
+  }
+
+  async isSignedIn(): Promise<boolean> {
+    const { guarded } = this.signIn;
+    return guarded === undefined || !isRefused(await this.send(guarded));
+  }
+
+  /** Logs in again with the same account. Returns whether that has worked. */
+  async renew(): Promise<boolean> {
+    return (await this.performAll(this.signIn.renewal)) === undefined && this.isSignedIn();
+  }
+}

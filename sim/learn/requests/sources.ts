@@ -1,0 +1,280 @@
+/** Finds the values in responses that other requests may need, and ranks them for a field. */
+import type { Received } from '../../http/messages.ts';
+import { formatJsonPath } from '../../scenario/json-path.ts';
+import type { LearntRequest, ServiceKnowledge, ValueSource } from '../knowledge.ts';
+import { shapeOf } from '../routes/paths.ts';
+import type { RouteLink } from '../routes/route.ts';
+import { nounOf, routeSubject, subjectOf, wordsOf } from './names.ts';
+import { effectsOf, obstacleIn, type Reaction } from './reaction.ts';
+import { replaced } from './values.ts';
+
+export interface ResponseValue {
+  readonly steps: readonly string[];
+  readonly capture: string;
+  readonly value: string | number;
+}
+
+const depthMax = 6;
+
+/** The texts and numbers in a value, the outermost first. A list stands for its first element. */
+export function leavesOf(value: unknown, steps: readonly string[] = []): ResponseValue[] {
+  if (typeof value === 'number' || (typeof value === 'string' && value !== ''))
+    return [{ steps, capture: formatJsonPath(steps), value }];
+  if (typeof value !== 'object' || value === null || steps.length === depthMax) return [];
+  return (Array.isArray(value) ? [['*', value[0]]] : Object.entries(value))
+    .flatMap(([key, part]) => leavesOf(part, [...steps, key]))
+    .sort((left, right) => left.steps.length - right.steps.length);
+}
+
+const idName = /^(.*?) ?\b(?:id|ids|uuid|uid)$/;
+const keyName =
+  /\b(id|uuid|uid|slug|key|code|token|secret|hash|name|username|email|handle|sku|number|version|revision|ref|reference|identifier|alias)$/;
+const wrapper = /^(\*|data|items|results?|records|rows|docs|json|nodes?|edges|payload|attributes)$/;
+const sourcesMax = 24;
+
+function add(knowledge: ServiceKnowledge, source: Omit<ValueSource, 'variable'>): ValueSource {
+  const { sources } = knowledge;
+  const known = sources.find(
+    ({ request, capture }) => request === source.request && capture === source.capture,
+  );
+  if (known !== undefined) known.isLost = false;
+  return known ?? sources[sources.push({ ...source, variable: `v${sources.length}` }) - 1]!;
+}
+
+/** Notes the values of a response that look as if they identify something, and those that a recording has shown to be used. */
+export function addSources(
+  knowledge: ServiceKnowledge,
+  request: LearntRequest,
+  { body, headers }: Received,
+  origin: ValueSource['origin'],
+): void {
+  const { id, route } = request;
+  const isAccount = origin === 'self' || origin === 'guest' || /sign ?up|regist/.test(wordsOf(id));
+  const subject = isAccount ? 'user' : routeSubject(route);
+  // The tables that a read begins with are mostly those of the session.
+  const touched = origin === 'listed' ? request.read.toReversed() : effectsOf(request);
+  const tables = [touched.find((table) => nounOf(table) === subject) ?? touched[0] ?? []].flat();
+  const common = { request: id, origin, path: route.operation ?? route.path, tables };
+  const nameOf = ({ steps }: ResponseValue) =>
+    wordsOf(steps.findLast((step) => !wrapper.test(step) && step !== route.operation) ?? 'id');
+  const leaves = leavesOf(body).filter(
+    (leaf) =>
+      keyName.test(nameOf(leaf)) &&
+      !/^((request|trace|correlation) id|status code)$/.test(nameOf(leaf)) &&
+      !/^(OK|Created|Accepted)$|[\n<]|^[A-Z]\w*\.? \w+ /.test(String(leaf.value)),
+  );
+  const ownerOf = ({ steps }: ResponseValue) => steps.slice(0, -1).join('.');
+  const ids = leaves.filter((leaf) => idName.test(nameOf(leaf)));
+  const main =
+    leaves.find(
+      (leaf) => /^(id|uu?id|slug)$/.test(nameOf(leaf)) || nounOf(nameOf(leaf)) === `${subject}id`,
+    ) ?? leaves[0];
+  for (const leaf of leaves.slice(0, sourcesMax)) {
+    const owner = leaf.steps.slice(0, -1).findLast((step) => !wrapper.test(step) && step !== route.operation);
+    const [isId, stem] = idName.exec(nameOf(leaf)) ?? [];
+    const refersToOther = stem && !/^(public|object|document|external|inserted)$/.test(stem);
+    const resource = refersToOther ? nounOf(stem) : owner === undefined ? subject : nounOf(owner);
+    const isMain =
+      ownerOf(leaf) === ownerOf(main!) &&
+      (!refersToOther || (leaf === main && ids.length === 1) || resource === subject);
+    add(knowledge, {
+      ...common,
+      capture: leaf.capture,
+      resource,
+      field: isId ? 'id' : nounOf(nameOf(leaf)),
+      isMain,
+    });
+  }
+  // A page or a redirect has ids in its links.
+  const prefixes = knowledge.routes.flatMap(({ path }) => /^[\w/-]+\/(?=\{)/.exec(path)?.[0] ?? []);
+  for (const path of typeof body === 'string' ? new Set(prefixes) : []) {
+    const pattern = String.raw`${path}([\w-]*\d[\w-]*)`;
+    if (new RegExp(pattern).test(String(body)))
+      add(knowledge, {
+        ...common,
+        path,
+        capture: `regex ${pattern}`,
+        resource: subjectOf(path),
+        field: 'id',
+        isMain: true,
+      });
+  }
+  const linked = knowledge.routes
+    .flatMap(({ links = {} }) => Object.values(links))
+    .filter((link) => id.startsWith(link.route) && /^( #|$)/.test(id.slice(link.route.length)));
+  for (const capture of [
+    ...linked.map((link) => link.capture),
+    ...(headers.has('etag') && origin === 'created' ? ['header etag'] : []),
+  ])
+    add(knowledge, {
+      ...common,
+      capture,
+      resource: subject,
+      field: nounOf(/\w+(?=\W*$)/.exec(capture)?.[0] ?? 'value'),
+      isMain: false,
+    });
+}
+
+/** Like `addSources`, but only for the values that a step captures already, and under their names. */
+export function addWrittenSources(
+  knowledge: ServiceKnowledge,
+  request: LearntRequest,
+  response: Received,
+  origin: ValueSource['origin'],
+): void {
+  const sources: ValueSource[] = [];
+  addSources({ ...knowledge, sources }, request, response, origin);
+  for (const [variable, capture] of Object.entries(request.step.capture ?? {}))
+    knowledge.sources.push(
+      ...sources.filter((source) => source.capture === capture).map((source) => ({ ...source, variable })),
+    );
+}
+
+export function addMailSource(
+  knowledge: ServiceKnowledge,
+  request: string,
+  path: string,
+  capture: string,
+): void {
+  add(knowledge, {
+    request,
+    capture,
+    path,
+    origin: 'mail',
+    resource: 'mail',
+    field: 'token',
+    isMain: true,
+    tables: [],
+  });
+}
+
+/** The same value of a second thing, for a request that needs two. Undefined for the values of an account. */
+export function twinOf(knowledge: ServiceKnowledge, source: ValueSource): ValueSource | undefined {
+  const request = knowledge.requests.get(source.request);
+  if (request === undefined) return undefined;
+  if (source.origin === 'listed')
+    return add(knowledge, { ...source, capture: source.capture.replace('[*]', '[1]') });
+  const id = `${request.id} #2`;
+  const step = replaced(request.step, 'key', '{key}x');
+  knowledge.requests.set(id, { ...request, id, step, isAuxiliary: true });
+  return add(knowledge, { ...source, request: id });
+}
+
+/** A field that may refer to something. */
+export interface ReferringField {
+  readonly name: string;
+  /** What a plain `id` would be the id of. */
+  readonly subject: string;
+  /** The path or operation of its route; for a parameter, only the part before it. */
+  readonly path: string;
+  readonly isParameter: boolean;
+  /** The tables that its foreign key leads to, or in which the handler has searched in vain. */
+  readonly tables: readonly string[];
+  readonly link?: RouteLink | undefined;
+}
+
+/** Whether a value that is made up is unlikely to do. */
+export const looksLikeReference = ({ name, isParameter, link }: ReferringField): boolean =>
+  isParameter ||
+  link !== undefined ||
+  /\b(id|ids|uuid|token|hash|otp|version|revision|if match)$/.test(wordsOf(name));
+
+const people =
+  /(user|member|owner|author|assignee|recipient|receiver|sender|friend|customer|profile|follow\w*)$/;
+const originScores = { created: 2, mail: 2, guest: 1.2, self: 1, listed: 0 };
+
+/** The sources that may suit a field, the likeliest first. */
+export function sourcesFor(reference: ReferringField, sources: readonly ValueSource[]): ValueSource[] {
+  const { name, subject, path, isParameter, tables, link } = reference;
+  const noun = nounOf(name).replace('ifmatch', 'etag');
+  const [isId, stem] = idName.exec(wordsOf(name)) ?? [];
+  const wanted = isId ? nounOf(stem!) || subject : noun;
+  const isSecret = /(token|code|hash|otp)$/.test(noun);
+  const routeStems = wordsOf(`${path} ${name}`)
+    .split(' ')
+    .map((word) => word.slice(0, 5));
+  const scoreOf = (source: ValueSource): number => {
+    const { resource, field, isMain } = source;
+    if (link?.capture === source.capture && source.request.split(' #')[0] === link.route) return 100;
+    if (isSecret && field.endsWith('token')) {
+      if (source.origin === 'guest') return 0;
+      const words = wordsOf(`${source.path} ${resource} ${field}`);
+      return (
+        4 +
+        4 * Number([field, resource + field].includes(noun) && noun !== 'token') +
+        3 * Number(field !== 'token' && noun.endsWith(field)) +
+        routeStems.filter((word) => words.includes(word)).length
+      );
+    }
+    const isNamed = (other: string) =>
+      other !== '' &&
+      resource !== '' &&
+      (other.endsWith(resource) ||
+        resource.endsWith(other) ||
+        resource.startsWith(other) ||
+        (resource === 'user' && people.test(other)));
+    const kinship =
+      (resource === wanted
+        ? 5
+        : isNamed(wanted) || noun.endsWith(resource + field)
+          ? 4
+          : (isParameter || field === noun) && isNamed(subject)
+            ? 3
+            : 0) +
+      (isMain && isParameter && shapeOf(source.path) === shapeOf(path) ? 5 : 0) +
+      (isMain && source.tables.some((table) => tables.includes(table)) ? 3 : 0);
+    // As in `close(id)`, where nothing says what is closed.
+    if (
+      isId &&
+      stem === '' &&
+      kinship === 0 &&
+      !isParameter &&
+      isMain &&
+      field === 'id' &&
+      source.origin === 'created' &&
+      resource !== 'user'
+    )
+      return 1;
+    if (isId ? field === 'id' : noun.endsWith(field))
+      return kinship > 0 ? kinship + 6 : field === noun && !/^(id|name)$/.test(noun) ? 4 : 0;
+    // `/shows/{show}` may take the id or any other key.
+    return isMain &&
+      (field === 'id' || ((isParameter || resource === wanted) && !/token|version/.test(field))) &&
+      kinship > 0
+      ? kinship + Number(field === 'id')
+      : 0;
+  };
+  return sources
+    .filter(
+      ({ request, capture, isLost }) =>
+        !isLost && !/ #(2|variant\d+)$/.test(request) && !capture.includes('[1]'),
+    )
+    .map((source) => ({ source, score: scoreOf(source) }))
+    .filter(({ score }) => score > 0)
+    .map(({ source, score }) => ({
+      source,
+      score: score + originScores[source.origin] + 3 * Number(source.isMain),
+    }))
+    .sort((left, right) => right.score - left.score)
+    .map(({ source }) => source);
+}
+
+/** The kind of thing that a service has failed to find, according to its message or to what it has read last. */
+export function missedSource(seen: Reaction, sources: readonly ValueSource[]): ValueSource | undefined {
+  const { kind, detail = '' } = obstacleIn(seen);
+  if (kind !== 'missing' && !/unknown|no such|not exist|foreign key/i.test(detail + seen.errors.join()))
+    return undefined;
+  const nouns = wordsOf(
+    `${/\w+_fkey/.exec(seen.errors.join())?.[0].split('_').reverse().join() ?? detail} ${seen.read.at(-1) ?? ''}`,
+  )
+    .split(' ')
+    .map(nounOf);
+  return nouns.flatMap((noun) =>
+    sources.filter(
+      ({ resource, field, isMain, isLost }) => isMain && !isLost && field === 'id' && resource === noun,
+    ),
+  )[0];
+}
+
+export const isSessionToken = ({ origin, field }: ValueSource): boolean =>
+  origin === 'self' && field.endsWith('token');

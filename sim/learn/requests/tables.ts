@@ -1,0 +1,71 @@
+/** The tables of a service's Postgres or SQLite, with their constraints and what the seeds have put there. */
+import type { SqliteDatabase } from '../../world/programs/sqlite-databases.ts';
+
+export interface Column {
+  readonly table: string;
+  readonly name: string;
+  /** As it was declared: `character varying(3)`. */
+  readonly type: string;
+  /** Whether an insert has to give it a value. */
+  readonly isRequired: boolean;
+  /** The table to which its foreign key leads. */
+  readonly references: string | null;
+  /** The texts that its enum, its checks and its default name, or the least number that a check allows. */
+  readonly options: readonly (string | number)[];
+  /** Its values in the first rows. */
+  readonly samples: readonly unknown[];
+}
+
+type Row = Readonly<Record<string, unknown>>;
+/** `relation` is the table as SQL names it, and `rules` is SQL in which the options are quoted. */
+type Declared = Omit<Column, 'options' | 'samples'> & { readonly relation: string; readonly rules: string };
+
+const inPostgres = `select c.relname as table, c.oid::regclass::text as relation, attname as name,
+  format_type(atttypid, atttypmod) as type, attnotnull and not atthasdef and attidentity = '' as "isRequired",
+  (select relname from pg_constraint join pg_class r on r.oid = confrelid
+    where conrelid = c.oid and conkey[1] = attnum limit 1) as references,
+  concat((select string_agg(quote_literal(enumlabel), ' ' order by enumsortorder) from pg_enum where enumtypid = atttypid), ' ',
+    (select string_agg(pg_get_constraintdef(oid), ' ') from pg_constraint where conrelid = c.oid and conkey = array[attnum]), ' ',
+    (select pg_get_expr(adbin, adrelid) from pg_attrdef where adrelid = c.oid and adnum = attnum)) as rules
+  from pg_class c join pg_attribute on attrelid = c.oid and attnum > 0 and not attisdropped
+  where relkind in ('r', 'p') and relpersistence <> 't' and relnamespace::regnamespace::text not in ('pg_catalog', 'information_schema')
+  order by c.relname, attnum`;
+
+const inSqlite = `select t.name as "table", '"' || replace(t.name, '"', '""') || '"' as relation, c.name, lower(c.type) as type,
+  c."notnull" and c.dflt_value is null and not c.pk as isRequired, k."table" as "references", t.sql as rules
+  from sqlite_master t join pragma_table_info(t.name) c left join pragma_foreign_key_list(t.name) k on k."from" = c.name
+  where t.type = 'table' and t.name not like 'sqlite%' and t.sql not like 'create virtual%'`;
+
+export const postgresColumns = async (query: (text: string) => Promise<unknown>): Promise<Column[]> =>
+  withSamples((await query(inPostgres)) as Declared[], query);
+
+export async function sqliteColumns(database: SqliteDatabase): Promise<Column[]> {
+  const query = async (text: string) => database.queryNow(text, []) ?? [];
+  const declared = ((await query(inSqlite).catch(() => [])) as Declared[]).map((column) => {
+    const checks = [...column.rules.matchAll(/(\w+)\W*\bin\s*\(([^)]*)/gi)];
+    return { ...column, rules: checks.find(([, name]) => name === column.name)?.[2] ?? '' };
+  });
+  return withSamples(declared, query);
+}
+
+async function withSamples(
+  columns: readonly Declared[],
+  query: (text: string) => Promise<unknown>,
+): Promise<Column[]> {
+  const rows = new Map<string, Row[]>();
+  for (const relation of new Set(columns.map((column) => column.relation)))
+    rows.set(relation, (await query(`select * from ${relation} limit 3`).catch(() => [])) as Row[]);
+  return columns.map(({ relation, rules, ...column }) => ({
+    ...column,
+    options: [
+      ...[...rules.matchAll(/(?<!\) )>(=?) \(?([1-9]\d*)/g)].map(
+        ([, isInclusive, bound]) => Number(bound) + (isInclusive ? 0 : 1),
+      ),
+      ...[...rules.matchAll(/'([a-z][\w -]*)'(?!::regclass)/gi)].map(([, text]) => text!),
+    ],
+    samples: rows.get(relation)!.map((row) => row[column.name]),
+  }));
+}
+
+export const spreadSequences = `select setval(oid, nextval(oid) + 100 * row_number() over (order by relname))
+  from pg_class where relkind = 'S'`;

@@ -1,0 +1,83 @@
+/** Finds the routes of a service while it runs. */
+import type { InspectedThread, ProgramInspector } from '../../world/programs/inspector.ts';
+import { adonis } from './frameworks/adonis.ts';
+import { authJs } from './frameworks/auth-js.ts';
+import { betterAuth } from './frameworks/better-auth.ts';
+import { express } from './frameworks/express.ts';
+import { fastify } from './frameworks/fastify.ts';
+import { hapi } from './frameworks/hapi.ts';
+import { hono } from './frameworks/hono.ts';
+import { koa } from './frameworks/koa.ts';
+import { nest } from './frameworks/nest.ts';
+import { next } from './frameworks/next.ts';
+import { trpc } from './frameworks/trpc.ts';
+import { graphql } from './graphql.ts';
+import { objectsOf } from './heap.ts';
+import { mergeRoutes } from './merge.ts';
+import { openApi } from './openapi.ts';
+import type { AskService, RunningService, Untyped } from './reader.ts';
+import type { ServiceRoute } from './route.ts';
+
+/** Next.js comes first because it loads code on demand. Those after the routers build on what the routers have. */
+const readers = [
+  next,
+  express,
+  fastify,
+  koa,
+  hono,
+  hapi,
+  adonis,
+  openApi,
+  nest,
+  graphql,
+  trpc,
+  betterAuth,
+  authJs,
+];
+
+export class RouteFinder implements ProgramInspector {
+  #latest: typeof globalThis | undefined;
+  readonly #serving = new Set<typeof globalThis>();
+
+  started({ global, builtin }: InspectedThread): void {
+    this.#latest = global;
+    const channels: Untyped = builtin('diagnostics_channel');
+    channels.subscribe('http.server.request.start', () => this.#serving.add(global));
+  }
+
+  /** Call it inside the simulation, once the service listens. `sources` names the readers that have found something. */
+  async find(ask: AskService): Promise<{ routes: ServiceRoute[]; sources: string[] }> {
+    this.#serving.clear();
+    await ask('GET', '/favicon.ico');
+    const threads = this.#serving.size === 0 && this.#latest ? [this.#latest] : [...this.#serving];
+    const routes: ServiceRoute[] = [];
+    const sources: string[] = [];
+    let objects: object[] | undefined;
+    let lastAnswer: ReturnType<AskService> | undefined;
+    const service: RunningService = {
+      ask: (...request) => (lastAnswer = ask(...request)),
+      routes,
+      objectsWith(...keys) {
+        objects ??= threads.flatMap(objectsOf);
+        return objects.filter((object) =>
+          keys.every((key) => Object.getOwnPropertyDescriptor(object, key)?.value !== undefined),
+        );
+      },
+      refresh() {
+        objects = undefined;
+      },
+    };
+    for (const { name, read } of readers) {
+      try {
+        const found = structuredClone(await read(service));
+        if (mergeRoutes(found).length > 0) sources.push(name);
+        routes.push(...found);
+      } catch {
+        // A version of a framework that its reader does not understand must not hide what the others find.
+        // An error of `ask` is meant for the caller, though.
+        await lastAnswer;
+      }
+    }
+    return { routes: mergeRoutes(routes), sources };
+  }
+}

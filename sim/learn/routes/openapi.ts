@@ -1,0 +1,112 @@
+/** The routes in a service's OpenAPI document, which may be invalid or out of date. */
+import { readFileSync } from 'node:fs';
+import { parse } from 'yaml';
+import { unguarded } from '../../guards/guards.ts';
+import { type ApiOperation, operationsOf, type Schema } from '../../http/openapi/document.ts';
+import { shapeOf } from './paths.ts';
+import { bodyOf, type RouteReader, type RunningService, readEach, type Untyped } from './reader.ts';
+import type { ServiceRoute } from './route.ts';
+import { defined, dereferenced, objectSchema } from './schemas.ts';
+
+const documentPath = /(openapi|swagger|[/-](docs?|specs?|oas|documentation))([-./](json|ya?ml))?$|-json$/i;
+const usualPaths = ['', '/api', '/docs'].flatMap((base) => [`${base}/openapi.json`, `${base}/swagger.json`]);
+const usualFiles = ['.', 'docs', 'api', 'spec', 'src', 'src/docs'].flatMap((folder) =>
+  ['openapi', 'swagger'].flatMap((name) =>
+    ['yaml', 'yml', 'json'].map((ending) => `${folder}/${name}.${ending}`),
+  ),
+);
+
+export const openApi: RouteReader = {
+  name: 'its OpenAPI document',
+  async read(service) {
+    const { paths = {}, servers, basePath } = dereferenced((await documentOf(service)) ?? {});
+    const routes = readEach(Object.entries<Untyped>(paths), ([path, item]) => [
+      ...operationsOf({ paths: { [path]: item } }).map(routeOf),
+      ...Object.keys(item)
+        .filter(
+          (verb) => Object.keys(item[verb]?.requestBody?.content ?? {}).join() === 'multipart/form-data',
+        )
+        .map((verb): ServiceRoute => ({ method: verb.toUpperCase(), path, encoding: { kind: 'multipart' } })),
+    ]);
+    const stated = String(basePath ?? servers?.[0]?.url ?? '').replace(/^[^/]*(\/\/[^/]*)?|\/$/g, '');
+    const base = await baseOf(routes, stated, service);
+    return routes
+      .map((route) => ({ ...route, path: base + route.path }))
+      .filter((route) => !isMistaken(route, service.routes));
+  },
+};
+
+/** The router has this path only for other methods, or with braces that the document has forgotten. */
+function isMistaken({ method, path }: ServiceRoute, table: readonly ServiceRoute[]): boolean {
+  const alike = table.filter((route) => shapeOf(route.path) === shapeOf(path));
+  return alike.length > 0
+    ? !alike.some((route) => [method, 'ALL'].includes(route.method))
+    : table.some((route) => route.path.replace(/[{}]/g, '') === path);
+}
+
+const isDocument = (value: Untyped) =>
+  (value?.openapi ?? value?.swagger) && Object.keys(value.paths ?? {}).length > 0;
+
+/** The document that the service serves, or else holds in memory, or else has in its folder. */
+async function documentOf({ ask, routes, objectsWith }: RunningService): Promise<unknown> {
+  const paths = routes.flatMap(({ method, path }) => {
+    const base = path.replace(/\/\*?$/, '');
+    if (!['GET', 'ALL'].includes(method) || !documentPath.test(base) || base.includes('{')) return [];
+    return path.endsWith('*') ? [base, `${base}/swagger-ui-init.js`] : [path];
+  });
+  for (const path of new Set([...paths, ...usualPaths])) {
+    const [served] = readEach([bodyOf(await ask('GET', path))], (body) => {
+      if (typeof body !== 'string') return [body];
+      const options = /options = (\{.*?\n\});/s.exec(body)?.[1];
+      return options ? JSON.parse(options).swaggerDoc : /^(openapi|swagger):/m.test(body) && parse(body);
+    });
+    if (isDocument(served)) return served;
+  }
+  const size = ({ paths }: Untyped) => Object.keys(paths).length;
+  const [held] = objectsWith('paths', 'info')
+    .filter(isDocument)
+    .sort((left, right) => size(right) - size(left));
+  return (
+    held ??
+    unguarded(() => readEach(usualFiles, (file) => parse(readFileSync(file, 'utf8')))).find(isDocument)
+  );
+}
+
+function routeOf({ method, path, parameters, body }: ApiOperation): ServiceRoute {
+  const schemaIn = (place: string) => {
+    const fields = parameters
+      .filter((parameter) => parameter.in === place)
+      .map(
+        ({ name, required = false, schema, in: _, ...rest }) =>
+          [name, { ...rest, ...schema } as Schema, required] as const,
+      );
+    return fields.length === 0 ? undefined : objectSchema(fields);
+  };
+  const form = body?.key === 'form' ? body.schema : schemaIn('formData');
+  return {
+    method,
+    path: path.replace(/\/:(\w+)/g, '/{$1}'),
+    ...defined({ parameters: schemaIn('path'), query: schemaIn('query'), headers: schemaIn('header') }),
+    ...(form ? { body: form, encoding: { kind: 'form' } } : body && { body: body.schema }),
+  };
+}
+
+/** The prefix under which the router has most of these routes, or else under which the service knows one of them. */
+async function baseOf(documented: readonly ServiceRoute[], stated: string, { routes, ask }: RunningService) {
+  const votes = new Map([[stated, 0]]);
+  const known = [...new Set(routes.map(({ path }) => shapeOf(path)))];
+  const endings = new Set(documented.map(({ path }) => shapeOf(path)).filter((path) => /\w/.test(path)));
+  for (const ending of endings)
+    for (const path of known.filter((other) => other.endsWith(ending))) {
+      const base = path.slice(0, -ending.length);
+      if (!base.includes('{')) votes.set(base, (votes.get(base) ?? 0) + 1);
+    }
+  const [best, count] = [...votes].sort((left, right) => right[1] - left[1])[0]!;
+  if (count > endings.size / 3) return best;
+  const probes = documented
+    .filter(({ method, path }) => method === 'GET' && /^[^{]{2,}$/.test(path))
+    .slice(0, 3);
+  for (const base of new Set([stated, best, '', '/api', '/api/v1', '/v1']))
+    for (const { path } of probes) if ((await ask('GET', base + path))?.status !== 404) return base;
+  return stated;
+}

@@ -1,0 +1,46 @@
+/** What a source of routes gets and returns. */
+import type { Received } from '../../http/messages.ts';
+import type { Untyped } from '../../process/node-library.ts';
+import type { ServiceRoute } from './route.ts';
+
+export type { Untyped };
+
+/** Sends a request to a path of the service. The result is undefined if no response came. */
+export type AskService = (method: string, url: string, json?: unknown) => Promise<Received | undefined>;
+
+export interface RunningService {
+  readonly ask: AskService;
+  /** What the earlier readers have returned. */
+  readonly routes: readonly ServiceRoute[];
+  /** The program's objects and functions that have a value for each of these keys. */
+  objectsWith(...keys: string[]): Untyped[];
+  /** Makes `objectsWith` look again, after requests have loaded more code. */
+  refresh(): void;
+}
+
+export interface RouteReader {
+  readonly name: string;
+  /** A method may be `ALL`. A path that ends with `/*` is a mount point, below which later readers look. */
+  read(service: RunningService): ServiceRoute[] | Promise<ServiceRoute[]>;
+}
+
+/** Like `flatMap`, but leaves out the items that only looked like what `read` expects. */
+export const readEach = <T, R>(items: readonly T[], read: (item: T) => R | R[]): R[] =>
+  items.flatMap((item) => {
+    try {
+      return read(item);
+    } catch {
+      return [];
+    }
+  });
+
+/** Where a library may be mounted: the known paths that `hint` matches, then its usual paths, then all other mount points. */
+export function mountPoints({ routes }: RunningService, hint: RegExp, usual: readonly string[]): string[] {
+  const baseOf = ({ path }: ServiceRoute) => path.replace(/\/(\*|\{\w+\})?$/, '');
+  const hinted = routes.map(baseOf).filter((path) => hint.test(path));
+  const mounts = routes.filter(({ path }) => path.endsWith('*')).map(baseOf);
+  return [...new Set([...hinted, ...usual, ...mounts])].filter((path) => !path.includes('{')).slice(0, 20);
+}
+
+/** The body of a response, if there was one. */
+export const bodyOf = (response: Received | undefined): Untyped => response?.body;

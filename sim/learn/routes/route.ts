@@ -1,0 +1,39 @@
+/** What is known about a route before it is tried. */
+import type { Schema } from '../../http/openapi/document.ts';
+
+export interface ServiceRoute {
+  readonly method: string;
+  /** With its parameters in braces, and without wildcards: `/shows/{id}`. */
+  readonly path: string;
+  /** Tells apart the operations that share a path, as those of GraphQL do. */
+  readonly operation?: string;
+  /** Without a schema, the fields are found by trying. The same holds for a schema that is incomplete or wrong. */
+  readonly body?: Schema;
+  /** The schemas of objects that have a property for each parameter of the path, of the query, and for each header. */
+  readonly parameters?: Schema;
+  readonly query?: Schema;
+  readonly headers?: Schema;
+  /** How the body travels. By default it is JSON, or a form if the service ignores JSON. */
+  readonly encoding?: BodyEncoding;
+  /** Where a recording has shown values to come from, by their place: `parameters.id`, `body.items.0.product`, `headers.x-token`. */
+  readonly links?: Readonly<Record<string, RouteLink>>;
+}
+
+type BodyEncoding =
+  | { readonly kind: 'form' }
+  /** A file upload, which scenarios cannot describe. */
+  | { readonly kind: 'multipart' }
+  /** The body holds the variables of this document. */
+  | { readonly kind: 'graphql'; readonly document: string }
+  /** The body is the input, which a `GET` has in its query. `isWrapped`: it is sent as `{ json: input }`, for superjson. */
+  | { readonly kind: 'trpc'; readonly isWrapped: boolean };
+
+export interface RouteLink {
+  /** The `titleOf` the route whose response has the value, and (below) the capture that finds it there. */
+  readonly route: string;
+  readonly capture: string;
+}
+
+/** `POST /shows/{id}`, or `POST /graphql (addShow)`. No two routes of a service have the same title. */
+export const titleOf = ({ method, path, operation }: ServiceRoute): string =>
+  `${method} ${path}${operation === undefined ? '' : ` (${operation})`}`;

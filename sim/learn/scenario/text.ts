@@ -1,0 +1,122 @@
+/** The text of the scenario for a service. */
+
+import { stringify } from 'yaml';
+import type { FullStep } from '../../http/requests/notation.ts';
+import { mockLines } from '../../project/draft/mocks.ts';
+import type { Database } from '../../project/reading/environment.ts';
+import { programName, type ServiceProject } from '../../project/reading/project.ts';
+import { schemaLine } from '../../project/reading/scripts.ts';
+import type { RouteCoverage } from '../coverage.ts';
+import { titleOf } from '../routes/route.ts';
+import type { TrialResult } from '../trial.ts';
+import type { LearntWorkload } from './workload.ts';
+
+interface Findings extends Pick<TrialResult, 'port' | 'mocks'> {
+  readonly workload?: LearntWorkload;
+  readonly coverage?: RouteCoverage;
+}
+
+const portDefault = 3000;
+/** A step that would be longer gets a line for each of its keys. */
+const lineMax = 110;
+
+/** The text of the scenario. Without the findings of a trial, it is a draft that can be loaded to run one. */
+export function scenarioText(
+  project: ServiceProject,
+  { port = portDefault, mocks = [], workload, coverage }: Findings = {},
+): string {
+  const { requests = {}, setup = [], login = [], headers = {} } = workload ?? {};
+  const flows = Object.entries(requests).flatMap(([name, steps]) => {
+    const lines = steps.length > 1 ? listOf(steps) : stepLines(steps[0]!);
+    return lines.length > 1 ? section(`${inLine(name)}:`, lines) : `${inLine(name)}: ${lines[0]}`;
+  });
+  // Names must last for a whole run, in which each request creates what it needs many times.
+  const keys = Object.values(requests)
+    .flat()
+    .some(({ capture }) => capture)
+    ? 200
+    : 8;
+  return [
+    schemaLine('.'),
+    '# Run it: skerry run --bail',
+    '',
+    'schema: 1',
+    'name: concurrent requests behave as if they came one at a time',
+    ...section('machines:', [...programLines(project), ...project.databases.flatMap(databaseLines)]),
+    ...mockLines(mocks),
+    ...section('workload:', [
+      'model: self',
+      `keys: ${keys} # the number of different values for {key}`,
+      `target: http://${programName}:${port}`,
+      ...section('headers:', entries(headers)),
+      ...section('setup: # once, before the clients begin', listOf(setup)),
+      ...section('login: # once for each client', listOf(login)),
+      ...section('requests:', flows.length > 0 ? flows : ['home: GET / # TODO: list your requests']),
+      ...section(
+        'leftOut: # the routes that are not tested, and why',
+        (coverage?.leftOut ?? []).map(({ reason, routes }) => entry(reason, routes.map(titleOf))),
+      ),
+    ]),
+    '',
+    '# Once this passes, enable the next line to find partial or lost writes after a crash:',
+    '# nemesis: { faults: [kill, restart, pause] }',
+    '',
+  ].join('\n');
+}
+
+function programLines({ program: { run, args, env }, isLocal }: ServiceProject): string[] {
+  const lines = [entry('run', run), ...(args.length > 0 ? [entry('args', args)] : [])];
+  return section(`${programName}:`, [
+    ...lines,
+    'restart: 1s',
+    ...(isLocal ? ['exposeLocalhost: true'] : []),
+    ...section('env:', entries(env)),
+  ]);
+}
+
+function databaseLines({ name, init, rejected, service, user, database, isEmbedded }: Database): string[] {
+  const login = Object.entries({ user, database }).filter(([, value]) => value && value !== 'postgres');
+  const todo = rejected?.length
+    ? ` # TODO: check that the database is complete without ${rejected.join(' and ')}`
+    : '';
+  return section(`${name}:`, [
+    entry('service', service) + todo,
+    ...(isEmbedded
+      ? ['engine: embedded # finds fewer bugs than the real server; in CI, set SKERRY_ENGINE=installed']
+      : []),
+    ...entries(Object.fromEntries(login)),
+    ...section(
+      'init:',
+      init.map((step) => `- ${inLine(step)}`),
+    ),
+  ]);
+}
+
+function stepLines(step: FullStep): string[] {
+  if (Object.keys(step).length === 1) return [inLine(step.request)];
+  return inLine(step).length > lineMax ? entries(step) : [inLine(step)];
+}
+
+const listOf = (steps: readonly FullStep[]): string[] =>
+  steps.flatMap((step) => stepLines(step).map((line, at) => `${at === 0 ? '-' : ' '} ${line}`));
+
+const indented = (lines: readonly string[]): string[] => lines.map((line) => `  ${line}`);
+
+const section = (head: string, lines: readonly string[]): string[] =>
+  lines.length === 0 ? [] : [head, ...indented(lines)];
+
+const entries = (values: object): string[] => Object.entries(values).map(([key, value]) => entry(key, value));
+
+const entry = (key: string, value: unknown): string => `${inLine(key)}: ${inLine(value)}`;
+
+function inLine(value: unknown): string {
+  if (typeof value === 'string' && /\n|^(---|\.\.\.|%)/.test(value)) return JSON.stringify(value);
+  const options = {
+    collectionStyle: 'flow',
+    lineWidth: 0,
+    blockQuote: false,
+    singleQuote: true,
+    aliasDuplicateObjects: false,
+  } as const;
+  return stringify(value, options).trim();
+}

@@ -1,0 +1,169 @@
+/** Turns what was learnt into the keys of a workload. */
+import type { FullStep } from '../../http/requests/notation.ts';
+import { variablesIn } from '../../http/template.ts';
+import type { HeaderTemplates, LearntRequest, ServiceKnowledge, ValueSource } from '../knowledge.ts';
+import { isWrite, routeSubject, wordsOf } from '../requests/names.ts';
+import { shapeOf } from '../routes/paths.ts';
+import type { ServiceRoute } from '../routes/route.ts';
+
+export interface LearntWorkload {
+  readonly headers: HeaderTemplates;
+  readonly setup: readonly FullStep[];
+  readonly login: readonly FullStep[];
+  /** Each is a single step or a flow. */
+  readonly requests: Readonly<Record<string, readonly FullStep[]>>;
+}
+
+const nameOf = ({ variable, origin, resource, field }: ValueSource): string =>
+  !/^v\d+$/.test(variable)
+    ? variable
+    : `${origin === 'self' ? 'my' : origin === 'guest' ? 'guest' : resource.replace(/^(?![a-z])/, 'item')}_${field}`;
+
+/** Whether a step that the user has written goes to a route. */
+export function isRequestTo({ method, path, operation = '' }: ServiceRoute, step: FullStep): boolean {
+  const [parts, others] = [`${method} ${path}`, /^\S+ [^\s?]*/.exec(step.request)?.[0] ?? ''].map((line) =>
+    shapeOf(line).split('/'),
+  );
+  const fits = (part: string, at: number) =>
+    part === others![at] || (part === '{}' && /\d/.test(others![at]!));
+  return (
+    parts!.length === others!.length &&
+    parts!.every(fits) &&
+    new RegExp(`\\b${operation}\\b`).test(JSON.stringify(step))
+  );
+}
+
+/** A step of the user's without its captures, and with the variables that `workloadOf` has named as they are called while learning. */
+export function withSourceVariables(
+  { capture: _, ...step }: FullStep,
+  sources: readonly ValueSource[],
+): FullStep {
+  const variableOf = (name: string) => sources.find((source) => nameOf(source) === name)?.variable ?? name;
+  return JSON.parse(JSON.stringify(step).replace(/(?<=\{)[\w-]+(?=\})/g, variableOf));
+}
+
+/**
+ * The requests that belong in the scenario, and the values that they need from each other.
+ * @param wanted the variables that the user's own requests have
+ */
+export function neededRequests({ requests, sources }: ServiceKnowledge, wanted: readonly string[] = []) {
+  const needed = new Set([...requests.values()].filter(({ isAuxiliary }) => !isAuxiliary));
+  const used = new Set<ValueSource>();
+  const use = (source: ValueSource | undefined) => {
+    if (source === undefined) return;
+    used.add(source);
+    if (requests.has(source.request)) needed.add(requests.get(source.request)!);
+  };
+  const complete = () => {
+    for (const { step, after = '' } of needed)
+      for (const name of variablesIn([step, requests.get(after)?.step]))
+        use(sources.find(({ variable }) => variable === name));
+  };
+  complete();
+  for (const name of wanted) use([...used, ...sources].find((source) => nameOf(source) === name));
+  complete();
+  return {
+    requests: [...requests.values()].filter((request) => needed.has(request)),
+    sources: sources.filter((source) => used.has(source)),
+  };
+}
+
+/** The first of `stem`, `stem-2`, `stem-3` … that is not taken. */
+function freeName(stem: string, taken: Iterable<string>): string {
+  const names = new Set(taken);
+  let name = stem;
+  for (let number = 2; names.has(name); number += 1) name = `${stem}-${number}`;
+  return name;
+}
+
+/** `post-show-seats` for `POST /api/shows/{id}/seats`. */
+function requestName({ route }: LearntRequest): string {
+  const { method, path, operation, encoding } = route;
+  const parts = path.split('/').filter((part) => !/^(api|v\d+|)$/.test(part));
+  const words = parts.map((part, at) =>
+    parts[at + 1]?.startsWith('{') ? routeSubject({ method, path: part }) : part.replace(/\{.*\}/, ''),
+  );
+  return wordsOf(
+    operation ?? (encoding?.kind === 'trpc' ? parts.at(-1)! : [method, ...words].join(' ')),
+  ).replaceAll(' ', '-');
+}
+
+/** @param written the flows that the user has added or changed, by their names. They take the place of those for the same routes */
+export function workloadOf(
+  knowledge: ServiceKnowledge,
+  written: LearntWorkload['requests'],
+  isDeleted: (name: string) => boolean,
+): LearntWorkload {
+  const writtenSteps = Object.values(written).flat();
+  const wanted = variablesIn(writtenSteps);
+  const { setup = [], login = [], renewal = [], headers = {} } = knowledge.signIn ?? {};
+  const { requests, sources } = neededRequests(knowledge, wanted);
+  const names = new Map<string, string>();
+  for (const source of sources) names.set(source.variable, freeName(nameOf(source), names.values()));
+  const stepOf = ({ id, step: { capture: fixed = {}, ...step } }: LearntRequest): FullStep => {
+    const captures = [
+      ...Object.entries(fixed),
+      ...sources.flatMap(({ request, variable, capture }) =>
+        request === id ? [[variable, capture] as const] : [],
+      ),
+    ];
+    const capture = Object.fromEntries(captures.map(([name, query]) => [names.get(name) ?? name, query]));
+    const text = JSON.stringify(step).replace(
+      /(?<=\{)v\d+(?=\})/g,
+      (variable) => names.get(variable) ?? variable,
+    );
+    return { ...JSON.parse(text), ...(captures.length > 0 && { capture }) };
+  };
+  const chainOf = (request: LearntRequest | undefined): LearntRequest[] =>
+    request === undefined ? [] : [...chainOf(knowledge.requests.get(request.after ?? '')), request];
+  // If a write is refused, a run first tries the one that is listed before it.
+  const withFollowers = (request: LearntRequest): LearntRequest[] => [
+    request,
+    ...requests.filter(({ after }) => after === request.id).flatMap(withFollowers),
+  ];
+  const flows: Record<string, FullStep[]> = {};
+  const logsIn = login.length > 0 ? renewal.find(({ route }) => isWrite(route)) : undefined;
+  if (logsIn !== undefined && requests.length > 0) flows[requestName(logsIn)] = renewal.map(stepOf);
+  for (const request of requests
+    .filter(({ after }) => !requests.some(({ id }) => id === after))
+    .flatMap(withFollowers)) {
+    const { capture, ...plain } = stepOf(request);
+    const covers = (step: FullStep) =>
+      isRequestTo(request.route, step) && Object.keys(capture ?? {}).every((name) => step.capture?.[name]);
+    if (writtenSteps.some(covers)) continue;
+    const chain = chainOf(request);
+    const add = (stem: string, steps: readonly FullStep[]) => {
+      flows[freeName(stem, Object.keys({ ...flows, ...written }))] = [
+        ...steps,
+        ...(request.logsOut ? renewal.map(stepOf) : []),
+      ];
+    };
+    // By itself, a write meets more rivals than in a flow. A run finds the write that must precede it, but too late for others to build on.
+    const standsAlone = chain.length === 2 && isWrite(request.route) && !request.isAuxiliary;
+    if (standsAlone) add(requestName(request), [plain]);
+    if (!standsAlone || capture !== undefined)
+      add(chain.slice(-2).map(requestName).join('-then-'), chain.map(stepOf));
+  }
+  // What needs a request that the user has deleted goes with it.
+  const capturedBy = (steps: readonly FullStep[]) =>
+    steps.flatMap(({ capture = {} }) => Object.keys(capture));
+  for (let doomed = Object.keys(flows).filter(isDeleted); doomed.length > 0; ) {
+    const lost = doomed.flatMap((name) => capturedBy(flows[name]!));
+    for (const name of doomed) delete flows[name];
+    const kept = capturedBy([
+      ...[...setup, ...login].map(stepOf),
+      ...writtenSteps,
+      ...Object.values(flows).flat(),
+    ]);
+    doomed = Object.keys(flows).filter((name) =>
+      variablesIn(flows[name]).some((variable) => lost.includes(variable) && !kept.includes(variable)),
+    );
+  }
+  const hasGuest = JSON.stringify([flows, written]).includes('guest');
+  return {
+    headers,
+    setup: setup.filter(({ isAuxiliary }) => hasGuest || !isAuxiliary).map(stepOf),
+    login: login.map(stepOf),
+    requests: flows,
+  };
+}

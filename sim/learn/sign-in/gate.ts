@@ -1,0 +1,265 @@
+/** Finds the routes that turn strangers away, and how a service wants to be shown a session. */
+import { partsOfCookie } from '../../http/client/cookies.ts';
+import type { Received } from '../../http/messages.ts';
+import type { FullStep } from '../../http/requests/notation.ts';
+import { find } from '../../http/responses/captures.ts';
+import type { HeaderTemplates, LearntRequest } from '../knowledge.ts';
+import { isLogout, isRemoval, isWrite, routeWords } from '../requests/names.ts';
+import { hasSucceeded, isRefused, type Reaction } from '../requests/reaction.ts';
+import { RequestSearch } from '../requests/search.ts';
+import type { TrialSession } from '../requests/session.ts';
+import { leavesOf } from '../requests/sources.ts';
+import { type ServiceRoute, titleOf } from '../routes/route.ts';
+
+/** What lets a client in. Without headers, its cookies do. */
+export interface Credential {
+  readonly capture: Readonly<Record<string, string>>;
+  readonly headers: HeaderTemplates;
+  /** A request that works with it and not without. Undefined if no route is known to need a session. */
+  readonly guarded: FullStep | undefined;
+}
+
+const surveyed = { reads: 30, writes: 12, guards: 8, attempts: 3 };
+const csrf = /csrf|xsrf/i;
+/** These routes refuse a wrong body in the same way as others refuse a stranger. */
+const aboutSessions =
+  /log ?in|sign ?(in|up)|regist|refresh|authenticat|token|verif|confirm|password|callback|webhook|setup|install|bootstrap|(create|init) admin|first user|oauth/;
+
+export const cookiesOf = ({ headers }: Received): string[] =>
+  headers.getSetCookie().flatMap((header) => {
+    const [name, value] = partsOfCookie(header)[0]!;
+    return value === '' ? [] : name;
+  });
+
+export class SessionGate {
+  readonly #session: TrialSession;
+  readonly #guards: { readonly route: ServiceRoute; readonly step: FullStep; readonly seen: Reaction }[] = [];
+  /** The headers and cookies that the service has looked for. */
+  readonly #lookups = new Set<string>();
+  /** The requests that give a CSRF token, as `{csrf}`. */
+  readonly csrfRequests: LearntRequest[] = [];
+
+  constructor(session: TrialSession) {
+    this.#session = session;
+  }
+
+  get isClosed(): boolean {
+    return this.#guards.length > 0;
+  }
+
+  /** Sends a sample of the requests as a stranger. Returns whether one of them has changed something. */
+  async survey(): Promise<boolean> {
+    let hasWritten = false;
+    const session = this.#session;
+    const rank = (route: ServiceRoute) =>
+      // A request about sessions may end one.
+      Number(route.path.includes('{') || /sessions$/.test(route.path)) -
+      2 * Number(/\b(me|profile|user|account|csrf|login|current)$/.test(routeWords(route)));
+    const routes = session.knowledge.routes
+      .filter((route) => !isRemoval(route) && !isLogout(route))
+      .sort((left, right) => rank(left) - rank(right));
+    const writes = routes.filter((route) => isWrite(route) && !aboutSessions.test(routeWords(route)));
+    for (const route of [
+      ...routes.filter((other) => !isWrite(other)).slice(0, surveyed.reads),
+      ...writes.slice(0, surveyed.writes),
+    ]) {
+      if (session.knowledge.obstacles.has(titleOf(route))) continue;
+      session.onRoute(titleOf(route));
+      // A service may check the body, or a CSRF token in it, before it asks who has sent it.
+      const accepts = async (seen: Reaction, { json, form }: FullStep) =>
+        hasSucceeded(seen) ||
+        (isRefused(seen) &&
+          (csrf.test(JSON.stringify([json, form])) ||
+            !seen.lookups.some(([part, name]) => part === 'body' && csrf.test(name!))));
+      // The first user of a service may be special, so none is created here.
+      let { step, seen } = await new RequestSearch(route, session, { accepts }).run(
+        isWrite(route) && !/\busers?$/.test(routeWords(route)) ? surveyed.attempts : 1,
+      );
+      if (await this.adaptHeaders(step, seen)) seen = await session.send(step);
+      hasWritten ||= isWrite(route) && hasSucceeded(seen);
+      this.#noteCsrfRequest(route, step, seen);
+      if (isRefused(seen) && !aboutSessions.test(routeWords(route))) this.#guards.push({ route, step, seen });
+    }
+    const lookups = this.#guards.map(({ seen }) => seen.lookups.map((path) => path.join('.')));
+    for (const field of lookups.flat().filter((name) => /^(body|query)\..*(key|token|jwt)$/i.test(name)))
+      if (
+        lookups.filter((some) => some.includes(field)).length > 2 &&
+        !csrf.test(field) &&
+        field !== 'body.token'
+      )
+        session.knowledge.ambient.add(field);
+    // The first reads and the last writes.
+    this.#guards.splice(surveyed.guards - 3, Math.max(0, this.#guards.length - surveyed.guards));
+    return hasWritten;
+  }
+
+  /** The capture for a CSRF token in a response. From now on, requests send that token. */
+  csrfCaptureIn({ response }: Reaction): Record<string, string> {
+    const capture = response?.answer.kind === 'success' && csrfIn(response);
+    if (!capture) return {};
+    const { signIn, values } = this.#session;
+    values.csrf = find(capture, response)?.[0]?.value;
+    signIn.headers = {
+      ...signIn.headers,
+      [/^cookie xsrf/i.test(capture) ? 'x-xsrf-token' : 'x-csrf-token']: '{csrf}',
+    };
+    return { csrf: capture };
+  }
+
+  #noteCsrfRequest(route: ServiceRoute, step: FullStep, seen: Reaction): void {
+    const capture = isWrite(route) ? {} : this.csrfCaptureIn(seen);
+    if ('csrf' in capture)
+      this.csrfRequests.push({
+        id: `${titleOf(route)} #csrf`,
+        route,
+        step: { ...step, capture },
+        read: [],
+        changed: [],
+      });
+  }
+
+  /** Adds a header that browsers send, if the service has missed it. Returns whether it has. */
+  async adaptHeaders(step: FullStep, seen: Reaction): Promise<boolean> {
+    const { signIn, probe, values } = this.#session;
+    for (const path of seen.lookups) this.#lookups.add(path.join(' '));
+    const isText =
+      seen.response !== undefined && seen.response.status >= 300 && typeof seen.response.body === 'string';
+    if (
+      isText &&
+      !('accept' in signIn.headers) &&
+      this.#lookups.has('headers accept') &&
+      step.json !== undefined
+    ) {
+      const headers = { accept: 'application/json' };
+      const { response } = await this.#session.send({ ...step, headers: { ...step.headers, ...headers } });
+      if (response?.body instanceof Object) {
+        signIn.headers = { ...signIn.headers, ...headers };
+        return true;
+      }
+    }
+    const misses = ({ response }: Reaction) =>
+      response !== undefined &&
+      response.status >= 400 &&
+      /\borigin\b|_origin|csrf|xsrf|cross-site/i.test(response.text);
+    if (!misses(seen)) return false;
+    const origins = Object.values(probe.env).flatMap((value) => value.match(/https?:\/\/[\w.:-]+/g) ?? []);
+    const candidates = [
+      ...('csrf' in values ? this.#lookedFor('headers', csrf).map((name) => ({ [name]: '{csrf}' })) : []),
+      ...[...new Set([probe.target, ...origins, probe.target.replace(/\/\/[^:]*/, '//localhost')])].map(
+        (origin) => ({ origin }),
+      ),
+    ];
+    for (const headers of candidates) {
+      if (misses(await this.#session.send({ ...step, headers: { ...step.headers, ...headers } }))) continue;
+      signIn.headers = { ...signIn.headers, ...headers };
+      return true;
+    }
+    return false;
+  }
+
+  /** Like `fetchCsrf`, but empty if the token has stayed the same. */
+  async refreshCsrf(old: unknown): Promise<LearntRequest[]> {
+    const requests = await this.fetchCsrf();
+    return this.#session.values.csrf === old ? [] : requests;
+  }
+
+  /** Gets a CSRF token for the current session. Returns the request that has done so, if the service has any. */
+  async fetchCsrf(): Promise<LearntRequest[]> {
+    // Some services give a token only to their users.
+    for (const { route, step } of this.csrfRequests.length === 0 ? this.#guards : [])
+      if (/csrf|xsrf|\b(me|session)$/.test(routeWords(route)))
+        this.#noteCsrfRequest(route, step, await this.#session.send(step));
+    for (const request of this.csrfRequests) {
+      const { response } = await this.#session.perform(request);
+      if (response?.answer.kind === 'success' && find(request.step.capture!.csrf!, response))
+        return [request];
+    }
+    return [];
+  }
+
+  /** Finds out by experiment whether a response has started a session. */
+  async credentialIn(seen: Reaction, variable: string): Promise<Credential | undefined> {
+    const { response } = seen;
+    if (response?.answer.kind !== 'success') return undefined;
+    const tokens = tokensIn(response);
+    const given = this.csrfRequests.length === 0 ? this.csrfCaptureIn(seen) : {};
+    // An earlier attempt may have got the cookie of the session already.
+    const hasCookies =
+      cookiesOf(response).length > 0 ||
+      (this.isClosed && this.#session.jar.header(new URL(this.#session.probe.target), 0) !== '');
+    if (hasCookies) await this.fetchCsrf();
+    const guarded = hasCookies ? await this.opened({}) : undefined;
+    if (guarded !== undefined) return { capture: given, headers: {}, guarded };
+    for (const capture of tokens) {
+      this.#session.values[variable] = find(capture, response)![0]!.value;
+      const credential = await this.credentialOf(`{${variable}}`);
+      if (credential !== undefined) return { ...credential, capture: { ...given, [variable]: capture } };
+    }
+    return hasCookies && !this.isClosed ? { capture: {}, headers: {}, guarded } : undefined;
+  }
+
+  /** Tries a token in each place where the service may expect one. */
+  async credentialOf(token: string): Promise<Credential | undefined> {
+    const secret =
+      /^(?!.*(csrf|xsrf|idempotency|websocket|authorization)).*(token|auth|key|jwt|session|secret)/i;
+    const forms = [
+      { authorization: `Bearer ${token}` },
+      ...this.#lookedFor('headers', secret).map((name) => ({ [name]: token })),
+      ...['Token ', 'JWT ', ''].map((scheme) => ({ authorization: scheme + token })),
+      ...this.#lookedFor('cookies', secret).map((name) => ({ cookie: `${name}=${token}` })),
+      { 'x-api-key': token },
+    ];
+    for (const headers of forms) {
+      const guarded = await this.opened(headers);
+      if (guarded !== undefined || !this.isClosed) return { capture: {}, headers, guarded };
+    }
+    return undefined;
+  }
+
+  /** The first request that was refused, and no longer is. */
+  async opened(headers: HeaderTemplates): Promise<FullStep | undefined> {
+    for (const { step } of this.#guards) {
+      const seen = await this.#session.send({ ...step, headers: { ...step.headers, ...headers } });
+      const hasGotFurther =
+        (seen.response?.status ?? 500) < 500 || seen.lookups.some(([part]) => part === 'body');
+      if (!isRefused(seen) && hasGotFurther && seen.response?.status !== 429) return step;
+    }
+    return undefined;
+  }
+
+  #lookedFor(part: string, pattern: RegExp): string[] {
+    return [...this.#lookups]
+      .map((path) => path.split(' '))
+      .flatMap(([first, name]) => (first === part && pattern.test(name!) ? name! : []));
+  }
+}
+
+/** The captures of what may be the token of a session, the likeliest first. */
+export function tokensIn({ body, headers }: Received): string[] {
+  const inBody = leavesOf(body).filter(
+    ({ capture, value }) =>
+      typeof value === 'string' &&
+      (/token|jwt|access|session|api_?key/i.test(capture) || /^(Bearer )?eyJ/.test(value)) &&
+      !/refresh|expir|type|csrf|verif|At$/i.test(capture),
+  );
+  return [
+    ...inBody
+      .sort(
+        (left, right) => Math.min(32, String(right.value).length) - Math.min(32, String(left.value).length),
+      )
+      .slice(0, 3)
+      .map(({ capture }) => capture),
+    ...[...headers.keys()]
+      .filter((name) => /token|^authorization$/.test(name) && !csrf.test(name))
+      .map((name) => `header ${name}`),
+  ];
+}
+
+function csrfIn(response: Received): string | undefined {
+  const leaf = leavesOf(response.body).find(({ steps }) => steps.length < 3 && csrf.test(steps.join()));
+  const [tag] = /name=["'][\w-]*csrf[\w-]*["'][^<>]*?(value|content)=["']/i.exec(response.text) ?? [];
+  const cookie = cookiesOf(response).find((name) => /^(csrf|xsrf)[_-]?token$/i.test(name));
+  return (
+    leaf?.capture ?? (tag ? `regex ${tag.replace(/[^\w "'=-]/g, '.')}([^"']+)` : cookie && `cookie ${cookie}`)
+  );
+}

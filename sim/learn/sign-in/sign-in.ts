@@ -1,0 +1,423 @@
+/** Gets accounts: one for each client if anybody may sign up, and that of an administrator if the service has one. */
+import { CookieJar } from '../../http/client/cookies.ts';
+import type { Received } from '../../http/messages.ts';
+import type { FullStep } from '../../http/requests/notation.ts';
+import { escapeTemplate } from '../../http/template.ts';
+import type { LearntRequest, SignIn } from '../knowledge.ts';
+import { isPassword, isWrite, routeWords } from '../requests/names.ts';
+import { effectsOf, hasSucceeded, obstacleIn, type Reaction } from '../requests/reaction.ts';
+import { type RequestAttempt, RequestSearch, type RequestSearchOptions } from '../requests/search.ts';
+import type { TrialSession } from '../requests/session.ts';
+import { addSources, addWrittenSources, leavesOf } from '../requests/sources.ts';
+import { replaced } from '../requests/values.ts';
+import { type ServiceRoute, titleOf } from '../routes/route.ts';
+import { type Credential, cookiesOf, type SessionGate } from './gate.ts';
+import { fetchMail } from './mail.ts';
+import { type ProjectPasswords, seededAccounts } from './seeded-accounts.ts';
+
+/** Patterns for the words of a route, the likeliest first. */
+const entrances = {
+  firstAdmin: [
+    /\b(setup|install|bootstrap|(create|register|init) admin|first (register|user))( (admin|owner|user|account))?$/,
+  ],
+  signUp: [
+    /\b(sign ?up|regist(er|ration))( (email|local|user|account|customer account))?$/,
+    /\b((users?|accounts?|customers?|members?)( (create|new))?|join)$/,
+    /sign ?up|regist/,
+  ],
+  logIn: [
+    /\b(log ?in|sign ?in)( (email|local|user|password))?$/,
+    /\b(sessions?|tokens?|auth|authenticat(e|ions?)|auth local|credentials)$/,
+    /log ?in|sign ?in|authenticate|callback/,
+    /\bauth\w*( \w+)?$(?<!regist\w*|up|out)/,
+  ],
+  confirm: [/\b(verif|confirm|activat)/],
+};
+const entrancesMax = 3;
+
+type Identity = SignIn['identity'];
+
+/** Steps that end with a session. */
+interface Entry {
+  readonly steps: LearntRequest[];
+  readonly renewal: LearntRequest[];
+  readonly credential: Credential;
+  readonly identity: Identity;
+}
+
+export const learntFrom = (
+  route: ServiceRoute,
+  { step, seen }: Pick<RequestAttempt, 'step' | 'seen'>,
+  role?: string,
+): LearntRequest => ({
+  id: role === undefined ? titleOf(route) : `${titleOf(route)} #${role}`,
+  route,
+  step,
+  read: seen.read,
+  changed: seen.changed,
+});
+
+const identityIn = ({ json, form }: FullStep): Identity =>
+  Object.fromEntries(leavesOf(json ?? form).map(({ steps, value }) => [steps.at(-1), value]));
+
+export class SignInSearch {
+  readonly #session: TrialSession;
+  readonly #gate: SessionGate;
+  readonly #responses = new Map<LearntRequest, Received>();
+
+  /** @param gate after its survey */
+  constructor(session: TrialSession, gate: SessionGate) {
+    this.#session = session;
+    this.#gate = gate;
+  }
+
+  /**
+   * Fills in the `signIn` of the session, and leaves the session signed in if it can.
+   * @param passwords those that the project's seeds may have used
+   */
+  async run(passwords: ProjectPasswords): Promise<void> {
+    const [session, gate] = [this.#session, this.#gate];
+    const { signIn } = session;
+
+    if (signIn.account === 'written') return this.#checkWritten();
+    let admin = gate.isClosed
+      ? ((await this.#signUp('firstAdmin')) ?? (await this.#seededAdmin(passwords)))
+      : undefined;
+    const adminJar = session.jar;
+    let user = await this.#signUp('signUp');
+    const guest = user && (await this.#signUpGuest(user));
+    if (user !== undefined && guest === undefined) {
+      // Many products let only their first user sign up.
+      const name = String(session.values.client);
+      for (const request of user.steps) request.step = replaced(request.step, 'client', name);
+      [admin, user] = [{ ...user, identity: replaced(user.identity, 'client', name) }, undefined];
+    } else if (user === undefined) session.jar = adminJar;
+    const entry = user ?? admin;
+    const key = admin === undefined && gate.isClosed ? await this.#configuredKey() : undefined;
+    const credential = entry?.credential ?? key;
+    signIn.account = user ? 'own' : credential ? 'shared' : gate.isClosed ? 'missing' : 'unneeded';
+    signIn.setup = admin?.steps ?? (user ? [] : await gate.fetchCsrf());
+    this.#addSources(entry?.steps ?? [], 'self');
+    if (user !== undefined && guest !== undefined) {
+      const login = (admin && (await this.#repeat(admin.renewal))) ?? [];
+      signIn.setup = [...signIn.setup.slice(0, signIn.setup.length - login.length), ...login];
+      if (admin ?? key)
+        signIn.adminHeaders = admin ? this.#headersOf('admin', signIn.setup, admin.credential) : key!.headers;
+      signIn.guestHeaders = this.#headersOf('guest', guest, user.credential);
+      // The set-up has one set of cookies, and the guest must not take over the session of the administrator.
+      const cookie = signIn.adminHeaders?.cookie?.replace(/\{\w+\}/g, 'none');
+      const first = guest.findIndex((request) => this.#responses.get(request)!.changesCookies);
+      for (const request of cookie === undefined ? [] : guest.slice(0, first + 1))
+        request.step = { ...request.step, headers: { ...request.step.headers, cookie: cookie! } };
+      signIn.setup.push(...guest);
+      this.#addSources(guest, 'guest');
+    }
+    Object.assign(signIn, {
+      login: user?.steps ?? [],
+      renewal: entry?.renewal ?? [],
+      identity: entry?.identity ?? {},
+      headers: { ...signIn.headers, ...credential?.headers },
+      guarded: credential?.guarded,
+    });
+  }
+
+  async #checkWritten(): Promise<void> {
+    const session = this.#session;
+    const { signIn } = session;
+    for (const stage of ['setup', 'login'] as const) {
+      if (stage === 'setup' || signIn.login.length > 0) session.jar = new CookieJar();
+      for (const request of signIn[stage]) {
+        const seen = await session.perform(request);
+        if (seen.response?.answer.kind !== 'success') this.#noteRefusal(request.route, seen);
+        // The user's steps stay as they are, so only what they capture is available.
+        else
+          addWrittenSources(
+            session.knowledge,
+            request,
+            seen.response,
+            stage === 'login' || signIn.login.length === 0 ? 'self' : 'guest',
+          );
+      }
+    }
+    signIn.guarded = await this.#gate.opened({});
+    if (signIn.login.length > 0 && tokenOf('admin') in session.values)
+      signIn.adminHeaders = replaced(signIn.headers, tokenOf('user'), `{${tokenOf('admin')}}`);
+    const steps = signIn.login.length > 0 ? signIn.login : signIn.setup;
+    const at = steps.findLastIndex(({ route }) =>
+      entrances.logIn.some((pattern) => pattern.test(routeWords(route))),
+    );
+    if (at >= 0) Object.assign(signIn, { renewal: steps.slice(at), identity: identityIn(steps[at]!.step) });
+  }
+
+  #routesFor(purpose: keyof typeof entrances): ServiceRoute[] {
+    const routes = this.#session.knowledge.routes
+      .filter((route) => !this.#session.knowledge.obstacles.has(titleOf(route)))
+      .filter(
+        (route) =>
+          purpose === 'confirm' || (route.method === 'POST' && isWrite(route) && !route.path.includes('{')),
+      )
+      .filter(
+        (route) =>
+          !/\b(refresh|resend|send|google|facebook|apple|social|2fa|mfa|totp|delete|update|ban|unlink|remove)\b/.test(
+            routeWords(route),
+          ),
+      )
+      .sort((left, right) => titleOf(left).length - titleOf(right).length);
+    return [
+      ...new Set(
+        entrances[purpose].flatMap((pattern) => routes.filter((route) => pattern.test(routeWords(route)))),
+      ),
+    ].slice(0, entrancesMax);
+  }
+
+  #asStranger(): Promise<LearntRequest[]> {
+    this.#session.jar = new CookieJar();
+    return this.#gate.fetchCsrf();
+  }
+
+  async #search(route: ServiceRoute, options: RequestSearchOptions): Promise<RequestAttempt> {
+    this.#session.onRoute(titleOf(route));
+    const found = await new RequestSearch(route, this.#session, options).run();
+    const isRepeated = !found.works && (await this.#gate.adaptHeaders(found.step, found.seen));
+    return isRepeated ? new RequestSearch(route, this.#session, options).run() : found;
+  }
+
+  #noteRefusal(route: ServiceRoute, seen: Reaction): void {
+    const answer = hasSucceeded(seen)
+      ? `${seen.response!.status}, but no session that other routes accept`
+      : obstacleIn(seen).detail;
+    this.#session.signIn.refusals.push(`${titleOf(route)} got ${answer}`);
+  }
+
+  /** Without tables, nothing tells whether a redirect means success. */
+  #hasMadeAccount(seen: Reaction): boolean {
+    return (
+      hasSucceeded(seen) ||
+      (this.#session.probe.columns.length === 0 && seen.response?.answer.kind === 'success')
+    );
+  }
+
+  async #signUp(purpose: 'firstAdmin' | 'signUp'): Promise<Entry | undefined> {
+    const session = this.#session;
+    const role = purpose === 'signUp' ? 'user' : 'admin';
+    for (const route of this.#routesFor(purpose)) {
+      const before = await this.#asStranger();
+      // A service without a validator would also make an account without a password.
+      const accepts = async (seen: Reaction, step: FullStep) =>
+        this.#hasMadeAccount(seen) &&
+        (!seen.lookups.some((path) => isPassword(path.at(-1)!)) ||
+          Object.keys(identityIn(step)).some(isPassword));
+      const found = await this.#search(route, { accepts, isAboutAccount: true });
+      if (!found.works) {
+        this.#noteRefusal(route, found.seen);
+        continue;
+      }
+      session.values.client = found.key;
+      const step = replaced(found.step, 'key', role === 'user' ? '{client}' : found.key);
+      const [signUp, identity] = [learntFrom(route, { ...found, step }, role), identityIn(step)];
+      this.#responses.set(signUp, found.seen.response!);
+      const confirmation = await this.#confirm(identity, found.seen.response!, signUp);
+      const { jar } = session;
+      // A login is preferred to the session of the sign-up, since clients can repeat it.
+      const login = await this.#logIn([identity], role);
+      if (login !== undefined)
+        return { ...login, steps: [...before, signUp, ...confirmation, ...login.steps] };
+      session.jar = jar;
+      const credential = await this.#gate.credentialIn(found.seen, tokenOf(role));
+      if (credential === undefined) {
+        this.#noteRefusal(route, found.seen);
+        continue;
+      }
+      signUp.step = withCapture(signUp.step, credential.capture);
+      const steps = [...before, signUp, ...confirmation, ...(await this.#gate.fetchCsrf())];
+      return { steps, renewal: [], credential, identity };
+    }
+    return undefined;
+  }
+
+  /** The steps that confirm a new account with the code from a mail, or from the response of a service in development. */
+  async #confirm(identity: Identity, response: Received, signUp: LearntRequest): Promise<LearntRequest[]> {
+    const session = this.#session;
+    const address = Object.values(identity).find((value) => /@.*\./.test(String(value)));
+    const mail = address === undefined ? undefined : await fetchMail(session, String(address), signUp.id);
+    const capture =
+      mail?.capture ??
+      leavesOf(response.body).find((leaf) => /(verif|confirm|activat).*(token|code)|otp/i.test(leaf.capture))
+        ?.capture;
+    if (capture === undefined) return [];
+    const holder = mail?.request ?? signUp;
+    const step = withCapture(holder.step, { code: capture });
+    session.capture({ ...holder, step }, mail?.response ?? response);
+    const preferences = (name: string) =>
+      /^(?!.*csrf).*(token|code|hash|otp|key)$/i.test(name) ? ['{code}'] : [identity[name] ?? []].flat();
+    const accepts = async (seen: Reaction, sent: FullStep) =>
+      JSON.stringify(sent).includes('{code}') &&
+      seen.response?.answer.kind === 'success' &&
+      (effectsOf(seen).length > 0 || (session.probe.columns.length === 0 && hasSucceeded(seen)));
+    for (const route of [...this.#routesFor('confirm'), ...(mail?.link ? [mail.link] : [])]) {
+      const found = await this.#search(route, { preferences, accepts });
+      if (!found.works) continue;
+      holder.step = step;
+      return [...(mail ? [holder] : []), learntFrom(route, found, `after ${signUp.id}`)];
+    }
+    return [];
+  }
+
+  /** Logs in with the first identity that works. */
+  async #logIn(identities: readonly Identity[], role: 'user' | 'admin'): Promise<Entry | undefined> {
+    const gate = this.#gate;
+    for (const route of this.#routesFor('logIn')) {
+      let last: RequestAttempt | undefined;
+      for (const identity of identities) {
+        // With the cookies of a sign-up, any response would seem to start a session.
+        const before = await this.#asStranger();
+        const { csrf } = this.#session.values;
+        let credential: Credential | undefined;
+        const accepts = async (seen: Reaction) => {
+          credential = await gate.credentialIn(seen, tokenOf(role));
+          return credential !== undefined;
+        };
+        const valuesLike = (pattern: RegExp) =>
+          Object.entries(identity).flatMap(([name, value]) => (pattern.test(name) ? [value] : []));
+        const preferences = (name: string) =>
+          isPassword(name)
+            ? valuesLike(/pass|pwd/i).slice(0, 1)
+            : [
+                ...[identity[name] ?? []].flat(),
+                ...(/mail|user_?name|login|identi/i.test(name)
+                  ? valuesLike(/mail|user_?name/i)
+                  : /^strategy$/.test(name)
+                    ? ['local']
+                    : []),
+              ];
+        last = await this.#search(route, { preferences, accepts, isAboutAccount: true });
+        if (credential === undefined) continue;
+        const login = learntFrom(route, { ...last, step: withCapture(last.step, credential.capture) }, role);
+        this.#responses.set(login, last.seen.response!);
+        const steps = [...before, login, ...(await gate.refreshCsrf(csrf))];
+        // Some services only check the origin of a request that has cookies.
+        if (last.seen.response!.changesCookies) {
+          await gate.adaptHeaders(login.step, await this.#session.perform(login));
+          await gate.fetchCsrf();
+        }
+        return { steps, renewal: steps, credential, identity };
+      }
+      if (last !== undefined) this.#noteRefusal(route, last.seen);
+    }
+    return undefined;
+  }
+
+  async #seededAdmin(passwords: ProjectPasswords): Promise<Entry | undefined> {
+    const identities = seededAccounts(this.#session.probe, passwords).map(({ names, password }) => ({
+      ...Object.fromEntries(
+        names.map((name) => [name.includes('@') ? 'email' : 'username', escapeTemplate(name)]),
+      ),
+      password: escapeTemplate(password),
+    }));
+    // A service without a sign-up may have one account, or let anybody in.
+    const guess =
+      this.#routesFor('signUp').length === 0
+        ? [{ username: 'admin', email: 'admin@example.com', password: 'admin' }]
+        : [];
+    return this.#logIn([...identities, ...guess], 'admin');
+  }
+
+  /** A key that the scenario gives to the service as an environment variable. */
+  async #configuredKey(): Promise<Credential | undefined> {
+    const session = this.#session;
+    const { jar } = session;
+    const keys = Object.entries(session.probe.env).filter(([name]) =>
+      /(API|ADMIN|MASTER|AUTH|ACCESS)_?(KEY|TOKEN|SECRET)S?$/.test(name),
+    );
+    let credential: Credential | undefined;
+    session.jar = new CookieJar();
+    for (const key of new Set(
+      keys.map(([, value]) => value.split(',')[0]!).filter((value) => /^[!-~]+$/.test(value)),
+    ))
+      credential ??= await this.#gate.credentialOf(escapeTemplate(key));
+    session.jar = jar;
+    return credential;
+  }
+
+  /**
+   * The headers with which any client can act as an account of the set-up, whose steps then capture them under names of their own.
+   * Clients have their own cookies, so those of the account travel in a header.
+   */
+  #headersOf(
+    role: 'admin' | 'guest',
+    steps: readonly LearntRequest[],
+    { headers }: Credential,
+  ): SignIn['headers'] {
+    const session = this.#session;
+    const usesCookies = Object.keys(headers).length === 0;
+    const cookies = new Map<string, string>();
+    for (const request of steps) {
+      const response = this.#responses.get(request);
+      const { csrf } = request.step.capture ?? {};
+      const names = usesCookies && response ? cookiesOf(response) : [];
+      for (const name of names) cookies.set(name, cookies.get(name) ?? `${role}_cookie${cookies.size || ''}`);
+      const capture = {
+        ...Object.fromEntries(names.map((name) => [cookies.get(name), `cookie ${name}`])),
+        ...(csrf && usesCookies && { [`${role}_csrf`]: csrf }),
+      };
+      request.step = withCapture(request.step, capture);
+      if (response !== undefined)
+        session.capture({ ...request, step: { ...request.step, capture } }, response);
+    }
+    if (!usesCookies) return replaced(headers, 'token', `{${role}_token}`);
+    const csrf = Object.entries(session.signIn.headers).filter(
+      ([, value]) => value === '{csrf}' && `${role}_csrf` in session.values,
+    );
+    const cookie = [...cookies].map(([name, variable]) => `${name}={${variable}}`).join('; ');
+    return { cookie, ...replaced(Object.fromEntries(csrf), 'csrf', `{${role}_csrf}`) };
+  }
+
+  /** Sends copies of steps as a new client, and keeps their responses. Undefined if one fails. */
+  async #repeat(steps: readonly LearntRequest[]): Promise<LearntRequest[] | undefined> {
+    const session = this.#session;
+    const [{ jar }, { csrf }] = [session, session.values];
+    const done: LearntRequest[] = [];
+    session.jar = new CookieJar();
+    for (const request of steps) {
+      const seen = await session.perform(request);
+      if (!hasSucceeded(seen) && !(seen.response?.answer.kind === 'success' && seen.response.status >= 300))
+        break;
+      done.push({ ...request });
+      this.#responses.set(done.at(-1)!, seen.response!);
+    }
+    session.jar = jar;
+    if (csrf !== undefined) session.values.csrf = csrf;
+    return done.length === steps.length ? done : undefined;
+  }
+
+  /** The steps that make a further account, which clients can follow, invite or pay. Undefined if there can be none. */
+  #signUpGuest({ steps }: Entry): Promise<LearntRequest[] | undefined> {
+    return this.#repeat(
+      steps.map((request) => {
+        const { capture: { token, ...capture } = {}, ...step } = replaced(request.step, 'client', 'guest');
+        return {
+          ...request,
+          id: `${request.id} #guest`,
+          step: withCapture(step, { ...capture, ...(token && { guest_token: token }) }),
+          isAuxiliary: true,
+        };
+      }),
+    );
+  }
+
+  /** Among equal sources the first is chosen, and the tokens of the login are the ones that count. */
+  #addSources(steps: readonly LearntRequest[], origin: 'self' | 'guest'): void {
+    for (const request of steps.toReversed().filter(({ route }) => isWrite(route))) {
+      const response = this.#responses.get(request);
+      if (response === undefined) continue;
+      addSources(this.#session.knowledge, request, response, origin);
+      this.#session.capture({ ...request, step: { request: '' } }, response);
+    }
+  }
+}
+
+const tokenOf = (role: 'user' | 'admin'): string => (role === 'user' ? 'token' : 'admin_token');
+
+export function withCapture(step: FullStep, capture: Readonly<Record<string, string>>): FullStep {
+  return Object.keys(capture).length === 0 ? step : { ...step, capture: { ...step.capture, ...capture } };
+}

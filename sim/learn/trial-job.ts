@@ -1,0 +1,23 @@
+/** The job of the worker in which `skerry init` tries the service of a draft. */
+
+import { loadScenario } from '../load/load.ts';
+import { ModuleError } from '../modules/module-error.ts';
+import type { JobContext } from '../threads/job.ts';
+import { ServiceTrial, type TrialPlan, type TrialResult } from './trial.ts';
+
+export interface TrialJob extends TrialPlan {
+  /** The draft, and the values that are set in it. */
+  readonly file: string;
+  readonly set: readonly string[];
+  /** The name of the `BroadcastChannel` that shows progress. */
+  readonly channel: string;
+}
+
+export async function work(job: TrialJob, { heartbeat }: JobContext): Promise<TrialResult> {
+  const loading = await loadScenario(job.file, { set: job.set });
+  if (!loading.ok) throw new ModuleError(loading.problems);
+  const channel = new BroadcastChannel(job.channel);
+  return new ServiceTrial(loading.loaded, job, heartbeat, (progress) => channel.postMessage(progress))
+    .run()
+    .finally(() => channel.close());
+}

@@ -1,0 +1,300 @@
+/** Runs a service, simulated and without faults, to find its port and to learn its requests. */
+
+import { unguarded } from '../guards/guards.ts';
+import { runGuarded } from '../harness/guarded.ts';
+import type { FullStep } from '../http/requests/notation.ts';
+import type { Heartbeat } from '../kernel/heartbeat.ts';
+import type { Loaded } from '../load/load.ts';
+import { type DraftMock, needsMock, type OutsideCalls, watchOutsideCalls } from '../project/draft/mocks.ts';
+import { programName } from '../project/reading/project.ts';
+import type { Driver } from '../run/driver.ts';
+import { bodyDriver } from '../run/drivers/test-body/body-driver.ts';
+import type { TestWorld } from '../run/drivers/test-body/test-world.ts';
+import { healthOf } from '../run/judging/unhealthy.ts';
+import type { UnhealthyProgram, Unsupported } from '../run/outcome.ts';
+import { faultFreeScenario } from '../scenario/fault-free.ts';
+import { postgresPrimaries } from '../scenario/invariants.ts';
+import { entriesOf, type ProgramSpec } from '../scenario/machines/spec.ts';
+import type { Machine } from '../world/machines/machine.ts';
+import type { ServiceKnowledge, SignIn } from './knowledge.ts';
+import { Learner } from './learner.ts';
+import { type ServiceRecording, withRecording } from './recording/routes.ts';
+import { forget, rehearse } from './rehearsal.ts';
+import { Interrupted, type ServiceProbe } from './requests/reaction.ts';
+import { ReadWatcher } from './requests/reads.ts';
+import { TrialSession } from './requests/session.ts';
+import { postgresColumns, spreadSequences, sqliteColumns } from './requests/tables.ts';
+import { RouteFinder } from './routes/finder.ts';
+import { RequestSender } from './sender.ts';
+import { SessionGate } from './sign-in/gate.ts';
+import type { ProjectPasswords } from './sign-in/seeded-accounts.ts';
+import { SignInSearch } from './sign-in/sign-in.ts';
+export interface TrialPlan {
+  /** What earlier trials of the same draft have learnt. */
+  readonly knowledge: ServiceKnowledge;
+  readonly recorded: ServiceRecording | undefined;
+  /** What the user's scenario says about signing in. */
+  readonly signIn: SignIn;
+  /** The requests that the user has added or changed. */
+  readonly written: readonly FullStep[];
+  readonly passwords: ProjectPasswords;
+  /** A call to an outside host that is not among these ends the trial, so that it can get a mock. */
+  readonly knownHosts: readonly string[] | undefined;
+  /** When learning stops, in real milliseconds since 1970. */
+  readonly deadlineMs: number;
+}
+
+export interface TrialResult {
+  readonly outside?: OutsideCalls;
+  /** The mocks that were added for it. */
+  readonly mocks?: readonly DraftMock[];
+  /** The port of the service; absent if it has not listened where other machines can reach it. */
+  readonly port?: number;
+  readonly knowledge?: ServiceKnowledge;
+  readonly health?: UnhealthyProgram;
+  /** All environment variables that the program has read and not found. */
+  readonly unset?: readonly string[];
+  /** The ports to which it has tried to connect in vain. */
+  readonly refusedPorts?: readonly number[];
+  /** How many tables Postgres had once the service listened, without those in which tools record their migrations. */
+  readonly tables?: number;
+  /** Whether the requests that were learnt have run into a rate limit. */
+  readonly isThrottled?: boolean;
+  readonly unsupported?: Pick<Unsupported, 'capability' | 'instead' | 'package'>;
+  /** Why the run ended early, if it was not because of something unsupported. */
+  readonly failure?: string;
+}
+
+export interface TrialProgress {
+  readonly line: string;
+  /** The title of the route that is being tried. */
+  readonly route?: string;
+}
+
+const startMs = 60_000;
+/** A service that listens may still be creating its tables, or restarting. */
+const settleMs = 1_000;
+/** Each request that ends a run costs another start. So many are allowed even if the time is up. */
+const runsMin = 3;
+
+const letterOf = (count: number): string => String.fromCharCode(97 + (count % 26));
+/** Keys have one to three characters in a scenario, and the rehearsal has the short ones. */
+const keysOf = {
+  learning: (count: number) => letterOf(3 + (count % 23)) + Math.floor(count / 23),
+  rehearsal: (count: number) => (count < 26 ? letterOf(count) : `k${count}`),
+};
+
+export class ServiceTrial {
+  readonly #loaded: Loaded;
+  readonly #plan: TrialPlan;
+  readonly #heartbeat: Heartbeat;
+  readonly #onProgress: (progress: TrialProgress) => void;
+  readonly #outside: OutsideCalls = { absences: [], inRequests: [], active: [] };
+  /** The route that is being tried, and (below) why the last run was given up. */
+  #route: string | undefined;
+  #interruption: Interrupted['reason'] | undefined;
+  #isSigningIn = false;
+  readonly #refusedPorts = new Set<number>();
+
+  constructor(
+    loaded: Loaded,
+    plan: TrialPlan,
+    heartbeat: Heartbeat,
+    onProgress: (progress: TrialProgress) => void,
+  ) {
+    this.#loaded = loaded;
+    this.#plan = plan;
+    this.#heartbeat = heartbeat;
+    this.#onProgress = onProgress;
+  }
+
+  async run(): Promise<TrialResult> {
+    const { knowledge } = this.#plan;
+    const learnt = await this.#persist('learning');
+    if (this.#isSigningIn) knowledge.signIn = undefined;
+    const isRehearsed = knowledge.requests.size > 0 && this.#interruption !== 'mock';
+    const result = isRehearsed ? await this.#persist('rehearsal') : learnt;
+    return {
+      ...result,
+      outside: this.#outside,
+      refusedPorts: [...this.#refusedPorts],
+      ...(result.port !== undefined && { knowledge }),
+    };
+  }
+
+  /** Starts the service again whenever a request has ended the run. */
+  async #persist(stage: keyof typeof keysOf): Promise<TrialResult> {
+    let lastRoute: string | undefined;
+    for (let runs = 1; ; runs += 1) {
+      const result = await this.#runOnce(stage);
+      const { unsupported, failure } = result;
+      if (this.#route !== undefined && (unsupported ?? failure)) {
+        if (lastRoute === this.#route) return result;
+        const detail = unsupported ? `it needs ${unsupported.capability}` : failure!;
+        forget(this.#plan.knowledge, this.#route, { kind: unsupported ? 'unsupported' : 'error', detail });
+      } else if (this.#interruption !== 'damage') return result;
+      else if (
+        this.#route !== undefined &&
+        !this.#plan.knowledge.obstacles.has(this.#route) &&
+        lastRoute === this.#route
+      )
+        forget(this.#plan.knowledge, this.#route, { kind: 'locks-out' });
+      lastRoute = this.#route;
+      if (runs >= runsMin && Date.now() > this.#plan.deadlineMs) return result;
+    }
+  }
+
+  async #runOnce(stage: keyof typeof keysOf): Promise<TrialResult> {
+    const { scenario, catalogue } = this.#loaded;
+    const { knowledge } = this.#plan;
+    const { env } = scenario.machines[programName] as ProgramSpec;
+    // A run may start again, so these variables belong to its last attempt.
+    let current: { machine: Machine; watcher: ReadWatcher; finder: RouteFinder } | undefined;
+    let found: { port?: number; tables?: number; isThrottled?: boolean } = {};
+    const body = async (world: TestWorld) => {
+      const { machine, watcher, finder } = current!;
+      const port = await awaitPort(world, machine, Number(env.PORT));
+      if (port === undefined) return;
+      found.port = port;
+      const [postgres] = postgresPrimaries(scenario.machines);
+      const columns =
+        postgres === undefined ? [] : await postgresColumns((text) => world.query(postgres, text));
+      if (postgres !== undefined)
+        found.tables = new Set(
+          columns
+            .map(({ table }) => table)
+            .filter((name) => !/(?<!im|e)migration|^SequelizeMeta$/.test(name)),
+        ).size;
+      for (const database of machine.world.sqlite.all) columns.push(...(await sqliteColumns(database)));
+      const mailboxes = entriesOf(scenario.machines, 'mock').map(([name]) => name);
+      const sender = new RequestSender(world, machine, watcher, mailboxes);
+      const probe: ServiceProbe = {
+        ...{ env, columns, target: `http://${machine.id}:${port}`, banner: machine.output.stdout.join('\n') },
+        mailboxes,
+        spreadIds: async () => postgres && world.query(postgres, spreadSequences).catch(() => {}),
+        send: async (request, jar) => {
+          const seen = await sender.send(request, jar);
+          if (stage === 'learning') this.#checkInterruptions(machine);
+          return seen;
+        },
+      };
+      const session = new TrialSession(probe, knowledge, keysOf[stage], (title) =>
+        this.#turnTo(title, stage),
+      );
+      await (stage === 'learning' ? this.#learn(session, finder) : rehearse(session));
+      found.isThrottled = sender.wasThrottled;
+    };
+    let defect: unknown;
+    const usual = bodyDriver(
+      (world) =>
+        body(world).catch((error) => {
+          if (error instanceof Interrupted) this.#interruption = error.reason;
+          else defect = error;
+        }),
+      () => {},
+    );
+    const driver: Driver = {
+      ...usual,
+      start: (run) => {
+        const machine = run.world.serverMachines.find(({ id }) =>
+          [programName, `${programName}1`].includes(id),
+        )!;
+        current = { machine, watcher: new ReadWatcher(machine.id), finder: new RouteFinder() };
+        [found, this.#route, this.#interruption] = [{}, undefined, undefined];
+        if (stage === 'learning')
+          run.world.inspectors.push(current.watcher, current.finder, {
+            refused: (port) => this.#refusedPorts.add(port),
+          });
+        watchOutsideCalls(run.world, this.#outside);
+        return usual.start(run);
+      },
+    };
+    this.#onProgress({ line: 'starting the service' });
+    const seed = stage === 'learning' ? '1' : '2';
+    const { unsupported, violations } = await runGuarded(
+      faultFreeScenario(scenario),
+      seed,
+      catalogue,
+      { driver },
+      this.#heartbeat,
+    );
+    if (defect !== undefined && this.#route === undefined) throw defect;
+    // What was learnt about the other routes is worth keeping.
+    if (defect !== undefined)
+      return {
+        ...found,
+        unsupported: { capability: `a fix in skerry (${defect})`, instead: 'please report this' },
+      };
+    return {
+      ...found,
+      ...(current && {
+        health: healthOf(current.machine, violations),
+        unset: [...current.machine.unsetVariables.keys()],
+      }),
+      ...(unsupported && { unsupported }),
+      ...(violations[0] && { failure: violations[0].message }),
+    };
+  }
+
+  async #learn(session: TrialSession, finder: RouteFinder): Promise<void> {
+    const { knowledge, recorded, signIn, passwords } = this.#plan;
+    const findRoutes = async () => {
+      const { routes, sources } = await finder.find(
+        async (method, url, json) => (await session.sendExactly(method, url, json)).response,
+      );
+      knowledge.routes = recorded ? withRecording(routes, recorded) : routes;
+      knowledge.origins = [...sources, ...(recorded ? ['the recording'] : [])];
+    };
+    if (knowledge.signIn === undefined || this.#isSigningIn) {
+      this.#isSigningIn = true;
+      knowledge.signIn = structuredClone(signIn);
+      knowledge.sources.length = 0;
+      await findRoutes();
+      const gate = new SessionGate(session);
+      const hasWritten = await gate.survey();
+      await new SignInSearch(session, gate).run(passwords);
+      this.#route = undefined;
+      // The description of an API may be for its users only.
+      if (knowledge.signIn.guarded !== undefined) await findRoutes();
+      this.#isSigningIn = false;
+      // What the survey has created would pass for seed data.
+      if (hasWritten) throw new Interrupted('damage');
+    } else {
+      await session.setUp();
+      await session.logIn();
+    }
+    await new Learner(session, this.#plan.written).run();
+  }
+
+  #turnTo(requestId: string, stage: keyof typeof keysOf): void {
+    const activity = stage === 'learning' ? 'trying' : 'repeating';
+    const { requests, routes } = this.#plan.knowledge;
+    const working = new Set([...requests.keys()].map((id) => id.split(' #')[0])).size;
+    this.#route = requestId;
+    unguarded(() =>
+      this.#onProgress({
+        route: requestId,
+        line: `${working} of ${routes.length} routes work; ${activity} ${requestId.split(' #')[0]}`,
+      }),
+    );
+  }
+
+  #checkInterruptions({ world }: Machine): void {
+    const { deadlineMs, knownHosts, knowledge } = this.#plan;
+    if (knowledge.routes.length > 0 && unguarded(() => Date.now()) > deadlineMs)
+      throw new Interrupted('time');
+    if (knownHosts && world.absences.list().some((absence) => needsMock(absence, knownHosts)))
+      throw new Interrupted('mock');
+  }
+}
+
+async function awaitPort(world: TestWorld, machine: Machine, preferred: number) {
+  const isSettled = () => machine.listened.length > 0 || machine.output.exitStatus !== undefined;
+  await world.until(isSettled, { within: startMs }).catch(() => {});
+  if (machine.listened.length === 0) return undefined;
+  const { boots } = machine;
+  await world.sleep(settleMs);
+  if (machine.boots > boots + 1) return undefined;
+  const ports = machine.listened.flatMap(({ port, address }) => (address === undefined ? [port] : []));
+  return ports.find((port) => port === preferred) ?? ports[0];
+}

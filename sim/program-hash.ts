@@ -1,0 +1,55 @@
+/** Identifies the code that affects a run, so that failure files can tell whether it has changed. */
+import { createHash } from 'node:crypto';
+import { readdir, readFile } from 'node:fs/promises';
+import { packageRoot, runsFromSource } from './installation.ts';
+
+const sources = [
+  'protocols/',
+  'scenarios/',
+  'sim/check/',
+  'sim/http/',
+  'sim/kernel/',
+  'sim/run/',
+  'sim/scenario/',
+  'sim/search/',
+  'sim/world/',
+];
+
+let known: Promise<string> | undefined;
+
+/** SHA-256 in hexadecimal of the simulator, the checkers and the built-in protocols. */
+export function ownProgramHash(): Promise<string> {
+  known ??= runsFromSource ? hashOfFolders(sources) : hashOfBundle();
+  return known;
+}
+
+/** The names of bundled chunks contain hashes of their content, so hashing the importers is enough. */
+async function hashOfBundle(): Promise<string> {
+  return sha256(await readFile(new URL('dist/job.js', packageRoot)));
+}
+
+async function hashOfFolders(folders: readonly string[]): Promise<string> {
+  const hash = createHash('sha256');
+  for (const folder of folders) {
+    for (const path of (await filesIn(folder)).filter((name) => /(?<!\.d)\.ts$/.test(name))) {
+      hash.update(path);
+      hash.update(await readFile(new URL(path, packageRoot)));
+    }
+  }
+  return hash.digest('hex');
+}
+
+/**
+ * The files below a folder of this package, without installed packages. Paths are sorted, and relative to the package.
+ * @param folder ends with a slash
+ */
+export async function filesIn(folder: string): Promise<string[]> {
+  const entries = await readdir(new URL(folder, packageRoot), { withFileTypes: true });
+  const paths = entries
+    .filter(({ name }) => name !== 'node_modules')
+    .map((entry) => (entry.isDirectory() ? filesIn(`${folder}${entry.name}/`) : [folder + entry.name]));
+  return (await Promise.all(paths)).flat().sort();
+}
+
+/** The SHA-256 hash of some data, in hexadecimal. */
+export const sha256 = (data: string | Buffer): string => createHash('sha256').update(data).digest('hex');

@@ -1,0 +1,62 @@
+/** Finds out by experiment what prepares the database of a service. */
+
+import type { TrialResult } from '../../learn/trial.ts';
+import { type Problem, problemLines } from '../../scenario/problem.ts';
+import type { ServiceProject } from '../reading/project.ts';
+
+export interface TriedDraft {
+  readonly project: ServiceProject;
+  /** Why the draft cannot be loaded. It then has no trial. */
+  readonly problems: readonly Problem[];
+  readonly trial?: TrialResult;
+}
+
+const createsTablesAgain = (draft: TriedDraft | undefined): boolean =>
+  JSON.stringify(draft?.trial?.health ?? {}).includes('already exists');
+
+/**
+ * Returns the first draft with which the service starts and has tables, or else the one that says most about what is wrong.
+ * `notes` explains why a likelier one was given up.
+ */
+export async function choosePreparation(
+  project: ServiceProject,
+  tryDraft: (project: ServiceProject) => Promise<TriedDraft>,
+): Promise<TriedDraft & { readonly notes: readonly string[] }> {
+  const first = await tryDraft(project);
+  const postgres = project.databases.find(({ init }) => init.length > 0);
+  if (postgres === undefined || postgres.isChosen) return { ...first, notes: [] };
+  let last = first;
+  let loaded = first.trial && first;
+  // A service that migrates itself needs an empty database.
+  for (const init of [...(postgres.alternatives ?? []), []]) {
+    const { trial } = last;
+    if (trial?.tables || trial?.unsupported || trial?.failure) break;
+    // Other migrations are unlikely to help a service that does not start.
+    if (trial !== undefined && trial.port === undefined && init.length > 0) continue;
+    // If no migration has worked, the tables of a session store or a queue would pass for the schema.
+    if (init.length === 0 && loaded === undefined) break;
+    const databases = last.project.databases.map((found) =>
+      found.name === postgres.name
+        ? { ...found, init, rejected: postgres.init.filter((step) => !init.includes(step)) }
+        : found,
+    );
+    last = await tryDraft({ ...last.project, databases });
+    if (init.length > 0) loaded ??= last.trial && last;
+  }
+  // If the service has stumbled over tables that it creates itself, what stops it without them is the real obstacle.
+  const isBetter =
+    last.trial?.tables || (last.trial && createsTablesAgain(loaded) && !createsTablesAgain(last));
+  const chosen = isBetter ? last : (loaded ?? first);
+  if (chosen === first) return { ...first, notes: [] };
+  const fate =
+    first.trial === undefined
+      ? 'has failed'
+      : first.trial.port === undefined
+        ? 'keeps the service from starting'
+        : 'creates no tables';
+  const details = first.problems.flatMap(problemLines).map((line) => `  ${line}`);
+  return {
+    ...chosen,
+    notes: [`${postgres.name}: the first guess, ${postgres.init.join(' and ')}, ${fate}`, ...details],
+  };
+}

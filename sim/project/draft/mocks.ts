@@ -1,0 +1,102 @@
+/** Adds mocks for the outside hosts and mail servers that a service calls during its trial. */
+import { mailConnectionEvent } from '../../http/servers/mock.ts';
+import type { Absence } from '../../world/programs/absences.ts';
+import type { World } from '../../world/world.ts';
+
+/** What the runs of a trial have shown. */
+export interface OutsideCalls {
+  readonly absences: Absence[];
+  /** The names of those that requests have run into. */
+  readonly inRequests: string[];
+  /** The machines that have been called. */
+  readonly active: string[];
+}
+
+export interface DraftMock {
+  readonly name: string;
+  readonly absence: Absence;
+  readonly routes: readonly string[];
+}
+
+/** Adds what a run shows to `calls`. */
+export function watchOutsideCalls(world: World, calls: OutsideCalls): void {
+  world.subscribe({
+    event(name, index) {
+      if (name === 'http/request' || name === mailConnectionEvent) calls.active.push(world.names[index]!);
+    },
+  });
+  world.cleanUps.push(() => {
+    calls.absences.push(...world.absences.list());
+    calls.inRequests.push(...world.absences.inRequests);
+  });
+}
+
+/** Each call that is answered may lead to another one. */
+const roundsMax = 6;
+
+export const needsMock = ({ kind, name }: Absence, knownHosts: readonly string[]): boolean =>
+  ['host', 'mail'].includes(kind) && !knownHosts.includes(name);
+
+/**
+ * Repeats a trial until it shows no further hosts. A mock that is never reached is dropped again: its host speaks another protocol.
+ * @param taken the names of the other machines
+ * @param attempt gets the hosts that have been dealt with, or undefined in the last round
+ */
+export async function tryWithMocks<Trial extends { readonly outside?: OutsideCalls }>(
+  taken: readonly string[],
+  attempt: (mocks: readonly DraftMock[], knownHosts: readonly string[] | undefined) => Promise<Trial>,
+): Promise<Trial & { readonly mocks: readonly DraftMock[] }> {
+  const [known, active]: [string[], string[]] = [[], []];
+  let mocks: DraftMock[] = [];
+  for (let round = 0; ; round += 1) {
+    const trial = await attempt(mocks, round < roundsMax ? known : undefined);
+    const { outside } = trial;
+    if (outside === undefined) return { ...trial, mocks };
+    active.push(...new Set(outside.active));
+    mocks = mocks.map((mock) => withRoutes(mock, outside));
+    let next = [...mocks];
+    for (const absence of outside.absences) {
+      if (!needsMock(absence, known)) continue;
+      known.push(absence.name);
+      next.push({ name: nameFor(absence, [...taken, ...next.map(({ name }) => name)]), absence, routes: [] });
+    }
+    if (next.length === mocks.length) next = next.filter(({ name }) => active.includes(name));
+    if (next.length === mocks.length || round === roundsMax) return { ...trial, mocks };
+    mocks = next;
+  }
+}
+
+/** Calls in the background, such as those of telemetry, get no route, so they are no part of the final state. */
+function withRoutes(mock: DraftMock, { inRequests }: OutsideCalls): DraftMock {
+  const seen = inRequests.flatMap((call) => {
+    const [, method, host, path] = /^(GET|POST|PUT|PATCH|DELETE) ([^/]+)(.*)/.exec(call) ?? [];
+    return host === mock.absence.name ? `${method} ${path}` : [];
+  });
+  return { ...mock, routes: [...new Set([...mock.routes, ...seen])] };
+}
+
+/** `stripe` for api.stripe.com. */
+function nameFor({ kind, name: host }: Absence, taken: readonly string[]): string {
+  const labels =
+    kind === 'mail' || /^smtp\b/.test(host)
+      ? ['mail']
+      : (host.replace(/\.[^.]*$/, '').match(/[a-z]{2,}/g) ?? []);
+  let name = labels.pop() ?? 'outside';
+  while ([...taken, 'test', 'operator'].includes(name)) name = `${labels.pop() ?? 'other'}-${name}`;
+  return name;
+}
+
+/** Entries for the section `machines`, indented. */
+export const mockLines = (mocks: readonly DraftMock[]): string[] =>
+  mocks.flatMap(({ name, absence, routes }) => [
+    `  ${name}:`,
+    `    ${absence.kind === 'mail' ? 'smtp' : 'host'}: ${absence.name}`,
+    '    faults: {} # without this line, some calls fail',
+    ...(routes.length > 0
+      ? ['    routes: # TODO: add the json response that the service expects from each route']
+      : []),
+    ...routes.map((route) => `      ${/^[\w /{}.-]+$/.test(route) ? route : JSON.stringify(route)}: {}`),
+  ]);
+
+export const mockText = ({ name, absence }: DraftMock): string =>
+  `${name}: a mock of ${absence.kind === 'mail' ? 'the mail server at localhost:' : ''}${absence.name}`;

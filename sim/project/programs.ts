@@ -1,0 +1,106 @@
+/** The entries of `machines` that run ordinary Node programs, as roles. */
+
+import type { Host } from '../../protocols/host.ts';
+import type { Role } from '../../protocols/protocol.ts';
+import { loadOnTestedNode } from '../harness/self-test.ts';
+import { EntryError } from '../modules/module-error.ts';
+import { nextPid } from '../process/children/launcher.ts';
+import type { LoadedProgram, NodeLaunch } from '../process/process.ts';
+import type { ProgramSpec } from '../scenario/machines/spec.ts';
+import type { Path } from '../scenario/problem.ts';
+import type { Absence } from '../world/programs/absences.ts';
+import type { ProcessHost } from '../world/programs/process-host.ts';
+import { launchesOf } from './commands/launches.ts';
+import { CommandError } from './commands/shell.ts';
+
+/**
+ * Loads the program of an entry, and the version that it is upgraded to.
+ * @param folder the absolute path from which files are named
+ * @throws ModuleError a file is missing or has a syntax error
+ */
+export async function loadVersions(name: string, spec: ProgramSpec, folder: string) {
+  const current = await loadCommand(spec, folder, ['machines', name, 'run']);
+  const upgraded = spec.upgrade && { ...spec, ...spec.upgrade, env: { ...spec.env, ...spec.upgrade.env } };
+  const next = upgraded && (await loadCommand(upgraded, folder, ['machines', name, 'upgrade', 'run']));
+  return {
+    role: roleOf(name, spec, current.start, next?.start),
+    modules: [...current.modules, ...(next?.modules ?? [])],
+  };
+}
+
+type StartCommand = (host: ProcessHost, onStop: () => void) => void;
+
+/**
+ * Loads the programs of a file or a command. They run one after the other, and the last one gets the `args` of the entry.
+ * @param path where the scenario names it
+ */
+export async function loadCommand(spec: ProgramSpec, folder: string, path: Path) {
+  const programs: (LoadedProgram & NodeLaunch)[] = [];
+  const absences: Absence[] = [];
+  try {
+    for (const launch of launchesOf(spec.run, folder, spec.env, absences))
+      programs.push({ ...launch, ...(await loadOnTestedNode(launch, folder, spec)) });
+  } catch (error) {
+    if (!(error instanceof CommandError)) throw error;
+    const { message, hint } = error;
+    throw new EntryError(spec.run, { path, code: 'not-found', message, ...(hint && { hint }) });
+  }
+  const start = (host: ProcessHost, onStop: () => void, index = 0): void => {
+    for (const absence of absences) host.run.absences.note({ ...absence, host: host.id });
+    if (spec.exposeLocalhost) host.exposeLocalhost = true;
+    const [next, nextAfterFailure] = [1, programs[index]!.stepsAfterFailure ?? programs.length].map(
+      (steps) => (index + steps < programs.length ? () => start(host, onStop, index + steps) : undefined),
+    );
+    programs[index]!.start(host, {
+      argv: next === undefined ? spec.args : [],
+      env: spec.env,
+      next,
+      onStop,
+      ...(index > 0 && { pid: nextPid(host) }),
+      ...endingOf(spec),
+      ...(nextAfterFailure && { nextAfterFailure }),
+    });
+  };
+  return {
+    start,
+    filesUsed: () => programs.flatMap(({ filesUsed }) => filesUsed?.() ?? []),
+    modules: programs.map(({ module }) => module),
+  };
+}
+
+/** Each machine runs the next version, if there is one, after its first orderly stop. */
+export const roleOf = (
+  name: string,
+  spec: ProgramSpec,
+  current: StartCommand,
+  next?: StartCommand,
+): Role => ({
+  prefix: name,
+  isNamed: true,
+  count: spec.count,
+  sharesDisk: spec.disk === 'shared',
+  program() {
+    let start = current;
+    return (host: Host<never>) => {
+      if (start === next) host.log('runs the new version');
+      start(host as ProcessHost, () => {
+        start = next ?? current;
+      });
+    };
+  },
+});
+
+const endingOf = ({ restartUs, graceUs, mayCrash = false }: ProgramSpec) => ({
+  mayCrash,
+  ...(graceUs !== undefined && { graceMs: graceUs / 1000 }),
+  ...(restartUs !== undefined && { restartMs: restartUs / 1000 }),
+});
+
+/** A single machine that random faults leave alone. */
+export const infrastructureRole = (name: string, create: () => (host: ProcessHost) => void): Role => ({
+  prefix: name,
+  isNamed: true,
+  isExemptFromFaults: true,
+  count: 1,
+  program: () => create() as (host: Host<never>) => void,
+});

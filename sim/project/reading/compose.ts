@@ -1,0 +1,106 @@
+/** What a Compose file and the example of a `.env` say about a project. */
+import { readdirSync, readFileSync } from 'node:fs';
+import { basename, dirname, resolve } from 'node:path';
+import { parseEnv } from 'node:util';
+import { parse } from 'yaml';
+import { joinPath, relativePath } from '../../paths.ts';
+import { UsageError } from '../../usage-error.ts';
+import { type EnvironmentVariables, enclosingFolders, isFile } from './scripts.ts';
+
+export interface Container {
+  readonly name: string;
+  /** The image of the container; empty if it is built from the project. */
+  readonly image: string;
+  readonly env: EnvironmentVariables;
+  /** The files and folders of the project that a database runs when it first starts. */
+  readonly initScripts: readonly string[];
+}
+
+interface WrittenContainer {
+  readonly image?: string;
+  readonly build?: unknown;
+  readonly environment?: readonly string[] | Readonly<Record<string, unknown>>;
+  readonly volumes?: readonly (string | { readonly source?: string; readonly target?: string })[];
+}
+
+const composeFiles = ['compose.yaml', 'compose.yml', 'docker-compose.yaml', 'docker-compose.yml'];
+const exampleFile =
+  /^\.?(env[._-](example|sample|template|dist)([._-](relational|postgres\w*|dev\w*|local))?|(example|sample)[._-]env)$/;
+
+export function exampleVariables(): EnvironmentVariables {
+  const file = enclosingFolders
+    .filter((folder) => folder === '.' || isFile(`${folder}/package.json`))
+    .flatMap((folder) =>
+      readdirSync(folder)
+        .sort()
+        .flatMap((name) => (exampleFile.test(name) ? joinPath(folder, name) : [])),
+    )
+    .find(isFile);
+  // The first account of a product is often an option that the example has commented out.
+  const text =
+    file === undefined
+      ? ''
+      : readFileSync(file, 'utf8').replace(/^# ?(?=\w*ADMIN_(EMAIL|PASSWORD|NAME|USERNAME)=\S)/gm, '');
+  const written = parseEnv(text) as EnvironmentVariables;
+  return interpolated(Object.entries(written), written);
+}
+
+/**
+ * @param known the values of `${NAME}`
+ * @throws UsageError the file is no YAML
+ */
+export function readContainers(known: EnvironmentVariables): Container[] {
+  const file = enclosingFolders
+    .filter((folder) => folder === '.' || isFile(`${folder}/package.json`))
+    .flatMap((folder) => composeFiles.map((name) => joinPath(folder, name)))
+    .find(isFile);
+  if (file === undefined) return [];
+  const folder = dirname(file);
+  // The file of a workspace also builds its other packages.
+  const isOther = ({ build }: WrittenContainer) =>
+    build !== undefined && folder !== '.' && !JSON.stringify(build).includes(basename(process.cwd()));
+  return Object.entries(readServices(file)).flatMap(([name, written]) =>
+    isOther(written ?? {}) ? [] : containerOf(name, written ?? {}, folder, known),
+  );
+}
+
+function containerOf(
+  name: string,
+  written: WrittenContainer,
+  folder: string,
+  known: EnvironmentVariables,
+): Container {
+  const { image = '', build, environment, volumes } = written;
+  const entries = Array.isArray(environment)
+    ? environment.map((line) => String(line).split(/=(.*)/s, 2) as [string, string?])
+    : Object.entries(environment ?? {});
+  const initScripts = (volumes ?? [])
+    .map((volume) => (typeof volume === 'string' ? volume.split(':') : [volume.source, volume.target]))
+    .flatMap(([source, target]) =>
+      source && target?.startsWith('/docker-entrypoint-initdb.d')
+        ? relativePath('.', resolve(folder, source))
+        : [],
+    );
+  return { name, image: build === undefined ? image : '', env: interpolated(entries, known), initScripts };
+}
+
+function readServices(file: string): Readonly<Record<string, WrittenContainer | null>> {
+  try {
+    return parse(readFileSync(file, 'utf8'), { merge: true, logLevel: 'error' })?.services ?? {};
+  } catch (error) {
+    throw new UsageError(`${file} could not be read: ${(error as Error).message.split(':\n')[0]}`);
+  }
+}
+
+/** Replaces `$NAME`, `${NAME}` and `${NAME:-default}`. A variable without a value takes the known one. */
+function interpolated(
+  entries: readonly (readonly [string, unknown?])[],
+  known: EnvironmentVariables,
+): EnvironmentVariables {
+  const reference = /\$\{(\w+)(?::?-([^}]*)|:?\?[^}]*)?\}|\$([A-Z_]\w*)/g;
+  const filled = (text: string) =>
+    text.replace(reference, (_, name, fallback, bare) => known[name ?? bare] || (fallback ?? ''));
+  return Object.fromEntries(
+    entries.map(([name, value]) => [name, filled(String(value ?? known[name] ?? ''))]),
+  );
+}

@@ -1,0 +1,119 @@
+/** Finds out which databases a project uses, and what prepares them. */
+
+import { existsSync, readdirSync, statSync } from 'node:fs';
+import { foldersBelow, manifestIn } from '../commands/files.ts';
+import type { Code } from './code.ts';
+import type { Container } from './compose.ts';
+import { type Database, settingOf } from './environment.ts';
+import {
+  asRelative,
+  type EnvironmentVariables,
+  installed,
+  migrationCommands,
+  seedCommand,
+} from './scripts.ts';
+
+const signs = {
+  postgres: {
+    image: /postgres(?!t)|postgis|timescale/,
+    client:
+      /^(pg|pg-promise|postgres|slonik|@prisma\/adapter-pg|@mikro-orm\/postgresql|drizzle-orm\/(node-postgres|postgres-js))$/,
+  },
+  redis: {
+    image: /(redis|valkey)(-stack(-server)?)?(:|$)/,
+    client: /^(redis|ioredis|iovalkey|@redis\/client|bull|bullmq|@[\w-]+\/(io)?redis)$/,
+  },
+};
+/** Object-relational mappers and query builders, which load their database driver by themselves. */
+const mappers = [
+  'knex',
+  'sequelize',
+  'sequelize-typescript',
+  'typeorm',
+  '@prisma/client',
+  '@nestjs/typeorm',
+  '@nestjs/sequelize',
+];
+
+const schemaNames = [
+  'migrations',
+  'drizzle',
+  'schema.sql',
+  'init.sql',
+  'database.sql',
+  'db.sql',
+  'setup.sql',
+];
+const seedNames = ['seed.sql', 'seeds.sql'];
+
+export function findDatabases(
+  code: Code,
+  containers: readonly Container[],
+  env: EnvironmentVariables,
+): Database[] {
+  const mapsToPostgres =
+    mappers.some((name) => code.packages.has(name)) && installed('pg/package.json') !== undefined;
+  return (['postgres', 'redis'] as const).flatMap((service): Database[] => {
+    const { image, client } = signs[service];
+    const container = containers.find((candidate) => image.test(candidate.image));
+    // A framework loads its drivers by itself, so that only the manifest and the variables show them.
+    const hasAddress = Object.entries(env).some(([name, value]) =>
+      [`${service} url`, `${service} host`].includes(settingOf(name, value) ?? ''),
+    );
+    const isAskedFor = service === 'postgres' && code.source.includes('DATABASE_URL');
+    const declared = hasAddress || isAskedFor ? Object.keys(manifestIn('.').dependencies ?? {}) : [];
+    const isImported = [...code.packages, ...declared].some((name) => client.test(name));
+    if (container === undefined && !isImported && !(service === 'postgres' && mapsToPostgres)) return [];
+    // A program may have the name of the container in its code.
+    const name = /^[a-z][a-z\d-]*[a-z]$/.exec(container?.name ?? '')?.[0];
+    if (service === 'redis') return [{ name: name ?? 'cache', service, init: [] }];
+    const login = loginOf({ ...env, ...container?.env }, code);
+    const [init = [], ...alternatives] = preparations(container);
+    return [{ name: name ?? 'db', service, ...login, init, alternatives }];
+  });
+}
+
+/** The project's own user and database, because migrations and code may name them. */
+function loginOf(env: EnvironmentVariables, code: Code): Pick<Database, 'user' | 'database'> {
+  const url = /postgres(?:ql)?:\/\/(?:(\w+)(?::[^@\s]*)?@)?[\w.:-]*\/([\w-]+)/;
+  const [, user, database] = url.exec([...Object.values(env), code.source].join('\n')) ?? [];
+  const choose = (part: string, inUrl: string | undefined, key: RegExp) =>
+    Object.entries(env).findLast(
+      ([name, value]) => settingOf(name, value) === `postgres ${part}` && /^[\w-]+$/.test(value),
+    )?.[1] ??
+    inUrl ??
+    key.exec(code.source)?.[1] ??
+    'postgres';
+  return {
+    user: choose('user', user, /\buser(?:name)?["']?: *["']([\w-]+)["']/),
+    database: choose('database', database, /\bdatabase["']?: *["']([\w-]+)["']/),
+  };
+}
+
+/** The values of `init` that may prepare the database, the likeliest first. */
+export function preparations(container: Container | undefined): string[][] {
+  const mounted = (container?.initScripts ?? []).filter(hasSql).map(asRelative);
+  const folders = foldersBelow('.', 4).filter((folder) => !/\b(tests?|fixtures|examples?)\b/.test(folder));
+  const firstOf = (names: readonly string[]) =>
+    names
+      .flatMap((name) => folders.map((folder) => asRelative(`${folder}/${name}`)))
+      .filter(hasSql)
+      .slice(0, 1);
+  const [schema, command] = [firstOf(schemaNames), seedCommand()];
+  const seeds = command === undefined ? firstOf(seedNames) : [command];
+  const isNew = (path: string) => !mounted.some((known) => path.startsWith(known));
+  const migrations = [
+    ...migrationCommands().map((migration) => [...mounted, migration]),
+    ...(mounted.length > 0 ? [mounted] : []),
+    ...schema.filter(isNew).map((path) => [...mounted, path]),
+  ];
+  return migrations.flatMap((steps) => [...seeds.filter(isNew).map((seed) => [...steps, seed]), steps]);
+}
+
+function hasSql(path: string): boolean {
+  if (!existsSync(path)) return false;
+  const names = statSync(path).isDirectory()
+    ? readdirSync(path, { recursive: true, encoding: 'utf8' })
+    : [path];
+  return names.some((name) => name.endsWith('.sql'));
+}

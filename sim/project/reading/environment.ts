@@ -1,0 +1,189 @@
+/** The environment variables that lead a program to simulated databases. */
+import type { EnvironmentVariables } from './scripts.ts';
+
+export interface Database {
+  /** The name of the database's machine. */
+  readonly name: string;
+  readonly service: 'postgres' | 'redis';
+  /** Only Postgres has a user and a database. */
+  readonly user?: string;
+  readonly database?: string;
+  readonly init: readonly string[];
+  /** What to try in place of `init` if that fails, the likeliest first. */
+  readonly alternatives?: readonly (readonly string[])[];
+  /** The first guess for `init`, if it did not work. */
+  readonly rejected?: readonly string[];
+  /** Whether the user has replaced `init` in the scenario. */
+  readonly isChosen?: boolean;
+  /** Whether the scenario gives it `engine: embedded`. */
+  readonly isEmbedded?: boolean;
+}
+
+const parts = {
+  url: /^(URL|URI|DSN|CONNECTION(_?(STRING|URL))?)$/,
+  host: /^HOST(_?NAME)?$/,
+  port: /^PORT$/,
+  user: /^USER(_?NAME)?$/,
+  password: /^(PASS(WORD)?|PWD)$/,
+  database: /^(NAME|DATABASE|DB|)$/,
+  dialect: /^(DIALECT|TYPE)$/,
+  client: /^CLIENT$/,
+  ssl: /^(SSL|TLS)$/,
+};
+
+/** What a variable says about a database, such as `postgres host`. Undefined if it is about something else. */
+export function settingOf(name: string, value = ''): string | undefined {
+  if (/^postgres(ql)?:\/\//.test(value) || name === 'CONNECTION_STRING') return 'postgres url';
+  if (/^rediss?:\/\//.test(value)) return 'redis url';
+  // As in `DB_CONNECTION=postgres`, which chooses among the connections of a configuration.
+  if (name.endsWith('_CONNECTION') && /^\w+$/.test(value)) return undefined;
+  const [, prefix, rest = ''] = /(?:^|_)(REDIS|POSTGRES(?:QL)?|PG|DATABASE|DB)_?(.*)$/.exec(name) ?? [];
+  const part = prefix && Object.entries(parts).find(([, pattern]) => pattern.test(rest))?.[0];
+  return part && `${prefix === 'REDIS' ? 'redis' : 'postgres'} ${part}`;
+}
+
+/** The servers ask for no password. Redis would even refuse one without a user. */
+export const settingsOf = ({ name, service, user = '', database = '' }: Database): EnvironmentVariables =>
+  service === 'redis'
+    ? {
+        'redis url': `redis://${name}:6379`,
+        'redis host': name,
+        'redis port': '6379',
+        'redis user': '',
+        'redis password': '',
+      }
+    : {
+        'postgres url': `postgres://${user}@${name}:5432/${database}`,
+        'postgres host': name,
+        'postgres port': '5432',
+        'postgres user': user,
+        'postgres password': 'unused',
+        'postgres database': database,
+        'postgres dialect': 'postgres',
+        'postgres client': 'pg',
+      };
+
+/** Clients send more requests than the usual rate limits allow. */
+const requestLimit = /(RATE_?LIMIT|THROTTL).*_(MAX|LIMIT|POINTS|REQUESTS)$/;
+const mailHost = /(SMTP|MAIL)\w*_HOST$/;
+const secretName = /SECRET|(^|_)(KEY|TOKEN|PASSWORD)$/;
+/** Long enough for libraries that insist on 32 characters. */
+const madeUpSecret = 'made-up-by-skerry-for-simulations';
+
+export interface ServiceEnvironment {
+  readonly env: EnvironmentVariables;
+  /** The variables that the program reads without a default, and for which no value was found. */
+  readonly unset: readonly string[];
+}
+
+/**
+ * @param given what the project's examples and scripts set
+ * @param code the text of the program
+ */
+export function environmentOf(
+  given: EnvironmentVariables,
+  code: string,
+  databases: readonly Database[],
+): ServiceEnvironment {
+  const settings: EnvironmentVariables = Object.assign({}, ...databases.map(settingsOf));
+  const reads = variablesRead(code);
+  const env: Record<string, string> = {};
+  const unset: string[] = [];
+  for (const name of new Set([...Object.keys(given), ...reads.keys()])) {
+    const setting = settingOf(name, given[name]);
+    const isNeeded = reads.get(name) !== 'has a default';
+    const value =
+      settings[setting ?? ''] ??
+      override(name, given[name]) ??
+      (given[name] || (isNeeded ? madeUp(name) : undefined));
+    if (setting?.endsWith(' ssl')) continue;
+    if (value !== undefined) env[name] = value;
+    else if (reads.get(name) === 'is needed' && name !== 'NODE_ENV') unset.push(name);
+  }
+  // Validators reject empty values, and the default user of Redis accepts any password.
+  const [user, password] = ['redis user', 'redis password'].map((wanted) =>
+    Object.keys(env).find((name) => settingOf(name) === wanted),
+  );
+  if (user && password) Object.assign(env, { [user]: 'default', [password]: 'unused' });
+  // The simulated servers and clients do without TLS, on which programs tend to insist in production.
+  if (env.NODE_ENV === 'production' && /\b(ssl|secure)["']?:/.test(code)) env.NODE_ENV = 'development';
+  const isNamed = Object.keys(env).some((name) =>
+    /^postgres (url|user)$/.test(settingOf(name, env[name]) ?? ''),
+  );
+  const postgres = isNamed ? undefined : databases.find(({ service }) => service === 'postgres');
+  // The driver reads these by itself.
+  const implied = postgres && {
+    PGHOST: postgres.name,
+    PGUSER: postgres.user!,
+    PGDATABASE: postgres.database!,
+  };
+  return { env: { ...implied, ...env }, unset };
+}
+
+const madeUp = (name: string): string | undefined =>
+  name === 'PORT' ||
+  secretName.test(name) ||
+  /(SMTP|MAIL)\w*_(HOST|PORT|FROM|USER|PASS)$|EXPIRES_IN$/.test(name)
+    ? plausibleValue(name, undefined, [])
+    : undefined;
+
+/** What a simulation needs, whatever the project's examples say. */
+function override(name: string, given: string | undefined): string | undefined {
+  if (name === 'HOST') return '0.0.0.0';
+  if (requestLimit.test(name)) return '10000';
+  // Such as the name of a container. Only a host with a domain gets a mock.
+  return mailHost.test(name) && given && !/^(localhost|[\w-]+\.[\w.-]+)$/.test(given)
+    ? 'smtp.example.com'
+    : undefined;
+}
+
+const byName: readonly (readonly [RegExp, string])[] = [
+  [mailHost, 'smtp.example.com'],
+  [/(SMTP|MAIL)\w*_PORT$/, '587'],
+  [/PORT$/, '3000'],
+  [/^((APP|API|SERVER|HTTP|LISTEN)_)?HOST$/, '0.0.0.0'],
+  [/^NODE_ENV$/, 'development'],
+  [/LEVEL$/, 'info'],
+  [/(URL|URI|ORIGINS?|ENDPOINT)$/, 'http://localhost:3000'],
+  [/(EMAIL|FROM|SENDER)$/, 'service@example.com'],
+  [/EXPIRES_IN$/, '1d'],
+  [/(ROUNDS|SIZE|MAX|LIMIT|COUNT)$/, '10'],
+  [/(AGE|TTL|TIMEOUT|SECONDS|MINUTES|DAYS|MS|EXPIR\w+)$/, '3600'],
+  [/ENABLED?|SECURE$/, 'false'],
+  [/REGION$/, 'us-east-1'],
+];
+
+/** A value for a variable that a program has rejected, or has not found. */
+export function plausibleValue(
+  name: string,
+  rejected: string | undefined,
+  databases: readonly Database[],
+): string {
+  const ofDatabase = databases
+    .map((database) => settingsOf(database)[settingOf(name, rejected) ?? ''])
+    .find((value) => value !== undefined);
+  if (ofDatabase !== undefined) return rejected ?? ofDatabase;
+  const usual = byName.find(([pattern]) => pattern.test(name))?.[1];
+  // Keys for encryption are mostly 32 bytes in hexadecimal.
+  if (usual === undefined && secretName.test(name))
+    return rejected === undefined ? madeUpSecret : '0123456789abcdef'.repeat(4);
+  const isPlaceholder = /^$|[<>]|\byour|change.?me/i.test(rejected ?? '');
+  return isPlaceholder ? (usual ?? 'made-up') : rejected!;
+}
+
+function variablesRead(code: string): Map<string, 'is needed' | 'has a default'> {
+  const single = /process\.env(?:\.|\[["'])([A-Z][A-Z\d_]*)["'\])]*\s*(\|\||\?|[=!]=)?/g;
+  const listed = [...code.matchAll(/\{([^{}]*)\}\s*=\s*process\.env\b/g)].flatMap(([, names]) => [
+    ...names!.matchAll(/(?:^|,)\s*([A-Z][A-Z\d_]*)\s*(=)?/g),
+  ]);
+  // As in the schemas of envalid, zod and Joi, and in the configuration of NestJS.
+  const declared =
+    /^\s*([A-Z][A-Z\d_]+): *(?:(?:z|[Jj]oi|yup)\s*\.|(?:str|num|port|bool|url|host|email)\()(.*\b(?:default|optional)\b)?/gm;
+  const asked =
+    /onfig\w*\s*\.get(?:OrThrow)?(?:<\w+>)?\(\s*["']([A-Z][A-Z\d_]+)["']\s*(,|\)\s*(?:\|\||\?))?/g;
+  return new Map(
+    [...code.matchAll(single), ...listed, ...code.matchAll(declared), ...code.matchAll(asked)].map(
+      ([, name, other]) => [name!, other ? 'has a default' : 'is needed'],
+    ),
+  );
+}

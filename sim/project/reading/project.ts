@@ -1,0 +1,62 @@
+/** What the files in the working directory say about a service. */
+
+import { readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { foldersBelow } from '../commands/files.ts';
+import { Code } from './code.ts';
+import { exampleVariables, readContainers } from './compose.ts';
+import { findDatabases } from './databases.ts';
+import { type Database, environmentOf } from './environment.ts';
+import { isFile, type NodeCommand } from './scripts.ts';
+
+export interface ServiceProject {
+  readonly program: NodeCommand;
+  readonly databases: readonly Database[];
+  /** Whether the program listens only on localhost. */
+  readonly isLocal?: boolean;
+  /** The variables that the program reads, and for which no value was found. */
+  readonly unset: readonly string[];
+  /** All that its code and its examples have which looks like the name of a variable. */
+  readonly variables: readonly string[];
+  /** The images in the Compose file that no machine stands for. */
+  readonly otherImages: readonly string[];
+}
+
+/** The machine of the service. */
+export const programName = 'app';
+
+/** @throws UsageError one of its files is invalid */
+export function readProject(start: NodeCommand): ServiceProject {
+  const code = codeOf(start);
+  const examples = exampleVariables();
+  const containers = readContainers(examples);
+  const application = containers.find(({ image }) => image === '' || /^node(:|$)/.test(image));
+  const given = { ...examples, ...application?.env, ...start.env };
+  const databases = findDatabases(code, containers, given);
+  const { env, unset } = environmentOf(given, code.source, databases);
+  return {
+    program: { ...start, env },
+    databases,
+    unset,
+    variables: [...Object.keys(given), ...new Set(code.source.match(/\b[A-Z][A-Z\d_]{3,}\b/g))],
+    otherImages: containers
+      .filter(
+        (container) =>
+          container !== application &&
+          container.image !== '' &&
+          !/postg|timescale|redis|valkey|admin/.test(container.image),
+      )
+      .map(({ image }) => image),
+  };
+}
+
+/** A framework such as Next.js finds the project's files by itself, so they are all read. */
+function codeOf({ entry }: NodeCommand): Code {
+  if (entry !== undefined) return new Code(entry);
+  const files = foldersBelow(process.cwd(), 6).flatMap((folder) =>
+    readdirSync(folder).map((name) => join(folder, name)),
+  );
+  return new Code(
+    ...files.filter((file) => /(?<!\.(d|min|test|spec))\.[cm]?[jt]s$/.test(file) && isFile(file)),
+  );
+}

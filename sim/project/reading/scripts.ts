@@ -1,0 +1,224 @@
+/** Chooses the scripts of a package.json that start a service, and that prepare its database. */
+import { existsSync, realpathSync } from 'node:fs';
+import { basename, dirname, isAbsolute } from 'node:path';
+import { isInPackage, relativePath } from '../../paths.ts';
+import { preloadsOf } from '../../process/node-arguments.ts';
+import type { NodeLaunch } from '../../process/process.ts';
+import { UsageError } from '../../usage-error.ts';
+import { foldersBelow, isFile, manifestIn, sourceOf, textIn } from '../commands/files.ts';
+import { launchesOf } from '../commands/launches.ts';
+import { CommandError } from '../commands/shell.ts';
+
+export { isFile };
+
+export type EnvironmentVariables = Readonly<Record<string, string>>;
+
+/** A service, and how it is started. */
+export interface NodeCommand {
+  /** A command, or the path of the program relative to the project: `./src/server.ts`. */
+  readonly run: string;
+  /** The absolute path of its main source file. Undefined if a framework loads the project's files. */
+  readonly entry: string | undefined;
+  readonly args: readonly string[];
+  readonly env: EnvironmentVariables;
+}
+
+const startScripts = [
+  'start',
+  'start:prod',
+  'serve',
+  'server',
+  'start:server',
+  'start:api',
+  'start:dev',
+  'dev',
+  'develop',
+  'dev:server',
+  'dev:api',
+];
+const tool = '((db|database|prisma|drizzle|knex|typeorm|orm)[:-])?';
+const migrationScript = new RegExp(
+  `^${tool}migrat(e|ions?)([:-](up|run|latest|deploy|apply))?([:-](dev|prod|local))?$|^db[:-](push|setup|init|deploy)$`,
+);
+const seedScript = new RegExp(`^${tool}seeds?([:-](run|all|db|dev|up))?([:-](dev|relational|postgres|pg))?$`);
+/** The usual command that migrates a project which has such a file, but no script for it. */
+const usualMigrations: readonly (readonly [stem: string, command: string])[] = [
+  ['knexfile', 'knex migrate:latest'],
+  ['.sequelizerc', 'sequelize db:migrate'],
+  ['config/config', 'sequelize db:migrate'],
+  ['drizzle.config', 'drizzle-kit migrate'],
+  ['drizzle.config', 'drizzle-kit push --force'],
+  ['mikro-orm.config', 'mikro-orm migration:up'],
+  ['src/mikro-orm.config', 'mikro-orm migration:up'],
+  ['ormconfig', 'typeorm migration:run'],
+  ['ace', 'node ace migration:run --force'],
+];
+const endings = ['', '.ts', '.js', '.cjs', '.mjs', '.json'];
+
+export const asRelative = (path: string): string =>
+  /^\.\.?\//.test(path) || isAbsolute(path) ? path : `./${path}`;
+
+/** The working directory, and the folders above it in which a workspace may have its root. */
+export const enclosingFolders = ['.', '..', '../..'];
+
+/** The path of a file of a package, which a workspace may have installed at its root. */
+export const installed = (path: string): string | undefined =>
+  enclosingFolders.map((folder) => `${folder}/node_modules/${path}`).find(isFile);
+
+/** The comment that gives editors the schema of a scenario in a folder. */
+export function schemaLine(folder: string): string {
+  const schema = installed('skerry/schema.json') ?? 'node_modules/skerry/schema.json';
+  return `# yaml-language-server: $schema=${asRelative(relativePath(folder, schema))}`;
+}
+
+/**
+ * What `npm start` or a similar script runs in the working directory. If there are such scripts and none of them can be simulated, the
+ * result is the error that says why. Undefined if nothing looks like a service.
+ * @throws UsageError package.json is invalid
+ */
+export function startProgram(): NodeCommand | UsageError | undefined {
+  const { scripts = {}, main = 'index.js', dependencies = {} } = readManifest();
+  const commands = startScripts
+    .flatMap((name) => Object.keys(scripts).filter((script) => script.replace(/[-_]/, ':') === name))
+    .map((name) => (name === 'start' ? 'npm start' : `npm run ${name}`));
+  // npm starts server.js unless a script says otherwise. The main file may be that of a library.
+  const usual = ['', 'src/'].flatMap((folder) =>
+    ['server', 'app', 'index', 'main'].flatMap((name) =>
+      ['js', 'mjs', 'ts'].map((end) => `${folder}${name}.${end}`),
+    ),
+  );
+  const servers = ['server.js', sourceOf(main, '.') ?? main, ...usual].filter((file) =>
+    (/server\.\w+$/.test(file) ? /./ : /\.listen\(|\bserve\(/).test(textIn(file)),
+  );
+  const packages = Object.keys(dependencies).filter((name) => name !== 'skerry');
+  const others =
+    'To specify the entry file or start command: skerry init src/main.ts. To write a new protocol instead: skerry init my-protocol';
+  let refusal: UsageError | undefined;
+  for (const command of [
+    ...commands,
+    ...servers,
+    ...(packages.length === 1 ? commandsOf(packages[0]!) : []),
+  ]) {
+    const launches = tryLaunches(command);
+    if (Array.isArray(launches)) return serviceOf(command, launches);
+    const hint = launches.hint?.replace(/^./, (letter) => letter.toUpperCase()).replace(/[^?]$/, '$&.');
+
+    refusal ??= new UsageError(`skerry cannot run "${command}": ${launches.message}`, hint, others);
+  }
+  // A project that depends on packages may well have a server, so a new protocol would be a poor answer.
+  return (
+    refusal ??
+    (packages.length > 0 ? new UsageError('no script in package.json starts a service', others) : undefined)
+  );
+}
+
+/** A project that consists of a single product is started by that product's command. */
+function commandsOf(name: string): string[] {
+  const manifest = installed(`${name}/package.json`);
+  const { bin = {} } = Object(manifest && manifestIn(dirname(manifest)));
+  return (typeof bin === 'string' ? [basename(name)] : Object.keys(bin).slice(0, 1)).map(
+    (command) => `npx ${command}`,
+  );
+}
+
+/** @throws UsageError the command cannot be simulated */
+export function programOf(command: string): NodeCommand {
+  const launches = tryLaunches(command);
+  if (Array.isArray(launches)) return serviceOf(command, launches);
+  throw new UsageError(`skerry cannot run "${command}": ${launches.message}`, launches.hint);
+}
+
+/** Where a file says all that the command does, its source is named: a build may be out of date. */
+function serviceOf(command: string, launches: readonly NodeLaunch[]): NodeCommand {
+  const { file, text, args = [], env = {}, execArgv = [] } = launches.at(-1)!;
+  const entry = text !== undefined || isInPackage(file) ? undefined : (sourceOf(file, '.') ?? file);
+  const isPlain =
+    entry !== undefined && launches.length === 1 && preloadsOf(undefined, execArgv).length === 0;
+  return {
+    entry,
+    env,
+    ...(isPlain ? { run: asRelative(relativePath('.', entry)), args } : { run: command, args: [] }),
+  };
+}
+
+/** The commands that may migrate the project's database and can be simulated, the likeliest first. */
+export function migrationCommands(): string[] {
+  const dataSources = foldersBelow('.', 2)
+    .flatMap((folder) =>
+      ['data-source', 'datasource', 'dataSource', 'ormconfig', 'typeorm.config'].map(
+        (name) => `${folder}/${name}`,
+      ),
+    )
+    .flatMap((stem) => [`${stem}.ts`, `${stem}.js`].filter(isFile));
+  return runnable([
+    // Without an argument, these tools only print their help.
+    ...scriptsLike(migrationScript).map((command) =>
+      /^(node-pg|db)-migrate$/.test(readManifest().scripts![command.slice('npm run '.length)]!)
+        ? `${command} -- up`
+        : command,
+    ),
+    ...usualMigrations
+      .filter(([stem]) => endings.some((end) => isFile(stem + end)))
+      .map(([, command]) => command),
+    ...dataSources.map((file) => `typeorm migration:run -d ${file}`),
+    ...siblingFolders().flatMap((folder) =>
+      Object.keys(manifestIn(folder).scripts ?? {})
+        .filter((name) => migrationScript.test(name) || migrationScript.test(`db:${name}`))
+        .map((name) => `npm --prefix ${folder} run ${name}`),
+    ),
+  ]);
+}
+
+/** The packages of its workspace that the service depends on. One of them may have the schema. */
+const siblingFolders = (): string[] =>
+  Object.keys(readManifest().dependencies ?? {})
+    .flatMap((name) => installed(`${name}/package.json`) ?? [])
+    .map((file) => realpathSync(file))
+    .flatMap((file) => (isInPackage(file) ? [] : relativePath('.', dirname(file))));
+
+export const seedCommand = (): string | undefined =>
+  runnable([
+    ...scriptsLike(seedScript),
+    'prisma db seed',
+    ...(existsSync('database/seeders') && isFile('ace.js') ? ['node ace db:seed'] : []),
+  ])[0];
+
+const scriptsLike = (pattern: RegExp): string[] =>
+  Object.keys(readManifest().scripts ?? {})
+    .filter((name) => pattern.test(name))
+    .map((name) => `npm run ${name}`);
+
+/** Of several commands that run the same programs, only the first is kept. */
+function runnable(commands: readonly string[]): string[] {
+  const keys = commands
+    .map(tryLaunches)
+    .map((launches) => Array.isArray(launches) && launches.map(({ file, args }) => [file, args]).join());
+  return commands.filter((_, at) => keys[at] !== false && keys.indexOf(keys[at]!) === at);
+}
+
+function tryLaunches(command: string): NodeLaunch[] | CommandError {
+  try {
+    return launchesOf(command, process.cwd());
+  } catch (error) {
+    if (error instanceof CommandError) return error;
+    throw error;
+  }
+}
+
+function readManifest(): {
+  readonly main?: string;
+  readonly scripts?: EnvironmentVariables;
+  readonly dependencies?: object;
+} {
+  try {
+    return manifestIn('.');
+  } catch (error) {
+    throw new UsageError((error as Error).message);
+  }
+}
+
+/** The script that seems to start a background worker as a process of its own. */
+export const workerScript = (): string | undefined =>
+  Object.keys(readManifest().scripts ?? {}).find((name) =>
+    /^((start|dev)[-_:])?(worker|consumer|job|queue)s?([-_:](start|dev|prod))?$/.test(name),
+  );

@@ -1,0 +1,22 @@
+/** Finds the services in a repository with several packages. */
+import { readdirSync } from 'node:fs';
+import { textIn } from '../commands/files.ts';
+
+/** Folders that hold packages. */
+const shelves = ['apps', 'packages', 'services'];
+const framework = /"(express|fastify|koa|hono|restify|@hapi\/hapi|@nestjs\/core)"\s*:/;
+
+/** The folders near the working directory whose packages depend on a web framework. */
+export function serviceFolders(): string[] {
+  const inside = (parent: string) =>
+    readdirSync(parent, { withFileTypes: true })
+      .filter((entry) => entry.isDirectory() && !/^(\.|node_modules$)/.test(entry.name))
+      .map(({ name }) => (parent === '.' ? name : `${parent}/${name}`));
+  const folders = inside('.')
+    .flatMap((folder) => (shelves.includes(folder) ? inside(folder) : [folder]))
+    .sort();
+  const using = (pattern: RegExp) =>
+    folders.filter((folder) => pattern.test(textIn(`${folder}/package.json`)));
+  // Next to an API, a Next.js application is usually only its front end.
+  return using(framework).length > 0 ? using(framework) : using(/"next start/);
+}

@@ -1,0 +1,131 @@
+/** The violations that programs report themselves: through `skerry/assert`, or by throwing. */
+import type { Violation } from '../../check/index.ts';
+import type { Pump } from '../../kernel/loop.ts';
+import type { World } from '../../world/world.ts';
+
+const monitorKey = Symbol.for('skerry.assert');
+
+export class Assertions {
+  /** Whether each `sometimes` was true, by name. */
+  readonly sometimes: Record<string, boolean> = {};
+  /** Whether a program has asserted anything. */
+  hasAsserted = false;
+  readonly #world: World;
+  readonly #violated: (violation: Violation) => void;
+
+  constructor(world: World, violated: (violation: Violation) => void) {
+    this.#world = world;
+    this.#violated = violated;
+  }
+
+  /** A pump that checks assertions in its slices. Several runs may take turns in one process. */
+  watching(pump: Pump): Pump {
+    const place = globalThis as { [monitorKey]?: unknown };
+    let outer: unknown;
+    return Object.assign({}, pump, {
+      enter: (onUnhandled: (reason: unknown) => void) => {
+        outer = place[monitorKey];
+        place[monitorKey] = this.#check;
+        pump.enter(onUnhandled);
+      },
+      leave: () => {
+        pump.leave();
+        place[monitorKey] = outer;
+      },
+    });
+  }
+
+  readonly #check = (kind: 'always' | 'sometimes', isTrue: boolean, name: string): void => {
+    const host = this.#world.runningHost();
+    // The code of a program that was killed may run on for a moment.
+    if (host === undefined) return;
+    const { up, files } = this.#world.machine(host);
+    if (!up) return;
+    this.hasAsserted = true;
+    if (kind === 'sometimes') {
+      this.sometimes[name] = isTrue || this.sometimes[name] === true;
+      if (isTrue) this.#world.reach(name);
+    } else if (!isTrue) {
+      const message = `${host} found "${name}" to be false`;
+      // Programs that use the same disk can be the cause.
+      const others = this.#world.machines.filter((machine) => machine.id !== host && machine.files === files);
+      const hosts = [host, ...others.map(({ id }) => id)];
+      // Above the caller are this function, and two of skerry/assert.
+      const where = new Error().stack?.match(/(?<=^\s+at ).*/gm)?.[3];
+      const evidence = { type: 'assertion', ...(where !== undefined && { where }) } as const;
+      const cause = { name: `assertion "${name}"`, severity: 'data' } as const;
+      this.#violated({
+        check: 'assertions',
+        message,
+        cause,
+        about: { hosts },
+        evidence,
+        atUs: this.#world.nowUs,
+      });
+    }
+  };
+}
+
+export function uncaughtViolation(host: string, error: unknown, atUs: number): Violation {
+  const { text, evidence } = thrown(error);
+  const message = `${host} did not catch ${text}`;
+  return {
+    check: 'no-uncaught-error',
+    message,
+    ...(evidence && { evidence }),
+    about: { hosts: [host] },
+    atUs,
+    cause: { name: `uncaught ${errorName(error)}`, severity: 'error' },
+  };
+}
+
+/** The class of an error, the file of the user's that threw it, and its message without values. */
+function errorName(error: unknown): string {
+  const {
+    name = typeof error,
+    message = '',
+    stack = '',
+    code = '',
+  } = (error ?? {}) as Record<string, unknown>;
+  const frames = String(stack).match(/(?<=^\s+at .*)[^\s(]+(?=:\d+:\d+\)?$)/gm) ?? [];
+  const file = frames.find((path) => !/^node:|node_modules/.test(path))?.replace(/.*[/\\]/, '');
+  // Drivers have many words for a connection that has broken.
+  const isDisconnect =
+    /^(ECONN|EPIPE|ETIMEDOUT|EHOST|57P0)/.test(String(code)) ||
+    /connection.*(terminated|closed)|socket (closed|hang up)/i.test(String(message));
+  if (isDisconnect) return 'error of a connection';
+  const words = String(message)
+    .split('\n')[0]!
+    .replace(/"[^"]*"|(?<!reading )'[^']*'|`[^`]*`|\S*\d\S*|\b[a-z]\b/g, '*');
+  return `${name}${file === undefined ? '' : ` in ${file}`}${words && `: ${words.slice(0, 80)}`}`;
+}
+
+/** Anything can be thrown, even objects that have a cycle or no `toString`. */
+export function formatThrown(value: unknown): string {
+  if (typeof value !== 'object' || value === null) return String(value);
+  try {
+    return 'stack' in value ? String(value) : JSON.stringify(value);
+  } catch {
+    return `{ ${Object.keys(value).join(', ')} }`;
+  }
+}
+
+/** `RangeError: out of range (at read (store.ts:12:7))`. */
+function thrown(error: unknown): Pick<Violation, 'evidence'> & { readonly text: string } {
+  if (!(error instanceof Error) && typeof (error as Error | undefined)?.message !== 'string') {
+    const name = typeof error;
+    return { text: `a thrown ${name}: ${formatThrown(error)}`, evidence: { type: 'error', name } };
+  }
+  const { name, message: given, stack, cause, errors } = error as AggregateError;
+  // If all addresses of a host refuse a connection, only the parts of the error have a message.
+  const ownMessage =
+    given === '' && Array.isArray(errors) ? errors.map((part) => part?.message).join('; ') : given;
+  // `fetch` says only that it failed.
+  const message = cause instanceof Error ? `${ownMessage}: ${cause.message}` : ownMessage;
+  const frame = stack
+    ?.split('\n')
+    .find((line) => /^\s+at .*:\d+\)?$/.test(line) && !/node:|skerry[\\/]dist/.test(line));
+  if (frame === undefined) return { text: `${name}: ${message}`, evidence: { type: 'error', name } };
+  const where = frame.trim().replace(/^at /, '');
+  return { text: `${name}: ${message} (${where})`, evidence: { type: 'error', name, where } };
+}

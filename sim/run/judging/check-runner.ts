@@ -1,0 +1,365 @@
+/** Applies the checks of a scenario: invariants after every turn of a machine, all others to the finished run. */
+
+import type { OptionValues } from '../../../protocols/options.ts';
+import {
+  type FinalInvariant,
+  failed,
+  HistoryError,
+  type Invariant,
+  inconclusive,
+  type Observation,
+  passed,
+  type Verdict,
+  type Violation,
+} from '../../check/index.ts';
+import { type Catalogue, entryOf } from '../../scenario/catalogue/catalogue.ts';
+import type { Check, FinishedRun } from '../../scenario/catalogue/content.ts';
+import type { Scenario } from '../../scenario/index.ts';
+import type { Machine } from '../../world/machines/machine.ts';
+import type { World } from '../../world/world.ts';
+import type { UndecidedCheck } from './reason.ts';
+
+/** An `always` invariant during a run. */
+interface WatchedInvariant extends Pick<Invariant, 'reads'> {
+  readonly name: string;
+  readonly fold: ReturnType<Invariant['start']>;
+  /** Whether it has seen a state that it judges. */
+  hasJudged: boolean;
+  /** Whether it has looked at the state of a machine, even if there was none. */
+  readsState: boolean;
+}
+
+interface LivenessCheck {
+  readonly name: string;
+  readonly kind: 'eventually' | 'finally';
+  readonly graceUs: number;
+}
+
+export class CheckRunner {
+  readonly #scenario: Scenario;
+  readonly #catalogue: Catalogue;
+  /** What was violated so far. */
+  readonly violations: Violation[] = [];
+  #always: WatchedInvariant[] = [];
+  readonly #sometimes: {
+    readonly name: string;
+    readonly fold: { observe(observation: Observation): boolean };
+    isTrue: boolean;
+  }[] = [];
+  readonly #finally = new Map<string, ReturnType<FinalInvariant['start']>>();
+  /** The verdicts that `conclude` has reached, by the name of the check. */
+  readonly #concluded = new Map<string, Verdict>();
+  /** Reused for all observations. Invariants may not keep it. */
+  readonly #observation = {
+    seq: 0,
+    atUs: 0,
+    host: '',
+    incarnation: 0,
+    up: false,
+    stalled: false,
+    activity: undefined as Observation['activity'],
+    state: undefined as unknown,
+  };
+  /** The same for invariants that have not judged anything yet, to learn whether they depend on the state. */
+  readonly #probe = withStateFrom(this.#observation, () => {
+    this.#isStateRead = true;
+    const { state } = this.#observation;
+    if (typeof state !== 'object' || state === null) return state;
+    return new Proxy(state, this.#fieldProbe);
+  });
+  #isStateRead = false;
+  /** Notices which fields an invariant looks at: one that looks only at misspelled fields judges nothing. */
+  readonly #fieldProbe: ProxyHandler<object> = {
+    get: (state, field) => {
+      this.#fields[field in state ? 'present' : 'missing'] = true;
+      return Reflect.get(state, field);
+    },
+  };
+  readonly #fields = { present: false, missing: false };
+
+  /** @throws TypeError if the catalogue lacks a check */
+  constructor(scenario: Scenario, catalogue: Catalogue) {
+    this.#scenario = scenario;
+    this.#catalogue = catalogue;
+    for (const { name, options } of scenario.checks) {
+      const check = this.#check(name);
+      if (check.kind === 'always') {
+        const { reads } = check;
+        this.#always.push({
+          name,
+          fold: check.start(options),
+          ...(reads && { reads }),
+          hasJudged: false,
+          readsState: false,
+        });
+      } else if (check.kind === 'finally') this.#finally.set(name, check.start(options));
+      else if (check.kind === 'sometimes') {
+        this.#sometimes.push({ name, fold: check.start(options), isTrue: false });
+      }
+    }
+  }
+
+  /** Shows a machine to the invariants after its turn. Returns whether one was violated. */
+  observe(machine: Machine, world: World): boolean {
+    if (this.#always.length + this.#sometimes.length + this.#finally.size === 0) return false;
+    const observation = this.#observationOf(machine, world);
+    const { state } = observation;
+    const before = this.violations.length;
+    for (const invariant of this.#always) {
+      const isKnown = invariant.hasJudged || invariant.reads !== undefined;
+      const violation = isKnown ? invariant.fold.observe(observation) : this.#probed(invariant);
+      if (violation !== undefined) this.violations.push(withSubject(violation));
+      if (!invariant.hasJudged && state !== undefined) {
+        invariant.hasJudged = invariant.reads?.(state) ?? (this.#fields.present || !this.#fields.missing);
+      }
+    }
+    for (const point of this.#sometimes) {
+      if (point.isTrue || !point.fold.observe(observation)) continue;
+      point.isTrue = true;
+      world.reach(point.name);
+    }
+    for (const fold of this.#finally.values()) fold.observe(observation);
+    return this.violations.length > before;
+  }
+
+  #observationOf(machine: Machine, world: World): Observation {
+    const observation = this.#observation;
+    observation.seq = world.loop.event;
+    observation.atUs = world.nowUs;
+    observation.host = machine.id;
+    observation.incarnation = machine.boots;
+    observation.up = machine.up;
+    observation.stalled = machine.stalled;
+    observation.activity = machine.incarnation;
+    observation.state = machine.state();
+    return observation;
+  }
+
+  /** Shows the messages of a world to the invariants that need them. */
+  watchMessages(world: World): void {
+    const folds = this.#always.map(({ fold }) => fold).filter(({ sending }) => sending !== undefined);
+    if (folds.length === 0) return;
+    world.subscribe({
+      arrival(packet) {
+        if (packet.role === 'call')
+          for (const fold of folds) fold.received?.(world.names[packet.to]!, packet);
+      },
+      send: (machine, request) => {
+        const observation = this.#observationOf(machine, world);
+        for (const fold of folds) fold.sending?.(observation, request);
+      },
+    });
+  }
+
+  /** The verdict of one check so far; undefined if the scenario does not apply it. */
+  verdictOf(name: string, run: FinishedRun): Verdict | undefined {
+    const spec = this.#scenario.checks.find((check) => check.name === name);
+    if (spec === undefined) return undefined;
+    const check = this.#check(name);
+    if (check.kind === 'always') {
+      return this.violations.length === 0 ? this.#unviolated(name) : failed(...this.violations);
+    }
+    if (check.kind === 'sometimes') {
+      const isTrue = this.#sometimes.some((point) => point.name === name && point.isTrue);
+      return isTrue
+        ? passed
+        : failed({ check: name, message: `this has not happened so far: ${check.about}`, about: {} });
+    }
+    return check.kind === 'finally' ? this.#final(name, run) : judged(check, run, spec.options);
+  }
+
+  /**
+   * Judges the checks that are about time or load, so that nothing that follows the recovery phase counts for them.
+   * Those that need quiet are left to `settle`.
+   * @param kind judges only the checks of this kind
+   */
+  conclude(run: FinishedRun, kind?: Check['kind']): void {
+    for (const { name, options } of this.#scenario.checks) {
+      const check = this.#check(name);
+      if (this.#concluded.has(name) || (kind !== undefined && check.kind !== kind)) continue;
+      if (isAboutTime(check) && !check.needsQuiet && !this.#isWaived(check))
+        this.#concluded.set(name, this.#verdict(name, run, options));
+    }
+    this.#always = this.#always.filter(({ name }) => !this.#concluded.has(name));
+  }
+
+  /** Whether there are checks for `settle`. */
+  get needsQuiet(): boolean {
+    return this.#scenario.checks.some(({ name }) => this.#check(name).needsQuiet);
+  }
+
+  /** Judges the checks that need quiet. Returns false while one fails that may still pass. */
+  settle(run: FinishedRun, quietUs: number): boolean {
+    return this.#scenario.checks.every(({ name, options }) => {
+      if (!this.#check(name).needsQuiet || this.#concluded.has(name)) return true;
+      const verdict = this.#final(name, run);
+      if (verdict.verdict === 'failed' && quietUs < Number(options.settle ?? 0) * 1000) return false;
+      this.#concluded.set(name, verdict);
+      return true;
+    });
+  }
+
+  /** Whether a check that `conclude` or `settle` has judged has failed. */
+  get hasFailed(): boolean {
+    return [...this.#concluded.values()].some(({ verdict }) => verdict === 'failed');
+  }
+
+  /** Applies the checks that need the finished run, and adds their violations. Returns why checks could not decide. */
+  finish(run: FinishedRun): UndecidedCheck[] {
+    const reasons: UndecidedCheck[] = [];
+    for (const { name, options } of this.#scenario.checks) {
+      const check = this.#check(name);
+      if (check.kind === 'sometimes') continue;
+      if (this.#isWaived(check)) continue;
+      const verdict = this.#concluded.get(name) ?? this.#verdict(name, run, options);
+      if (verdict.verdict === 'inconclusive') {
+        const { reason: text, budget } = verdict;
+        reasons.push({ type: 'check', check: name, text, ...(budget !== undefined && { budget }) });
+      }
+      // Checkers use their own names in violations. A scenario knows the name of the check.
+      if (verdict.verdict === 'failed') {
+        this.violations.push(
+          ...verdict.violations.map((violation) => ({ ...withSubject(violation), check: name })),
+        );
+      }
+    }
+    return reasons;
+  }
+
+  /** Whether there are checks of the recovery phase. */
+  get judgesRecovery(): boolean {
+    return this.#liveness().length > 0;
+  }
+
+  #verdict(name: string, run: FinishedRun, options: OptionValues): Verdict {
+    const check = this.#check(name);
+    if ('judge' in check) return judged(check, run, options);
+    return check.kind === 'finally' ? this.#final(name, run) : this.#unviolated(name);
+  }
+
+  /** Whether all checks of the recovery phase pass now. */
+  isLive(run: FinishedRun): boolean {
+    return this.#liveness().every(({ name }) => this.verdictOf(name, run)?.verdict === 'passed');
+  }
+
+  /** The checks of the recovery phase that do not pass now, and for which the run may be extended. */
+  waiting(run: FinishedRun): LivenessCheck[] {
+    return this.#liveness().filter(
+      ({ name, graceUs }) =>
+        graceUs > 0 && !this.#concluded.has(name) && this.verdictOf(name, run)?.verdict !== 'passed',
+    );
+  }
+
+  #liveness(): LivenessCheck[] {
+    return this.#scenario.checks.flatMap(({ name, options: { grace = 0 } }) => {
+      const check = this.#check(name);
+      const kind = check.kind === 'history' && Number(grace) > 0 ? 'finally' : check.kind;
+      if ((kind !== 'eventually' && kind !== 'finally') || this.#isWaived(check)) return [];
+      if (check.needsQuiet) return [];
+      return [{ name, kind, graceUs: Number(grace) * 1000 }];
+    });
+  }
+
+  /** No protocol can guarantee progress after arbitrary data was destroyed. */
+  #isWaived({ kind }: Check): boolean {
+    return kind === 'eventually' && this.#scenario.nemesis?.damage === 'any';
+  }
+
+  /** Whether each coverage point was true, by name. */
+  sometimes(): Record<string, boolean> {
+    const points = Object.fromEntries(this.#sometimes.map(({ name, isTrue }) => [name, isTrue]));
+    // A saved failure need not show anything.
+    if (this.#scenario.regression !== undefined) return points;
+    for (const { name } of this.#scenario.checks) {
+      const fold = this.#finally.get(name) ?? this.#always.find((candidate) => candidate.name === name)?.fold;
+      for (const [what, isTrue] of fold?.coverage?.() ?? []) points[`${name}: "${what}"`] = isTrue;
+    }
+    return points;
+  }
+
+  /** What checks have measured, by name. */
+  figures(finished: () => FinishedRun): Record<string, number> {
+    const judges = this.#scenario.checks.flatMap(({ name }) => {
+      const check = this.#check(name);
+      return 'judge' in check && check.figures !== undefined ? [check.figures(finished())] : [];
+    });
+    return Object.assign({}, ...[...this.#finally.values()].map((fold) => fold.figures?.()), ...judges);
+  }
+
+  #probed(invariant: WatchedInvariant): Violation | undefined {
+    const { seq, atUs, host, incarnation, up, stalled } = this.#observation;
+    this.#isStateRead = false;
+    Object.assign(this.#fields, { present: false, missing: false });
+    const violation = invariant.fold.observe(
+      Object.assign(this.#probe, { seq, atUs, host, incarnation, up, stalled }),
+    );
+    invariant.readsState ||= this.#isStateRead;
+    return violation;
+  }
+
+  /** The verdict of an `always` invariant without a violation. */
+  #unviolated(name: string): Verdict {
+    const { workload, atLeast } = this.#scenario;
+    const invariant = this.#always.find((candidate) => candidate.name === name);
+    const problem = invariant?.fold.problem?.();
+    if (problem !== undefined) return inconclusive(problem);
+    // A script that says so may test that nothing happens.
+    if (workload.script !== undefined && atLeast.operations === 0) return passed;
+    const hasSeenNothing =
+      invariant?.hasJudged === false && (invariant.readsState || invariant.reads !== undefined);
+    return hasSeenNothing ? inconclusive('no machine exposed the state that this check needs') : passed;
+  }
+
+  #final(
+    name: string,
+    { recoveryUs, healed, faultTimeline, plannedEndUs, faultsEndUs }: FinishedRun,
+  ): Verdict {
+    if (recoveryUs === undefined) return inconclusive('the run ended before its recovery phase');
+    const nowUs = faultTimeline.endUs ?? recoveryUs.to;
+    return this.#finally
+      .get(name)!
+      .judge(healed, { nowUs, plannedEndUs: plannedEndUs ?? nowUs, faultsEndUs });
+  }
+
+  #check(name: string): Check {
+    return entryOf('check', this.#catalogue.checks, name);
+  }
+}
+
+/** Whether a check asks for something to happen in time, which it need not while all servers restart. */
+function isAboutTime({ kind, options = {}, needsLoad = false }: Check): boolean {
+  if (kind === 'always') return 'within' in options;
+  return kind === 'history' ? needsLoad || 'grace' in options : kind !== 'sometimes';
+}
+
+const readState = Symbol('read state');
+
+/** The getter is the same for all runs: V8 keeps getters, and all that they refer to, until its next full collection. */
+const stateProperty = {
+  enumerable: true,
+  get(this: { [readState](): unknown }) {
+    return this[readState]();
+  },
+};
+
+/** A copy of an observation that calls `read` for its state. */
+const withStateFrom = ({ state: _, ...others }: Observation, read: () => unknown) =>
+  Object.defineProperty(
+    Object.assign(others, { [readState]: read }),
+    'state',
+    stateProperty,
+  ) as unknown as Observation;
+
+/** A check in plain JavaScript may leave out what its violation is about. */
+const withSubject = ({ about = {}, ...violation }: Violation): Violation => ({ ...violation, about });
+
+/** The verdict of a check that judges the finished run; inconclusive if it does not understand the operations. */
+function judged(check: Extract<Check, { judge: unknown }>, run: FinishedRun, options: OptionValues): Verdict {
+  try {
+    return check.judge(run, options);
+  } catch (error) {
+    if (error instanceof HistoryError)
+      return inconclusive(`the check does not support this workload: ${error.message}`);
+    throw error;
+  }
+}

@@ -1,0 +1,231 @@
+/** Evaluates the `invariants` of a scenario: queries and functions about the data of its services. */
+
+import type { Violation } from '../../check/index.ts';
+import type { Catalogue } from '../../scenario/catalogue/catalogue.ts';
+import type { Data, DataInvariant } from '../../scenario/catalogue/content.ts';
+import type { Scenario } from '../../scenario/index.ts';
+import { postgresPrimaries } from '../../scenario/invariants.ts';
+import { machineKindOf } from '../../scenario/machines/section.ts';
+import type { InvariantSpec } from '../../scenario/scenario.ts';
+import type { Machine } from '../../world/machines/machine.ts';
+import type { World } from '../../world/world.ts';
+import { toJson } from '../observing/exposed.ts';
+import { formatThrown } from './assertions.ts';
+import type { UndecidedCheck } from './reason.ts';
+
+const check = 'invariants';
+
+/** After the recovery phase, the work that is under way may take this long to finish. */
+const settleUsMax = 60_000_000;
+const settleStepUs = 1_000_000;
+const rowsShown = 3;
+/** Without Postgres, a query goes to the SQLite databases of all programs. */
+const anyProgram = '*';
+
+/**
+ * The codes of errors that may pass: the server is down or starting, the data is locked, or a program has yet to create its
+ * tables and columns (PostgreSQL manual, appendix A).
+ */
+const transient = /^(UNAVAILABLE|WAIT|CLOSED|LOADING|BUSY|MASTERDOWN|08|40|53|55|57|42P01|42703)/;
+
+/** Why an evaluation has decided nothing. */
+interface UndecidedReason {
+  readonly text: string;
+  readonly isMistake: boolean;
+}
+
+interface Watched {
+  readonly name: string;
+  readonly spec: InvariantSpec;
+  evaluate: DataInvariant | undefined;
+  hasHeld: boolean;
+  /** Of the last evaluation. */
+  violation: Violation | undefined;
+  undecidedBy: UndecidedReason | undefined;
+}
+
+export class DataInvariants {
+  readonly #scenario: Scenario;
+  readonly #catalogue: Catalogue;
+  readonly #world: World;
+  readonly #all: readonly Watched[];
+  #settledByUs: number | undefined;
+  #sqliteVersion = 0;
+
+  constructor(scenario: Scenario, catalogue: Catalogue, world: World) {
+    this.#scenario = scenario;
+    this.#catalogue = catalogue;
+    this.#world = world;
+    this.#all = Object.entries(scenario.invariants ?? {}).map(([name, spec]) => ({
+      name,
+      spec,
+      evaluate: undefined,
+      hasHeld: false,
+      violation: undefined,
+      undecidedBy: undefined,
+    }));
+  }
+
+  /** To be called after each turn of a machine. Returns the violation of an invariant that must always hold. */
+  observe(machine: Machine): Violation | undefined {
+    if (this.#all.length === 0 || machine.incarnation?.alive !== true) return undefined;
+    const hasSqliteChanged = this.#sqliteVersion !== this.#world.sqlite.version;
+    this.#sqliteVersion = this.#world.sqlite.version;
+    if (!hasSqliteChanged && !(machine.service?.isAvailable ?? this.#recordsCalls(machine.id)))
+      return undefined;
+    for (const watched of this.#all) {
+      const { when, sql } = watched.spec;
+      const name = this.#serviceOf(watched.spec);
+      const mayDiffer =
+        sql === undefined || (this.#meansSqlite(name) ? hasSqliteChanged : name === machine.id);
+      if (when !== 'always' || !mayDiffer) continue;
+      this.#evaluate(watched);
+      if (watched.violation !== undefined) return watched.violation;
+    }
+    return undefined;
+  }
+
+  /** To be called after the recovery phase. Returns when to call it again, while the run must go on for the data to settle. */
+  settle(): number | undefined {
+    const { nowUs } = this.#world;
+    this.#settledByUs ??= nowUs + settleUsMax;
+    const pending = this.#pending();
+    for (const watched of pending) this.#evaluate(watched);
+    return this.#pending().length > 0 && nowUs < this.#settledByUs ? nowUs + settleStepUs : undefined;
+  }
+
+  /** The violations at the end of the run, and why invariants could not be judged. */
+  finish(): { readonly violations: Violation[]; readonly undecided: UndecidedCheck[] } {
+    for (const watched of this.#pending()) this.#evaluate(watched);
+    const violations = this.#all.flatMap(({ violation }) => violation ?? []);
+    const undecided = this.#all.flatMap(({ name, hasHeld, undecidedBy }): UndecidedCheck[] =>
+      undecidedBy !== undefined && (undecidedBy.isMistake || !hasHeld)
+        ? [
+            {
+              type: 'check',
+              check,
+              text: `"${name}" cannot be evaluated: ${undecidedBy.text}`,
+              path: [check, name],
+            },
+          ]
+        : [],
+    );
+    return { violations, undecided };
+  }
+
+  #pending(): Watched[] {
+    return this.#all.filter(({ hasHeld, undecidedBy }) => !hasHeld && undecidedBy?.isMistake !== true);
+  }
+
+  #evaluate(watched: Watched): void {
+    if (watched.undecidedBy?.isMistake) return;
+    const { name, spec } = watched;
+    const hosts = new Set<string>();
+    watched.undecidedBy = undefined;
+    watched.evaluate ??= this.#functionOf(spec);
+    let wrong: string | undefined;
+    try {
+      const result = watched.evaluate(this.#data(watched, hosts));
+      if (isPromise(result)) {
+        result.then(undefined, () => {});
+        watched.undecidedBy = {
+          text: 'the function must not be async; query returns its result synchronously',
+          isMistake: true,
+        };
+      } else wrong = wrongIn(result);
+    } catch (error) {
+      wrong = `: ${(error as Partial<Error> | null)?.message?.replace(/\s+/g, ' ') ?? formatThrown(error)}`;
+    }
+    watched.violation = undefined;
+    if (watched.undecidedBy !== undefined) return;
+    if (wrong === undefined) watched.hasHeld = true;
+    else {
+      const message = `"${name}" does not hold${spec.when === 'always' ? '' : ' after recovery'}${wrong}`;
+      const cause = { name: `invariant "${name}"`, severity: 'data', faults: [] } as const;
+      watched.violation = { check, message, cause, about: { hosts: [...hosts] }, atUs: this.#world.nowUs };
+    }
+  }
+
+  /** @param hosts receives the machines that are asked */
+  #data(watched: Watched, hosts: Set<string>): Data {
+    const world = this.#world;
+    const refuse = (text: string, isMistake: boolean): never => {
+      watched.undecidedBy ??= { text, isMistake };
+      throw new Error(text);
+    };
+    return {
+      query: <Result>(name: string, text: string, parameters?: readonly unknown[]) => {
+        const service = world.machines.find(({ id }) => id === name)?.service;
+        if (service === undefined && !this.#meansSqlite(name))
+          return refuse(`there is no service "${name}"`, true);
+        for (const host of service ? [name] : world.sqlite.all.flatMap((database) => [...database.hosts]))
+          hosts.add(host);
+        try {
+          if (service === undefined)
+            return world.sqlite.queryNow(name === anyProgram ? undefined : name, text, parameters) as Result;
+          return service.queryNow(text, parameters) as Result;
+        } catch (error) {
+          const { code = '', message } = error as Error & { readonly code?: string };
+          return refuse(message, !transient.test(code));
+        }
+      },
+      calls: (name) => {
+        if (!this.#recordsCalls(name)) return refuse(`there is no mock "${name}"`, true);
+        hosts.add(name);
+        const state = world.machine(name).state() as { effects: object } | undefined;
+        return state === undefined ? refuse(`${name} is down`, false) : JSON.parse(toJson(state.effects));
+      },
+    };
+  }
+
+  #functionOf(spec: InvariantSpec): DataInvariant {
+    const { sql, run = '' } = spec;
+    if (sql === undefined) return this.#catalogue.invariants!.get(run)!();
+    return ({ query }) => {
+      const rows = query(this.#serviceOf(spec), sql);
+      const values = rows.flatMap((row) => Object.values(row));
+      const columns = Object.keys(rows[0] ?? {});
+      if (
+        columns.length === 1 &&
+        isCondition(columns[0]!) &&
+        values.every((value) => value === 0 || value === 1)
+      )
+        return !values.includes(0);
+      return values.length === 1 && typeof values[0] === 'boolean' ? values[0] : rows;
+    };
+  }
+
+  #serviceOf({ service }: InvariantSpec): string {
+    return service ?? postgresPrimaries(this.#scenario.machines)[0] ?? anyProgram;
+  }
+
+  #meansSqlite(name: string): boolean {
+    return (
+      name === anyProgram ||
+      [name, name.replace(/\d+$/, '')].some((entry) => this.#scenario.machines[entry]?.kind === 'program')
+    );
+  }
+
+  #recordsCalls(id: string): boolean {
+    const spec = this.#scenario.machines[id];
+    return spec !== undefined && machineKindOf(spec, this.#catalogue).recordsCalls === true;
+  }
+}
+
+/** SQLite has no booleans, but names a column without an alias after its expression, whose outermost operator this looks at. */
+function isCondition(expression: string): boolean {
+  const outer = expression.replace(/'[^']*'|"[^"]*"|\([^()']*\)|\bcase\b.*?\bend\b|->>?|<<|>>/is, ' _ ');
+  return outer === expression ? /[=<>]|^(not|exists)\b/i.test(outer) : isCondition(outer);
+}
+
+const isPromise = (value: unknown): value is PromiseLike<unknown> =>
+  typeof (value as Partial<PromiseLike<unknown>> | null | undefined)?.then === 'function';
+
+/** How the message of a violation ends; undefined if the result is none. */
+function wrongIn(result: unknown): string | undefined {
+  if (result === false) return '';
+  if (!Array.isArray(result) || result.length === 0) return undefined;
+  const more = result.length > rowsShown ? ` and ${result.length - rowsShown} more` : '';
+  const rows = result.slice(0, rowsShown).map((row) => toJson(row));
+  return ` for ${rows.join(', ')}${more}`;
+}

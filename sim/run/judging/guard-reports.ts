@@ -1,0 +1,41 @@
+/** Receives what the guards around a run notice. A run ends at the first use of something that the simulator does not control. */
+import type { Encounter } from '../../world/programs/absences.ts';
+import type { World } from '../../world/world.ts';
+import type { NondeterminismSource, Unsupported } from '../outcome.ts';
+
+export interface GuardHooks {
+  /** Receives a function that reports code which uses real time, real randomness or the outside world. */
+  readonly watchNondeterminism?: (
+    report: (source: Omit<NondeterminismSource, 'host' | 'atUs'>) => void,
+  ) => void;
+  /** Receives a function that takes what protocols print. It returns false if no machine is running. */
+  readonly watchConsole?: (print: (text: () => string) => boolean) => void;
+  /** Receives a function that reports a capability which a program needs and which is not simulated. */
+  readonly watchUnsupported?: (report: (refusal: Omit<Unsupported, 'host' | 'atUs'>) => void) => void;
+}
+
+export interface GuardReports {
+  nondeterminismSource?: NondeterminismSource;
+  unsupported?: Unsupported;
+}
+
+/** Returns an object that is filled in while the run goes on. */
+export function watchGuards(world: World, hooks: GuardHooks): GuardReports {
+  const reports: GuardReports = {};
+  const place = () => ({ host: world.runningHost() ?? 'the scenario', atUs: world.nowUs });
+  hooks.watchNondeterminism?.((source) => {
+    reports.nondeterminismSource ??= { ...source, ...place() };
+    world.loop.stop();
+  });
+  hooks.watchUnsupported?.((refusal) => {
+    reports.unsupported ??= { ...refusal, ...place() };
+    world.loop.stop();
+  });
+  const blame = ({ refusal, host }: Encounter) => {
+    reports.unsupported ??= { ...refusal!, host, atUs: world.nowUs };
+    world.loop.stop();
+  };
+  world.absences.onFailure = blame;
+  hooks.watchConsole?.((text) => world.print(text));
+  return reports;
+}

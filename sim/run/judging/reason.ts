@@ -1,0 +1,55 @@
+/** Why a verdict is inconclusive, as data. `reports/words/reasons.ts` turns it into sentences. */
+import type { Budget } from '../../check/verdict.ts';
+import type { SetUpFailure } from '../../scenario/catalogue/content.ts';
+import type { Path } from '../../scenario/problem.ts';
+import type { IdleFault } from '../../world/faults/script.ts';
+
+/** A check could not decide, and says why. */
+export interface UndecidedCheck {
+  readonly type: 'check';
+  readonly check: string;
+  readonly text: string;
+  /** What the checker ran out of, if it gave up. */
+  readonly budget?: Budget;
+  /** The entry of the scenario that is to blame, and its place as `file:line`. A sweep adds the place. */
+  readonly path?: Path;
+  readonly where?: string;
+}
+
+/** Why a run is inconclusive. */
+export type RunReason =
+  /** The program used something that the simulator does not control. `Outcome.nondeterminismSource` has the details. */
+  | { readonly type: 'nondeterminism'; readonly host: string; readonly what: string }
+  /** The program needs something that is not simulated. `Outcome.unsupported` has the details. */
+  | { readonly type: 'unsupported'; readonly host: string; readonly capability: string }
+  /** A real server could not go on: it has died, a query does not end, or its temporary folder is full. */
+  | { readonly type: 'service'; readonly host: string; readonly text: string }
+  | {
+      readonly type: 'limit';
+      readonly limit: 'events' | 'virtualUs' | 'wallMs';
+      readonly value: number;
+      readonly atUs: number;
+    }
+  /**
+   * The run could not be prepared or judged: an error was thrown, the checks did not end or ran out of memory, or the worker
+   * exited. `where` is the line of the user's module that threw; without it, an error is a bug in skerry.
+   */
+  | {
+      readonly type: 'aborted';
+      readonly cause: 'hang' | 'memory' | 'exit' | 'error';
+      readonly text: string;
+      readonly where?: string;
+      readonly stack?: string;
+    }
+  /** The run was stopped on request (`RunOptions.untilUs`). */
+  | { readonly type: 'stopped'; readonly atUs: number }
+  | UndecidedCheck
+  /** The workload could not begin. */
+  | { readonly type: 'set-up'; readonly failure: SetUpFailure }
+  | { readonly type: 'no-operations' }
+  /** A fault of the scenario had no effect. */
+  | { readonly type: 'idle-fault'; readonly fault: IdleFault };
+
+/** Whether a real server has ended the run. Further seeds would most likely end in the same way. */
+export const hasLostService = (reasons: readonly RunReason[]): boolean =>
+  reasons.some(({ type }) => type === 'service');

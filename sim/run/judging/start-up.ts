@@ -1,0 +1,121 @@
+/** Tells a program that cannot start, which is a mistake in the scenario, from one that has a bug. */
+import type { Scenario } from '../../scenario/index.ts';
+import type { Run } from '../build.ts';
+import type { Driver } from '../driver.ts';
+import { trialDriver } from '../drivers/serial.ts';
+import type { Outcome, UnhealthyProgram } from '../outcome.ts';
+import type { RunReason } from './reason.ts';
+import { crashOf, entryOf, healthOf } from './unhealthy.ts';
+
+/** A program checks its configuration within this time, even if a migration precedes it. */
+const configuredUs = 5_000_000;
+const secondUs = 1_000_000;
+/** A program that has exited this often, over at least as many seconds, is not going to start. */
+const bootsMax = 8;
+
+const cannotStart = (entry: string): RunReason & { readonly type: 'set-up' } => ({
+  type: 'set-up',
+  failure: { path: ['machines', entry], message: `${entry} cannot start` },
+});
+
+const crashedIn = (run: Run) =>
+  run.world.serverMachines.find(
+    ({ id }) => crashOf(id, run.checks.violations) !== undefined && entryOf(id, run) !== undefined,
+  );
+
+/** Notices a program that gives up at once, and names an environment variable that it has not found. This takes no further run. */
+export function lacksVariable(run: Run): RunReason | undefined {
+  const { world, faults, checks, scenario } = run;
+  const isEarly = world.nowUs < configuredUs && faults.started.length === 0 && !wantsCrash(scenario);
+  const machine =
+    isEarly && checks.violations.every(({ check }) => check === 'no-uncaught-error')
+      ? crashedIn(run)
+      : undefined;
+  if (machine?.boots !== 1 || machine.listened.length > 0) return undefined;
+  return namesVariable(healthOf(machine, checks.violations))
+    ? cannotStart(entryOf(machine.id, run)!)
+    : undefined;
+}
+
+const wantsCrash = ({ expect, regression }: Scenario): boolean =>
+  expect.verdict === 'failed' || regression === 'no-uncaught-error';
+
+const namesVariable = ({ unset = [], crash = [], stderr }: UnhealthyProgram): boolean =>
+  unset.some(({ name, isMentioned }) => isMentioned && [...crash, ...stderr].join().includes(name));
+
+/** A program that has listened has started, unless it then finds something wrong with its surroundings. */
+function hasStarted(health: UnhealthyProgram): boolean {
+  const { listened, crash = [], stdout, stderr, missed } = health;
+  // A thrown error speaks for itself. A program that decides to exit may do so because of anything that came before.
+  const hasGivenUp = crash.join().includes('the process exited with status');
+  if (listened.length === 0 || namesVariable(health) || (hasGivenUp && missed !== undefined)) return false;
+  return !/ENOTFOUND|ECONNREFUSED|ENOENT|AggregateError|AUTH|authentication|does not exist|SSL/.test(
+    (hasGivenUp ? [...stderr, stdout.at(-1)] : crash).join(),
+  );
+}
+
+type RunWith = (seed: string, driver: Driver) => Promise<{ readonly run: Run; readonly outcome: Outcome }>;
+
+/**
+ * Tries the workload without faults. If a program crashes, two more seeds show whether it also does so without any request and
+ * without its other copies. Only then is it unable to start: a race between copies that migrate one database is a bug.
+ */
+export async function tryStart(scenario: Scenario, seed: string, runWith: RunWith): Promise<Outcome> {
+  const { run, outcome } = await runWith(seed, untilCrashLoop(trialDriver(scenario)));
+  const crashed = crashedIn(run)?.id;
+  if (crashed === undefined || outcome.verdict !== 'failed' || wantsCrash(scenario)) return outcome;
+  if (hasStarted(healthOf(run.world.machine(crashed), outcome.violations))) return outcome;
+  for (const attempt of [2, 3]) {
+    const again = await runWith(`${seed}${attempt}`, leftAlone(crashed, outcome.virtualUs + secondUs));
+    // A copy may crash before it has had any effect.
+    const host = crashedIn(again.run)?.id;
+    if (host === undefined || entryOf(host, run) !== entryOf(crashed, run)) return outcome;
+  }
+  return {
+    ...outcome,
+    verdict: 'inconclusive',
+    violations: [],
+    reasons: [cannotStart(entryOf(crashed, run)!)],
+  };
+}
+
+const leftAlone = (host: string, untilUs: number): Driver => ({
+  controlsRun: true,
+  isScripted: true,
+  start(run) {
+    const { world } = run;
+    const copies = world.serverMachines.filter(
+      ({ id }) => id !== host && entryOf(id, run) === entryOf(host, run),
+    );
+    world.subscribe({
+      event(name, index) {
+        if (name === 'boot') copies.find((copy) => copy.index === index)?.killAfter(0, 'keep');
+      },
+    });
+    world.at(untilUs, () => world.loop.stop());
+    return { boot() {}, report: () => ({}) };
+  },
+});
+
+/** Gives up on a program that keeps restarting. Each start of a large application takes seconds. */
+const untilCrashLoop = (driver: Driver): Driver => ({
+  ...driver,
+  start(run) {
+    const { world } = run;
+    const driving = driver.start(run);
+    let entry: string | undefined;
+    const look = () => {
+      const machine = world.serverMachines.find(
+        ({ boots, listened, output }) => boots >= bootsMax && listened.length === 0 && output.exitStatus,
+      );
+      entry = machine && entryOf(machine.id, run);
+      if (entry === undefined) world.at(world.nowUs + secondUs, look);
+      else world.loop.stop();
+    };
+    world.at(bootsMax * secondUs, look);
+    return {
+      ...driving,
+      report: () => (entry === undefined ? driving.report() : { setUpFailure: cannotStart(entry).failure }),
+    };
+  },
+});

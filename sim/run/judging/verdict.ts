@@ -1,0 +1,101 @@
+/** Decides whether a run has passed. */
+
+import type { Violation } from '../../check/index.ts';
+import type { Stop } from '../../kernel/loop.ts';
+import { hasQuorum } from '../../scenario/machines/spec.ts';
+import { finishedRun, type Run } from '../build.ts';
+import { testCheck } from '../driver.ts';
+import type { Outcome } from '../outcome.ts';
+import type { GuardReports } from './guard-reports.ts';
+import type { RunReason } from './reason.ts';
+import { lacksVariable } from './start-up.ts';
+
+type Judgement = Pick<Outcome, 'verdict' | 'violations' | 'reasons' | 'idleFault' | keyof GuardReports>;
+
+const failed = (violations: readonly Violation[]): Judgement => ({
+  verdict: 'failed',
+  violations,
+  reasons: [],
+});
+
+const passedUnless = (reasons: readonly RunReason[]): Judgement => ({
+  verdict: reasons.length > 0 ? 'inconclusive' : 'passed',
+  violations: [],
+  reasons,
+});
+
+export function judge(run: Run, stop: Stop, { unsupported, nondeterminismSource }: GuardReports): Judgement {
+  const { world, checks } = run;
+  const atUs = world.nowUs;
+  // These two come first, because a violation may be no more than the error that a guard has thrown.
+  if (unsupported !== undefined) {
+    const { host, capability } = unsupported;
+    return { ...passedUnless([{ type: 'unsupported', host, capability }]), unsupported };
+  }
+  if (nondeterminismSource !== undefined) {
+    const { host, what } = nondeterminismSource;
+    return { ...passedUnless([{ type: 'nondeterminism', host, what }]), nondeterminismSource };
+  }
+  for (const { id, service } of world.machines) {
+    if (service?.failure !== undefined)
+      return passedUnless([{ type: 'service', host: id, text: service.failure }]);
+  }
+  const lacking = lacksVariable(run);
+  if (lacking !== undefined) return passedUnless([lacking]);
+  if (checks.violations.length > 0) return failed(checks.violations);
+  if (stop.reason === 'limit') {
+    const { limit, value } = stop;
+    if (limit !== 'instantEvents') return passedUnless([{ type: 'limit', limit, value, atUs }]);
+    const message = `more than ${value} events happened at ${(atUs / 1_000_000).toFixed(3)} s, without time passing`;
+    const host = world.runningHost();
+    return failed([
+      { check: 'no-livelock', message, about: host === undefined ? {} : { hosts: [host] }, atUs },
+    ]);
+  }
+  if (stop.reason === 'interrupted') return passedUnless([{ type: 'stopped', atUs }]);
+  const { setUpFailure: failure, unfinished } = run.driving.report();
+  if (failure !== undefined) return passedUnless([{ type: 'set-up', failure }]);
+  if (unfinished !== undefined) return failed([{ check: testCheck, message: unfinished, about: {}, atUs }]);
+  const data = run.invariants.finish();
+  checks.violations.push(...data.violations);
+  const undecided = [...data.undecided, ...checks.finish(finishedRun(run))];
+  if (checks.violations.length > 0) return failed(checks.violations);
+  // A saved failure answers one question: whether it still happens. Only a checker that gave up leaves it open.
+  if (run.scenario.regression !== undefined) {
+    return passedUnless(undecided.filter(({ budget }) => budget !== undefined));
+  }
+  const reasons = undecided.length > 0 ? undecided : vacuity(run);
+  const [first] = reasons;
+  if (first?.type === 'idle-fault' && isRecording(run))
+    return { idleFault: first.fault, ...passedUnless([]) };
+  return passedUnless(reasons);
+}
+
+/**
+ * Whether the scenario describes this one run, like those that are saved from a page. A link may have been cut there to show that
+ * nothing changes, so a fault without an effect is only mentioned. skerry labels the faults that it writes. Of those that people write, only
+ * partitions qualify: any other may have missed because of a mistake, such as a misspelt kind of message.
+ */
+const isRecording = ({ scenario: { nemesis, seeds, faults }, seed }: Run): boolean =>
+  nemesis === undefined &&
+  seeds.join() === seed.text &&
+  faults.every(
+    ({ when, label, fault }) => when === undefined && (label !== undefined || fault.kind === 'partition'),
+  );
+
+/** Why a run without violations shows nothing. */
+function vacuity({ scenario, workload, seed, driver, driving, recorder, script }: Run): RunReason[] {
+  const mayFail =
+    driver.controlsRun ||
+    // A scenario that says so may test that operations fail. Random operations on a single cluster must still succeed at times.
+    (scenario.atLeast.operations === 0 && (driver.isScripted || !hasQuorum(scenario.machines))) ||
+    // Whether a workload without operations shows anything is decided for the sweep.
+    workload.operations?.length === 0 ||
+    // A few operations may all meet a fault. The final state then shows what they did.
+    ((driver.isSparse || driving.report().concurrentRun !== undefined) && recorder.history().length > 0) ||
+    // An exploration needs successful operations in its first run only.
+    seed.changes.size > 0;
+  if (recorder.ok === 0 && !mayFail) return [{ type: 'no-operations' }];
+  const fault = script.idle();
+  return fault === undefined ? [] : [{ type: 'idle-fault', fault }];
+}

@@ -1,0 +1,148 @@
+/** What a run has shown to work. A sweep passes only if its runs together have shown enough. */
+
+import {
+  answerOf,
+  type History,
+  illegal,
+  isServerFailure,
+  type Model,
+  type Operation,
+} from '../../check/index.ts';
+import type { FinishedRun } from '../../scenario/catalogue/content.ts';
+import { finishedRun, type Run } from '../build.ts';
+import type { Exercised, KindCounts } from '../outcome.ts';
+
+/** A shorter time after the last fault gives a system no chance to show that it works again. */
+const faultFreeUsMin = 1_000_000;
+
+export function exercisedIn(run: Run): Exercised {
+  const finished = finishedRun(run);
+  const { history, model } = finished;
+  const finalReads = run.driving.report().concurrentRun?.finalReads.map(({ operation }) => operation);
+  const readsBack =
+    finalReads !== undefined
+      ? showsState([...history, ...finalReads])
+      : model !== undefined
+        ? leavesInitialState(history, model)
+        : run.workload.mustReadBack
+          ? returnsWrittenValue(history)
+          : undefined;
+  const listedKinds = run.driver.controlsRun ? [] : (run.workload.requiredOperations ?? []);
+  return {
+    kinds: countKinds(
+      [...history, ...(finalReads ?? [])],
+      listedKinds,
+      faultFreeSinceUs(run, finished),
+      run.recorder.errorOutputs,
+    ),
+    ...(readsBack !== undefined && { readsBack }),
+    ...(isIdle(run) && { isIdle: true }),
+  };
+}
+
+/** Whether some answer could have been another one: it has data, or declines a request because of data. */
+const showsState = (operations: History): boolean =>
+  operations.some((operation) => {
+    const answer = answerOf(operation);
+    return (
+      answer === 'conflict' ||
+      answer === 'declined' ||
+      (answer === 'success' && operation.output !== undefined)
+    );
+  });
+
+/** When the last fault ended; infinite if there was none, or if the run does not promise that anything works afterwards. */
+function faultFreeSinceUs(run: Run, { faultTimeline, recoveryUs }: FinishedRun): number {
+  const lastUs = (faultTimeline.faults ?? []).reduce((last, { toUs }) => Math.max(last, toUs), 0);
+  const sinceUs = Math.min(lastUs, recoveryUs?.from ?? lastUs);
+  const isPromised =
+    lastUs > 0 &&
+    !run.driver.isSparse &&
+    run.scenario.nemesis?.damage !== 'any' &&
+    run.world.nowUs - sinceUs >= faultFreeUsMin;
+  return isPromised ? sinceUs : Number.POSITIVE_INFINITY;
+}
+
+type Counting = { -readonly [Field in keyof KindCounts]: KindCounts[Field] };
+
+const outputLengthMax = 500;
+
+/** @param listed kinds that count even if no client asked for them */
+function countKinds(
+  history: History,
+  listed: readonly string[],
+  faultFreeUs: number,
+  errorOutputs: ReadonlyMap<string, string>,
+): Record<string, KindCounts> {
+  const none = (): Counting => ({ ended: 0, succeeded: 0, afterFaults: 0, succeededAfterFaults: 0 });
+  const kinds = new Map(listed.map((f) => [f, none()]));
+  for (const operation of history) {
+    const { f, returnUs, answer } = operation;
+    const counts = kinds.get(f) ?? none();
+    const isSuccess = answerOf(operation) === 'success';
+    const isAfterFaults = faultFreeUs < Number.POSITIVE_INFINITY && (returnUs ?? faultFreeUs) >= faultFreeUs;
+    if (operation.return !== null) counts.ended += 1;
+    if (isSuccess) counts.succeeded += 1;
+    else if (answer?.label !== undefined) counts.lastAnswer = answer.label;
+    if (
+      !isSuccess &&
+      answer?.label !== undefined &&
+      !isServerFailure(answer.kind) &&
+      answer.kind !== 'failed'
+    )
+      counts.turnedDown = (counts.turnedDown ?? 0) + 1;
+    // A fault may still be why an operation fails that was called during it.
+    if (isAfterFaults && (isSuccess || (operation.callUs ?? faultFreeUs) >= faultFreeUs))
+      counts.afterFaults += 1;
+    if (isAfterFaults && isSuccess) counts.succeededAfterFaults += 1;
+    kinds.set(f, counts);
+  }
+  for (const [f, counts] of kinds) {
+    const output = errorOutputs.get(f)?.replace(/\s+/g, ' ').trim();
+    if (output && counts.succeeded === 0) counts.lastOutput = output.slice(0, outputLengthMax);
+  }
+  return Object.fromEntries(kinds);
+}
+
+const hasValue = ({ value }: Operation): boolean => value !== undefined && value !== null;
+
+/** Whether some answer would have been wrong in the initial state. Undefined if nothing is written. */
+function leavesInitialState(history: History, model: Model): boolean | undefined {
+  const understood = history.filter(
+    (operation) => Object.hasOwn(model.vocabulary, operation.f) && model.problem?.(operation) === undefined,
+  );
+  if (!understood.some((operation) => hasValue(operation) && !model.isReadOnly(operation))) return undefined;
+  return understood.some(
+    (operation) => operation.type === 'ok' && model.step(model.initial, operation) === illegal,
+  );
+}
+
+/** Whether some answer contains a word or number that only an earlier request did. Undefined if nothing is written. */
+function returnsWrittenValue(history: History): boolean | undefined {
+  if (!history.some(hasValue)) return undefined;
+  const writtenAt = new Map<string, number>();
+  for (const { value, call } of history) {
+    for (const word of wordsIn(value)) if (!writtenAt.has(word)) writtenAt.set(word, call);
+  }
+  return history.some((operation) => {
+    if (answerOf(operation) !== 'success') return false;
+    const sent = wordsIn(operation.value);
+    const isWritten = (word: string) => (writtenAt.get(word) ?? operation.return!) < operation.return!;
+    return wordsIn(operation.output).some((word) => isWritten(word) && !sent.includes(word));
+  });
+}
+
+function wordsIn(data: unknown): string[] {
+  if (typeof data === 'object' && data !== null) return Object.values(data).flatMap(wordsIn);
+  if (typeof data !== 'string' && typeof data !== 'number') return [];
+  return String(data).match(/[\p{L}\p{N}]+(?:\.\d+)?/gu) ?? [];
+}
+
+/** Whether nothing was requested, sent or asserted. A check that the scenario adds is an assertion. */
+function isIdle({ scenario, catalogue, world, recorder, assertions }: Run): boolean {
+  if (recorder.history().length > 0 || world.network.counters.sent > 0 || assertions.hasAsserted)
+    return false;
+  if (Object.keys(scenario.invariants ?? {}).length > 0) return false;
+  const usual = catalogue.workloads.get(scenario.workload.type)?.checks ?? [];
+  return scenario.checks.every(({ name }) => usual.includes(name));
+}

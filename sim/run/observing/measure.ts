@@ -1,0 +1,110 @@
+/** Counts what has happened in a run. */
+
+import { overlap } from '../../check/index.ts';
+import { runsProcesses } from '../../scenario/machines/spec.ts';
+import type { World } from '../../world/world.ts';
+import { finishedRun, type Run } from '../build.ts';
+import { unhealthyIn } from '../judging/unhealthy.ts';
+import type { Outcome, RunRecord } from '../outcome.ts';
+import { measureRunAvailability } from './availability.ts';
+import { exercisedIn } from './exercised.ts';
+import { numbersIn } from './exposed.ts';
+
+/** The parts of an outcome that are not the verdict. */
+type Description = Omit<Outcome, 'seed' | 'verdict' | 'violations' | 'reasons' | 'wallMs'>;
+
+export type Measurements = Omit<
+  Description,
+  'fingerprint' | 'events' | 'virtualUs' | 'exercised' | 'sometimes'
+>;
+
+/** To be called when the run has been judged. */
+export function describeRun(run: Run, measurements: Measurements): Description {
+  const { world, scenario, recording } = run;
+  const absences = world.absences.list();
+  const { readBack } = run.driving.report();
+  return {
+    fingerprint: world.fingerprint.hex(),
+    events: world.loop.event + 1,
+    virtualUs: world.nowUs,
+    exercised: exercisedIn(run),
+    sometimes: Object.assign(run.checks.sometimes(), run.assertions.sometimes),
+    ...measurements,
+    ...unhealthyIn(run),
+    ...(absences.length > 0 && { absences }),
+    ...(world.hasPrinted && { hasPrinted: true }),
+    ...(recording && {
+      record: recording.finish(world, run.faults, {
+        history: run.recorder.history(),
+        settings: run.settings,
+        checks: scenario.checks,
+        core: scenario.core,
+        phases: run.phases.lengths,
+        ...(readBack && { readBack }),
+        ...interruptionsIn(run),
+      }),
+    }),
+  };
+}
+
+function interruptionsIn({ recorder, driving }: Run): Pick<RunRecord, 'interruptions'> {
+  const entries = recorder.history().flatMap((operation) => {
+    const interruption = driving.interruptionOf?.(operation);
+    return interruption === undefined ? [] : [[operation.call, interruption]];
+  });
+  return entries.length === 0 ? {} : { interruptions: Object.fromEntries(entries) };
+}
+
+/**
+ * What the workload and the faults have done. To be called before the final reads, which would distort it.
+ * @param operation the only function whose operations count for availability
+ */
+export function measure(run: Run, operation: string | undefined): Measurements {
+  const { world, faults, checks } = run;
+  const history = run.recorder.history();
+  const count = (wanted: string) => history.filter(({ type }) => type === wanted).length;
+  const measured = history.filter(({ f }) => operation === undefined || f === operation);
+  const availability = measureRunAvailability(measured, faults.started, world.nowUs);
+  const { sent, delivered, duplicated } = world.network.counters;
+  const damage = world.ledger.totals();
+  const halts = world.machines.reduce((sum, machine) => sum + machine.halts, 0);
+  return {
+    faults: faults.counts(),
+    drawn: Object.assign(
+      Object.fromEntries(run.settings.map(({ path, value }) => [path, value])),
+      run.recovery.drawn,
+      world.buggify?.drawn,
+    ),
+    ...(Object.values(damage).some((total) => total > 0) && { damage }),
+    ...(halts > 0 && { halts }),
+    ...(runsProcesses(run.scenario.machines) && {
+      processes: world.serverMachines.reduce((sum, { boots }) => sum + boots, 0),
+    }),
+    messages: { sent, delivered, lost: world.network.wire.vanished, duplicated },
+    syncs: world.syncs,
+    figures: checks.figures(() => finishedRun(run)),
+    exposed: exposedNumbers(world),
+    operations: {
+      invoked: history.length,
+      ok: count('ok'),
+      fail: count('fail'),
+      info: count('info'),
+      overlapping: overlap(history)[0],
+    },
+    ...(availability && { availability }),
+  };
+}
+
+/**
+ * The numbers that the servers expose at the end of a run, by name: the largest of all servers. Those in nested objects are
+ * left out, because their names may contain keys of the workload.
+ */
+function exposedNumbers({ serverMachines }: World): Record<string, number> {
+  const largest: Record<string, number> = {};
+  for (const machine of serverMachines) {
+    for (const [name, value] of numbersIn(machine.state() ?? {}, 1)) {
+      if (Number.isFinite(value)) largest[name] = Math.max(largest[name] ?? value, value);
+    }
+  }
+  return largest;
+}

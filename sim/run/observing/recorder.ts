@@ -1,0 +1,133 @@
+/** Records the operations of the clients: what they ask, when, and what they are answered. */
+import { type Host, type HostId, isRefused } from '../../../protocols/host.ts';
+import { type History, type HistoryEvent, historyOf } from '../../check/index.ts';
+import type { Invocation, Reply, Session } from '../../scenario/catalogue/session.ts';
+
+const neverSettles = () => new Promise<never>(() => {});
+
+type Writable<T> = { -readonly [Field in keyof T]: T[Field] };
+
+export class Recorder {
+  /** The number of successful operations so far. */
+  ok = 0;
+  /** Whether clients have been told to stop. */
+  isClosed = false;
+  /** What the last error of a server said, by the function of the operation. Checkers must not see it, so it is no part of the history. */
+  readonly errorOutputs = new Map<string, string>();
+  readonly #events: HistoryEvent[] = [];
+  readonly #nowUs: () => number;
+  readonly #onEvent: ((host: HostId, event: HistoryEvent) => void) | undefined;
+  /** The history of the first `#historyEvents` events. */
+  #history: History | undefined;
+  #historyEvents = 0;
+  #processes = 0;
+  #sessions = 0;
+  /** For each client with an open operation: records that its outcome is unknown. */
+  readonly #abandon = new Map<HostId, () => void>();
+
+  constructor(nowUs: () => number, onEvent?: (host: HostId, event: HistoryEvent) => void) {
+    this.#nowUs = nowUs;
+    this.#onEvent = onEvent;
+  }
+
+  /** Must be called when a client is killed: the outcome of its open operation is unknown. */
+  killed(host: HostId): void {
+    this.#abandon.get(host)?.();
+    this.#abandon.delete(host);
+  }
+
+  /** Clients start no further operations. */
+  close(): void {
+    this.isClosed = true;
+  }
+
+  /** Calls a function whose operations are performed although clients have been told to stop. */
+  admitting<T>(start: () => T): T {
+    const { isClosed } = this;
+    this.isClosed = false;
+    try {
+      return start();
+    } finally {
+      this.isClosed = isClosed;
+    }
+  }
+
+  /** Whether a client has an open operation. */
+  isWaiting(host: HostId): boolean {
+    return this.#abandon.has(host);
+  }
+
+  session(host: Host<never>): Session {
+    let process = this.#nextProcess();
+    const session = this.#sessions++;
+    const record = (
+      type: HistoryEvent['type'],
+      { f, key, title, request }: Invocation,
+      reply: Reply = {},
+    ): void => {
+      const event: Writable<HistoryEvent> = {
+        process,
+        client: host.id,
+        session,
+        type,
+        f,
+        atUs: this.#nowUs(),
+      };
+      if (title !== undefined && type === 'invoke') event.title = title;
+      if (request !== undefined && type === 'invoke') event.request = request;
+      if (key !== undefined) event.key = key;
+      if (reply.value !== undefined) event.value = reply.value;
+      if (reply.ok !== undefined) event.ok = reply.ok;
+      if (reply.answer?.kind !== undefined) event.answer = reply.answer;
+      this.#events.push(event);
+      this.#onEvent?.(host.id, event);
+    };
+    return {
+      operate: async (invocation, run) => {
+        if (this.isClosed) return neverSettles();
+        record('invoke', invocation, { value: invocation.value });
+        let isAbandoned = false;
+        this.#abandon.set(host.id, () => {
+          isAbandoned = true;
+          record('info', invocation);
+        });
+        try {
+          const reply = await run();
+          // The code of a killed client runs on to the end of its turn, but must not have any effect.
+          if (isAbandoned) return neverSettles();
+          this.#abandon.delete(host.id);
+          this.ok += 1;
+          record('ok', invocation, reply);
+          return reply;
+        } catch (error) {
+          if (isAbandoned) return neverSettles();
+          this.#abandon.delete(host.id);
+          const { answer, output } = (error ?? {}) as Reply & { readonly output?: unknown };
+          if (typeof output === 'string') this.errorOutputs.set(invocation.f, output);
+          if (isRefused(error)) {
+            record('fail', invocation, { answer });
+            return undefined;
+          }
+          record('info', invocation, { answer });
+          // The operation may still take effect, so the client continues with a new process id.
+          process = this.#nextProcess();
+          return undefined;
+        }
+      },
+    };
+  }
+
+  /** The operations recorded so far. */
+  history(): History {
+    if (this.#history === undefined || this.#historyEvents < this.#events.length) {
+      this.#history = historyOf(this.#events);
+      this.#historyEvents = this.#events.length;
+    }
+    return this.#history;
+  }
+
+  #nextProcess(): number {
+    this.#processes += 1;
+    return this.#processes - 1;
+  }
+}

@@ -1,0 +1,121 @@
+/** Collects `Outcome.record`: the trace, and how the exposed states and the files of machines change. */
+
+import type { HostId } from '../../../protocols/host.ts';
+import type { StoredFiles } from '../../world/disk/disk.ts';
+import type { TraceEvent } from '../../world/events.ts';
+import type { Faults } from '../../world/faults/faults.ts';
+import type { Machine } from '../../world/machines/machine.ts';
+import type { World } from '../../world/world.ts';
+import type { FileState, MachineState, RunRecord, StateChange } from '../outcome.ts';
+import { attributed } from './attribution.ts';
+import { toJson } from './exposed.ts';
+import { Sketchbook } from './sketchbook.ts';
+
+/** How many bytes at the end of a file are recorded. */
+const endBytes = 60;
+
+export class Recording {
+  readonly trace: TraceEvent[] = [];
+  readonly #changes: StateChange[] = [];
+  /** Each machine's last state: every top-level field as JSON. */
+  readonly #last = new Map<HostId, ReadonlyMap<string, string>>();
+  readonly #files = new Map<HostId, ReadonlyMap<string, SeenFile>>();
+  readonly #sketchbook = new Sketchbook();
+
+  observe(machine: Machine, { loop }: World): void {
+    const host = machine.id;
+    const state = machine.state();
+    this.#sketchbook.observe(host, state, loop.nowUs);
+    const last = this.#last.get(host);
+    const files = this.#changedFiles(machine);
+    const position = { event: loop.event, atUs: loop.nowUs, host, ...(files && { files }) };
+    if (state === undefined) {
+      this.#last.delete(host);
+      if (last !== undefined || files !== undefined) this.#changes.push({ ...position, fields: null });
+      return;
+    }
+    const now = new Map<string, string>();
+    let fields: Record<string, unknown> | undefined;
+    for (const [name, value] of Object.entries(state)) {
+      // A state is a live object: only its JSON can be compared, and kept.
+      const json = toJson(value);
+      if (json === undefined) continue;
+      now.set(name, json);
+      if (last?.get(name) === json) continue;
+      fields ??= {};
+      fields[name] = JSON.parse(json);
+    }
+    if (fields === undefined && last !== undefined && files === undefined) return;
+    this.#last.set(host, now);
+    this.#changes.push({ ...position, fields: fields ?? {} });
+  }
+
+  finish(
+    world: World,
+    { started }: Faults,
+    known: Pick<
+      RunRecord,
+      'history' | 'interruptions' | 'readBack' | 'settings' | 'phases' | 'checks' | 'core'
+    >,
+  ): RunRecord {
+    const { responseLines } = world.accesses;
+    return {
+      trace: attributed(this.trace, known.history),
+      ...known,
+      ...(Object.keys(responseLines).length > 0 && { responseLines }),
+      ...(world.network.mishaps.length > 0 && { mishaps: world.network.mishaps }),
+      tape: world.choices.tape(),
+      faults: started.map(({ line }) => line),
+      hits: started.map(({ line, hosts, tookEffect }) => ({
+        kind: line.fault.kind,
+        hosts,
+        hadEffect: tookEffect(),
+      })),
+      states: this.#changes,
+      sketches: this.#sketchbook.changes,
+      hosts: world.machines.map((machine) => machineState(machine, world)),
+    };
+  }
+
+  /** A large application reads thousands of its project's files. Looking at these after every event would take most of the time. */
+  #changedFiles({ id, files }: Machine): StateChange['files'] {
+    const last = this.#files.get(id);
+    const now = new Map(files.listWritten().map((name) => [name, seenNow(files, name, last?.get(name))]));
+    const names = new Set([...(last?.keys() ?? []), ...now.keys()]);
+    const changed = [...names].filter((name) => last?.get(name)?.file !== now.get(name)?.file);
+    if (changed.length === 0) return undefined;
+    this.#files.set(id, now);
+    return Object.fromEntries(changed.map((name) => [name, now.get(name)?.file ?? null]));
+  }
+}
+
+interface SeenFile {
+  readonly file: FileState;
+  /** The last bytes, which are compared faster than their text is made. */
+  readonly raw: Uint8Array;
+}
+
+/** What a file is now; `last` if that has not changed. */
+function seenNow(files: StoredFiles, name: string, last: SeenFile | undefined): SeenFile {
+  const bytes = files.size(name);
+  const unsynced = files.file(name)?.unsynced.length ?? 0;
+  const raw = files.read(name, Math.max(0, bytes - endBytes), endBytes);
+  const isSame = last?.file.bytes === bytes && last.file.unsynced === unsynced;
+  if (isSame && raw.every((byte, at) => byte === last.raw[at])) return last;
+  const end = String.fromCharCode(...raw).replace(/[^ -~]+/g, '·');
+  return isSame && end === last.file.end ? last : { file: { bytes, unsynced, end }, raw };
+}
+
+/** A machine at the end of the run, as plain data. */
+function machineState(machine: Machine, { serverMachines }: World): MachineState {
+  const { id, up, paused, boots } = machine;
+  const state = machine.state();
+  return {
+    host: id,
+    isServer: serverMachines.includes(machine),
+    isUp: up,
+    isPaused: paused,
+    boots,
+    ...(state !== undefined && { state: JSON.parse(toJson(state)) }),
+  };
+}

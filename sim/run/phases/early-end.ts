@@ -1,0 +1,45 @@
+/**
+ * Ends the recovery phase of a short run as soon as the system has recovered. Otherwise that phase would take most of the time. A system
+ * that does not recover gets the whole phase, and is judged as usual.
+ */
+import type { History } from '../../check/index.ts';
+import { finishedRun, type Run } from '../build.ts';
+
+/** The first pause between two looks at the run. Each is half as long again as the one before. */
+const firstPauseUs = 40_000;
+
+/** To be called when the recovery phase begins. */
+export function endWhenRecovered(run: Run): void {
+  const { world, phases, recovery, checks, recorder } = run;
+  const fromUs = world.nowUs;
+  const lookAfter = (pauseUs: number) => {
+    if (world.nowUs + pauseUs >= phases.recoveryEndUs) return;
+    world.at(world.nowUs + pauseUs, () => {
+      const phaseUs = { from: fromUs, to: world.nowUs };
+      const hasRecovered =
+        !checks.judgesRecovery ||
+        (isServedSince(fromUs, recorder.history()) &&
+          checks.isLive({ ...finishedRun(run), recoveryUs: phaseUs, hasRecovered: true }));
+      if (!hasRecovered) return lookAfter(Math.round(1.5 * pauseUs));
+      recovery.endEarly();
+      phases.endRecoveryNow();
+    });
+  };
+  lookAfter(firstPauseUs);
+}
+
+/** Whether each client that has tried since then has succeeded, and so has each kind of operation that was tried. */
+function isServedSince(fromUs: number, history: History): boolean {
+  const tried = history.filter(({ returnUs }) => (returnUs ?? fromUs) >= fromUs);
+  const succeeded = tried.filter(({ type, callUs = 0 }) => type === 'ok' && callUs >= fromUs);
+  const [clients, kinds] = [
+    new Set(succeeded.map(({ client }) => client)),
+    new Set(succeeded.map(({ f }) => f)),
+  ];
+  return (
+    succeeded.length >= successesMin && tried.every(({ client, f }) => clients.has(client) && kinds.has(f))
+  );
+}
+
+/** Fewer might all be reads. */
+const successesMin = 4;

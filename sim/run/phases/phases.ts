@@ -1,0 +1,105 @@
+/** When the safety phase and the recovery phase end. The loop pauses at both. */
+import type { Scenario } from '../../scenario/index.ts';
+import type { Nemesis } from '../../world/faults/nemesis.ts';
+import type { World } from '../../world/world.ts';
+
+const postponedUs = 1_000_000;
+
+export class Phases {
+  /** Both are virtual times in microseconds. They can become earlier during the run, and later only through `isBusy`. */
+  safetyEndUs: number;
+  recoveryEndUs: number;
+  /** A strategy raises it if the safety phase must not end while something that it has begun is under way. */
+  safetyEndUsMin = 0;
+  /** Is called once a short run has had its events, and ends the safety phase. A strategy may wait for a better moment. */
+  finishShortRun = (): void => this.endSafetyAt(this.#world.nowUs + 2);
+  /** Whether a driver needs more time when the safety phase is due to end. Only for runs without random or timed faults. */
+  isBusy: (() => boolean) | undefined;
+  readonly #shortRunEvents: number | undefined;
+  readonly #lastTasks: (() => void)[] = [];
+  readonly #world: World;
+  readonly #nemesis: Nemesis | undefined;
+
+  constructor(
+    world: World,
+    nemesis: Nemesis | undefined,
+    { durationUs, recoveryUs, shortRunEvents }: Scenario,
+  ) {
+    this.#shortRunEvents = shortRunEvents;
+    this.#world = world;
+    this.#nemesis = nemesis;
+    this.safetyEndUs = durationUs;
+    this.recoveryEndUs = durationUs + recoveryUs;
+  }
+
+  get lengths(): Pick<Scenario, 'durationUs' | 'recoveryUs'> {
+    return { durationUs: this.safetyEndUs, recoveryUs: this.recoveryEndUs - this.safetyEndUs };
+  }
+
+  /** Runs a task a microsecond before the safety phase ends. To be called before `schedule`. */
+  atLastMoment(task: () => void): void {
+    this.#lastTasks.push(task);
+  }
+
+  /** To be called before the first event, so that the ends precede what programs schedule for the same instants. */
+  schedule(): void {
+    this.#scheduleSafetyEnd();
+    const events = this.#shortRunEvents;
+    if (events !== undefined) {
+      this.#afterEvents(events, () => this.finishShortRun());
+      this.#afterEvents(2 * events, () => this.endSafetyAt(this.#world.nowUs + 2));
+    }
+    this.#scheduleRecoveryEnd();
+  }
+
+  #scheduleRecoveryEnd(): void {
+    const endUs = this.recoveryEndUs;
+    this.#world.at(endUs, () => endUs === this.recoveryEndUs && this.#pause());
+  }
+
+  /** Ends the safety phase at this time, unless it ends earlier anyway. The recovery phase becomes longer by as much. */
+  endSafetyAt(wantedUs: number): void {
+    const atUs = Math.max(wantedUs, this.safetyEndUsMin);
+    if (atUs >= this.safetyEndUs - 1) return;
+    this.safetyEndUs = atUs;
+    if (this.#nemesis !== undefined) this.#nemesis.untilUs = atUs;
+    this.#scheduleSafetyEnd();
+  }
+
+  endRecoveryNow(): void {
+    this.recoveryEndUs = this.#world.nowUs;
+    this.#pause();
+  }
+
+  /** Looks about as often as faults occur. */
+  #afterEvents(events: number, task: () => void): void {
+    const world = this.#world;
+    if (world.nowUs >= this.safetyEndUs) return;
+    if (world.event >= events) task();
+    else world.at(world.nowUs + this.#nemesis!.typicalGapUs, () => this.#afterEvents(events, task));
+  }
+
+  #scheduleSafetyEnd(): void {
+    const endUs = this.safetyEndUs;
+    const unlessMoved = (task: () => void) => () => endUs === this.safetyEndUs && task();
+    const runLastTasks = () => {
+      for (const task of this.#lastTasks) task();
+    };
+    if (this.#nemesis !== undefined) this.#world.at(endUs - 1, unlessMoved(runLastTasks));
+    this.#world.at(
+      endUs,
+      unlessMoved(() => (this.isBusy?.() ? this.#postpone() : this.#pause())),
+    );
+  }
+
+  #postpone(): void {
+    this.safetyEndUs += postponedUs;
+    this.recoveryEndUs += postponedUs;
+    this.#scheduleSafetyEnd();
+    this.#scheduleRecoveryEnd();
+  }
+
+  #pause(): void {
+    this.#world.loop.stop({ reason: 'paused' });
+  }
+}

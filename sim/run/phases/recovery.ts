@@ -1,0 +1,84 @@
+/** The recovery phase: all faults end for a core of the machines, which must then make progress without the others. */
+import type { RecoveryUs } from '../../check/index.ts';
+import type { Scenario } from '../../scenario/index.ts';
+import { recoverySettings } from '../../scenario/temporary.ts';
+import { chooseCore } from '../../world/faults/core.ts';
+import type { Faults } from '../../world/faults/faults.ts';
+import type { Permissions } from '../../world/faults/permissions.ts';
+import type { Machine } from '../../world/machines/machine.ts';
+import type { World } from '../../world/world.ts';
+
+export class Recovery {
+  /** Undefined until it is chosen, at the end of the safety phase. */
+  core: readonly Machine[] | undefined;
+  /** The time in which clients must be served again. Undefined until it begins, and if the scenario has none. See `Extension`. */
+  phaseUs: RecoveryUs | undefined;
+  /** When the effects of the faults are over: every connection in the core has retransmitted what they made it lose. */
+  settledUs = 0;
+  /** Whether the phase was cut short, because the system had recovered. */
+  hasEndedEarly = false;
+  /** What was chosen, for reports. */
+  readonly drawn: Record<string, string> = {};
+  /** What links, disks and clients do now. Temporary settings end when the phase begins. */
+  settings: Pick<Scenario, 'network' | 'disk' | 'workload'>;
+  readonly #world: World;
+  readonly #faults: Faults;
+  readonly #scenario: Scenario;
+
+  constructor(world: World, faults: Faults, scenario: Scenario) {
+    this.#world = world;
+    this.#faults = faults;
+    this.#scenario = scenario;
+    this.settings = scenario;
+  }
+
+  /** Kills the servers outside the core in half of the runs, as far as the nemesis may. Otherwise they might help it, although it must suffice. */
+  isolateCore(permissions: Permissions, isCertain = false): void {
+    const { serverMachines, choices } = this.#world;
+    const core = this.#chooseCore();
+    const others = serverMachines.filter(
+      (machine) => !core.includes(machine) && permissions.mayStrike(machine),
+    );
+    if (
+      !permissions.allows('kill') ||
+      others.length === 0 ||
+      (!isCertain && choices.below(2, 'recovery without the others') === 0)
+    )
+      return;
+    const targets = others.map(({ id }) => id);
+    this.#faults.start(
+      { kind: 'kill', targets, storage: permissions.storage('keep') },
+      { label: 'recovery' },
+    );
+  }
+
+  /** Ends the temporary settings, and all faults of the core. */
+  begin(lastsUs: number): void {
+    const world = this.#world;
+    if (this.#scenario.temporary !== undefined) {
+      this.settings = recoverySettings(this.#scenario);
+      world.reconfigure(this.settings);
+    }
+    if (lastsUs > 0) this.phaseUs = { from: world.nowUs, to: world.nowUs + lastsUs };
+    const core = this.#chooseCore();
+    world.membership?.end(this.#scenario.core === 'all');
+    if (this.#scenario.core === 'all') this.#faults.endAll();
+    else {
+      const servers = core.filter((machine) => world.serverMachines.includes(machine));
+      this.drawn['recovery core'] = servers.map(({ id }) => id).join(', ');
+      this.#faults.heal(core);
+    }
+    this.settledUs = world.network.retransmitsAtUs(core.map(({ index }) => index)) ?? 0;
+    world.traceWorld('recovery', () => ({ core: core.map(({ id }) => id) }));
+  }
+
+  endEarly(): void {
+    this.hasEndedEarly = true;
+    this.phaseUs &&= { ...this.phaseUs, to: this.#world.nowUs };
+  }
+
+  #chooseCore(): readonly Machine[] {
+    this.core ??= chooseCore(this.#world, this.#scenario.core);
+    return this.core;
+  }
+}

@@ -1,0 +1,69 @@
+/** What follows the safety phase. One loop takes step after step, until nothing is left to wait for or something ends the run. */
+import type { Pump, Stop } from '../../kernel/loop.ts';
+import { runsProcesses } from '../../scenario/machines/spec.ts';
+import { isComparedSerially } from '../../scenario/serial.ts';
+import { finishedRun, type Run } from '../build.ts';
+import type { Step } from '../driver.ts';
+import { endWhenRecovered } from './early-end.ts';
+import { Extension } from './extension.ts';
+
+/** How often copies that must converge are compared. */
+const quietStepUs = 50_000;
+
+/**
+ * @param safetyEnd why the safety phase has ended
+ * @param onRecovered is called at the end of the recovery phase, if the run gets that far
+ * @returns why the run has ended: `paused` if it has settled
+ */
+export async function settle(run: Run, pump: Pump, safetyEnd: Stop, onRecovered: () => void): Promise<Stop> {
+  const steps = stepsOf(run, onRecovered);
+  let stop = safetyEnd;
+  while (stop.reason === 'paused') {
+    const step = steps.next();
+    if (step.done) break;
+    stop = await run.world.loop.resume(pump, step.value);
+  }
+  return stop;
+}
+
+/** The run is paused whenever this code executes, and goes on at each `yield`. */
+function* stepsOf(run: Run, onRecovered: () => void): Generator<Step> {
+  const { world, checks, recorder, invariants } = run;
+  const waitUntil = (atUs: number) => () => world.at(atUs, () => world.loop.stop({ reason: 'paused' }));
+
+  if (!run.driver.controlsRun) {
+    // Recovery phase: the core is healed, and must make progress again. It gets more time while that is undecided.
+    yield () => beginRecovery(run);
+    const extension = new Extension(run);
+    for (let endUs = extension.next(); endUs !== undefined; endUs = extension.next()) yield waitUntil(endUs);
+
+    // What follows does not count for checks of time and load.
+    checks.conclude(finishedRun(run));
+    onRecovered();
+
+    // Copies that must converge get the time for it, without new operations.
+    const quietFromUs = world.nowUs;
+    while (checks.needsQuiet && !checks.settle(finishedRun(run), world.nowUs - quietFromUs)) {
+      recorder.close();
+      yield waitUntil(world.nowUs + quietStepUs);
+    }
+
+    const isDecided = checks.hasFailed && !isComparedSerially(run.scenario.workload);
+    const finalReads = isDecided ? undefined : run.driving.finalReads?.();
+    if (finalReads !== undefined) yield finalReads;
+  }
+
+  // Data that must be right in the end gets the time to settle, likewise.
+  for (let nextUs = invariants.settle(); nextUs !== undefined; nextUs = invariants.settle()) {
+    recorder.close();
+    yield waitUntil(nextUs);
+  }
+}
+
+function beginRecovery(run: Run): void {
+  // A process that has left its last request unanswered may have no further turn in which the checks could see that.
+  if (runsProcesses(run.scenario.machines))
+    for (const machine of run.world.serverMachines) run.checks.observe(machine, run.world);
+  run.recovery.begin(run.phases.recoveryEndUs - run.world.nowUs);
+  if (run.scenario.shortRunEvents !== undefined) endWhenRecovered(run);
+}

@@ -1,0 +1,166 @@
+/** Examines a failed run, and saves it as a failure file and a page. */
+
+import { mkdir } from 'node:fs/promises';
+import { dirname } from 'node:path';
+import type { ReportedFinding } from '../../reports/index.ts';
+import { type Failure, ownFailurePath, saveFailure } from '../findings/failure-file.ts';
+import { sourcesOf } from '../findings/sources.ts';
+import type { Finding, NotShrunkReason, Outcome, Scenario, ShrinkBudget, ShrinkProgress } from '../index.ts';
+import { buildFinding, withoutRecord } from '../index.ts';
+import type { Loaded } from '../load/load.ts';
+import { writeWhole } from '../modules/whole-file.ts';
+import { focusedOn } from '../run/judging/causes.ts';
+import { shellWord } from '../shell.ts';
+import type { Deadline } from './deadline.ts';
+import { runFully, shrinkFailure } from './engine.ts';
+import { withReplies } from './recorded-services.ts';
+import { withLastOperations } from './test-body.ts';
+import type { JobRunner } from './worker-pool.ts';
+
+export interface ExamineOptions {
+  readonly pool: JobRunner;
+  readonly watchdogMs?: number | undefined;
+  readonly signal?: AbortSignal;
+  readonly shrink: Shrinking;
+  /** Ends shrinking. After it, failures are only recorded and saved. */
+  readonly deadline?: Deadline | undefined;
+  /** For a scenario that only its test can run: how to repeat the failure in `file`, and what the test reports. */
+  describeTest?(finding: Finding, file: string): NonNullable<Failure['test']>;
+  readonly listener?: ExamineListener;
+}
+
+/** Which failures are shrunk. */
+export interface Shrinking {
+  readonly what: 'nothing' | 'unexpected' | 'all';
+  readonly budget: Partial<ShrinkBudget>;
+}
+
+export interface ExamineListener {
+  shrinking?(loaded: Loaded, seed: string): { show(progress: ShrinkProgress): void; stop(): void };
+  notShrunk?(loaded: Loaded, seed: string, reason: NotShrunkReason): void;
+  notRepeated?(seed: string, error: Error): void;
+  notSaved?(seed: string, error: unknown): void;
+}
+
+/** Whether a run failed although its scenario expects no failure, or a violation of another check. */
+export const isUnexpected = ({ expect }: Scenario, { verdict, violations }: Outcome): boolean =>
+  verdict === 'failed' &&
+  (expect.verdict === 'passed' || (expect.by !== undefined && violations[0]?.check !== expect.by));
+
+/** Repeats a failed run, and explains its first violation. */
+export async function examine(
+  loaded: Loaded,
+  outcome: Outcome,
+  shrinks: boolean,
+  options: ExamineOptions,
+): Promise<Finding> {
+  const repeated = await repeat(loaded, outcome, shrinks, options).catch((error: Error) => {
+    options.listener?.notRepeated?.(outcome.seed, error);
+    return { outcome };
+  });
+  return loaded.driver === undefined ? repeated : withLastOperations(repeated);
+}
+
+/** Repeats a failed run with everything recorded, unless it is recorded already. */
+async function repeat(
+  loaded: Loaded,
+  outcome: Outcome,
+  shrinks: boolean,
+  options: ExamineOptions,
+): Promise<Finding> {
+  if (outcome.isAborted || options.signal?.aborted) return { outcome };
+  const recorded = outcome.record === undefined ? await runFully(loaded, outcome.seed, options) : outcome;
+  // The record did not fit into the memory.
+  if (recorded.isAborted) return { outcome };
+  if (recorded.fingerprint !== outcome.fingerprint) {
+    return { outcome: withoutRecord(outcome), repeatedAs: recorded.fingerprint };
+  }
+  const shrunk = shrinks ? await shrunkFailure(loaded, outcome, options) : undefined;
+  return buildFinding(
+    loaded.scenario,
+    focusedOn(recorded, outcome.violations[0]),
+    loaded.catalogue.checks,
+    shrunk,
+  );
+}
+
+export function isWorthShrinking(loaded: Loaded, outcome: Outcome, { what }: Shrinking): boolean {
+  if (loaded.isRealTime) return false;
+  if (what !== 'unexpected') return what === 'all';
+  // A regression was shrunk when it was found.
+  return loaded.scenario.regression === undefined && isUnexpected(loaded.scenario, outcome);
+}
+
+/** The search gets this part of the time before a deadline. The rest is for the runs that confirm its result. */
+const searchPart = 0.7;
+
+async function shrunkFailure(
+  loaded: Loaded,
+  { seed, violations }: Outcome,
+  { pool, signal, shrink: { budget }, listener, deadline }: ExamineOptions,
+) {
+  const leftMs = deadline?.leftMs ?? Number.POSITIVE_INFINITY;
+  if (leftMs === 0) {
+    listener?.notShrunk?.(loaded, seed, 'no-time');
+    return undefined;
+  }
+  const inTime = deadline && {
+    budget: { ...budget, wallMs: Math.min(budget.wallMs ?? leftMs, leftMs * searchPart) },
+    signal: AbortSignal.any([deadline.end, signal ?? []].flat()),
+  };
+  const line = listener?.shrinking?.(loaded, seed);
+  const result = await shrinkFailure(loaded, seed, {
+    focus: violations[0],
+    budget,
+    onProgress: (progress) => line?.show(progress),
+    signal,
+    pool,
+    ...inTime,
+  }).finally(() => line?.stop());
+  if (result.shrunk === undefined && !signal?.aborted) listener?.notShrunk?.(loaded, seed, result.reason);
+  return result.shrunk;
+}
+
+/** Writes the failure file and its page, unless there is a file already, and returns the command that repeats the run. */
+export async function save(
+  loaded: Loaded,
+  finding: Finding,
+  { describeTest, listener, shrink, pool, watchdogMs, signal }: ExamineOptions,
+): Promise<Pick<ReportedFinding, 'replay' | 'file' | 'page' | 'sources' | 'guide'>> {
+  const { seed, verdict } = finding.outcome;
+  // `replay` would shrink the run, and show another one.
+  const asShown = shrink.what === 'nothing' && !loaded.isRealTime ? ' --no-shrink' : '';
+  const unsaved = { replay: seedCommand(loaded, seed) + asShown, ...sourcesOf(finding) };
+  const isRepeatable = verdict === 'failed' && finding.repeatedAs === undefined;
+  if (loaded.scenario.regression !== undefined || !isRepeatable) return unsaved;
+  const file = await ownFailurePath(loaded, finding.outcome);
+  try {
+    let saved: Pick<ReportedFinding, 'replay' | 'file'> = unsaved;
+    if (!loaded.isRealTime) {
+      const test = describeTest?.(finding, file);
+      const isRecorded = test === undefined && !signal?.aborted;
+      const services = isRecorded
+        ? await withReplies(loaded, finding, { pool, watchdogMs })
+        : loaded.services;
+      await saveFailure({ ...loaded, services }, finding, test);
+      saved = { ...unsaved, replay: test?.command ?? `skerry replay ${shellWord(file)}${asShown}`, file };
+    }
+    if (finding.run === undefined) return saved;
+    const page = file.replace(/json$/, 'html');
+    // Imported on first use, so that tests that pass need not load the code for pages.
+    const { findingPage } = await import('../pages/page.ts');
+    await mkdir(dirname(page), { recursive: true });
+    await writeWhole(page, await findingPage(loaded, { ...finding, ...saved }));
+    return { ...saved, page };
+  } catch (error) {
+    // A folder that cannot be written to must not cost the result.
+    listener?.notSaved?.(seed, error);
+    return unsaved;
+  }
+}
+
+/** The command that runs one seed of a scenario file. */
+export function seedCommand({ file, isRealTime, set = [] }: Loaded, seed: string): string {
+  const values = set.map((value) => ` --set ${shellWord(value)}`).join('');
+  return `skerry ${isRealTime ? 'run' : 'replay'} ${shellWord(file)} --seed ${shellWord(seed)}${values}`;
+}

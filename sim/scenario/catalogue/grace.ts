@@ -1,0 +1,8 @@
+import { duration } from '../../../protocols/options.ts';
+
+/** The option of a liveness check that lets the simulator extend a run. */
+export const grace = duration(
+  0,
+  'How much longer the run may continue while it waits for this check to pass. Ordinary programs get a grace ' +
+    'period automatically, unless you set options on the check.',
+);

@@ -1,0 +1,157 @@
+/** What can be wrong with the entries of a module. Users may write them in plain JavaScript, so nothing is certain. */
+import type { Option } from '../../../protocols/options.ts';
+import type { Protocol } from '../../../protocols/protocol.ts';
+import { validatePrefixes } from '../hosts.ts';
+import { listed } from '../nearest.ts';
+import { readOptions, writeOption } from '../notation/options.ts';
+
+/** The keys of a scenario's `workload` section that are not options of the workload. */
+export const workloadKeys = [
+  'type',
+  'clients',
+  'rate',
+  'keys',
+  'script',
+  'model',
+  'rounds',
+  'consistency',
+  'ignore',
+] as const;
+
+type Properties = Readonly<Record<string, unknown>>;
+type Shape = Readonly<Record<string, 'string' | 'number' | 'function' | 'object'>>;
+
+/** The first validation error in what a module exports; undefined if there is none. */
+export function validateModule(module: object): string | undefined {
+  const { protocols, workloads, checks, models } = module as Properties;
+  return (
+    validateList('protocols', protocols, validateProtocol) ??
+    validateList('workloads', workloads, validateWorkload) ??
+    validateList('checks', checks, validateCheck) ??
+    validateList('models', models, (model) =>
+      validateShape('model', model, { about: 'string', step: 'function' }),
+    )
+  );
+}
+
+function validateList(
+  name: string,
+  list: unknown,
+  validateEntry: (entry: unknown) => string | undefined,
+): string | undefined {
+  if (list === undefined) return undefined;
+  return Array.isArray(list) ? firstOf(list, validateEntry) : `its export "${name}" is not an array`;
+}
+
+export function validateProtocol(protocol: unknown): string | undefined {
+  const error = validateShape('protocol', protocol, {
+    about: 'string',
+    options: 'object',
+    roles: 'object',
+    clients: 'object',
+  });
+  if (error !== undefined) return error;
+  const { name, roles, options } = protocol as { name: string; roles: Properties; options: Properties };
+  const called = `protocol "${name}"`;
+  if (Object.keys(roles).length === 0) return `${called} has no role`;
+  const roleError = firstOf(Object.entries(roles), ([role, value]) => {
+    const shape = { prefix: 'string', count: 'number', program: 'function' } as const;
+    return validateShape('role', { name: role, ...(value as object) }, shape);
+  });
+  const nameError = roleError ?? validatePrefixes(roles as Protocol['roles']);
+  return nameError === undefined ? validateOptions(called, options) : `${called}: ${nameError}`;
+}
+
+function validateWorkload(workload: unknown): string | undefined {
+  const error = validateShape('workload', workload, {
+    about: 'string',
+    needs: 'object',
+    options: 'object',
+    checks: 'object',
+    program: 'function',
+  });
+  if (error !== undefined) return error;
+  const { name, options } = workload as { name: string; options: Properties };
+  const clash = workloadKeys.find((key) => Object.hasOwn(options, key));
+  if (clash !== undefined) return `workload "${name}" cannot have an option called "${clash}"`;
+  return validateOptions(`workload "${name}"`, options);
+}
+
+function validateCheck(check: unknown): string | undefined {
+  const error = validateShape('check', check, { about: 'string', kind: 'string' });
+  if (error !== undefined) return error;
+  const { name, kind, options = {} } = check as { name: string; kind: string; options?: Properties };
+  const called = `check "${name}"`;
+  switch (kind) {
+    case 'always':
+    case 'sometimes':
+    case 'finally':
+      return validateShape('check', check, { start: 'function' }) ?? validateOptions(called, options);
+    case 'eventually':
+    case 'history':
+      return validateShape('check', check, { judge: 'function' }) ?? validateOptions(called, options);
+    default:
+      return `${called} has an unknown kind, "${kind}"`;
+  }
+}
+
+function validateOptions(called: string, options: Properties): string | undefined {
+  const types: readonly unknown[] = ['duration', 'integer', 'share', 'flag', 'choice', 'text'];
+  return firstOf(Object.entries(options), ([name, option]) =>
+    types.includes((option as { readonly type?: unknown } | null)?.type)
+      ? validateOption(`${called}: option "${name}"`, option as Option)
+      : `${called}: option "${name}" has no known type; expected ${listed(types as string[], 'or')}`,
+  );
+}
+
+function validateOption(called: string, option: Option): string | undefined {
+  if (option.type === 'choice' && !Array.isArray(option.of))
+    return `${called} does not list its values; write of: ['first', 'second']`;
+  if ('min' in option && 'max' in option && option.min! > option.max!)
+    return `${called} has a "min" of ${option.min}, which is above its "max" of ${option.max}`;
+  return validateVaries(called, option);
+}
+
+function validateVaries(called: string, option: Option): string | undefined {
+  const { varies = false } = option;
+  if (typeof varies === 'boolean') return undefined;
+  if (!Array.isArray(varies))
+    return `${called} has an invalid "varies"; expected true, false or a list of values`;
+  return firstOf(varies, (value) => {
+    const { issues } = readOptions({ value: writeOption(option, value) }, { value: option }, []);
+    return issues[0] && `${called} has an invalid entry in "varies": ${issues[0].message}`;
+  });
+}
+
+/** What to write, where the type alone does not say it. */
+const examples: Properties = {
+  needs:
+    "needs: clientKind('…') with a name from the protocol's `clients`, and clientKind imported from skerry",
+  start: 'start: (options) => ({ observe(observation) { … } })',
+  judge: 'judge: ({ history }, options) => passed',
+  program: 'program: (…) => async (host) => { … }',
+};
+
+/** The first property that an entry lacks, or that has the wrong type. */
+function validateShape(noun: string, entry: unknown, shape: Shape): string | undefined {
+  const properties = (entry ?? {}) as Properties;
+  const { name } = properties;
+  if (typeof name !== 'string') return `a ${noun} has no "name"`;
+  const wrong = Object.keys(shape).find((key) => typeof (properties[key] ?? undefined) !== shape[key]);
+  if (wrong === undefined) return undefined;
+  const [found, type] = [properties[wrong] ?? undefined, shape[wrong]!];
+  const problem = found === undefined ? `has no "${wrong}"` : `has a ${typeof found} as "${wrong}"`;
+  const expected = examples[wrong] ?? `${type === 'object' ? 'an' : 'a'} ${type}`;
+  return `${noun} "${name}" ${problem}; expected ${expected}`;
+}
+
+function firstOf<T>(
+  entries: readonly T[],
+  validateEntry: (entry: T) => string | undefined,
+): string | undefined {
+  for (const entry of entries) {
+    const error = validateEntry(entry);
+    if (error !== undefined) return error;
+  }
+  return undefined;
+}

@@ -1,0 +1,87 @@
+/** The defaults of a scenario that depend on what its machines run. They only fill in what the file leaves out. */
+import type { Assumptions, Protocol } from '../../../protocols/protocol.ts';
+import type { NemesisKind } from '../../world/spec.ts';
+import type { Catalogue } from '../catalogue/catalogue.ts';
+import { nemesis as nemesisSection } from '../faults/nemesis.ts';
+import { hasQuorum, isMaelstromNode, type Machines, shortForm, soleProtocol } from '../machines/spec.ts';
+import { nothingRequired } from '../regression.ts';
+import type { Scenario } from '../scenario.ts';
+import { isComparedSerially } from '../serial.ts';
+import type { Sections } from './schema.ts';
+import { type DataMap, isMap } from './source.ts';
+
+/** Turns the short form into an entry of `machines`, and fills in what suits the entries. */
+export function withDefaults(parsed: Sections, written: DataMap, catalogue: Catalogue): Sections {
+  const given: Sections = {
+    ...parsed,
+    ...('regression' in written && !('atLeast' in written) && { atLeast: nothingRequired }),
+    // The race that a team has kept may be a harmless one.
+    ...(parsed.regression === 'serial-equivalence' && { warnings: parsed.warnings ?? 'fail' }),
+  };
+  const machines = given.protocol === undefined ? given.machines : shortForm(given.protocol);
+  if (machines === undefined) return given;
+  const { protocol } = soleProtocol(machines) ?? {};
+  if (protocol === undefined) return forAnySystem({ ...given, machines }, written, catalogue);
+  const sections = {
+    ...given,
+    machines,
+    ...(impliesNemesis(protocol, written) && { nemesis: nemesisSection.parse({}) }),
+  };
+  const known = catalogue.protocols.get(protocol);
+  return known === undefined ? sections : withAssumptions(sections, written, known);
+}
+
+/** A protocol is expected to survive faults, so it gets random ones unless the scenario says in some other way what happens. */
+function impliesNemesis(protocol: string, written: DataMap): boolean {
+  const hasScript = isMap(written.workload) && 'script' in written.workload;
+  const isDescribed = ['nemesis', 'faults', 'regression'].some((key) => key in written);
+  return !hasScript && !isDescribed && !isMaelstromNode(protocol);
+}
+
+/** Machines of several kinds have no majority: any of them may be down, all must recover, and clients do only what the file says. */
+function forAnySystem(sections: Sections, written: DataMap, { workloads }: Catalogue): Sections {
+  const { nemesis, core, workload } = sections;
+  const isLimited = isMap(written.nemesis) && 'budget' in written.nemesis;
+  const described = [...workloads.values()].find(({ notation }) =>
+    Object.keys(workload ?? {}).some((key) => Object.hasOwn(notation?.keys ?? {}, key)),
+  );
+  return {
+    ...sections,
+    ...(workload && { workload: Object.assign({ type: described?.name ?? 'none' }, workload) }),
+    ...(core && !('core' in written) && { core: 'all' }),
+    ...(nemesis && !isLimited && { nemesis: { ...nemesis, down: 'none' } }),
+  };
+}
+
+function withAssumptions(sections: Sections, written: DataMap, protocol: Protocol): Sections {
+  const { core, nemesis } = sections;
+  const { assumes = {}, roles } = protocol;
+  // A majority of all servers might lack a whole role.
+  const { allServers = Object.keys(roles).length > 1 } = assumes;
+  const hasKinds = isMap(written.nemesis) && 'faults' in written.nemesis;
+  return {
+    ...sections,
+    ...(core && allServers && !('core' in written) && { core: 'all' }),
+    ...(nemesis && !hasKinds && { nemesis: { ...nemesis, faults: tolerated(nemesis.faults, assumes) } }),
+  };
+}
+
+function tolerated(kinds: readonly NemesisKind[], { steadyClocks, synchrony }: Assumptions): NemesisKind[] {
+  if (synchrony) return kinds.filter(({ kind }) => kind === 'kill');
+  return kinds.map((fault) =>
+    steadyClocks && fault.kind === 'clock' ? { ...fault, variants: ['offset', 'freeze'] } : fault,
+  );
+}
+
+/** One or two servers have no majority that could stay up. Unless the file says otherwise, the default kinds of faults still strike them. */
+export function withoutMajority(scenario: Scenario, written: DataMap): Scenario {
+  const { nemesis, nodes } = scenario;
+  const given = isMap(written.nemesis) ? written.nemesis : {};
+  const servers = Object.values(nodes).reduce((sum, count) => sum + count, 0);
+  if (nemesis === undefined || servers > 2 || 'faults' in given || nemesis.keepsMajority) return scenario;
+  return { ...scenario, nemesis: { ...nemesis, down: 'none' } };
+}
+
+/** Whether clients can read back at the end of a run. Programs, and runs that are compared serially, have final reads of their own. */
+export const readsBack = (machines: Machines, workload: { readonly model?: string | undefined }): boolean =>
+  hasQuorum(machines) && !isComparedSerially(workload);

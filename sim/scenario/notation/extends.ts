@@ -1,0 +1,70 @@
+/**
+ * `extends`: a scenario as changes to another one. The rules are those of JSON Merge Patch (RFC 7396): maps are merged key
+ * by key, `null` removes a key, and everything else replaces the inherited value.
+ */
+
+import { isFunctionPath } from '../invariants.ts';
+import { withPaths } from '../machines/section.ts';
+import { withModulePath } from '../module-path.ts';
+import { type DataMap, type Draft, isMap, type SourceData } from './source.ts';
+
+/** They describe the results of one scenario, and would be wrong for any other. */
+const notInherited = ['seeds', 'expect', 'regression'];
+
+/** The keys of `workload` whose values are paths of files. */
+const workloadPaths = ['run', 'openapi'];
+
+/** What a draft names as its base, if anything. A value that is not text is reported when the draft is parsed. */
+export function baseOf({ source: { root } }: Draft): string | undefined {
+  return isMap(root) && typeof root.extends === 'string' && root.extends !== '' ? root.extends : undefined;
+}
+
+/**
+ * Applies a draft to its base, which is a map and extends nothing itself.
+ * @param relocate turns a path that is relative to the base into one that is relative to the draft
+ */
+export function extend(draft: Draft, base: Draft, relocate: (path: string) => string): Draft {
+  const { extends: _, ...changes } = draft.source.root as DataMap;
+  const inherited = structuredClone(base.source.root) as DataMap;
+  for (const key of notInherited) delete inherited[key];
+  // Whoever removes the nemesis does not want the default one in its place.
+  if (changes.nemesis === null) inherited.faults ??= [];
+  relocatePrograms(inherited, relocate);
+  return {
+    source: draft.source.over(base.source, mergePatch(inherited, structuredClone(changes))),
+    problems: [...draft.problems, ...base.problems],
+  };
+}
+
+export function mergePatch(inherited: SourceData | undefined, changes: SourceData): SourceData {
+  // The keys of one distribution make no sense in another.
+  if (!isMap(inherited) || !isMap(changes) || Object.hasOwn(changes, 'dist')) return changes;
+  for (const [key, value] of Object.entries(changes)) {
+    // A null that removes nothing stays, so that a misspelt key is reported.
+    if (!Object.hasOwn(inherited, key)) inherited[key] = value;
+    else if (value === null) delete inherited[key];
+    else inherited[key] = mergePatch(inherited[key], value);
+  }
+  return inherited;
+}
+
+/** Changes the path of each file that a scenario names, in the scenario itself. */
+export function relocatePrograms(scenario: DataMap, relocate: (path: string) => string): void {
+  const { protocol, machines, workload, invariants } = scenario;
+  if (typeof protocol === 'string') scenario.protocol = withModulePath(protocol, relocate);
+  for (const key of workloadPaths) {
+    if (isMap(workload) && typeof workload[key] === 'string') workload[key] = relocate(workload[key]);
+  }
+  for (const [name, written] of Object.entries(isMap(invariants) ? invariants : {})) {
+    const short = typeof written === 'string' && isFunctionPath(written) ? 'run' : 'sql';
+    const invariant = typeof written === 'string' ? { [short]: written } : written;
+    if (!isMap(invariant)) continue;
+    if (typeof invariant.run === 'string') invariant.run = withModulePath(invariant.run, relocate);
+    (invariants as DataMap)[name] = invariant;
+  }
+  if (!isMap(machines)) return;
+  for (const [name, written] of Object.entries(machines)) {
+    const machine = typeof written === 'string' ? { run: written } : written;
+    if (isMap(machine)) machines[name] = withPaths(machine, relocate);
+  }
+}

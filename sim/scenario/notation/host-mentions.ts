@@ -1,0 +1,107 @@
+/** Checks the machines that a scenario names. */
+import type { HostId } from '../../../protocols/host.ts';
+import { notationOf } from '../faults/kinds.ts';
+import { among, type Mention, mentionsOf } from '../faults/notation.ts';
+import type { Hosts } from '../hosts.ts';
+import { listed } from '../nearest.ts';
+import type { Issue } from '../problem.ts';
+import { unknownName } from './issues.ts';
+import type { Sections } from './schema.ts';
+import { type DataMap, isMap } from './source.ts';
+
+/** Reports every name in the scenario that is not the name of a machine, and links and regions that make no sense. */
+export function hostIssues({ servers, clients }: Hosts, sections: Sections, written: DataMap): Issue[] {
+  const mentions = [
+    ...(sections.network?.links ?? []).flatMap(({ from, to }, index): Mention[] => [
+      { host: from, path: ['network', 'links', index, 'from'] },
+      { host: to, path: ['network', 'links', index, 'to'] },
+    ]),
+    ...Object.entries(sections.network?.regions ?? {}).flatMap(([name, hosts]) =>
+      among(hosts, ['network', 'regions', name]),
+    ),
+    ...(sections.faults ?? []).flatMap(({ fault }, index) => {
+      const line = Array.isArray(written.faults) ? written.faults[index] : undefined;
+      const { kind } = fault;
+      const path = ['faults', index, kind];
+      return mentionsOf(notationOf(kind), fault, path, isMap(line) ? line[kind] : undefined);
+    }),
+    ...(Array.isArray(sections.core) ? among(sections.core, ['core']) : []),
+    ...(sections.faults ?? []).flatMap(({ when }, index): Mention[] =>
+      when?.host === undefined ? [] : [{ host: when.host, path: ['faults', index, 'when', 'host'] }],
+    ),
+    ...(sections.workload?.script ?? []).map(({ client }, index) => ({
+      host: client,
+      path: ['workload', 'script', index, 'client'],
+    })),
+    ...(sections.nemesis?.targets ?? []).flatMap((targets, index) =>
+      among(targets, ['nemesis', 'targets', index]),
+    ),
+  ];
+  const ids = servers.map(({ id }) => id);
+  const known = new Set([...ids, ...clients]);
+  const roles = [...new Set(servers.map(({ role }) => role))];
+  const ranges = [...roles.map((role) => ids.filter((_, at) => servers[at]!.role === role)), clients]
+    .filter(({ length }) => length > 0)
+    .map(range);
+  const hint = `the machines are ${listed(ranges)}`;
+  const strangers = mentions
+    .filter(({ host }) => !known.has(host))
+    .map(({ host, path }): Issue => {
+      const message = `there is no machine "${host}"`;
+      return { path, code: 'unknown-host', name: host, message, hint };
+    });
+  return [...strangers, ...linkIssues(sections), ...regionIssues(sections)];
+}
+
+function linkIssues({ network }: Sections): Issue[] {
+  const issues: Issue[] = [];
+  const seen = new Set<string>();
+  for (const [index, { from, to }] of (network?.links ?? []).entries()) {
+    const name = `${from} to ${to}`;
+    const path = ['network', 'links', index];
+    if (from === to)
+      issues.push({ path: [...path, 'to'], code: 'no-effect', message: `${from} has no link to itself` });
+    else if (seen.has(name)) {
+      issues.push({ path, code: 'duplicate', name, message: `the link from ${name} is listed twice` });
+    }
+    seen.add(name);
+  }
+  return issues;
+}
+
+function regionIssues({ network }: Sections): Issue[] {
+  const issues: Issue[] = [];
+  const regions = network?.regions ?? {};
+  const regionOf = new Map<HostId, string>();
+  for (const [name, hosts] of Object.entries(regions)) {
+    for (const [index, host] of hosts.entries()) {
+      const path = ['network', 'regions', name, index];
+      const before = regionOf.get(host) ?? name;
+      if (before !== name)
+        issues.push({ path, code: 'duplicate', name: host, message: `machine "${host}" is in two regions` });
+      regionOf.set(host, before);
+    }
+  }
+  const seen = new Set<string>();
+  for (const [index, { regions: pair }] of (network?.between ?? []).entries()) {
+    const path = ['network', 'between', index, 'regions'];
+    for (const [place, name] of pair.entries()) {
+      if (!Object.hasOwn(regions, name)) {
+        issues.push(unknownName('region', name, Object.keys(regions), [...path, place]));
+      }
+    }
+    const key = [...pair].sort().join(' and ');
+    if (seen.has(key)) {
+      issues.push({
+        path,
+        code: 'duplicate',
+        name: key,
+        message: `the links between ${key} are listed twice`,
+      });
+    }
+    seen.add(key);
+  }
+  return issues;
+}
+
+const range = (ids: readonly HostId[]): string => (ids.length === 1 ? ids[0]! : `${ids[0]} to ${ids.at(-1)}`);

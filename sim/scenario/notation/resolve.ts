@@ -1,0 +1,596 @@
+/**
+ * Turns valid sections into a scenario. It looks names up in the catalogue, and checks whether the sections fit together.
+ */
+
+import { z } from 'zod';
+import type { OptionValues } from '../../../protocols/options.ts';
+import type { Protocol } from '../../../protocols/protocol.ts';
+import { faultInjectors } from '../../world/faults/injectors.ts';
+import { type Catalogue, lookUp } from '../catalogue/catalogue.ts';
+import type { Check, Workload } from '../catalogue/content.ts';
+import { workloadKeys } from '../catalogue/validation.ts';
+import { hostsOf } from '../hosts.ts';
+import { invariantIssues } from '../invariants.ts';
+import { hasQuorum, type MachineSpec, unnamed } from '../machines/spec.ts';
+import { type System, systemOf } from '../machines/system.ts';
+import { isModulePath } from '../module-path.ts';
+import { listed } from '../nearest.ts';
+import type { Issue, Path, ProblemDetails } from '../problem.ts';
+import type { CheckSpec, Scenario, WorkloadSpec } from '../scenario.ts';
+import { isComparedSerially } from '../serial.ts';
+import { readsBack, withDefaults, withoutMajority } from './defaults.ts';
+import { hostIssues } from './host-mentions.ts';
+import { check as checkValue, unknownName } from './issues.ts';
+import { readOptions } from './options.ts';
+import type { Sections, WrittenCheck } from './schema.ts';
+import { type DataMap, isMap } from './source.ts';
+import { formatDuration } from './units.ts';
+import { optionValue } from './values.ts';
+import { workloadIssues, workloadOf } from './workload-model.ts';
+
+/**
+ * @param written the file as data, which shows whether a value was given or is a default
+ * @returns no scenario if there are issues, or if a section is invalid
+ */
+export function resolve(
+  sections: Sections,
+  written: DataMap,
+  catalogue: Catalogue,
+): { scenario: Scenario | undefined; issues: readonly Issue[] } {
+  const resolver = new Resolver(withDefaults(sections, written, catalogue), catalogue);
+  const resolved = resolver.resolve(written);
+  const { issues } = resolver;
+  if (resolved === undefined || issues.length > 0) return { scenario: undefined, issues };
+  return { scenario: withoutMajority(resolved, written), issues };
+}
+
+class Resolver {
+  readonly issues: Issue[] = [];
+  #sections: Sections;
+  readonly #catalogue: Catalogue;
+
+  constructor(sections: Sections, catalogue: Catalogue) {
+    this.#sections = sections;
+    this.#catalogue = catalogue;
+  }
+
+  resolve(written: DataMap): Scenario | undefined {
+    const system = this.#system(written);
+    // Whatever depends on a named entry would be reported as wrong, too.
+    if (system === undefined && this.#sections.machines !== undefined && !('protocol' in written))
+      return undefined;
+    const nodes = system && this.#nodes(system, this.#sections.nodes, ['nodes']);
+    const options = system && this.#options(this.#sections.options, system.options, ['options']);
+    const workload = this.#workload(system, isMap(written.workload) ? written.workload : {});
+    if (workload !== undefined && !('recovery' in written)) this.#fitRecovery(workload.info);
+    const checks = this.#checks(workload);
+    this.#checkModel(checks, workload?.info);
+    this.#checkExpectation(checks, 'checks' in written);
+    this.#checkRegression();
+    this.#checkTimes();
+    this.#checkMembers(system);
+    this.#checkScript(workload?.info);
+    this.#checkDamage();
+    if (nodes !== undefined && isMap(written.nemesis) && 'faults' in written.nemesis)
+      this.#checkBudget(nodes);
+    this.#checkSeeds();
+    this.#checkReadBack();
+    const { invariants = {}, machines } = this.#sections;
+    if (machines !== undefined || !('machines' in written))
+      this.issues.push(...invariantIssues(invariants, machines ?? {}, this.#catalogue));
+    if (system !== undefined && nodes !== undefined && workload !== undefined) {
+      const { spares = 0 } = this.#sections;
+      const hosts = hostsOf(system, { nodes, spares, clients: workload.spec.clients });
+      this.issues.push(...hostIssues(hosts, this.#sections, written));
+    }
+    return this.#scenario({ nodes, options, workload: workload?.spec, checks });
+  }
+
+  /** Undefined if a section is invalid. */
+  #scenario(resolved: {
+    readonly nodes: Scenario['nodes'] | undefined;
+    readonly options: OptionValues | undefined;
+    readonly workload: WorkloadSpec | undefined;
+    readonly checks: readonly CheckSpec[] | undefined;
+  }): Scenario | undefined {
+    const { nodes, options, workload, checks } = resolved;
+    const { schema, name, about, machines, duration, recovery, network, clocks, disk } = this.#sections;
+    const { faults, nemesis, seeds, expect, limits, ties, atLeast, core, buggify, without, spares } =
+      this.#sections;
+    const { regression, invariants, readBack, temporary, warnings } = this.#sections;
+    if (schema === undefined || name === undefined || about === undefined || machines === undefined)
+      return undefined;
+    if (nodes === undefined || options === undefined || workload === undefined || checks === undefined)
+      return undefined;
+    if (duration === undefined || recovery === undefined || faults === undefined || seeds === undefined)
+      return undefined;
+    if (network === undefined || clocks === undefined || disk === undefined || expect === undefined)
+      return undefined;
+    if (limits === undefined || ties === undefined || atLeast === undefined || core === undefined)
+      return undefined;
+    return {
+      schema,
+      name,
+      about,
+      machines,
+      nodes,
+      ...(spares !== undefined && spares > 0 && { spares }),
+      options,
+      durationUs: duration,
+      recoveryUs: recovery,
+      ...(temporary && { temporary: Object.fromEntries(temporary.map((path) => [path, true])) }),
+      core,
+      ...(readBack && { readBack }),
+      network,
+      clocks,
+      disk,
+      workload,
+      faults,
+      ...(nemesis && { nemesis }),
+      ...(buggify && { buggify }),
+      ...(without && { without }),
+      checks,
+      ...(invariants && { invariants }),
+      seeds,
+      expect,
+      ...(warnings && { warnings }),
+      limits,
+      ties,
+      atLeast,
+      ...(regression !== undefined && { regression }),
+    };
+  }
+
+  /** Undefined if an entry of `machines` is missing, unknown or has an invalid number of machines. */
+  #system(written: DataMap): System | undefined {
+    const { machines } = this.#sections;
+    if ('machines' in written && 'protocol' in written) {
+      const message = 'a scenario cannot have both a protocol and machines';
+      return this.#reject(['protocol'], { code: 'conflict', message });
+    }
+    if (machines === undefined) {
+      if ('protocol' in written || 'machines' in written) return undefined;
+      return this.#reject(['protocol'], { code: 'missing', message: 'protocol or machines is missing' });
+    }
+    const areUsable = Object.entries(machines).map(([name, spec]) => this.#checkEntry(name, spec));
+    return areUsable.every(Boolean) ? systemOf({ machines }, this.#catalogue) : undefined;
+  }
+
+  /** Returns whether the entry can be part of a system. */
+  #checkEntry(name: string, spec: MachineSpec): boolean {
+    const path = name === unnamed ? [] : ['machines', name];
+    if (spec.kind !== 'protocol') {
+      if (this.#catalogue.roles?.has(name)) return true;
+      const hint = 'load the scenario from a file or a test';
+      this.#reject(path, { code: 'not-found', message: `the ${spec.kind} "${name}" is not loaded`, hint });
+      return false;
+    }
+    const protocol = this.#protocolCalled(spec.protocol, [...path, 'protocol']);
+    if (protocol === undefined) return false;
+    this.#options(spec.options, protocol.options, [...path, 'options']);
+    const before = this.issues.length;
+    if (spec.count !== undefined) this.#nodes(protocol, spec.count, [...path, 'count']);
+    return this.issues.length === before;
+  }
+
+  #protocolCalled(name: string, path: Path): Protocol | undefined {
+    const { found } = lookUp(this.#catalogue.protocols, name);
+    if (found !== undefined) return found;
+    if (isModulePath(name)) {
+      const hint = 'load it and add it to the catalogue first';
+      return this.#reject(path, {
+        code: 'not-found',
+        message: `the module ${name} is not loaded`,
+        hint,
+      });
+    }
+    this.issues.push(unknownName('protocol', name, [...this.#catalogue.protocols.keys()], path));
+    return undefined;
+  }
+
+  #nodes(system: System, written: Sections['nodes'], path: Path): Scenario['nodes'] | undefined {
+    const roles = Object.keys(system.roles);
+    if (typeof written === 'number') {
+      if (roles.length === 1) {
+        this.#checkCount(system, roles[0]!, written, path);
+        return { [roles[0]!]: written };
+      }
+      const counts = roles.map((role) => `${role}: ${system.roles[role]!.count}`).join(', ');
+      return this.#reject(path, {
+        code: 'invalid-value',
+        expected: ['map'],
+        message: `"${system.name}" has several roles`,
+        hint: `write ${path.at(-1)}: { ${counts} }`,
+      });
+    }
+    const nodes: Record<string, number> = {};
+    for (const role of roles) nodes[role] = system.roles[role]!.count;
+    for (const [role, count] of Object.entries(written ?? {})) {
+      if (roles.includes(role)) {
+        nodes[role] = count;
+        this.#checkCount(system, role, count, [...path, role]);
+      } else this.issues.push({ ...unknownName('role', role, roles, [...path, role]), at: 'key' });
+    }
+    return nodes;
+  }
+
+  #checkCount(system: System, role: string, count: number, path: Path): void {
+    const { countMin: min = 1, countMax: max = Number.POSITIVE_INFINITY } = system.roles[role]!;
+    if (count >= min && count <= max) return;
+    const [limit, side] = count < min ? [min, 'least'] : [max, 'most'];
+    const hosts = `${limit} ${limit === 1 ? 'machine' : 'machines'}`;
+    this.#reject(path, {
+      code: 'out-of-range',
+      ...(count < min ? { min } : { max }),
+      message: `the role ${role} of "${system.name}" must have at ${side} ${hosts}, not ${count}`,
+    });
+  }
+
+  #workload(system: System | undefined, given: DataMap): { spec: WorkloadSpec; info: Workload } | undefined {
+    const written = this.#sections.workload;
+    if (written === undefined) return undefined;
+    const { type, clients, keys, rate, script, model, rounds, consistency, ignore, ...others } = written;
+    const found = this.#workloadInfo(type, system);
+    const specific = found && this.#optionsAndSettings(found, others);
+    if (found === undefined || specific === undefined) return undefined;
+    // With few clients and keys, the few operations of such a run collide.
+    const isSmall = isComparedSerially(written);
+    const isClientless = found.operations?.length === 0 && system && Object.keys(system.clients).length === 0;
+    const spec: WorkloadSpec = {
+      type: found.name,
+      clients: 'clients' in given ? clients : isClientless ? 0 : isSmall ? 3 : clients,
+      rate,
+      keys: isSmall && !('keys' in given) ? 2 : keys,
+      ...specific,
+      ...(script && { script }),
+      ...(model !== undefined && { model }),
+      ...(rounds !== undefined && { rounds }),
+      ...(consistency && { consistency }),
+      ...(ignore && { ignore }),
+    };
+    const issues = system && workloadIssues(spec, this.#catalogue, Object.keys(system.roles));
+    this.issues.push(...(issues ?? []));
+    return { spec, info: issues?.length === 0 ? workloadOf(spec, this.#catalogue) : found };
+  }
+
+  /** Reads the keys of the section `workload` that depend on its type. Undefined if one is invalid. */
+  #optionsAndSettings(
+    { name, options: table, notation }: Workload,
+    written: Readonly<Record<string, unknown>>,
+  ): Pick<WorkloadSpec, 'options' | 'settings'> | undefined {
+    const schemas = notation?.keys ?? {};
+    for (const other of this.#catalogue.workloads.values()) {
+      const isForeign = (key: string) => key in written && !(key in schemas) && !(key in table);
+      const key = Object.keys(other.notation?.keys ?? {}).find(isForeign);
+      if (key === undefined) continue;
+      const message = `the workload "${name}" has no ${key}`;
+      const hint = `${key} belongs to the workload "${other.name}", which needs programs under machines`;
+      return this.#reject(['workload', key], { code: 'unsupported', message, hint });
+    }
+    const { data, issues } = checkValue(z.object(schemas).catchall(optionValue), written, ['workload']);
+    this.issues.push(...issues);
+    if (data === undefined) return undefined;
+    const options = this.#options(data, table, ['workload'], [...workloadKeys, ...Object.keys(schemas)])!;
+    const settings = Object.entries(data).filter(([key, value]) => key in schemas && value !== undefined);
+    return { options, ...(notation && { settings: Object.fromEntries(settings) }) };
+  }
+
+  #workloadInfo(type: string | undefined, system: System | undefined): Workload | undefined {
+    const { workloads } = this.#catalogue;
+    const serves = ({ needs }: Workload): boolean => system !== undefined && needs.of(system) !== undefined;
+    const served = [...workloads.values()].filter(serves);
+    if (type === undefined) {
+      if (system === undefined || served[0] !== undefined) return served[0];
+      const message = `no workload supports the clients of "${system.name}"`;
+      return this.#reject(['protocol'], { code: 'unsupported', message });
+    }
+    const path = ['workload', 'type'];
+    const { found } = lookUp(workloads, type);
+    if (found === undefined) {
+      const names = system === undefined ? [...workloads.keys()] : served.map(({ name }) => name);
+      this.issues.push(unknownName('workload', type, names, path));
+      return undefined;
+    }
+    if (system === undefined || serves(found)) return found;
+    return this.#reject(path, {
+      code: 'unsupported',
+      message: `"${type}" needs ${found.needs.name} clients, which "${system.name}" does not have`,
+      hint: served.length === 0 ? undefined : `it supports ${listed(served.map(({ name }) => name))}`,
+    });
+  }
+
+  /** If the operations of a workload may take long, the default recovery phase has room for two of them. */
+  #fitRecovery({ checkOptions }: Workload): void {
+    const withinUs = 1000 * Number(checkOptions?.progress?.within ?? 0);
+    this.#sections = { ...this.#sections, recovery: Math.max(this.#sections.recovery!, 2 * withinUs) };
+  }
+
+  #checks(workload: { readonly info: Workload } | undefined): CheckSpec[] | undefined {
+    const written = this.#sections.checks;
+    const info = workload?.info;
+    if (written === undefined) {
+      const specs = info?.checks.flatMap((name) => this.#check({ name, options: {} }, 0, info.checkOptions));
+      return specs?.filter(
+        ({ name, options }) => this.#excess(this.#catalogue.checks.get(name)!, options) === undefined,
+      );
+    }
+    for (const [index, { name }] of written.entries()) {
+      if (written.findIndex((check) => check.name === name) === index) continue;
+      const message = `check "${name}" is listed twice`;
+      const isList = this.#catalogue.checks.get(name)?.shorthand !== undefined;
+      const hint = isList ? `write one list: ${name}: [one, another]` : undefined;
+      this.#reject(['checks', index], { code: 'duplicate', name, message, ...(hint && { hint }) });
+    }
+    return written.flatMap((check, index) => this.#check(check, index, info?.checkOptions, info));
+  }
+
+  /** A model that no check reads would promise what nothing tests. */
+  #checkModel(checks: readonly CheckSpec[] | undefined, workload: Workload | undefined): void {
+    const { regression, workload: written } = this.#sections;
+    if (written?.model === undefined || checks === undefined || workload === undefined) return;
+    const usual = this.#catalogue.workloads.get(workload.name)?.checks ?? [];
+    const added = workload.checks.filter((name) => !usual.includes(name));
+    const readsModel = ({ name }: CheckSpec) => {
+      const check = this.#catalogue.checks.get(name)!;
+      // Weaker checks, such as convergence, judge the same operations.
+      return added.includes(name) || ('judge' in check && check.fits !== undefined);
+    };
+    // A shrunk failure keeps only the check that it violates.
+    if (added.length === 0 || regression !== undefined || checks.some(readsModel)) return;
+    this.#reject(['workload', 'model'], {
+      code: 'no-effect',
+      message: `no check uses the model "${written.model}"`,
+      hint: `add ${listed(added)} to checks, or remove the model`,
+    });
+  }
+
+  /** @param implied the options that checks without any get from the workload */
+  #check(
+    check: WrittenCheck,
+    index: number,
+    implied: Workload['checkOptions'],
+    workload?: Workload,
+  ): CheckSpec[] {
+    const { checks } = this.#catalogue;
+    const { found } = lookUp(checks, check.name);
+    if (found === undefined) {
+      const path = ['checks', index, check.name];
+      this.issues.push({ ...unknownName('check', check.name, [...checks.keys()], path), at: 'key' });
+      return [];
+    }
+    const path = ['checks', index, check.name];
+    const { options: table = {}, anyOption } = found;
+    const others = anyOption ? Object.keys(check.options).map((name) => [name, anyOption] as const) : [];
+    const given = this.#withShorthand(check, found, path);
+    const values = this.#options(given, { ...Object.fromEntries(others), ...table }, path);
+    const options = { ...values, ...(Object.keys(given).length === 0 && implied?.[check.name]) };
+    const { shorthand } = found;
+    if (shorthand !== undefined && !(shorthand in given) && !options[shorthand]) {
+      const hint = `write ${check.name}: [term, slots.*.promised], with names from host.expose`;
+      this.#reject(path, { code: 'missing', message: `${check.name} needs ${shorthand}`, hint });
+    }
+    if (workload !== undefined) this.#checkFit(found, workload, path);
+    if (workload !== undefined) this.#checkBound(found, options, path);
+    return [{ name: check.name, options }];
+  }
+
+  #withShorthand(
+    { name, options, shorthand }: WrittenCheck,
+    check: Check,
+    path: Path,
+  ): WrittenCheck['options'] {
+    if (shorthand === undefined) return options;
+    if (check.shorthand !== undefined) return { [check.shorthand]: shorthand };
+    const [first] = Object.keys(check.options ?? {});
+    this.#reject(path, {
+      code: 'invalid-value',
+      expected: ['map'],
+      message: `the options of ${name} must be a map`,
+      hint:
+        first === undefined
+          ? `this check has no options, so write just ${name}`
+          : `write ${name}: { ${first}: … }`,
+    });
+    return options;
+  }
+
+  #checkFit(check: Check, workload: Workload, path: Path): void {
+    const { checks, models } = this.#catalogue;
+    const { vocabulary } = models.get(workload.model ?? '') ?? {};
+    const { operations = vocabulary && Object.keys(vocabulary) } = workload;
+    const known: Workload = { ...workload, ...(operations && { operations }) };
+    const fits = (other: Check): boolean => !('judge' in other) || (other.fits?.(known) ?? true);
+    if (fits(check)) return;
+    const others = [...checks.values()].filter(
+      (other) => 'judge' in other && !other.everywhere && fits(other),
+    );
+    this.#reject(path, {
+      code: 'unsupported',
+      message: `"${check.name}" cannot check the operations of the workload "${workload.name}"`,
+      hint: `compatible checks: ${listed([...new Set([...workload.checks, ...others.map(({ name }) => name)])])}`,
+    });
+  }
+
+  /** The phase in which a check is judged, if its bound cannot pass in it, so that it cannot be violated. */
+  #excess(
+    { kind }: Check,
+    { within, grace = 0 }: OptionValues,
+  ): { phase: string; phaseUs: number } | undefined {
+    const { duration, recovery, regression } = this.#sections;
+    // A shrunk failure may have lost its recovery phase.
+    if (typeof within !== 'number' || regression !== undefined || kind === 'history') return undefined;
+    if (duration === undefined || recovery === undefined) return undefined;
+    // The run is extended as far as necessary, but a script would have no operations left by then.
+    if (Number(grace) > 0 && this.#sections.workload?.script === undefined) return undefined;
+    const isLate = kind === 'eventually' || kind === 'finally';
+    const [phaseUs, phase] = isLate ? [recovery, 'recovery phase'] : [duration + recovery, 'run'];
+    return phaseUs === 0 || within * 1000 < phaseUs ? undefined : { phase, phaseUs };
+  }
+
+  #checkBound(check: Check, options: OptionValues, path: Path): void {
+    const excess = this.#excess(check, options);
+    if (excess === undefined) return;
+    const { phase, phaseUs } = excess;
+    const max = formatDuration(phaseUs);
+    const half = formatDuration(Math.ceil(phaseUs / 2000) * 1000);
+    this.#reject([...path, 'within'], {
+      code: 'out-of-range',
+      max,
+      message: `${check.name} allows ${formatDuration(Number(options.within) * 1000)}, but the ${phase} lasts only ${max}`,
+      hint: `make the ${phase} longer, or write ${check.name}: { within: ${half} }`,
+    });
+  }
+
+  /** @param isListed whether the scenario lists its checks */
+  #checkExpectation(checks: readonly CheckSpec[] | undefined, isListed: boolean): void {
+    const { expect } = this.#sections;
+    if (expect?.verdict !== 'failed' || expect.by === undefined || checks === undefined) return;
+    const known = this.#catalogue.checks;
+    const applied = checks.map(({ name }) => name);
+    if (applied.includes(expect.by) || known.get(expect.by)?.everywhere) return;
+    if (!known.has(expect.by)) {
+      this.issues.push(unknownName('check', expect.by, [...known.keys()], ['expect', 'by']));
+      return;
+    }
+    const hint = isListed ? 'add it to checks' : `write checks: [${[...applied, expect.by].join(', ')}]`;
+    const message = `this scenario does not apply the check "${expect.by}"`;
+    this.#reject(['expect', 'by'], { code: 'conflict', message, hint });
+  }
+
+  #checkRegression(): void {
+    const { regression } = this.#sections;
+    const { checks } = this.#catalogue;
+    if (regression === undefined || checks.has(regression)) return;
+    this.issues.push(unknownName('check', regression, [...checks.keys()], ['regression']));
+  }
+
+  #checkTimes(): void {
+    const { duration, faults = [] } = this.#sections;
+    for (const [index, { atUs = 0 }] of faults.entries()) {
+      if (duration === undefined || atUs < duration) continue;
+      const max = formatDuration(duration);
+      const message = `${formatDuration(atUs)} is not within the safety phase, which ends at ${max}`;
+      this.#reject(['faults', index, 'at'], { code: 'out-of-range', max, message });
+    }
+  }
+
+  /** Faults of the kind `members` need support by the protocol, and spare servers to add. */
+  #checkMembers(system: System | undefined): void {
+    const { faults = [], nemesis, spares = 0 } = this.#sections;
+    if (system === undefined) return;
+    const places: { readonly path: Path; readonly adds: boolean; readonly learns?: boolean }[] = [
+      ...faults.flatMap(({ fault }, index) =>
+        fault.kind === 'members'
+          ? [
+              {
+                path: ['faults', index, 'members'],
+                adds: fault.change !== 'remove',
+                learns: fault.change === 'addLearner',
+              },
+            ]
+          : [],
+      ),
+      ...(nemesis?.faults ?? []).flatMap(({ kind }, index) =>
+        kind === 'members' ? [{ path: ['nemesis', 'faults', index], adds: true }] : [],
+      ),
+    ];
+    for (const { path, adds, learns } of places) {
+      if (system.clients.members === undefined) {
+        const message = `"${system.name}" does not support membership changes`;
+        this.#reject(path, { code: 'unsupported', message });
+      } else if (learns && system.clients.learners === undefined) {
+        this.#reject(path, { code: 'unsupported', message: `"${system.name}" has no learners` });
+      } else if (adds && spares === 0) {
+        const message = 'there are no spare servers to add';
+        this.#reject(path, { code: 'missing', message, hint: 'write spares: 2' });
+      }
+    }
+  }
+
+  #checkScript(workload: Workload | undefined): void {
+    const { operations } = workload ?? {};
+    for (const [index, { f }] of (this.#sections.workload?.script ?? []).entries()) {
+      if (operations === undefined || operations.includes(f)) continue;
+      this.issues.push(unknownName('operation', f, operations, ['workload', 'script', index, 'f']));
+    }
+  }
+
+  /** Kinds of faults that the budget never allows. */
+  #checkBudget(nodes: Scenario['nodes']): void {
+    const { nemesis } = this.#sections;
+    const servers = Object.values(nodes).reduce((sum, count) => sum + count, 0);
+    if (nemesis === undefined || nemesis.down !== 'minority' || servers > 2) return;
+    const clients = /^(one-client|c\d+)$/;
+    if (nemesis.targets.some((targets) => [targets].flat().some((target) => clients.test(target)))) return;
+    for (const [index, { kind, variants }] of nemesis.faults.entries()) {
+      if (!faultInjectors[kind].isDown?.(variants)) continue;
+      this.#reject(['nemesis', 'faults', index], {
+        code: 'no-effect',
+        message: `${kind} can never occur, because a majority of ${servers === 1 ? 'one server' : 'two servers'} must stay up`,
+        hint: 'use at least three servers, or write budget: { down: none }',
+      });
+    }
+  }
+
+  /** Damage to synced data that the budget never allows. */
+  #checkDamage(): void {
+    const { nemesis, faults = [] } = this.#sections;
+    const hint = 'write damage: any';
+    if (nemesis !== undefined && nemesis.damage !== 'any') {
+      for (const [index, storage] of (nemesis.storage ?? []).entries()) {
+        if (storage !== 'wipe') continue;
+        const message = 'no disk is ever wiped: the budget allows no damage that a program cannot notice';
+        this.#reject(['nemesis', 'storage', index], {
+          code: 'no-effect',
+          message,
+          hint: `${hint} in the budget`,
+        });
+      }
+    }
+    for (const [index, { fault, damage = 'any' }] of faults.entries()) {
+      if (damage === 'any') continue;
+      const shape = fault.kind === 'disk' ? fault.shape : fault.kind === 'kill' ? fault.storage : undefined;
+      const never = damage === 'none' ? ['wipe', 'lie', 'corrupt', 'misdirect'] : ['wipe', 'lie'];
+      if (shape === undefined || !never.includes(shape)) continue;
+      const message = `damage: ${damage} does not allow this fault, so it never has an effect`;
+      this.#reject(['faults', index, 'damage'], { code: 'no-effect', message, hint });
+    }
+  }
+
+  #checkReadBack(): void {
+    const { readBack, machines, workload } = this.#sections;
+    if (readBack === undefined || machines === undefined || workload === undefined) return;
+    if (readsBack(machines, workload)) return;
+    const message = `readBack has no effect together with ${hasQuorum(machines) ? 'model: self' : 'machines other than a single protocol'}`;
+    this.#reject(['readBack'], { code: 'no-effect', message, hint: 'remove it' });
+  }
+
+  #checkSeeds(): void {
+    const { seeds = [] } = this.#sections;
+    for (const [index, seed] of seeds.entries()) {
+      if (seeds.indexOf(seed) === index) continue;
+      this.#reject(['seeds', index], {
+        code: 'duplicate',
+        name: seed,
+        message: `seed ${seed} is listed twice`,
+      });
+    }
+  }
+
+  #options(
+    written: Readonly<Record<string, unknown>> | undefined,
+    table: Protocol['options'],
+    path: Path,
+    otherKeys?: readonly string[],
+  ): OptionValues | undefined {
+    if (written === undefined) return undefined;
+    const { values, issues } = readOptions(written, table, path, otherKeys);
+    this.issues.push(...issues);
+    return values;
+  }
+
+  #reject(path: Path, details: ProblemDetails): undefined {
+    this.issues.push({ path, ...details });
+    return undefined;
+  }
+}

@@ -1,0 +1,464 @@
+/**
+ * The schema of a scenario file. It checks files, gives `ScenarioFile` its type, and becomes the JSON Schema for editors
+ * and the reference in docs/scenarios.md. `resolve.ts` checks what depends on the catalogue or on several sections.
+ */
+import { z } from 'zod';
+import type { BuggifySpec, ClockSpec, DiskSpec, TimeServiceSpec } from '../../world/spec.ts';
+import type { Catalogue } from '../catalogue/catalogue.ts';
+import type { workloadKeys } from '../catalogue/validation.ts';
+import { faultKind } from '../faults/kinds.ts';
+import { nemesis } from '../faults/nemesis.ts';
+import { timedFault } from '../faults/timed-fault.ts';
+import { invariants } from '../invariants.ts';
+import { machinesSection } from '../machines/section.ts';
+import {
+  type Expectation,
+  failsWithinDefault,
+  readBackKinds,
+  type ScriptedOperation,
+  temporarySettings,
+} from '../scenario.ts';
+import { serialKeys } from '../serial.ts';
+import { reject, whenValid } from './issues.ts';
+import { network } from './network.ts';
+import {
+  distribution,
+  duration,
+  hostId,
+  hostList,
+  map,
+  nameOf,
+  odds,
+  optionValue,
+  positiveDuration,
+  ppm,
+  size,
+  text,
+  whole,
+} from './values.ts';
+
+const notNegative = ppm.transform(
+  whenValid((value, context) => {
+    if (value >= 0) return value;
+    const hint = 'the rate applies in both directions';
+    return reject(context, { code: 'out-of-range', min: '0ppm', message: 'this rate is negative', hint });
+  }),
+);
+
+const timeService = map({
+  every: distribution.prefault('8s').describe('The interval between clock corrections.'),
+  error: duration.prefault('1ms').describe('The largest error of a measurement.'),
+  step: duration
+    .prefault('128ms')
+    .describe(
+      'A clock that is off by more than this jumps to the correct time. Smaller errors are corrected gradually (slewed).',
+    ),
+  slew: notNegative.prefault('500ppm').describe('The largest rate at which a clock is slewed.'),
+})
+  .transform(
+    whenValid(
+      ({ every, error, step, slew }): TimeServiceSpec => ({
+        every,
+        errorUs: error,
+        stepUs: step,
+        slewPpm: slew,
+      }),
+    ),
+  )
+  .describe('Corrects the wall clocks, as NTP does. Without it, they stay wrong.');
+
+const clocks = map({
+  skew: duration.prefault('0s').describe('The largest initial error of a wall clock, fast or slow.'),
+  drift: notNegative
+    .optional()
+    .describe(
+      'The largest drift of a machine’s clocks, fast or slow. It also affects timers. Default `0ppm`.',
+    ),
+  uncertainty: duration
+    .optional()
+    .describe(
+      'The uncertainty of the interval clock, as half the width of its interval. The interval widens if the clock is off by more than this. Default `7ms`.',
+    ),
+  service: timeService.optional(),
+})
+  .transform(
+    whenValid(
+      ({ skew, drift, uncertainty, service }): ClockSpec => ({
+        skewUs: skew,
+        ...(drift !== undefined && { driftPpm: drift }),
+        ...(uncertainty !== undefined && { uncertaintyUs: uncertainty }),
+        ...(service !== undefined && { service }),
+      }),
+    ),
+  )
+  .describe('How accurate the clocks of the machines are. By default they are exact.');
+
+const buggify = z
+  .union([
+    z.literal(true),
+    map({
+      active: odds.prefault('25%').describe('Probability that a call site is active in a run.'),
+      fires: odds.prefault('25%').describe('Probability that an active call site returns true.'),
+    }),
+  ])
+  .transform(whenValid((value): BuggifySpec => (value === true ? { active: [1, 4], fires: [1, 4] } : value)))
+  .describe('Enables the rare code paths that programs mark with `host.buggify`.');
+
+const disk = map({
+  read: distribution
+    .prefault({ dist: 'lognormal', median: '100us', p99: '1ms' })
+    .describe('How long reads take.'),
+  write: distribution
+    .prefault({ dist: 'lognormal', median: '20us', p99: '200us' })
+    .describe('How long writes take. They are not durable until the next sync.'),
+  sync: distribution
+    .prefault({ dist: 'lognormal', median: '1ms', p99: '10ms' })
+    .describe('How long syncs take.'),
+  capacity: size
+    .optional()
+    .describe('The disk capacity of each machine, such as `10MB`. Default: unlimited.'),
+  renames: nameOf('guarantee', ['atomic', 'torn'])
+    .prefault('atomic')
+    .describe(
+      'With `torn`, a power failure after an unsynced rename may leave both names, or a target that is empty or missing.',
+    ),
+})
+  .transform(
+    whenValid(
+      ({ capacity, renames, ...value }): DiskSpec => ({
+        ...value,
+        ...(capacity !== undefined && { capacityBytes: capacity }),
+        ...(renames !== 'atomic' && { renames }),
+      }),
+    ),
+  )
+  .describe("How the machines' disks behave. The defaults model a solid-state drive.");
+
+const scriptedOperation = map({
+  client: hostId,
+  at: duration.describe(
+    "When the operation starts. It is delayed if the client's previous operation is still running.",
+  ),
+  f: text(100).describe('The function, such as `get` or `put`.'),
+  key: text(1_000).optional(),
+  value: z.json().optional().describe('The argument: the value to write, or `[from, to]` for `cas`.'),
+  overlaps: z
+    .boolean()
+    .optional()
+    .describe(
+      "For HTTP requests: sends the request without waiting for the client's previous operation to finish.",
+    ),
+  interrupt: map({
+    by: nameOf('interruption', ['others', 'kill', 'disconnect']).describe(
+      'How the request is interrupted. `others` holds back the result while other requests proceed, `kill` kills and ' +
+        'restarts the program, and `disconnect` resets the connection.',
+    ),
+    after: whole(1, 100_000)
+      .optional()
+      .describe(
+        'The step after which the request is interrupted, counting from 1. For `kill` and `disconnect`, only writes and ' +
+          'commits count. Default: after every step.',
+      ),
+  })
+    .optional()
+    .describe(
+      'For HTTP requests: interrupts the request after one of its steps (a statement, command, file operation or ' +
+        'call), before the program receives the result. With `model: self`, if a script has no `interrupt` and no ' +
+        'faults, all of its requests use `by: others`.',
+    ),
+}).transform(whenValid(({ at, ...value }): ScriptedOperation => ({ ...value, atUs: at })));
+
+const workload = z
+  .object({
+    type: text(100)
+      .optional()
+      .describe(
+        'The name of the workload (see `skerry list`). Default: the first one that the protocol supports.',
+      ),
+    clients: whole(1, 1_000)
+      .prefault(5)
+      .describe('The number of clients. A protocol without client libraries gets none by default.'),
+    rate: whole(1, 1_000_000)
+      .prefault(50)
+      .describe('The total number of operations per second, across all clients.'),
+    keys: whole(1, 1_000_000).prefault(5).describe('The number of different keys.'),
+    script: z
+      .array(scriptedOperation)
+      .optional()
+      .describe('A fixed list of operations for the clients to run instead of random ones.'),
+    model: text(100)
+      .optional()
+      .describe(
+        'What results are checked against. `self` compares them with the results that the same system gives when it runs ' +
+          'the same operations one at a time; `clients` then defaults to 3 and `keys` to 2. With `requests`, you can also ' +
+          'name a model for the `linearizable` check (see `skerry list`).',
+      ),
+    ...serialKeys,
+  } satisfies Record<(typeof workloadKeys)[number], z.ZodType>)
+  .catchall(z.unknown())
+  .describe('What the clients do. All other keys are options of the workload.');
+
+export interface WrittenCheck {
+  readonly name: string;
+  readonly options: Readonly<Record<string, unknown>>;
+  /** What it has in place of options. The entries of a list are separated by commas. */
+  readonly shorthand?: string;
+}
+
+const check = z
+  .union([
+    text(100),
+    z.record(z.string(), z.union([z.record(z.string(), optionValue), text(1_000), z.array(text(1_000))])),
+  ])
+  .transform(
+    whenValid((value, context): WrittenCheck => {
+      if (typeof value === 'string') return { name: value, options: {} };
+      const [entry, another] = Object.entries(value);
+      if (entry !== undefined && another === undefined) {
+        const [name, given] = entry;
+        const isShort = typeof given === 'string' || Array.isArray(given);
+        return isShort
+          ? { name, options: {}, shorthand: [given].flat().join(', ') }
+          : { name, options: given };
+      }
+      return reject(context, {
+        code: 'invalid-value',
+        expected: ['name', 'map'],
+        message: 'a check must be a name, or a map with one name and its options',
+        hint: 'write progress: { within: 5s }',
+      });
+    }),
+  )
+  .meta({
+    id: 'Check',
+    description:
+      'The name of a check (see `skerry list`), or a name with options: `{ progress: { within: 5s } }`. The checks `never-decreases`, `never-decreases-while-up`, `durable`, `agrees` and `converges` take fields of the exposed state: `{ durable: [term, slots.*.promised] }`.',
+  });
+
+const seed = z.union([text(100), z.int().min(0)]).transform(whenValid((value) => String(value)));
+
+const verdict = nameOf('verdict', ['passed', 'failed']);
+const expectation = z
+  .union([
+    verdict,
+    map({
+      verdict,
+      by: text(100)
+        .optional()
+        .describe('The check that is expected to fail. No other check may fail first in any seed.'),
+      within: whole(1, 1_000_000)
+        .optional()
+        .describe(
+          `A failure must be found within this many seeds. Unless you specify the seeds, a sweep continues until one fails. Default ${failsWithinDefault}.`,
+        ),
+    }),
+  ])
+  .transform(
+    whenValid((value, context): Expectation => {
+      if (typeof value === 'string') return { verdict: value };
+      if (value.verdict === 'failed') return value as Expectation;
+      const key = (['by', 'within'] as const).find((name) => value[name] !== undefined);
+      if (key === undefined) return { verdict: 'passed' };
+      return reject(context, { code: 'conflict', message: `${key} requires verdict: failed` }, [key]);
+    }),
+  )
+  .describe('The expected verdict over all seeds: `passed` if all checks pass, or `failed` if one fails.');
+
+const limits = map({
+  events: whole(1, 1_000_000_000).prefault(5_000_000).describe('The maximum number of events in a run.'),
+  instantEvents: whole(1, 1_000_000_000)
+    .prefault(100_000)
+    .describe(
+      'The maximum number of events at the same virtual time. A run that exceeds this fails with a livelock.',
+    ),
+});
+
+const atLeast = map({
+  operations: whole(0, 1_000_000_000)
+    .prefault(1)
+    .describe(
+      'The minimum number of successful operations. With 0, a sweep need not show that each kind of operation succeeds, or that anything happens at all.',
+    ),
+  overlapping: odds
+    .prefault('0%')
+    .describe('The minimum proportion of operations that overlap another one on the same key.'),
+  faults: whole(0, 1_000_000).prefault(0).describe('The minimum number of faults that had an effect.'),
+}).describe(
+  'The minimum activity that a typical run must show; with less, the verdict is inconclusive. Normally the median ' +
+    'over all seeds must reach these values. If the seeds choose random settings, a tenth of them is enough. If they ' +
+    'choose a random duration, or there are fewer than 20 seeds, one is enough.',
+);
+
+const hostCount = whole(1, 1_000);
+
+/** The sections that do not depend on a catalogue. `sectionsOf` completes `machines`, and each workload checks its other keys. */
+export const scenarioFile = map({
+  schema: z.literal(1).describe('The version of the file format.'),
+  extends: text(1_000)
+    .optional()
+    .describe(
+      'The scenario to inherit from: a path such as `./base.yaml`, or the name of a built-in scenario such as ' +
+        '`raft/partition`. Maps are merged key by key, and `null` removes an inherited key. Lists, single values and ' +
+        'distributions with `dist` replace the inherited value. Everything is inherited except `seeds`, `expect` and ' +
+        '`regression`. Paths are relative to the file that contains them.',
+    ),
+  name: text(200).describe('A title for reports.'),
+  about: z.string().trim().max(10_000).prefault('').describe('A description in a few sentences.'),
+  protocol: text(1_000)
+    .optional()
+    .describe(
+      'The name of a protocol (see `skerry list`), or the path of a module: `./store.ts`, or `./stores.ts#cached` for ' +
+        'one of several protocols. This is shorthand for `machines` with a single entry. Required unless you set ' +
+        '`machines`.',
+    ),
+  machines: machinesSection({ machineKinds: [] }).optional(),
+  nodes: z
+    .union([hostCount, z.record(z.string(), hostCount)])
+    .optional()
+    .describe(
+      'The number of servers, or the number for each role. Default: the number that the protocol suggests.',
+    ),
+  spares: whole(0, 100)
+    .prefault(0)
+    .describe('Additional servers that are not members of the cluster. A `members` fault can add them.'),
+  options: z
+    .record(z.string(), optionValue)
+    .prefault({})
+    .describe('Options to pass to the protocol. Run `skerry list NAME` to see them.'),
+  duration: positiveDuration
+    .prefault('10s')
+    .describe('The length of the safety phase, in virtual time. Faults occur only in this phase.'),
+  recovery: duration
+    .prefault('5s')
+    .describe(
+      'The length of the recovery phase, which follows the safety phase. During recovery, the system must make ' +
+        'progress again. The default is longer for a workload whose operations may wait, such as `lock`.',
+    ),
+  temporary: z
+    .array(nameOf('setting', temporarySettings))
+    .optional()
+    .describe(
+      'Settings that apply only during the safety phase and return to their defaults for the recovery phase. Settings ' +
+        'that a seed chose at random always behave this way.',
+    ),
+  core: z
+    .union([nameOf('core', ['majority', 'all'], 'a list of machines: [n1, n2]'), hostList])
+    .prefault('majority')
+    .describe(
+      'The servers that are healed for the recovery phase: a random majority, all, or a list of machines. Clients are ' +
+        'always healed. Faults on all other servers persist, and in half of the runs with a nemesis these servers are ' +
+        'down. If the seeds choose a random duration and you do not set `core`, each run either takes those servers down ' +
+        'or heals them as well. The default is `all` for a protocol that has several roles or assumes `allServers`.',
+    ),
+  readBack: nameOf('ending', readBackKinds)
+    .optional()
+    .describe(
+      'How data is verified after the recovery phase. With `reads`, a client reads back what was written. The other ' +
+        'modes then add a fault and read again: `failovers` cuts off each largest minority of the replicas in turn and ' +
+        'reads each time, `restart` kills all servers, and `power-failure` kills them and also discards their unsynced ' +
+        'data. The default is `none` if the workload has a script. Otherwise it is `reads`, and half of the seeds add ' +
+        'the harshest restart that the nemesis allows. If the seeds choose a random duration and the nemesis may ' +
+        'partition the servers, most seeds use `failovers` instead.',
+    ),
+  network: network.prefault({}),
+  clocks: clocks.prefault({}),
+  disk: disk.prefault({}),
+  workload: workload.prefault({}),
+  faults: z
+    .array(timedFault)
+    .prefault([])
+    .describe('Faults that occur at given times or after given events.'),
+  nemesis: nemesis.optional(),
+  buggify: buggify.optional(),
+  without: z
+    .array(faultKind)
+    .optional()
+    .describe(
+      'Kinds of faults to disable. All other random choices stay the same, so that runs can be compared.',
+    ),
+  vary: z
+    .record(z.string(), z.array(z.json()).min(1))
+    .optional()
+    .describe(
+      'Settings that vary between seeds, with their alternative values: `{ nodes: [4], network.duplicate: [1%, 20%] ' +
+        '}`. Each seed uses either the value in the file or one of these. Keys are written as for `--set`.',
+    ),
+  checks: z.array(check).optional().describe("The checks to apply. Default: the workload's checks."),
+  invariants: invariants.optional(),
+  seeds: z
+    .array(seed)
+    .prefault([])
+    .describe(
+      'Seeds to run before any others. After a change to your program or to skerry, the same seed may produce a different run.',
+    ),
+  expect: expectation.prefault('passed'),
+  warnings: nameOf('setting', ['pass', 'fail'])
+    .optional()
+    .describe(
+      'Whether a sweep fails if it only finds harmless race conditions, where only the status of an unconditional PUT ' +
+        'or DELETE differs. Default: `pass`, but `fail` in the regression test for a race condition.',
+    ),
+  limits: limits.prefault({}).describe('A run ends when it exceeds one of these limits.'),
+  ties: nameOf('order', ['random', 'fifo'])
+    .prefault('random')
+    .describe('The order of events at the same virtual time: random, or as they were scheduled.'),
+  atLeast: atLeast.prefault({}),
+  regression: text(100)
+    .optional()
+    .describe(
+      'Marks this file as a regression test, and names the check that the shrunk failure violated when it was saved. A ' +
+        "sweep then also runs the file's operations and faults with different timings, and passes if none of those runs " +
+        'violates a check.',
+    ),
+});
+
+/** The sections of a file, with the kinds of machines that a catalogue has. */
+export function sectionsOf(catalogue: Catalogue): typeof scenarioFile.shape {
+  const known = sectionsByKinds.get(catalogue.machineKinds);
+  const sections = known ?? { ...scenarioFile.shape, machines: machinesSection(catalogue).optional() };
+  sectionsByKinds.set(catalogue.machineKinds, sections);
+  return sections;
+}
+
+const sectionsByKinds = new WeakMap<object, typeof scenarioFile.shape>();
+
+/** A scenario as a file writes it, with any entries under `machines` and any keys under `workload`. */
+export type WrittenScenario = z.input<typeof scenarioFile>;
+
+/** The valid sections of a file. Those with problems are undefined. */
+export type Sections = Partial<z.output<typeof scenarioFile>>;
+
+type JsonSchema = z.core.JSONSchema.JSONSchema;
+
+/** The JSON Schema of a complete scenario, from which the reference is written. */
+export function scenarioJsonSchema(catalogue: Catalogue): Record<string, unknown> {
+  const keys = [...catalogue.workloads.values()].map(({ notation }) => notation?.keys);
+  const withKeys = workload.extend(Object.assign({}, ...keys)).catchall(optionValue);
+  const file = map({
+    ...sectionsOf(catalogue),
+    workload: withKeys.describe(workload.description!).prefault({}),
+  });
+  return { ...z.toJSONSchema(file, { io: 'input' }), title: 'Skerry scenario' };
+}
+
+/** `schema.json` of the package, for editors. It also accepts files that extend another one. */
+export function editorJsonSchema(catalogue: Catalogue): Record<string, unknown> {
+  const complete = scenarioJsonSchema(catalogue) as JsonSchema;
+  return { ...asPatch(complete), anyOf: [{ required: complete.required }, { required: ['extends'] }] };
+}
+
+/** The schema for changes to a value: any key of a map may be left out, or be `null` to remove it. */
+function asPatch(schema: JsonSchema): JsonSchema {
+  const { required: _, properties, additionalProperties: others, anyOf, ...rest } = schema;
+  const removable = (value: unknown): JsonSchema => {
+    const { description, ...patch } = asPatch(value as JsonSchema);
+    return { description, anyOf: [patch, { type: 'null' }] };
+  };
+  const entries = Object.entries(properties ?? {}).map(([key, value]) => [key, removable(value)]);
+  return {
+    ...rest,
+    ...(properties && { properties: Object.fromEntries(entries) }),
+    ...(others !== undefined && { additionalProperties: others && removable(others) }),
+    ...(anyOf && { anyOf: anyOf.map(asPatch) }),
+  };
+}

@@ -1,0 +1,80 @@
+/** Gives a workload the operations, model and checks that follow from the section `workload` of a scenario. */
+import { serialEquivalenceCheck } from '../../check/index.ts';
+import { type Catalogue, entryOf } from '../catalogue/catalogue.ts';
+import type { ConfiguredWorkload, Workload } from '../catalogue/content.ts';
+import type { Issue } from '../problem.ts';
+import type { WorkloadSpec } from '../scenario.ts';
+import { isComparedSerially, selfModel, serialKeys } from '../serial.ts';
+import { unknownName } from './issues.ts';
+
+/**
+ * The workload as a scenario uses it.
+ * @throws TypeError if the catalogue lacks it; this cannot happen to a parsed scenario
+ */
+export function workloadOf(spec: WorkloadSpec, { workloads }: Catalogue): ConfiguredWorkload {
+  const listed = entryOf('workload', workloads, spec.type);
+  const workload: ConfiguredWorkload = listed.notation?.configure(spec) ?? listed;
+  const { model } = spec;
+  if (model === undefined) return workload;
+  if (!isComparedSerially(spec)) return { ...workload, model, checks: ['linearizable', ...workload.checks] };
+  // Serial runs begin after a set-up, so the run that they are compared with needs one, even if there is nothing to prepare.
+  const { setUp = async () => undefined, serial } = workload;
+  return { ...workload, model, setUp, checks: [serialEquivalenceCheck, ...(serial?.checks ?? [])] };
+}
+
+/**
+ * What is wrong with the section. `workloadOf` needs one without issues.
+ * @param roles the names of the system's roles
+ */
+export function workloadIssues(spec: WorkloadSpec, catalogue: Catalogue, roles: readonly string[]): Issue[] {
+  const workload = entryOf('workload', catalogue.workloads, spec.type);
+  const misplaced = misplacedKeys(workload, spec);
+  if (misplaced.length > 0) return misplaced;
+  const issues = workload.notation?.check(spec, roles) ?? [];
+  return issues.length > 0 ? issues : modelIssues(workloadOf(spec, catalogue), catalogue, spec);
+}
+
+const unsupported = (key: string, message: string, hint: string): Issue => ({
+  path: ['workload', key],
+  code: 'unsupported',
+  message,
+  hint,
+});
+
+/** The issue for a key that only has an effect together with `model: self`. */
+export const needsSelfModel = (key: string): Issue =>
+  unsupported(key, `${key} only applies when the system is compared with itself`, 'write model: self');
+
+function misplacedKeys({ name, notation }: Workload, spec: WorkloadSpec): Issue[] {
+  if (isComparedSerially(spec)) return [];
+  if (spec.model !== undefined && notation === undefined) {
+    const hint = 'its model is built in, and only model: self can replace it';
+    return [unsupported('model', `the workload "${name}" does not accept a model`, hint)];
+  }
+  return Object.keys(serialKeys)
+    .filter((key) => key in spec)
+    .map(needsSelfModel);
+}
+
+function modelIssues(
+  { name, performer, operations = [] }: Workload,
+  { models }: Catalogue,
+  { model }: WorkloadSpec,
+): Issue[] {
+  if (model === undefined) return [];
+  if (model === selfModel) {
+    const message = `the workload "${name}" cannot repeat its operations one at a time`;
+    return performer === undefined
+      ? [unsupported('model', message, "add a performer to the workload's definition")]
+      : [];
+  }
+  const known = models.get(model);
+  if (known === undefined)
+    return [unknownName('model', model, [selfModel, ...models.keys()], ['workload', 'model'])];
+  const vocabulary = Object.keys(known.vocabulary ?? {});
+  const stranger = operations.find((operation) => vocabulary.length > 0 && !vocabulary.includes(operation));
+  if (stranger === undefined) return [];
+  return [
+    { ...unknownName('operation', stranger, vocabulary, ['workload', 'requests', stranger]), at: 'key' },
+  ];
+}

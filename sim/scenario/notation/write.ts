@@ -1,0 +1,220 @@
+/** Writes scenarios for files, such as those that shrinking produces. */
+import { stringify } from 'yaml';
+import type { z } from 'zod';
+import type { OptionTable, OptionValues } from '../../../protocols/options.ts';
+import type { ClockSpec, LinkSpec, NetworkSpec } from '../../world/spec.ts';
+import type { Catalogue } from '../catalogue/catalogue.ts';
+import { writeNemesis } from '../faults/nemesis.ts';
+import { writeTimedFault } from '../faults/timed-fault.ts';
+import { writeMachines } from '../machines/section.ts';
+import { systemName, unnamed } from '../machines/spec.ts';
+import { systemOf } from '../machines/system.ts';
+import { drawableSettings, isOpen } from '../open.ts';
+import {
+  type CheckSpec,
+  type Scenario,
+  type ScriptedOperation,
+  temporarySettings,
+  type WorkloadSpec,
+} from '../scenario.ts';
+import { writeOption, writeOptions } from './options.ts';
+import type { WrittenScenario } from './schema.ts';
+import { formatDuration, formatOdds, formatPpm, formatSize } from './units.ts';
+import { writeBandwidth, writeDistribution, writeReorder } from './write-values.ts';
+
+type Json = z.core.util.JSONType;
+type Written<K extends keyof WrittenScenario> = NonNullable<WrittenScenario[K]>;
+type WrittenLink = Pick<
+  Written<'network'>,
+  'latency' | 'loss' | 'duplicate' | 'reorder' | 'corrupt' | 'bandwidth'
+>;
+
+/** A scenario as a file writes it. `readScenario` turns it back into the same scenario. */
+export function writeScenario(scenario: Scenario, catalogue: Catalogue): WrittenScenario {
+  const file: Record<string, unknown> = writeSections(scenario, catalogue);
+  const { varied = [] } = scenario;
+  for (const path of drawableSettings(scenario, catalogue)) {
+    const [first = '', second] = path.split('.');
+    const [section, key] = second === undefined ? [file, first] : [file[first] as typeof file, second];
+    // Leaving a setting out is what lets seeds draw it, so all others are written even if they have their default.
+    if (!varied.some((setting) => setting.path === path))
+      section[key] ??= writeDefault(first, key, scenario, catalogue);
+    else if (isOpen(scenario, path) && path !== 'nemesis.faults') delete section[key];
+  }
+  const nemesis = file.nemesis as typeof file;
+  // Together with `every`, a list of kinds would describe each run. So the original had none, and these are the default ones.
+  if (isOpen(scenario, 'nemesis.faults') && !isOpen(scenario, 'nemesis.every')) delete nemesis.faults;
+  if (varied.some(({ isRequested, alternatives }) => isRequested && !alternatives)) nemesis.swarm = true;
+  const { incidents } = scenario.nemesis ?? {};
+  if (incidents !== undefined) for (const key of ['faults', 'every', 'lasts']) delete nemesis[key];
+  if (incidents === 'any length') delete file.duration;
+  return file as WrittenScenario;
+}
+
+function writeDefault(section: string, key: string, scenario: Scenario, catalogue: Catalogue) {
+  if (section === 'network') return 'delivery';
+  const { options } =
+    section === 'options' ? systemOf(scenario, catalogue) : catalogue.workloads.get(scenario.workload.type)!;
+  return writeOption(options[key], options[key]!.default);
+}
+
+function writeSections(scenario: Scenario, catalogue: Catalogue): WrittenScenario {
+  const { name, about, machines, network, workload, nemesis, buggify, expect, limits, ties } = scenario;
+  const vary = (scenario.varied ?? []).flatMap(({ path, alternatives }) =>
+    alternatives ? [[path, alternatives.map(({ value }) => value as Json)] as const] : [],
+  );
+  return {
+    schema: scenario.schema,
+    name,
+    ...(about !== '' && { about }),
+    ...(unnamed in machines
+      ? { protocol: systemName(machines) }
+      : { machines: writeMachines(machines, catalogue) }),
+    nodes: { ...scenario.nodes },
+    ...(scenario.spares !== undefined && { spares: scenario.spares }),
+    options: writeOptions(scenario.options, systemOf(scenario, catalogue).options),
+    duration: formatDuration(scenario.durationUs),
+    recovery: formatDuration(scenario.recoveryUs),
+    ...(scenario.temporary && { temporary: temporarySettings.filter((path) => scenario.temporary![path]) }),
+    core: typeof scenario.core === 'string' ? scenario.core : [...scenario.core],
+    ...(scenario.readBack && { readBack: scenario.readBack }),
+    network: writeNetwork(network),
+    clocks: writeClocks(scenario.clocks),
+    disk: {
+      read: writeDistribution(scenario.disk.read),
+      write: writeDistribution(scenario.disk.write),
+      sync: writeDistribution(scenario.disk.sync),
+      ...(scenario.disk.capacityBytes !== undefined && {
+        capacity: formatSize(scenario.disk.capacityBytes),
+      }),
+      renames: scenario.disk.renames ?? 'atomic',
+    },
+    workload: writeWorkload(workload, catalogue),
+    faults: scenario.faults.map(writeTimedFault),
+    ...(nemesis !== undefined && { nemesis: writeNemesis(nemesis) }),
+    ...(scenario.without && { without: [...scenario.without] }),
+    ...(buggify && { buggify: { active: formatOdds(buggify.active), fires: formatOdds(buggify.fires) } }),
+    ...(vary.length > 0 && { vary: Object.fromEntries(vary) }),
+    checks: scenario.checks.map((check) =>
+      writeCheck(
+        check,
+        catalogue.checks.get(check.name)?.options ?? {},
+        catalogue.workloads.get(scenario.workload.type)?.checkOptions?.[check.name],
+      ),
+    ),
+    ...(scenario.invariants && { invariants: scenario.invariants }),
+    seeds: [...scenario.seeds],
+    expect,
+    ...(scenario.warnings && { warnings: scenario.warnings }),
+    limits,
+    ties,
+    atLeast: { ...scenario.atLeast, overlapping: formatOdds(scenario.atLeast.overlapping) },
+    ...(scenario.regression !== undefined && { regression: scenario.regression }),
+  };
+}
+
+/**
+ * The text of a scenario file. `parseScenario` turns it back into the same scenario.
+ * @param changes values that replace those of the scenario, as a file writes them
+ */
+export const formatScenario = (
+  scenario: Scenario,
+  catalogue: Catalogue,
+  changes: Partial<WrittenScenario> = {},
+): string =>
+  stringify(
+    { ...writeScenario(scenario, catalogue), ...changes },
+    { version: '1.2', aliasDuplicateObjects: false, lineWidth: 110 },
+  );
+
+function writeWorkload(
+  { type, clients, rate, keys, script, options, settings, ...serial }: WorkloadSpec,
+  catalogue: Catalogue,
+): Written<'workload'> {
+  const writtenOptions = writeOptions(options, catalogue.workloads.get(type)?.options ?? {});
+  // In the type of a map with arbitrary keys, all values would be options.
+  return {
+    type,
+    ...(clients > 0 && { clients }),
+    rate,
+    keys,
+    ...writtenOptions,
+    ...(script && { script: script.map(writeOperation) }),
+    ...structuredClone({ ...settings, ...serial }),
+  } as Written<'workload'>;
+}
+
+function writeOperation({ atUs, value, ...operation }: ScriptedOperation) {
+  return {
+    ...operation,
+    at: formatDuration(atUs),
+    ...(value !== undefined && { value: value as Json }),
+  };
+}
+
+function writeClocks({ skewUs, driftPpm, uncertaintyUs, service }: ClockSpec): Written<'clocks'> {
+  return {
+    skew: formatDuration(skewUs),
+    ...(driftPpm !== undefined && { drift: formatPpm(driftPpm) }),
+    ...(uncertaintyUs !== undefined && { uncertainty: formatDuration(uncertaintyUs) }),
+    ...(service !== undefined && {
+      service: {
+        every: writeDistribution(service.every),
+        error: formatDuration(service.errorUs),
+        step: formatDuration(service.stepUs),
+        slew: formatPpm(service.slewPpm),
+      },
+    }),
+  };
+}
+
+function writeNetwork(network: NetworkSpec): Written<'network'> {
+  const { links, regions, between, checksums, partitions, transport, reset } = network;
+  return {
+    ...writeLink(network),
+    links: links.map(({ from, to, ...link }) => ({ from, to, ...writeLink(link) })),
+    ...(regions && {
+      regions: Object.fromEntries(Object.entries(regions).map(([name, hosts]) => [name, [...hosts]])),
+    }),
+    ...(between && {
+      between: between.map(({ regions: [first, second], ...link }) => ({
+        regions: [first, second],
+        ...writeLink(link),
+      })),
+    }),
+    ...(checksums !== undefined && { checksums }),
+    ...(partitions && { partitions }),
+    ...(transport && { transport }),
+    ...(reset && { reset: formatOdds(reset) }),
+  };
+}
+
+function writeLink({
+  latency,
+  loss,
+  duplicate,
+  reorder,
+  corrupt,
+  bandwidth,
+}: Partial<LinkSpec>): WrittenLink {
+  return {
+    ...(latency && { latency: writeDistribution(latency) }),
+    ...(loss && { loss: formatOdds(loss) }),
+    ...(duplicate && { duplicate: formatOdds(duplicate) }),
+    ...(reorder && { reorder: writeReorder(reorder) }),
+    ...(corrupt && { corrupt: formatOdds(corrupt) }),
+    ...(bandwidth && { bandwidth: writeBandwidth(bandwidth) }),
+  };
+}
+
+/** @param implied the options that the workload gives to a check without any */
+function writeCheck(
+  { name, options }: CheckSpec,
+  table: OptionTable,
+  implied: OptionValues = {},
+): Written<'checks'>[number] {
+  const written = writeOptions(options, table);
+  for (const key of Object.keys(implied))
+    written[key] = writeOption(table[key], options[key] ?? table[key]!.default);
+  return Object.keys(written).length === 0 ? name : { [name]: written };
+}

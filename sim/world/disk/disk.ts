@@ -1,0 +1,156 @@
+/**
+ * The files of one machine. Content is durable only after `beginSync` and the end of that sync, names after
+ * `beginSyncNames`. The disk outlives the programs on its machine.
+ */
+
+import type { Storage } from '../spec.ts';
+import { Directory, type Draw, type LostName } from './directory.ts';
+import type { Change } from './file-content.ts';
+import { type FileLoss, losePower } from './power-loss.ts';
+import type { StoredFile, SyncOutcome } from './stored-file.ts';
+
+/** The properties of a disk. `DiskSpec` explains them. */
+export interface DiskTraits {
+  readonly capacityBytes: number;
+  readonly atomicRenames: boolean;
+}
+
+const traitsDefault: DiskTraits = { capacityBytes: Number.POSITIVE_INFINITY, atomicRenames: true };
+
+export class StoredFiles {
+  readonly traits: DiskTraits;
+  readonly #directory = new Directory();
+
+  constructor(traits = traitsDefault) {
+    this.traits = traits;
+  }
+
+  read(name: string, offset: number, length: number): Uint8Array {
+    return this.#directory.get(name)?.current.read(offset, length) ?? new Uint8Array(0);
+  }
+
+  size(name: string): number {
+    return this.#directory.get(name)?.current.length ?? 0;
+  }
+
+  write(name: string, offset: number, bytes: Uint8Array): void {
+    this.#change(name, { offset, bytes: new Uint8Array(bytes) });
+  }
+
+  /** Creates an empty file. It replaces any other with this name. */
+  create(name: string): StoredFile {
+    return this.#directory.create(name);
+  }
+
+  /** Gives a file a second name. */
+  link(name: string, second: string): void {
+    this.#directory.create(second, this.#directory.get(name));
+  }
+
+  namesOf(file: StoredFile): string[] {
+    return this.#directory.namesOf(file);
+  }
+
+  /** The changes of names that the last power loss has undone, oldest first. */
+  get namesLost(): LostName[] {
+    return this.#directory.lost;
+  }
+
+  /** Adds a file that was there before the run, and is therefore durable. */
+  install(name: string, bytes: Uint8Array): void {
+    const file = this.#directory.install(name);
+    file.change({ offset: 0, bytes: new Uint8Array(bytes) });
+    file.beginSync()('honest');
+    file.installedAs = name;
+  }
+
+  truncate(name: string, length: number): void {
+    this.#change(name, { length });
+  }
+
+  /** Starts a sync of the current content of a file. The returned function ends it, honestly by default. */
+  beginSync(name: string): (outcome?: SyncOutcome) => void {
+    const end = this.#directory.get(name)?.beginSync();
+    return (outcome = 'honest') => end?.(outcome);
+  }
+
+  /** @throws DiskError `missing`: there is no file `from` */
+  rename(from: string, to: string): void {
+    this.#directory.rename(from, to);
+  }
+
+  remove(name: string): void {
+    this.#directory.remove(name);
+  }
+
+  /** The names that start with `prefix`, without it, sorted. */
+  list(prefix: string): string[] {
+    const names = this.#directory.list().filter((name) => name.startsWith(prefix));
+    return names.map((name) => name.slice(prefix.length));
+  }
+
+  /** The names of all files but those that are still as they were installed, sorted. */
+  listWritten(): string[] {
+    return this.#directory.listWritten();
+  }
+
+  /** Like `beginSync`, for all names. */
+  beginSyncNames(): (outcome?: SyncOutcome) => void {
+    const end = this.#directory.beginSync();
+    return (outcome = 'honest') => end(outcome);
+  }
+
+  get namesAreDurable(): boolean {
+    return this.#directory.isDurable;
+  }
+
+  /** The length of all files together. */
+  usedBytes(): number {
+    let used = 0;
+    for (const file of new Set(this.#directory.files().map(([, file]) => file))) used += file.current.length;
+    return used;
+  }
+
+  /** The file itself, for faults that damage it. */
+  file(name: string): StoredFile | undefined {
+    return this.#directory.get(name);
+  }
+
+  /** Whether the file has changes that are not durable. */
+  isDirty(name: string): boolean {
+    return (this.#directory.get(name)?.unsynced.length ?? 0) > 0;
+  }
+
+  /** Whether a power loss could lose something. */
+  get hasUnsynced(): boolean {
+    return !this.#directory.isDurable || this.#directory.hasUnsyncedContent;
+  }
+
+  /** Whether a file has several unsynced changes, of which one replaces durable data. A power loss may mix old and new. */
+  get isOverwriting(): boolean {
+    return [...this.#directory.files()].some(
+      ([, { unsynced, durable }]) =>
+        unsynced.length > 1 &&
+        unsynced.some((change) => ('length' in change ? change.length : change.offset) < durable.length),
+    );
+  }
+
+  /**
+   * Applies a power loss; see `Storage`.
+   *
+   * @param lost called for each file that has lost something
+   * @returns how many changes were lost
+   */
+  losePower(
+    draw: Draw,
+    storage: Exclude<Storage, 'keep'> = 'lose-unsynced',
+    lost: (loss: FileLoss, name: string) => void = () => {},
+  ): number {
+    const { atomicRenames } = this.traits;
+    return losePower(this.#directory, { storage, draw, atomicRenames, lost });
+  }
+
+  #change(name: string, change: Change): void {
+    (this.#directory.get(name) ?? this.#directory.create(name)).change(change);
+  }
+}

@@ -1,0 +1,101 @@
+/**
+ * File operations that take effect at once, with the disk faults of their machine. `SimulatedDisk` adds the time that they take;
+ * the `fs` module of ordinary programs, which also has synchronous functions, is built on them directly.
+ */
+import { DiskError } from '../../../protocols/host.ts';
+import type { Incarnation } from '../machines/incarnation.ts';
+import type { StoredFiles } from './disk.ts';
+import type { DiskOperation } from './disk-faults.ts';
+
+export class ImmediateDisk {
+  readonly #incarnation: Incarnation;
+
+  constructor(incarnation: Incarnation) {
+    this.#incarnation = incarnation;
+  }
+
+  /** Direct access to the files, which no fault affects. */
+  get files(): StoredFiles {
+    return this.#incarnation.machine.files;
+  }
+
+  get #faults() {
+    return this.#incarnation.machine.diskFaults;
+  }
+
+  /**
+   * Must be called before each operation of an ordinary program.
+   * @throws DiskError `io`
+   * @throws Error the program was killed
+   */
+  attempt(operation: DiskOperation, method: string, name: string): void {
+    if (operation !== 'read' && !this.#incarnation.effect(method)) throw new Error('this process was killed');
+    // A failed sync also affects the stored data, so `sync` decides by itself whether it fails.
+    const error = operation === 'sync' ? undefined : this.failure(operation, method, name);
+    if (error !== undefined) throw error;
+  }
+
+  read(name: string, offset: number, length: number): Uint8Array {
+    const bytes = this.files.read(name, offset, length);
+    for (const fault of this.#faults) fault.corruptRead?.(name, offset, bytes);
+    return bytes;
+  }
+
+  /** @throws DiskError `full`: like `write` of POSIX, it has written as much as fits */
+  write(name: string, offset: number, bytes: Uint8Array): void {
+    this.#incarnation.machine.world.fingerprint.addBytes(bytes);
+    const room = this.#lengthMax(name, offset + bytes.length) - offset;
+    if (room < bytes.length) {
+      if (room > 0) this.files.write(name, offset, bytes.subarray(0, room));
+      throw diskFull('write', name);
+    }
+    if (!this.#faults.some((fault) => fault.misdirect?.(name, offset, bytes))) {
+      this.files.write(name, offset, bytes);
+    }
+  }
+
+  /** @throws DiskError `full` */
+  truncate(name: string, length: number): void {
+    if (this.#lengthMax(name, length) < length) throw diskFull('truncate', name);
+    this.files.truncate(name, length);
+  }
+
+  /**
+   * Makes a file durable, and all names: in practice journaling file systems such as ext4 commit them together.
+   * @throws DiskError `io`
+   */
+  sync(name: string): void {
+    this.#incarnation.machine.world.syncs += 1;
+    const { files } = this;
+    const isDirty = files.isDirty(name) || !files.namesAreDurable;
+    const ends = [files.beginSync(name), files.beginSyncNames()];
+    const error = this.failure('sync', 'sync', name);
+    const lies = error === undefined && this.#faults.some((fault) => fault.lies?.(isDirty));
+    for (const end of ends) end(error !== undefined ? 'fails' : lies ? 'lies' : 'honest');
+    if (error !== undefined) throw error;
+    for (const fault of this.#faults) fault.afterSync?.();
+  }
+
+  /** The error of an operation that a fault makes fail. */
+  failure(operation: DiskOperation, method: string, name: string): DiskError | undefined {
+    const { machine } = this.#incarnation;
+    if (!this.#faults.some((fault) => fault.fails?.(operation))) return undefined;
+    machine.world.trace('disk error', machine.index, () => ({ operation: method, file: name }));
+    return new DiskError('io', `${method}('${name}'): input/output error`);
+  }
+
+  /** Limits the new length of a file to what fits on the disk. */
+  #lengthMax(name: string, length: number): number {
+    const { files } = this;
+    const faults = this.#faults;
+    const { capacityBytes } = files.traits;
+    if (faults.length === 0 && capacityBytes === Number.POSITIVE_INFINITY) return length;
+    const size = files.size(name);
+    if (length <= size) return length;
+    if (faults.some((fault) => fault.isFull?.())) return size;
+    return Math.min(length, size + Math.max(0, capacityBytes - files.usedBytes()));
+  }
+}
+
+const diskFull = (method: string, name: string) =>
+  new DiskError('full', `${method}('${name}'): no space left on the disk`);

@@ -1,0 +1,165 @@
+/**
+ * The content of one file: what is durable, what readers see, and the changes in between.
+ *
+ * A sync that lies leaves these changes unsynced, but remembers that it claimed them. A sync that fails drops the
+ * writes that it should have made durable: readers still see them, but no later sync writes them. Linux behaves like
+ * this, because its page cache marks pages as clean that it failed to write (Rebello et al., *Can Applications Recover
+ * from fsync Failures?*, USENIX ATC 2020, §3). Truncations are metadata and stay for the next sync.
+ */
+import { invariant } from '../../kernel/invariant.ts';
+import { type Change, FileContent } from './file-content.ts';
+
+/** What a sync does in the end. `lies`: it reports success, but makes nothing durable. */
+export type SyncOutcome = 'honest' | 'lies' | 'fails';
+
+export class StoredFile {
+  durable = new FileContent();
+  /** The content as readers see it, whether or not it is durable. */
+  current = new FileContent();
+  /** The changes that are not durable yet, oldest first. */
+  unsynced: Change[] = [];
+  /** The name that the file had before the run, as long as its content is the same. */
+  installedAs: string | undefined;
+
+  /** The last change that a lying sync claimed. */
+  #claimed: Change | undefined;
+  /** Whether readers see writes that a failed sync has dropped. */
+  #hasDropped = false;
+  /** The range of the writes that the last sync made durable. */
+  #lastStart = 0;
+  #lastEnd = 0;
+  /** The original bytes where corruption can be undone. */
+  #originals: { readonly offset: number; readonly bytes: Uint8Array }[] = [];
+
+  /**
+   * Corruption before this offset can be detected. The file has newer synced data behind it, from which a careful
+   * reader can tell that there was more before. Corruption of the newest data looks like a write that never completed.
+   */
+  get detectableBefore(): number {
+    return Math.min(this.#lastStart, this.durable.length);
+  }
+
+  /** How many bytes a program believes to be durable. */
+  get claimedBytes(): number {
+    let bytes = this.durable.length;
+    for (const change of this.unsynced.slice(0, this.#claimedCount())) bytes += sizeOf(change);
+    return bytes;
+  }
+
+  change(change: Change): void {
+    if ('length' in change) this.#truncated(change.length);
+    else if (this.#originals.length > 0) this.#overwritten(change.offset, change.bytes.length);
+    this.installedAs = undefined;
+    this.current.apply(change);
+    this.unsynced.push(change);
+  }
+
+  /** Starts a sync of the current content. The returned function ends it. */
+  beginSync(): (outcome: SyncOutcome) => void {
+    const last = this.unsynced.at(-1);
+    return (outcome) => {
+      // A sync that overlapped this one may have taken some or all of the changes.
+      const count = last === undefined ? 0 : this.unsynced.indexOf(last) + 1;
+      if (count === 0) return;
+      if (outcome === 'lies') {
+        if (this.#claimedCount() < count) this.#claimed = last;
+        return;
+      }
+      if (this.#claimedCount() <= count) this.#claimed = undefined;
+      const synced = this.unsynced.splice(0, count);
+      if (outcome === 'fails') this.#drop(synced);
+      else this.#persist(synced);
+    };
+  }
+
+  /**
+   * Loses everything that is not durable, except for `survivors`.
+   *
+   * @param survivors some of the unsynced changes, or parts of them, in their order
+   * @param changesLost whether any change is missing from `survivors`
+   * @returns how many bytes were lost that a lying sync had claimed
+   */
+  losePower(survivors: readonly Change[], changesLost: boolean): number {
+    const claimed = this.unsynced.slice(0, this.#claimedCount());
+    let claimedBytesLost = 0;
+    for (const change of claimed) claimedBytesLost += sizeOf(change);
+    for (const change of survivors) {
+      this.durable.apply(change);
+      if (claimed.some((whole) => isPart(change, whole))) claimedBytesLost -= sizeOf(change);
+    }
+    this.unsynced = [];
+    this.#claimed = undefined;
+    if (changesLost || this.#hasDropped) this.current = this.durable.copy();
+    this.#hasDropped = false;
+    invariant(this.current.length === this.durable.length, 'readers see what is durable after a power loss');
+    return claimedBytesLost;
+  }
+
+  /**
+   * Changes stored bytes without a write, as decay does. Unless it is `permanent`, the corruption is undone when it
+   * could no longer be detected, because the newer data behind it is truncated.
+   */
+  corrupt(offset: number, bytes: Uint8Array, permanent: boolean): void {
+    this.installedAs = undefined;
+    if (!permanent) this.#originals.push({ offset, bytes: this.current.read(offset, bytes.length) });
+    this.current.overwrite(offset, bytes);
+    this.durable.overwrite(offset, bytes);
+  }
+
+  copy(): StoredFile {
+    const copy = new StoredFile();
+    copy.durable = this.durable.copy();
+    copy.current = this.current.copy();
+    copy.unsynced = [...this.unsynced];
+    return copy;
+  }
+
+  #persist(synced: readonly Change[]): void {
+    let [start, end] = [Number.POSITIVE_INFINITY, 0];
+    for (const change of synced) {
+      this.durable.apply(change);
+      if ('length' in change) continue;
+      start = Math.min(start, change.offset);
+      end = Math.max(end, change.offset + change.bytes.length);
+    }
+    if (end === 0) return;
+    // A truncation that came during the sync may remove the new data again.
+    const isTruncated = this.unsynced.some((change) => 'length' in change && change.length < end);
+    this.#lastStart = isTruncated ? 0 : start;
+    this.#lastEnd = end;
+  }
+
+  #drop(changes: readonly Change[]): void {
+    const truncations = changes.filter((change) => 'length' in change);
+    this.unsynced.unshift(...truncations);
+    if (truncations.length < changes.length) this.#hasDropped = true;
+  }
+
+  #truncated(length: number): void {
+    if (length >= this.#lastEnd) return;
+    this.#lastStart = 0;
+    for (const { offset, bytes } of this.#originals.reverse()) {
+      this.current.overwrite(offset, bytes);
+      this.durable.overwrite(offset, bytes);
+    }
+    this.#originals = [];
+  }
+
+  /** New data has replaced corrupt bytes: there is nothing to undo any more. */
+  #overwritten(offset: number, length: number): void {
+    this.#originals = this.#originals.filter(
+      (original) => original.offset + original.bytes.length <= offset || original.offset >= offset + length,
+    );
+  }
+
+  #claimedCount(): number {
+    return this.#claimed === undefined ? 0 : this.unsynced.indexOf(this.#claimed) + 1;
+  }
+}
+
+const sizeOf = (change: Change): number => ('bytes' in change ? change.bytes.length : 0);
+
+function isPart(part: Change, whole: Change): boolean {
+  if (part === whole) return true;
+  return 'bytes' in part && 'bytes' in whole && part.bytes.buffer === whole.bytes.buffer;
+}

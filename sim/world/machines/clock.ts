@@ -1,0 +1,128 @@
+/**
+ * The clocks of one machine, as functions of virtual time.
+ *
+ * The monotonic clock runs at its own rate (drift) and never goes back. The wall clock follows it at an offset; it
+ * can jump, be slewed, and stop for a while. The interval clock returns bounds on the true time, like `TrueTime`
+ * (Corbett et al., *Spanner*, OSDI 2012, §3). The bounds hold unless a fault breaks them.
+ */
+import { invariant } from '../../kernel/invariant.ts';
+
+/** The true wall-clock time at the start of every run: 2026-01-01T00:00:00Z, in microseconds since 1970. */
+export const epochUs = Date.UTC(2026, 0, 1) * 1000;
+const million = 1_000_000;
+
+/** The whole microseconds that a clock gains in `us` at a rate of `ppm`. */
+const gainUs = (us: number, ppm: number): number => Math.floor((us * ppm) / million);
+
+export class MachineClock {
+  /** Added to the wall clock. Skew, clock faults and the time service change it. */
+  offsetUs = 0;
+  /**
+   * How often the program has read a clock that can differ from virtual time. Tells whether a clock fault had any
+   * effect.
+   */
+  reads = 0;
+  /** Half the width of the interval clock, unless the wall clock is off by more. */
+  uncertaintyUs = 0;
+  /** How many faults make the interval clock ignore the error of the wall clock. */
+  brokenBounds = 0;
+
+  #driftPpm = 0;
+  #slewPpm = 0;
+  /** When either rate last changed, and what the monotonic clock and the slew had gained by then. */
+  #sinceUs = 0;
+  #driftedUs = 0;
+  #slewedUs = 0;
+  #hasDrifted = false;
+  /** What the wall clock shows while it is stopped. */
+  #frozenUs: number | undefined;
+  #freezes = 0;
+
+  /** Wall-clock time in milliseconds. */
+  wallMs(nowUs: number): number {
+    this.reads += 1;
+    return this.#wallUs(nowUs) / 1000;
+  }
+
+  /** Monotonic time in milliseconds since it was at `fromUs`. */
+  elapsedMs(nowUs: number, fromUs: number): number {
+    if (this.#hasDrifted) this.reads += 1;
+    return (this.elapsedUs(nowUs) - fromUs) / 1000;
+  }
+
+  /** Monotonic time, without counting as a read of the program. */
+  elapsedUs(nowUs: number): number {
+    return this.#hasDrifted ? nowUs + this.#driftUs(nowUs) : nowUs;
+  }
+
+  /** Bounds on the true wall-clock time, in milliseconds. */
+  intervalMs(nowUs: number): { readonly earliest: number; readonly latest: number } {
+    this.reads += 1;
+    const wallUs = this.#wallUs(nowUs);
+    const errorUs = Math.abs(wallUs - epochUs - nowUs);
+    const boundUs = this.brokenBounds > 0 ? this.uncertaintyUs : Math.max(this.uncertaintyUs, errorUs);
+    return { earliest: (wallUs - boundUs) / 1000, latest: (wallUs + boundUs) / 1000 };
+  }
+
+  /** How far the wall clock is ahead of the true time; negative if it is behind. */
+  errorUs(nowUs: number): number {
+    return this.#wallUs(nowUs) - epochUs - nowUs;
+  }
+
+  /** The virtual time in which the monotonic clock advances by `ms` at its current rate, rounded up. */
+  virtualUs(ms: number): number {
+    const us = Math.round(ms * 1000);
+    return this.#driftPpm === 0 ? us : Math.ceil((us * million) / (million + this.#driftPpm));
+  }
+
+  /** Changes the rate of the monotonic clock by `byPpm`. */
+  drift(nowUs: number, byPpm: number): void {
+    this.#rebase(nowUs);
+    this.#driftPpm += byPpm;
+    this.#hasDrifted = true;
+    invariant(this.#driftPpm > -million, 'the monotonic clock moves forward');
+  }
+
+  /** Lets the monotonic clock skip ahead. The wall clock does not follow. */
+  skip(byUs: number): void {
+    this.#driftedUs += byUs;
+    this.#slewedUs -= byUs;
+    this.#hasDrifted = true;
+  }
+
+  /** Sets the rate at which the wall clock is corrected. */
+  slew(nowUs: number, ppm: number): void {
+    this.#rebase(nowUs);
+    this.#slewPpm = ppm;
+  }
+
+  /** Stops the wall clock until `thaw` has been called as often. */
+  freeze(nowUs: number): void {
+    if (this.#freezes === 0) this.#frozenUs = this.#wallUs(nowUs);
+    this.#freezes += 1;
+  }
+
+  /** The wall clock jumps to where it would be had it never stopped. */
+  thaw(): void {
+    invariant(this.#freezes > 0, 'only a stopped clock can be started');
+    this.#freezes -= 1;
+    if (this.#freezes === 0) this.#frozenUs = undefined;
+  }
+
+  #wallUs(nowUs: number): number {
+    if (this.#frozenUs !== undefined) return this.#frozenUs;
+    const slewedUs = this.#slewPpm === 0 ? 0 : gainUs(nowUs - this.#sinceUs, this.#slewPpm);
+    return epochUs + this.elapsedUs(nowUs) + this.offsetUs + this.#slewedUs + slewedUs;
+  }
+
+  #driftUs(nowUs: number): number {
+    return this.#driftedUs + gainUs(nowUs - this.#sinceUs, this.#driftPpm);
+  }
+
+  /** Must be called before either rate changes. */
+  #rebase(nowUs: number): void {
+    this.#slewedUs += gainUs(nowUs - this.#sinceUs, this.#slewPpm);
+    this.#driftedUs = this.#driftUs(nowUs);
+    this.#sinceUs = nowUs;
+  }
+}

@@ -1,0 +1,561 @@
+/** The contract of `protocols/host.ts`, as the simulator implements it. */
+import {
+  type AnyProgram,
+  type CallOptions,
+  type Clock,
+  type ClockInterval,
+  type Disk,
+  type Host,
+  type HostId,
+  isRefused,
+  isTimedOut,
+  type Random,
+  type Ratio,
+  type ReplyOf,
+  type RequestOf,
+  type Shapes,
+  TimedOut,
+  type Timer,
+  type Wire,
+} from '../../../protocols/host.ts';
+import { copyMessage, invalidReply } from '../../../protocols/message.ts';
+import type { RandomStream } from '../../kernel/choices.ts';
+import type { EventHandle } from '../../kernel/event-queue.ts';
+import { SimulatedDisk } from '../disk/host-disk.ts';
+import type { MessageKind, MessageKinds, NetworkCall, Packet, PacketRole } from '../network/packet.ts';
+import type { OutputStream, ProcessHost, SharedRunState } from '../programs/process-host.ts';
+import type { Sockets } from '../sockets/api.ts';
+import { CallRefused, PendingCall } from './call.ts';
+import { eventKind, type MachineContext } from './context.ts';
+import { type Handler, type Incarnation, neverSettles } from './incarnation.ts';
+import type { ShutdownPolicy } from './shutdown.ts';
+import { orderAfterStall, type Ready } from './stall-order.ts';
+
+/** How much of a line the trace contains. */
+const lineMax = 1000;
+/** Many loggers use colours whether or not they write to a terminal. */
+const colour = new RegExp(`${String.fromCharCode(0x1b)}\\[[\\d;]*m`, 'g');
+
+class SimulatedHost<W extends Wire> implements Host<W>, Omit<ProcessHost, keyof Host> {
+  readonly id: HostId;
+  readonly peers: readonly HostId[];
+  readonly clock: SimulatedClock;
+  readonly disk: Disk;
+  readonly random: Random;
+  readonly #incarnation: Incarnation;
+  /** The names of the mounts that lead here: '' or `outer/inner/`. */
+  readonly #prefix: string;
+  readonly #kinds: MessageKinds;
+
+  constructor(incarnation: Incarnation, prefix: string) {
+    const { machine } = incarnation;
+    this.#incarnation = incarnation;
+    this.#prefix = prefix;
+    this.#kinds = machine.world.network.kinds(prefix);
+    this.id = machine.id;
+    this.peers = machine.world.servers;
+    this.clock = new SimulatedClock(incarnation);
+    this.disk = new SimulatedDisk(incarnation, prefix);
+    this.random = new SimulatedRandom(incarnation, prefix);
+  }
+
+  get sockets(): Sockets {
+    return this.#incarnation.sockets;
+  }
+
+  get run(): SharedRunState {
+    return this.#incarnation.machine.world;
+  }
+
+  get ended(): Promise<void> {
+    return this.#incarnation.ended;
+  }
+
+  get output(): ProcessHost['output'] {
+    return this.#incarnation.machine.output;
+  }
+
+  get diskName(): string {
+    return this.#incarnation.machine.sharesDisk ? 'shared' : this.id;
+  }
+
+  get boot(): number {
+    return this.#incarnation.number;
+  }
+
+  get isRunning(): boolean {
+    return this.#incarnation.alive;
+  }
+
+  send<K extends keyof W & string>(to: HostId, kind: K, request: RequestOf<W, K>): void {
+    const incarnation = this.#incarnation;
+    const sent = this.#kinds.of(kind);
+    if (!incarnation.effect(sent)) return;
+    const destination = incarnation.machine.world.find(to);
+    if (destination === undefined) incarnation.machine.world.network.counters.dropped += 1;
+    else sendRequest(incarnation, destination, 'send', sent, request, undefined);
+  }
+
+  call<K extends keyof W & string>(
+    to: HostId,
+    kind: K,
+    request: RequestOf<W, K>,
+    options: CallOptions,
+  ): Promise<ReplyOf<W, K>> {
+    const incarnation = this.#incarnation;
+    const world = incarnation.machine.world;
+    const destination = world.find(to);
+    const { timeoutMs, signal } = options;
+    if (!(timeoutMs > 0)) throw new RangeError(`timeoutMs is ${timeoutMs}; expected a positive number`);
+    const sent = this.#kinds.of(kind);
+    if (!incarnation.effect(sent)) return neverSettles();
+    if (signal?.aborted) return Promise.reject(new TimedOut(`${kind} to ${to} was aborted`));
+    if (destination === undefined) return Promise.reject(new CallRefused(`there is no host '${to}'`));
+    return new Promise((resolve, reject) => {
+      const call = new PendingCall(incarnation, to, kind, resolve as (reply: unknown) => void, reject);
+      if (sendRequest(incarnation, destination, 'call', sent, request, call)) {
+        call.wait(timeoutMs, signal);
+      } else reject(new CallRefused(`the outbox of ${this.id} is full`));
+    });
+  }
+
+  on<K extends keyof W & string>(
+    kind: K,
+    handler: (request: RequestOf<W, K>, from: HostId) => ReplyOf<W, K> | Promise<ReplyOf<W, K>>,
+  ): void {
+    const { name, number } = this.#kinds.of(kind);
+    const { handlers, machine } = this.#incarnation;
+    if (handlers[number] !== undefined) throw new Error(`${this.id} already has a handler for '${name}'`);
+    handlers[number] = handler as Handler;
+    machine.world.handlerSites.note(name, handler);
+  }
+
+  accept(shapes: Shapes<W>): void {
+    this.#incarnation.shapes ??= [];
+    for (const [kind, shape] of Object.entries(shapes)) {
+      this.#incarnation.shapes[this.#kinds.of(kind).number] = shape;
+    }
+  }
+
+  onStop(task: () => void | Promise<void>): void {
+    this.#incarnation.stopTasks.push(task);
+  }
+
+  mount<V extends Wire>(name: string): Host<V> {
+    if (!/^[\w.-]+$/.test(name) || /^\.\.?$/.test(name))
+      throw new TypeError(`mount('${name}'): expected a name of letters, digits and . _ -`);
+    return new SimulatedHost<V>(this.#incarnation, `${this.#prefix}${name}/`);
+  }
+
+  expose(view: () => object): void {
+    const { views } = this.#incarnation;
+    const exposed = { prefix: this.#prefix, view };
+    const index = views.findIndex(({ prefix }) => prefix === this.#prefix);
+    if (index < 0) views.push(exposed);
+    else views[index] = exposed;
+  }
+
+  buggify(label: string): boolean {
+    const incarnation = this.#incarnation;
+    const { buggify } = incarnation.machine.world;
+    if (buggify === undefined || !incarnation.alive) return false;
+    return buggify.fires(this.#prefix + label, this.id);
+  }
+
+  log(event: string, detail?: object): void {
+    const incarnation = this.#incarnation;
+    if (!incarnation.alive) return;
+    const { world, index } = incarnation.machine;
+    world.trace('log', index, () => ({ name: this.#prefix + event, fields: { ...detail } }));
+  }
+
+  exit(status: number, restartMs?: number, error?: Error): void {
+    const { alive, machine } = this.#incarnation;
+    if (!alive) return;
+    machine.exit(status, restartMs);
+    if (error !== undefined) machine.world.uncaught(machine.index, error);
+  }
+
+  onUncaught(handler: (error: unknown, isRejection: boolean) => boolean): void {
+    this.#incarnation.onUncaught = handler;
+  }
+
+  setShutdown(policy: ShutdownPolicy): void {
+    this.#incarnation.shutdownPolicy = policy;
+  }
+
+  uncaught(error: unknown): void {
+    const { alive, machine } = this.#incarnation;
+    if (alive) machine.world.uncaught(machine.index, error);
+  }
+
+  onTurn(handler: () => void): void {
+    const before = this.#incarnation.onTurn;
+    this.#incarnation.onTurn = () => {
+      before?.();
+      handler();
+    };
+  }
+
+  afterWork(ms: number, task: () => void): void {
+    this.clock.after(ms, task).isWork = true;
+  }
+
+  orderAfterStall<T extends Ready>(ready: T[]): T[] {
+    return orderAfterStall(this.#incarnation.machine, ready);
+  }
+
+  get unsetVariables(): Map<string, boolean> {
+    return this.#incarnation.machine.unsetVariables;
+  }
+
+  get hasListened(): boolean {
+    return this.#incarnation.hasListened;
+  }
+
+  readonly printedUs: ProcessHost['printedUs'] = {};
+
+  print(stream: OutputStream, line: string): void {
+    const { alive, machine } = this.#incarnation;
+    if (!alive) return;
+    machine.output[stream].push(line);
+    this.printedUs[stream] = this.run.nowUs;
+    const plain = line.replace(colour, '');
+    this.log(stream, { line: plain.length > lineMax ? `${plain.slice(0, lineMax)}…` : plain });
+  }
+}
+
+/** Runs a program with a new host. Its errors go to `WorldContext.uncaught`. */
+export function startProgram(incarnation: Incarnation, program: AnyProgram): void {
+  const { machine } = incarnation;
+  const fail = (error: unknown) => {
+    // What the code of a dead incarnation throws is not an error of the program: its host no longer does anything.
+    if (incarnation.alive) machine.world.uncaught(machine.index, error);
+  };
+  try {
+    const running = program(new SimulatedHost(incarnation, ''));
+    if (running !== undefined) running.then(undefined, fail);
+  } catch (error) {
+    fail(error);
+  }
+}
+
+/** Passes a message to its handler. Returns false if there is none. */
+export function handleMessage(incarnation: Incarnation, packet: Packet): boolean {
+  const handler = incarnation.handlers[packet.kind.number];
+  if (handler === undefined) {
+    if (packet.role === 'call') {
+      const reason = `${incarnation.machine.id} has no handler for '${packet.kind.name}'`;
+      sendFailure(incarnation, packet, 'refusal', reason);
+    }
+    return false;
+  }
+  const from = incarnation.machine.world.names[packet.from]!;
+  const wrong = incarnation.shapes?.[packet.kind.number]?.(packet.body);
+  if (wrong !== undefined) {
+    refuseMalformed(incarnation, packet, `'${packet.kind.name}' from ${from}: the request${wrong}`);
+    return false;
+  }
+  const request = (packet.holdsBytes ? copyMessage(packet.body) : packet.body) as never;
+  try {
+    const result = handler(request, from);
+    if (isPromise(result)) {
+      result.then(
+        (value) => succeeded(incarnation, packet, value),
+        (error) => failed(incarnation, packet, error),
+      );
+    } else if (packet.role === 'call') succeeded(incarnation, packet, result);
+  } catch (error) {
+    failed(incarnation, packet, error);
+  }
+  return true;
+}
+
+/**
+ * Refuses a request that does not have its declared shape. Unless the network damaged it or its sender is Byzantine, the program
+ * is wrong.
+ */
+function refuseMalformed(incarnation: Incarnation, packet: Packet, reason: string): void {
+  const { world, index } = incarnation.machine;
+  if (packet.role === 'call') sendFailure(incarnation, packet, 'refusal', reason);
+  const isDamaged = packet.flip !== 0;
+  const isForged = world.network.path.wereByzantine.has(packet.from);
+  if (!isDamaged && !isForged) world.uncaught(index, new TypeError(reason));
+}
+
+function isPromise(value: unknown): value is PromiseLike<unknown> {
+  return (
+    typeof value === 'object' && value !== null && typeof (value as { then?: unknown }).then === 'function'
+  );
+}
+
+/** A handler returned `value`. */
+function succeeded(incarnation: Incarnation, packet: Packet, value: unknown): void {
+  if (packet.role !== 'call') return;
+  try {
+    sendReply(incarnation, packet, value === undefined ? null : value);
+  } catch (error) {
+    const invalid = invalidReply(packet.kind.name, error);
+    // The handler has returned, so the stack has no line of the program. The caller of `host.on` is the closest one.
+    const { name, number } = packet.kind;
+    const callers = incarnation.machine.world.handlerSites.callersOf(name, incarnation.handlers[number]);
+    invalid.stack = [String(invalid), ...callers].join('\n');
+    failed(incarnation, packet, invalid);
+  }
+}
+
+/** A handler threw `error`. See `Host.on` for what reaches the caller. */
+function failed(incarnation: Incarnation, packet: Packet, error: unknown): void {
+  if (!incarnation.alive) return;
+  const isCall = packet.role === 'call';
+  if (isCall && isRefused(error) && !(error instanceof CallRefused)) {
+    sendFailure(incarnation, packet, 'refusal', error.message);
+    return;
+  }
+  const isExpected = isCall && (isTimedOut(error) || isRefused(error));
+  if (!isExpected) incarnation.machine.world.uncaught(incarnation.machine.index, error);
+  if (isCall) sendFailure(incarnation, packet, 'reset', 'its handler failed');
+}
+
+/** Returns false if the outbox is full. */
+function sendRequest(
+  incarnation: Incarnation,
+  to: number,
+  role: PacketRole,
+  kind: MessageKind,
+  body: unknown,
+  call: NetworkCall | undefined,
+): boolean {
+  const { machine } = incarnation;
+  const { network, freezer } = machine.world;
+  freezer.freeze(body);
+  if (!network.wire.hasRoom(machine.index, freezer.bytes)) return false;
+  sendFrozen(machine, to, role, kind, body, call);
+  return true;
+}
+
+function sendReply(incarnation: Incarnation, request: Packet, body: unknown): void {
+  if (!incarnation.effect(request.kind.reply, request)) return;
+  const { machine } = incarnation;
+  machine.world.freezer.freeze(body, 'reply');
+  sendFrozen(machine, request.from, 'reply', request.kind.reply, body, request.call);
+}
+
+function sendFailure(
+  incarnation: Incarnation,
+  request: Packet,
+  role: 'refusal' | 'reset',
+  reason: string,
+): void {
+  if (incarnation.effect(role, request)) replyFailure(incarnation.machine, request, role, reason);
+}
+
+/**
+ * Replies that a request has failed. The reason is for people: it adds nothing to the size of the packet or to the
+ * fingerprint, so that rewording it does not change a run.
+ */
+export function replyFailure(
+  machine: MachineContext,
+  request: Packet,
+  wanted: 'refusal' | 'reset',
+  reason: string,
+): void {
+  // Another copy of the request may still be accepted.
+  const role = wanted === 'refusal' && request.hasCopy ? 'reset' : wanted;
+  machine.world.network.transmit({
+    role,
+    kind: request.kind.reply,
+    from: machine.index,
+    to: request.from,
+    call: request.call,
+    body: reason,
+    holdsBytes: false,
+    bytes: 0,
+    hash: role === 'refusal' ? 1 : 2,
+    hasCopy: false,
+    flip: 0,
+    carrier: undefined,
+  });
+}
+
+/** Sends the message that the freezer has frozen last. */
+function sendFrozen(
+  machine: MachineContext,
+  to: number,
+  role: PacketRole,
+  kind: MessageKind,
+  body: unknown,
+  call: NetworkCall | undefined,
+): void {
+  const { network, freezer, fingerprint } = machine.world;
+  const { hash, hash2, bytes, holdsBytes } = freezer;
+  fingerprint.add(hash ^ to);
+  fingerprint.add(hash2);
+  network.transmit({
+    role,
+    kind,
+    from: machine.index,
+    to,
+    call,
+    body: holdsBytes ? copyMessage(body) : body,
+    holdsBytes,
+    bytes,
+    hash,
+    hasCopy: false,
+    flip: 0,
+    carrier: undefined,
+  });
+}
+
+/** A timer of a program, and the payload of its event. */
+export class SimulatedTimer implements Timer {
+  readonly incarnation: Incarnation;
+  readonly task: () => void;
+  /** When the timer is due, by the monotonic clock of the machine. */
+  readonly dueUs: number;
+  handle: EventHandle = 0;
+  /**
+   * Cancelling the event is not enough to cancel the timer: once the event waits for a paused machine, its handle is
+   * invalid.
+   */
+  isCancelled = false;
+  /** Whether it stands for work in the thread pool. */
+  isWork = false;
+
+  constructor(incarnation: Incarnation, task: () => void, dueUs: number) {
+    this.incarnation = incarnation;
+    this.task = task;
+    this.dueUs = dueUs;
+  }
+
+  /** Whether the monotonic clock has slowed down since the timer was set. If so, schedules the event again. */
+  isEarly(): boolean {
+    const { machine } = this.incarnation;
+    const leftUs = this.dueUs - machine.clock.elapsedUs(machine.world.loop.nowUs);
+    if (leftUs <= 0) return false;
+    this.handle = machine.schedule(machine.clock.virtualUs(leftUs / 1000), eventKind.timer, this);
+    return true;
+  }
+
+  cancel(): void {
+    if (!this.incarnation.alive) return;
+    this.isCancelled = true;
+    this.incarnation.machine.world.loop.queue.cancel(this.handle);
+  }
+}
+
+/** Resolves after `delayUs` of virtual time, whatever the clocks of the machine show. */
+export function alarm(incarnation: Incarnation, delayUs: number): Promise<void> {
+  return new Promise((resolve) => {
+    const timer = new SimulatedTimer(incarnation, resolve, 0);
+    incarnation.machine.schedule(delayUs, eventKind.timer, timer);
+  });
+}
+
+class SimulatedClock implements Clock {
+  readonly #incarnation: Incarnation;
+
+  constructor(incarnation: Incarnation) {
+    this.#incarnation = incarnation;
+  }
+
+  now(): number {
+    const { machine } = this.#incarnation;
+    return machine.clock.wallMs(machine.world.loop.nowUs);
+  }
+
+  elapsed(): number {
+    const { machine, bootedUs } = this.#incarnation;
+    return machine.clock.elapsedMs(machine.world.loop.nowUs, bootedUs);
+  }
+
+  interval(): ClockInterval {
+    const { machine } = this.#incarnation;
+    return machine.clock.intervalMs(machine.world.loop.nowUs);
+  }
+
+  sleep(ms: number, options?: { signal?: AbortSignal }): Promise<void> {
+    const signal = options?.signal;
+    checkDuration(ms);
+    if (!this.#incarnation.alive) return neverSettles();
+    if (signal?.aborted) return Promise.reject(signal.reason);
+    return new Promise((resolve, reject) => {
+      if (signal === undefined) {
+        this.#set(ms, resolve);
+        return;
+      }
+      const abort = () => {
+        timer.cancel();
+        reject(signal.reason);
+      };
+      const timer = this.#set(ms, () => {
+        signal.removeEventListener('abort', abort);
+        resolve();
+      });
+      signal.addEventListener('abort', abort, { once: true });
+    });
+  }
+
+  after(ms: number, task: () => void): SimulatedTimer {
+    checkDuration(ms);
+    return this.#set(ms, task);
+  }
+
+  #set(ms: number, task: () => void): SimulatedTimer {
+    const incarnation = this.#incarnation;
+    const { machine } = incarnation;
+    const dueUs = machine.clock.elapsedUs(machine.world.loop.nowUs) + Math.round(ms * 1000);
+    const timer = new SimulatedTimer(incarnation, task, dueUs);
+    if (!incarnation.alive) return timer;
+    timer.handle = machine.schedule(machine.clock.virtualUs(ms), eventKind.timer, timer);
+    machine.world.waits(machine.index, ms, false);
+    return timer;
+  }
+}
+
+function checkDuration(ms: number): void {
+  if (!(ms >= 0 && ms < 1e15))
+    throw new RangeError(`a timer of ${ms} ms; expected 0 or more, and less than 10^15`);
+}
+
+class SimulatedRandom implements Random {
+  readonly #incarnation: Incarnation;
+  readonly #prefix: string;
+  readonly #streams = new Map<string, RandomStream>();
+  /** The label of the last draw, and (below) its stream. */
+  #label: string | undefined;
+  #last: RandomStream | undefined;
+
+  constructor(incarnation: Incarnation, prefix: string) {
+    this.#incarnation = incarnation;
+    this.#prefix = prefix;
+  }
+
+  below(limit: number, label: string): number {
+    if (!(Number.isInteger(limit) && limit >= 1 && limit <= 4294967296)) {
+      throw new RangeError(`below(${limit}, '${label}'): expected an integer from 1 to 2^32`);
+    }
+    return this.#stream(label).below(limit);
+  }
+
+  chance(odds: Ratio, label: string): boolean {
+    const [hits, outOf] = odds;
+    if (!(Number.isInteger(hits) && Number.isInteger(outOf) && hits >= 0 && outOf >= 1 && hits <= outOf)) {
+      throw new RangeError(`chance([${odds}], '${label}'): expected integers, 0 <= hits <= outOf`);
+    }
+    return this.#stream(label).chance(odds);
+  }
+
+  #stream(label: string): RandomStream {
+    if (label === this.#label) return this.#last!;
+    let stream = this.#streams.get(label);
+    if (stream === undefined) {
+      const { machine } = this.#incarnation;
+      stream = machine.world.choices.stream(`${machine.id} ${this.#prefix}${label}`);
+      this.#streams.set(label, stream);
+    }
+    this.#label = label;
+    this.#last = stream;
+    return stream;
+  }
+}

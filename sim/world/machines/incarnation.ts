@@ -1,0 +1,132 @@
+/** One life of a program, from boot to crash or stop. */
+
+import type { HostId, Shape } from '../../../protocols/host.ts';
+import type { Packet } from '../network/packet.ts';
+import type { ListeningPlace } from '../programs/process-host.ts';
+import type { Sockets } from '../sockets/api.ts';
+import type { Storage } from '../spec.ts';
+import type { MachineContext } from './context.ts';
+import type { ShutdownPolicy, Stopping } from './shutdown.ts';
+
+export type Handler = (request: never, from: HostId) => unknown;
+
+/** The promise of an operation that a dead incarnation started. */
+export const neverSettles = <T>(): Promise<T> => new Promise<T>(() => {});
+
+export class Incarnation {
+  readonly machine: MachineContext;
+  /** Counts the boots of the machine, from 1. */
+  readonly number: number;
+  /** The zero of `host.clock.elapsed()`, by the monotonic clock of the machine. */
+  readonly bootedUs: number;
+  alive = true;
+  hasListened = false;
+  diskOperationsBegun = 0;
+  diskOperationsEnded = 0;
+  /** How many more effects the program may have before it is killed; -1 if no kill is planned. */
+  effectsUntilKill = -1;
+  /** What that kill does to the disk. */
+  killStorage: Storage = 'lose-unsynced';
+  /** The handler that `ProcessHost.onUncaught` has set. */
+  onUncaught: ((error: unknown, isRejection: boolean) => boolean) | undefined = undefined;
+  /** The handler that `ProcessHost.onTurn` has set. */
+  onTurn: (() => void) | undefined = undefined;
+  /** How the program is stopped. Only ordinary processes have a policy. */
+  shutdownPolicy: ShutdownPolicy | undefined = undefined;
+  stopping: Stopping | undefined = undefined;
+  /** The handlers of messages, by `MessageKind.number`. */
+  readonly handlers: (Handler | undefined)[] = [];
+  /** What the program has declared about requests, by `MessageKind.number`. */
+  shapes: (Shape<unknown> | undefined)[] | undefined = undefined;
+  /** What the program and its mounts expose. */
+  readonly views: { readonly prefix: string; readonly view: () => object }[] = [];
+  readonly stopTasks: (() => void | Promise<void>)[] = [];
+  /** Resolves when `end` is called. */
+  readonly ended: Promise<void>;
+  end: () => void = () => {};
+  /** The state of a program that exposes nothing itself. It asks each mount only when its part is read. */
+  #mounts: { readonly count: number; readonly state: object } | undefined;
+  #sockets: Sockets | undefined;
+
+  constructor(machine: MachineContext, number: number) {
+    this.machine = machine;
+    this.number = number;
+    // In the beginning, all machines are switched on together; their programs follow within milliseconds.
+    this.bootedUs = number === 1 ? 0 : machine.clock.elapsedUs(machine.world.loop.nowUs);
+    this.ended = new Promise((resolve) => {
+      this.end = resolve;
+    });
+  }
+
+  /**
+   * Must be called before every effect: a message, or a change to a file. Returns false if the effect must not happen,
+   * because the incarnation is dead or is killed at this moment.
+   */
+  effect(kind: unknown, request?: Packet): boolean {
+    if (this.alive) this.machine.world.beforeEffect(this.machine.index, kind, request);
+    if (!this.alive) return false;
+    if (this.effectsUntilKill < 0) return true;
+    if (this.effectsUntilKill === 0) {
+      this.machine.kill(this.killStorage);
+      return false;
+    }
+    this.effectsUntilKill -= 1;
+    return true;
+  }
+
+  get sockets(): Sockets {
+    const { world, index, lookupFaults } = this.machine;
+    this.#sockets ??= world.network.socketsFor(index, this, () => lookupFaults.some((fails) => fails()));
+    return this.#sockets;
+  }
+
+  listens(address: string, port: number): void {
+    const isEverywhere = address === '::' || address === '0.0.0.0';
+    this.hasListened = true;
+    const { listened } = this.machine;
+    const added: ListeningPlace = isEverywhere ? { port } : { port, address };
+    if (!listened.some((known) => known.port === port && known.address === added.address))
+      listened.push(added);
+  }
+
+  /** Runs the handler of one of the program's sockets. */
+  run(handler: () => void): void {
+    const { world, index } = this.machine;
+    world.traceSocket(index);
+    try {
+      handler();
+    } catch (error) {
+      if (this.alive) world.uncaught(index, error);
+    }
+  }
+
+  /** What the program itself exposes, without its mounts. */
+  ownState(): object | undefined {
+    for (const { prefix, view } of this.views) if (prefix === '') return view();
+    return undefined;
+  }
+
+  /** What the program exposes, with the state of each mount under its name; undefined if it exposes nothing. */
+  state(): object | undefined {
+    const views = this.views;
+    if (views.length === 0) return undefined;
+    if (views.length === 1 && views[0]!.prefix === '') return views[0]!.view();
+    if (this.#mounts?.count === views.length) return this.#mounts.state;
+    const state: Record<string, object> = {};
+    if (views.every(({ prefix }) => prefix !== '')) {
+      for (const [index, { prefix }] of views.entries()) {
+        Object.defineProperty(state, prefix.slice(0, -1), {
+          enumerable: true,
+          get: () => views[index]!.view(),
+        });
+      }
+      this.#mounts = { count: views.length, state };
+      return state;
+    }
+    for (const { prefix, view } of views) {
+      if (prefix === '') Object.assign(state, view());
+      else state[prefix.slice(0, -1)] = view();
+    }
+    return state;
+  }
+}

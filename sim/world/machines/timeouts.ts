@@ -1,0 +1,32 @@
+/**
+ * The times for which programs wait, as far as a run has shown them. What a protocol does about a silent machine or a late message
+ * changes at each of them, so that is where faults are aimed.
+ */
+import type { RandomStream } from '../../kernel/choices.ts';
+
+/** Shorter waits are batching or jitter. */
+const timeoutUsMin = 16_384;
+
+/** In sixteenths of a timeout: just below it, just above it, and above it with time for what follows. */
+const nearSixteenths = [15, 17, 20, 28];
+
+/** Keeps one wait for each power of two, the latest, so that a randomized timeout counts about as much as a fixed one. */
+export class Timeouts {
+  readonly #byMagnitude: number[] = [];
+
+  note(us: number): void {
+    if (us >= timeoutUsMin && us < 2 ** 31) this.#byMagnitude[32 - Math.clz32(us)] = Math.round(us);
+  }
+
+  /** The timeouts in microseconds, the shortest first. */
+  get all(): number[] {
+    return this.#byMagnitude.filter(() => true);
+  }
+
+  /** A duration just below or above a timeout that is about as long as `us`, or at times much longer; `us` itself if there is none. */
+  near(us: number, random: RandomStream): number {
+    const maxUs = us * random.pick([3, 3, 16]);
+    const close = this.all.filter((timeoutUs) => timeoutUs <= maxUs && us <= 3 * timeoutUs);
+    return close.length === 0 ? us : Math.round((random.pick(close) * random.pick(nearSixteenths)) / 16);
+  }
+}

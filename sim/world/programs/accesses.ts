@@ -1,0 +1,191 @@
+/** What programs do outside their own memory, and on whose behalf. Processes and services report it; drivers and checks read it. */
+import type { HostId } from '../../../protocols/host.ts';
+
+/** A request that a program serves, or work that it has begun by itself. */
+export interface Task {
+  /** What people call it: `POST /orders`, or `background`. */
+  readonly name: string;
+  /** The id of the client's operation that has caused it, also through a load balancer or another program. */
+  readonly operation?: string | undefined;
+}
+
+/** The name of a task without its query, and without the parts of its path that look like ids. */
+export const guessRoute = ({ name }: Task): string =>
+  name.replace(/\?.*/, '').replace(/(?<=\/)(?!v\d+\/)[^/]*\d[^/]*/g, '*');
+
+/** Who has asked for something. */
+export interface AccessOrigin {
+  readonly task: Task;
+  /** The lines of the user's code that have led to it, innermost first: `api.ts:12`. Only in recorded runs. */
+  readonly callers?: () => string[];
+  /** The statement that it is about, if that is known before it is sent. */
+  readonly sql?: string | undefined;
+  /** The statements that a database driver has collected for its next write. */
+  readonly batch?: Claim[] | undefined;
+}
+
+/** Says whose statement a driver is about to send among those of others. */
+export interface Claim {
+  /** The text of the SQL, or the name of the Redis command in lower case. */
+  key(): string | undefined;
+  readonly origin: AccessOrigin;
+}
+
+/** Says who has written to a connection from this byte on. */
+export interface NotedWrite {
+  readonly offset: number;
+  readonly origin: AccessOrigin;
+  readonly claims: readonly Claim[] | undefined;
+  /** Only in recorded runs, which note every write. */
+  readonly bytes: Uint8Array | undefined;
+}
+
+/** An HTTP request, as its receiver learns of it beside the bytes. */
+export interface OutgoingCall {
+  readonly operation: string | undefined;
+  /** Absent unless a program has sent it. */
+  readonly sender?: { readonly host: HostId; readonly origin: AccessOrigin };
+}
+
+/** What one end of a connection tells the simulator at the other end. Programs cannot see it, and it is no part of the run. */
+export interface SocketNotes {
+  readonly writes: NotedWrite[];
+  /** The latest request. */
+  call?: OutgoingCall | undefined;
+  /** Who has taken the connection from its pool, until it is returned. */
+  borrower?: Task | undefined;
+}
+
+/** A connection that is still borrowed, or in a transaction, although its request has been answered. */
+export interface KeptConnection {
+  /** The machine of the program, and (below) that of the database. */
+  readonly host: string;
+  readonly service: string;
+  /** Such as `POST /orders`, and (below) the id of its operation. */
+  readonly request: string;
+  readonly operation: string;
+  /** When the request was answered. */
+  readonly sinceUs: number;
+  readonly isInTransaction: boolean;
+  /** The last one that the request has sent on the connection. */
+  readonly statement: { readonly text: string; readonly kind: string } | undefined;
+}
+
+/** A connection to a service, as its server sees it at the end of a run. */
+export interface ServedConnection {
+  readonly number: number;
+  /** The machine at the other end, and (below) the notes of that end. */
+  readonly client: HostId;
+  readonly notes: SocketNotes;
+  /** Who has borrowed it from its pool, or else has used it last. */
+  readonly task: Task;
+  readonly isBorrowed: boolean;
+  /** Whether the other machine no longer knows of it. */
+  readonly isAbandoned: boolean;
+  /** The first statement whose result the client lacks. */
+  unanswered(): { readonly origin: AccessOrigin; readonly statement: { readonly text: string } } | undefined;
+  /** Asks the server which connections hold the locks that it waits for, directly or behind others. */
+  blockers(): ServedConnection[];
+}
+
+/** A request that a program has not answered yet. */
+interface OpenRequest {
+  readonly host: HostId;
+  readonly sinceUs: number;
+  /** The connection on which it has come. */
+  readonly socket: NotedSocket | undefined;
+}
+
+/** A connection that a program has opened. */
+export interface Dialled {
+  readonly host: HostId;
+  readonly socket: NotedSocket;
+  /** `isAnswered`: something has arrived since. */
+  lastWrite?: { readonly origin: AccessOrigin; readonly atUs: number; isAnswered: boolean };
+}
+
+/** What the simulator knows about one end of a connection, beyond what its program can. */
+export interface NotedSocket {
+  /** The index of the machine at the other end. */
+  readonly to: number;
+  /** On whose behalf this end writes, and (below) the other end, once they are connected. */
+  readonly notes: SocketNotes;
+  readonly peerNotes: SocketNotes;
+  /** Whether a write would fail. */
+  readonly isBroken: boolean;
+  /** Whether something that this end has written is not known to have arrived. */
+  readonly isSending: boolean;
+  /** Whether both ends are open, and have read all that the other one has written. */
+  readonly isIdle: boolean;
+  /** Whether the other machine no longer knows of the connection. */
+  readonly isForgotten: boolean;
+  /** Control over what this end writes from a position in its stream on; by default, over what it writes next. */
+  resultAt(offset?: number): PendingResult;
+}
+
+/** An SQL statement, a Redis command, a file operation or an outgoing call that has been carried out. */
+export interface Access {
+  readonly task: Task;
+  /** The machine of the program. */
+  readonly host: HostId;
+  /** The tables, keys, files or machines that it reads. Names begin with the machine that holds them: `db/account`, or `shared/data/a` on a shared disk. `db/*` is anything there. */
+  readonly reads: readonly string[];
+  /** Those that it asks to change, whether or not it did. */
+  readonly writes: readonly string[];
+  /** When it was carried out, in virtual microseconds. The program learns of that later. */
+  readonly atUs: number;
+  /**
+   * When others could first see its change: at once, or when its transaction was committed. Undefined until then, and for ever if it
+   * has changed nothing or was rolled back.
+   */
+  committedUs?: number | undefined;
+  /** Whether it ends a transaction that has changed something. */
+  readonly isCommit?: boolean | undefined;
+  /** For a call that a mock has carried out again: when it carried out the same call without responding. */
+  readonly repeatsUs?: number | undefined;
+  /** Why it failed. For Postgres, `code` is the SQLSTATE, and `isSql` is true. */
+  readonly error?: { readonly code: string; readonly message: string; readonly isSql?: boolean } | undefined;
+}
+
+/** The result of an access, on its way to the program. */
+export interface PendingResult {
+  /** Keeps it back until the returned function is called, and with it all that follows on its connection. Absent for synchronous calls. */
+  hold?(): () => void;
+  /** Resets its connection, so that it never arrives. Absent for files. */
+  disconnect?(): void;
+}
+
+/** Is called when an access has been carried out, before the program can know its result. */
+export type AccessListener = (access: Access, result: PendingResult) => void;
+
+export class Accesses {
+  /** Following requests takes time, so runs whose log nobody reads switch it off before their first event. That does not change a run. */
+  isFollowing = true;
+  /** In the order in which they were carried out. */
+  readonly log: Access[] = [];
+  /** When a program last ended its response to each operation, in virtual microseconds. */
+  readonly answeredUs = new Map<string, number>();
+  /** The same for each task. An operation has several if it is retried, or if one program calls another. */
+  readonly taskAnsweredUs = new WeakMap<Task, number>();
+  /** The operations that were answered at the instant of their arrival. */
+  readonly instant = new Set<string>();
+  /** The line of the user's code that has ended the response to each operation. Only in recorded runs. */
+  readonly responseLines: Record<string, string> = {};
+  /** The task of all that no request has caused. */
+  readonly background: Task = { name: 'background' };
+  readonly dialled: Dialled[] = [];
+  readonly open = new Map<Task, OpenRequest>();
+  /** Who waits for a connection of a pool, by the pool's entry. */
+  readonly queued = new Map<object, AccessOrigin>();
+  readonly #listeners: AccessListener[] = [];
+
+  subscribe(listener: AccessListener): void {
+    this.#listeners.push(listener);
+  }
+
+  add(access: Access, result: PendingResult): void {
+    if (!this.isFollowing) return;
+    this.log.push(access);
+    for (const listener of this.#listeners) listener(access, result);
+  }
+}

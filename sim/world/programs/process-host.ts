@@ -1,0 +1,94 @@
+/** What a simulated operating system process needs besides a `Host`: it ends by itself, and has sockets and an output. */
+
+import type { Host } from '../../../protocols/host.ts';
+import type { StatementFacts } from '../events.ts';
+import type { ShutdownPolicy } from '../machines/shutdown.ts';
+import type { Ready } from '../machines/stall-order.ts';
+import type { Sockets } from '../sockets/api.ts';
+import type { Absences } from './absences.ts';
+import type { Accesses } from './accesses.ts';
+import type { Disturbances } from './disturbances.ts';
+import type { ProgramInspector } from './inspector.ts';
+import type { SetUp } from './set-up.ts';
+import type { SqliteDatabases } from './sqlite-databases.ts';
+
+/** What the machines of a run share. */
+export interface SharedRunState {
+  /** Called when the run is over, to free what the garbage collector cannot. */
+  readonly cleanUps: (() => void)[];
+  readonly setUp: SetUp;
+  readonly disturbances: Disturbances;
+  readonly accesses: Accesses;
+  readonly absences: Absences;
+  readonly sqlite: SqliteDatabases;
+  readonly inspectors: ProgramInspector[];
+  /** Virtual time since the start of the run. */
+  readonly nowUs: number;
+  /** Whether someone looks at the trace. The run must be the same either way. */
+  readonly isTraced: boolean;
+  /** Adds what a machine has carried out to the trace. No fault can wait for it, so it changes no run. */
+  traceStatement(host: string, facts: StatementFacts): void;
+}
+
+export interface ProcessHost extends Host<never> {
+  readonly run: SharedRunState;
+  readonly sockets: Sockets;
+  /** See `ProgramSpec`. It is set before the program starts. */
+  exposeLocalhost?: boolean;
+  /** What the names of its files begin with in accesses. */
+  readonly diskName: string;
+  /** Resolves when the program ends, in whatever way. */
+  readonly ended: Promise<void>;
+  /** The environment variables that programs on the machine have read but not found, each with whether it concerns the application. */
+  readonly unsetVariables: Map<string, boolean>;
+  /** Counts the programs that the machine has started, from 1. */
+  readonly boot: number;
+  /** False once the program has ended. */
+  readonly isRunning: boolean;
+  /**
+   * Ends the program at once, as if its process had exited. The disk keeps everything.
+   * @param restartMs a supervisor starts the program again after this time; otherwise it stays down
+   * @param error why the run fails because of that
+   */
+  exit(status: number, restartMs?: number, error?: Error): void;
+  /**
+   * Registers a function that is called with errors that the program does not catch. The run goes on if it returns true.
+   * @param isRejection a promise was rejected, or a microtask failed
+   */
+  onUncaught(handler: (error: unknown, isRejection: boolean) => boolean): void;
+  /** Gives an orderly stop a time limit of its own, and has it recorded. */
+  setShutdown(policy: ShutdownPolicy): void;
+  /** Reports an error that the program has not caught. */
+  uncaught(error: unknown): void;
+  /** Adds a function that is called after each event, when all that the event made runnable has run. */
+  onTurn(handler: () => void): void;
+  /** Like `clock.after`, for the end of work in the thread pool. After a stall, it need not keep its place among the timers. */
+  afterWork(ms: number, task: () => void): void;
+  /** Draws the order in which a thread handles what has arrived while it was blocked. */
+  orderAfterStall<T extends Ready>(ready: T[]): T[];
+  readonly output: ProgramOutput;
+  /** Whether a program has listened since the machine started. */
+  readonly hasListened: boolean;
+  /** When each stream was last written to since the machine started, in virtual time. */
+  readonly printedUs: Partial<Record<OutputStream, number>>;
+  /** Adds a line to the output of the machine. */
+  print(stream: OutputStream, line: string): void;
+}
+
+export type OutputStream = 'stdout' | 'stderr';
+
+/** What the programs on a machine have printed since the start of the run, as whole lines. */
+export interface ProgramOutput extends Readonly<Record<OutputStream, string[]>> {
+  /**
+   * The status with which a program last ended by itself, or 128 plus the number of the signal that ended it. Undefined
+   * if no program has ended.
+   */
+  exitStatus?: number;
+}
+
+/** Where a program has listened. */
+export interface ListeningPlace {
+  readonly port: number;
+  /** Absent if other machines can reach it at the usual address of its machine. */
+  readonly address?: string;
+}

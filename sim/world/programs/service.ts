@@ -1,0 +1,46 @@
+/** A machine whose program is a database server that lives outside the simulator. `sim/services` implements it. */
+
+import type { Storage } from '../spec.ts';
+import type { KeptConnection, ServedConnection } from './accesses.ts';
+
+/**
+ * Queries go straight to the server, past the network. They are part of the run: they can change what the server does later, so they
+ * must not depend on whether the run is recorded.
+ *
+ * A result of Postgres is a list of rows, as objects. For Redis, the parameters are further words of the command.
+ */
+export interface Service {
+  /** Why the service cannot be simulated any further, as a sentence. If this is set, the run has been stopped. */
+  readonly failure: string | undefined;
+  /** Whether `queryNow` and `contents` can be used: the server is up, not paused, and not in the middle of something. */
+  readonly isAvailable: boolean;
+  /**
+   * Runs a query in a turn of the machine. Queries that follow each other share a session.
+   * Rejects with an error that has a `code` if the server refuses it, or is or goes down.
+   */
+  query(text: string, parameters?: readonly unknown[]): Promise<unknown>;
+  /**
+   * Runs a query at once, in a session of its own.
+   * @throws Error with a `code`: the server refuses it, is not available, or would have to wait for a lock
+   */
+  queryNow(text: string, parameters?: readonly unknown[]): unknown;
+  /**
+   * What is committed: the sorted rows of each table, or the value of each key.
+   * @throws Error as `queryNow`
+   */
+  contents(): Record<string, unknown>;
+  /** Whether the service is a kind of database that hands out ids from sequences. */
+  readonly hasSequences: boolean;
+  /** Makes each sequence skip this many numbers. Does nothing if the server has none or refuses, as a replica does. */
+  advanceSequences(count: number): Promise<void>;
+  /** Empty unless requests are followed. */
+  keptConnections(): KeptConnection[];
+  /** Likewise. */
+  connections(): ServedConnection[];
+  /** The program of the machine has ended. */
+  ended(): void;
+  /** @returns how many unsynced changes were lost */
+  losePower(storage: Exclude<Storage, 'keep'>): number;
+  /** The run is over. */
+  release(): void;
+}

@@ -1,0 +1,125 @@
+import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import {
+  type Failure,
+  type FailureFileError,
+  failurePath,
+  hashOf,
+  readFailure,
+  writeFailure,
+} from '../../sim/findings/failure-file.ts';
+import type { Scenario } from '../../sim/scenario/scenario.ts';
+
+let folder: string;
+beforeAll(async () => {
+  folder = await mkdtemp(join(tmpdir(), 'skerry-failures-'));
+});
+afterAll(() => rm(folder, { recursive: true }));
+
+function failure(): Omit<Failure, 'version'> {
+  const line = { atUs: 5_000_000, forUs: 2_000_000, fault: { kind: 'pause', targets: ['c2'] } } as const;
+  const value = {
+    schema: 1,
+    name: 'a lease outlived',
+    nodes: { server: 3 },
+    faults: [line],
+  } as unknown as Scenario;
+  return {
+    scenario: { name: 'locks/lease', file: 'scenarios/locks/lease.yaml', hash: hashOf(value), value },
+    program: { hash: 'ab', modules: ['my-lock.ts'] },
+    seed: '42',
+    verdict: 'failed',
+    violations: [
+      { check: 'mutual-exclusion', message: 'c2 and c5', about: { hosts: ['c2', 'c5'] }, atUs: 7 },
+    ],
+    fingerprint: '0123456789abcdef',
+    events: 1234,
+    shrunk: {
+      scenario: value,
+      seed: '3',
+      check: 'mutual-exclusion',
+      fingerprint: 'fedcba9876543210',
+      events: 99,
+      violations: [
+        { check: 'mutual-exclusion', message: 'c1 and c2', about: { hosts: ['c1', 'c2'] }, atUs: 5 },
+      ],
+      before: { faults: 9, operations: 150, nodes: 5, clients: 5, virtualUs: 9e6 },
+      after: { faults: 1, operations: 3, nodes: 3, clients: 2, virtualUs: 1e6 },
+      runs: 400,
+      wallMs: 900,
+      isCutShort: false,
+      ranOutOfTime: false,
+      necessity: [{ line, isNeeded: true }],
+      draws: new Map([['c2>n1 renew loss', new Map([[3, 17]])]]),
+    },
+  };
+}
+
+test('an edited shrunk scenario is rejected', async () => {
+  const file = join(folder, await writeFailure(failure(), folder));
+  const stored = JSON.parse(await readFile(file, 'utf8'));
+  stored.shrunk.scenario.nodes.server = 4;
+  await writeFile(file, JSON.stringify(stored));
+  await expect(readFailure(file)).rejects.toMatchObject({ code: 'damaged' });
+});
+
+test('a failure file can be read back', async () => {
+  const written = failure();
+  const path = await writeFailure(written, folder);
+  expect(path).toBe(join('.skerry', 'failures', 'locks-lease-42.json'));
+  const { version, node, ...read } = await readFailure(join(folder, path));
+  expect(read).toEqual(written);
+  expect(node).toBe(process.versions.node);
+  expect(version).toMatch(/^\d+\.\d+\.\d+/);
+  expect(await readdir(dirname(join(folder, path)))).toEqual(['locks-lease-42.json']);
+  const { shrunk: _, ...whole } = written;
+  expect(await readFailure(join(folder, await writeFailure(whole, folder)))).toMatchObject(whole);
+});
+
+test('any scenario name and seed give a valid file name', () => {
+  const names = [
+    failurePath('raft/partition', '7'),
+    failurePath('../../etc', '7'),
+    failurePath('a lease outlived', 'x/y'),
+    failurePath('a lease outlived', 'x y'),
+    failurePath('long'.repeat(99), '7'),
+  ].map((path) => path.slice('.skerry/failures/'.length));
+  expect(names.slice(0, 2)).toEqual(['raft-partition-7.json', 'etc-7.json']);
+  expect(names[2]).toMatch(/^a-lease-outlived-x-y-[0-9a-f]{8}\.json$/);
+  expect(names[3]).not.toBe(names[2]);
+  expect(names[4]!.length).toBeLessThan(130);
+});
+
+test('hashes do not depend on the order of keys', () => {
+  expect(hashOf({ a: 1, b: [{ c: 2, d: 3 }] })).toBe(hashOf({ b: [{ d: 3, c: 2 }], a: 1 }));
+  expect(hashOf([1, 2])).not.toBe(hashOf([2, 1]));
+});
+
+test('other files are rejected', async () => {
+  const good = await readFile(join(folder, await writeFailure(failure(), folder)), 'utf8');
+  const edited = (edit: (stored: Record<string, never>) => void) => {
+    const stored = JSON.parse(good) as Record<string, never>;
+    edit(stored);
+    return JSON.stringify(stored);
+  };
+  const cases: [text: string, code: FailureFileError['code']][] = [
+    ['', 'empty'],
+    [good.slice(0, 200), 'damaged'],
+    ['schema: 1', 'damaged'],
+    ['{ "tool": "other" }', 'other'],
+    ['[]', 'other'],
+    ['{ "tool": "skerry", "results": [] }', 'other'],
+    [edited((stored) => Object.assign(stored, { schema: 3, version: '9.0.0' })), 'newer-version'],
+    [edited((stored) => Object.assign(stored, { schema: 1 })), 'older-version'],
+    [edited((stored) => Object.assign(stored, { events: -1 })), 'damaged'],
+  ];
+  const file = join(folder, 'case.json');
+  for (const [text, code] of cases) {
+    await writeFile(file, text);
+    await expect(readFailure(file)).rejects.toMatchObject({ name: 'FailureFileError', file, code });
+  }
+  await expect(readFailure(join(folder, 'none.json'))).rejects.toMatchObject({ code: 'not-found' });
+  await expect(readFailure(folder)).rejects.toMatchObject({ code: 'unreadable' });
+});

@@ -1,0 +1,157 @@
+/** Which failures of a sweep are examined. */
+import { beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
+import { Baseline } from '../../sim/findings/baseline.ts';
+import { triage } from '../../sim/findings/triage.ts';
+import type { FaultClass, Outcome } from '../../sim/index.ts';
+import { incidentPath } from '../../sim/run/settings/incidents.ts';
+import { Deadline } from '../../sim/runner/deadline.ts';
+import { sweep } from '../../sim/runner/engine.ts';
+import { callingThread } from '../../sim/runner/perform.ts';
+import { runScenarios } from '../../sim/runner/scenarios.ts';
+import { loadInput } from '../../sim/testing/input.ts';
+
+/** Every seed loses the write. */
+const { loaded } = await loadInput(
+  {
+    name: 'a lost write',
+    protocol: 'zoo/no-sync',
+    nodes: 1,
+    duration: '2s',
+    recovery: '0s',
+    workload: {
+      type: 'kv',
+      clients: 1,
+      script: [
+        { client: 'c1', at: '200ms', f: 'put', key: 'x', value: 7 },
+        { client: 'c1', at: '1500ms', f: 'get', key: 'x' },
+      ],
+    },
+    faults: [{ at: '1s', kill: { targets: 'all', storage: 'lose-all' }, restartAfter: '50ms' }],
+    checks: ['linearizable'],
+  },
+  {},
+);
+
+let outcomes: readonly Outcome[] = [];
+beforeAll(async () => {
+  const seeds = Array.from({ length: 12 }, (_, index) => String(index + 1));
+  ({ outcomes } = await sweep(loaded, { seeds, pool: callingThread }));
+  expect(outcomes.filter(({ verdict }) => verdict !== 'failed')).toEqual([]);
+});
+
+const accepting = (faults: FaultClass[], program = 'zoo/no-sync') =>
+  new Baseline('/skerry-baseline.yaml', [
+    { finding: 'linearizable', faults, reason: 'old', program, scenario: '' },
+  ]);
+
+/** The findings, and the seeds that were shrunk to get them. */
+async function examine(
+  baseline?: Baseline,
+  failures = outcomes,
+  what: 'unexpected' | 'nothing' = 'unexpected',
+  runs = 20,
+) {
+  const shrunk: string[] = [];
+  const shrinking = (_: unknown, seed: string) => ({ show() {}, stop: () => void shrunk.push(seed) });
+  const options = {
+    pool: callingThread,
+    shrink: { what, budget: { runs } },
+    baseline,
+    listener: { shrinking },
+  };
+  const findings = await triage(loaded, failures, options);
+  return {
+    findings,
+    shrunk,
+    reported: findings.map(({ outcome, accepted }) => (accepted ? 'accepted' : outcome.seed)),
+  };
+}
+
+test('a new failure stands for all others of its check', async () => {
+  expect(await examine()).toMatchObject({ shrunk: ['1'], reported: ['1'], findings: [{ seeds: 12 }] });
+});
+
+test('without shrinking, each incident has a failure of its own, unless most seeds fail', async () => {
+  const failures = ['an outage', 'an outage', 'a crash loop'].map((incident, index) => ({
+    ...outcomes[index]!,
+    // So that it is not repeated without its incident.
+    isAborted: true as const,
+    drawn: { [incidentPath]: incident },
+  }));
+  const passes = outcomes
+    .slice(3)
+    .map((outcome): Outcome => ({ ...outcome, verdict: 'passed', violations: [] }));
+  expect((await examine(undefined, [...failures, ...passes], 'nothing')).reported).toEqual(['1', '3']);
+  expect((await examine(undefined, failures, 'nothing')).reported).toEqual(['1']);
+});
+
+describe('with a deadline', () => {
+  /** Each seed takes 50 s. The end of the budget is a real timer, which must not get to fire. */
+  async function resultWithin(budgetMs: number) {
+    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] });
+    onTestFinished(() => void vi.useRealTimers());
+    const results = runScenarios([{ loaded, seeds: outcomes.map(({ seed }) => seed) }], {
+      pool: callingThread,
+      shrink: { what: 'unexpected', budget: { runs: 20 } },
+      deadline: new Deadline(budgetMs),
+      listener: { failed: () => void vi.advanceTimersByTime(50_000) },
+    });
+    const { sweep, findings, stopped } = (await results.next()).value.result;
+    return { seeds: sweep.outcomes.length, stopped, isShrunk: findings[0].shrunk !== undefined };
+  }
+
+  test('a sweep that has failed leaves time for shrinking', async () => {
+    expect(await resultWithin(400_000)).toEqual({ seeds: 6, stopped: 'budget', isShrunk: true });
+  });
+
+  test('a failure that comes too late is reported as it was found', async () => {
+    expect(await resultWithin(50_000)).toEqual({ seeds: 1, stopped: 'budget', isShrunk: false });
+  });
+});
+
+describe('with an accepted finding', () => {
+  const baseline = accepting(['crash', 'power loss']);
+
+  test('eight more runs are shrunk, and the rest is counted as unexamined', async () => {
+    const { shrunk, findings } = await examine(baseline, outcomes, 'unexpected', 500);
+    expect(shrunk).toHaveLength(9);
+    expect(findings).toMatchObject([{ accepted: { reason: 'old' }, seeds: 12, unexamined: 3 }]);
+  });
+
+  test('a run whose shrinking was cut short counts as unexamined', async () => {
+    const { findings } = await examine(accepting(['crash']), outcomes.slice(0, 1));
+    expect(findings).toMatchObject([{ accepted: { reason: 'old' }, seeds: 1, unexamined: 1 }]);
+  });
+
+  test('a run that lacks one of its faults comes first', async () => {
+    const last = outcomes.at(-1)!;
+    const violations = last.violations.map((violation) => ({
+      ...violation,
+      cause: { ...violation.cause!, faults: [] },
+    }));
+    expect((await examine(baseline, outcomes.with(-1, { ...last, violations }))).shrunk.slice(0, 2)).toEqual([
+      '1',
+      '12',
+    ]);
+  });
+
+  test('a failure that needs other faults, or is of another program, is new', async () => {
+    expect((await examine(accepting(['crash']), outcomes, 'unexpected', 500)).reported).toEqual(['1']);
+    expect((await examine(accepting(['crash', 'power loss'], 'raft'))).reported).toEqual(['1']);
+  });
+});
+
+test('a sweep that is interrupted before any seed has failed is inconclusive', async () => {
+  const interrupt = new AbortController();
+  const correct = { ...loaded, scenario: { ...loaded.scenario, faults: [] } };
+  const results = runScenarios([{ loaded: correct, seeds: ['1', '2'] }], {
+    pool: callingThread,
+    shrink: { what: 'nothing', budget: {} },
+    signal: interrupt.signal,
+    listener: { sweeping: () => ({ note: () => interrupt.abort(), expect() {}, stop() {} }) },
+  });
+  expect((await results.next()).value.result.sweep).toMatchObject({
+    verdict: 'inconclusive',
+    reasons: [{ type: 'interrupted' }],
+  });
+});
