@@ -36,7 +36,8 @@ export type { Counterexample, Finding, Outcome, RunRecord, TraceEvent } from './
 export { defineScenario, type ScenarioExtension, type ScenarioFile } from './load/define-scenario.ts';
 export { type Loaded, loadScenario } from './load/load.ts';
 export type { TestWorld } from './run/drivers/test-body/test-world.ts';
-export { type SweepResult, shrinkFailure, sweep } from './runner/engine.ts';
+export { shrinkFailure } from './runner/shrink.ts';
+export { type SweepResult, sweep } from './runner/sweep.ts';
 export { WorkerPool } from './runner/worker-pool.ts';
 export type {
   Check,

@@ -45,7 +45,18 @@ const interfaces = [
 ];
 
 const openApiPackages = ['@apidevtools/swagger-parser', 'fast-check'];
-const topLayers = ['sim/load', 'sim/pages', 'sim/runner', 'sim/real', 'sim/testing'];
+const topLayers = [
+  'harness',
+  'project',
+  'findings',
+  'load',
+  'pages',
+  'runner',
+  'histories',
+  'learn',
+  'real',
+  'testing',
+].map((name) => `sim/${name}`);
 const outsideSkerry = ['example programs', 'test'];
 
 /** A file belongs to the first layer that contains its path. */
@@ -123,8 +134,20 @@ const layers: readonly Layer[] = [
   },
   {
     name: 'sim/installation',
-    at: ['sim/installation.ts', 'sim/paths.ts', 'sim/private-folder.ts', 'sim/shell.ts'],
+    at: [
+      'sim/installation.ts',
+      'sim/paths.ts',
+      'sim/private-folder.ts',
+      'sim/program-hash.ts',
+      'sim/shell.ts',
+    ],
     mayImport: ['node:'],
+    isPortable: false,
+  },
+  {
+    name: 'sim/usage-error',
+    at: ['sim/usage-error.ts'],
+    mayImport: ['sim/scenario', 'node:'],
     isPortable: false,
   },
   {
@@ -134,7 +157,7 @@ const layers: readonly Layer[] = [
     isPortable: false,
   },
   {
-    name: 'sim/loader',
+    name: 'sim/modules',
     at: ['sim/modules/'],
     mayImport: ['sim/guards', 'sim/installation', 'node:', 'acorn', 'acorn-walk', 'esbuild'],
     mayImportTypes: ['sim/scenario', 'sim/search'],
@@ -143,7 +166,7 @@ const layers: readonly Layer[] = [
   {
     name: 'sim/threads',
     at: ['sim/threads/'],
-    mayImport: ['sim/kernel', 'sim/guards', 'sim/loader', 'sim/installation', 'node:', 'esbuild'],
+    mayImport: ['sim/kernel', 'sim/guards', 'sim/modules', 'sim/installation', 'node:', 'esbuild'],
     isPortable: false,
   },
   {
@@ -151,7 +174,7 @@ const layers: readonly Layer[] = [
     at: ['sim/process/'],
     mayImport: [
       'sim/guards',
-      'sim/loader',
+      'sim/modules',
       'sim/installation',
       'protocols/assert.ts',
       'protocols/host.ts',
@@ -169,7 +192,7 @@ const layers: readonly Layer[] = [
       'libpg-query',
       '@ioredis/commands',
       'sim/guards',
-      'sim/loader',
+      'sim/modules',
       'sim/threads',
       'sim/installation',
       'sim/world',
@@ -191,7 +214,7 @@ const layers: readonly Layer[] = [
       'sim/kernel',
       'sim/scenario',
       'sim/guards',
-      'sim/loader',
+      'sim/modules',
       'sim/process',
       'node:',
       'yaml',
@@ -247,7 +270,7 @@ const layers: readonly Layer[] = [
       'sim/check',
       'sim/http/index.ts',
       'sim/world/machines/clock.ts',
-      ...['catalogue', 'grace', 'think', 'with-options'].map((name) => `sim/scenario/${name}.ts`),
+      ...['catalogue', 'grace', 'think', 'with-options'].map((name) => `sim/scenario/catalogue/${name}.ts`),
     ],
     mayImportTypes: ['sim/index'],
     isPortable: true,
@@ -417,7 +440,8 @@ const readsForeignErrors = ['sim/check/formats/json-lines.ts', 'sim/cli/rejectio
 const readsNoSentences: Rule = ({ path, tree }) => {
   if (['test', 'reports'].includes(layerOf(path)?.name ?? '')) return [];
   // The learner has nothing to go by but the responses of other people's services.
-  if (readsForeignErrors.includes(path) || path.startsWith('sim/cli/init/learning/')) return [];
+  if (readsForeignErrors.includes(path) || /^sim\/learn\/(requests\/|sign-in\/|learner)/.test(path))
+    return [];
   const isSentence = (node: ts.Node): boolean =>
     (ts.isPropertyAccessExpression(node) && sentences.includes(node.name.text)) ||
     (ts.isIdentifier(node) && ['message', 'title'].includes(node.text));
@@ -596,11 +620,11 @@ describe('each rule detects violations', () => {
     ],
     ['sim/run/x.ts', `import type { Sweep } from '../search/sweep-result.ts';`, 'of sim/search'],
     ['sim/scenario/x.ts', `import type { Outcome } from '../run/outcome.ts';`, 'of sim/run'],
-    ['sim/guards/x.ts', `import { bundle } from '../loader/bundle.ts';`, 'of sim/loader'],
+    ['sim/guards/x.ts', `import { bundle } from '../modules/bundle.ts';`, 'of sim/modules'],
     ['scenarios/x.ts', `import { Loop } from '../sim/kernel/loop.ts';`, 'sim/kernel/loop.ts, of sim/kernel'],
     ['reports/x.ts', `import { timeline } from '../sim/index.ts';`, 'more than types from sim/index.ts'],
     ['reports/x.ts', `import chalk from 'chalk';`, '"chalk"'],
-    ['sim/runner/x.ts', `import { run } from '../cli/run.ts';`, 'sim/cli/run/run.ts, of sim/cli'],
+    ['sim/runner/x.ts', `import { run } from '../cli/run/run.ts';`, 'sim/cli/run/run.ts, of sim/cli'],
     ['sim/modules/x.ts', `import { sweep } from '../main.ts';`, 'sim/main.ts, of sim/main'],
     ['sim/run/x.ts', `import { classify } from '../http/responses/classify.ts';`, 'of sim/http'],
     ['sim/scenario/x.ts', `import type { MockSpec } from '../http/servers/notation.ts';`, 'of sim/http'],

@@ -15,7 +15,8 @@ import { LessonError, type LoadedLesson, loadLesson } from '../pages/lessons/les
 import { rehearse } from '../pages/lessons/rehearsal.ts';
 import { coursePage, lessonPage, playgroundPage } from '../pages/page.ts';
 import { joinPath } from '../paths.ts';
-import { findFailingSeed, runFully } from '../runner/engine.ts';
+import { runFully } from '../runner/one-run.ts';
+import { findFailingSeed } from '../runner/sweep.ts';
 import { withWorkerPool } from '../runner/worker-pool.ts';
 import { badScenarios, fileTrouble, UsageError } from '../usage-error.ts';
 import { near, quoted, shellWord } from './arguments.ts';

@@ -4,13 +4,10 @@ import { readdir } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import type { Problem } from '../index.ts';
 import { type Loaded, loadScenario } from '../load/load.ts';
-import { builtInScenarios, findScenarios } from '../load/scenario-files.ts';
+import { builtInScenarios, defaultScenario, findScenarios } from '../load/scenario-files.ts';
 import { joinPath } from '../paths.ts';
 import { badScenarios, UsageError } from '../usage-error.ts';
 import { near } from './arguments.ts';
-
-/** What `skerry init` writes for a service, and what is meant if no scenario is named. */
-export const defaultScenario = 'skerry.yaml';
 
 /** `--set network.loss=5%`. */
 export const setOption = {

@@ -6,9 +6,7 @@ import { isSeq, parseDocument } from 'yaml';
 import { z } from 'zod';
 import type { BaselineEntry } from '../../reports/result.ts';
 import { type Cause, faultClasses, isSameCause, mayShow } from '../check/index.ts';
-import { fileNamed, type Loaded } from '../load/load.ts';
-import { baselineName, fileProblem } from '../load/scenario-files.ts';
-import { ModuleError, near } from '../modules/module-error.ts';
+import { fileProblem, ModuleError, near } from '../modules/module-error.ts';
 import { writeWhole } from '../modules/whole-file.ts';
 import { relativePath } from '../paths.ts';
 import { pathsOf } from '../scenario/machines/section.ts';
@@ -17,6 +15,7 @@ import { isModulePath, splitModulePath } from '../scenario/module-path.ts';
 import { check } from '../scenario/notation/issues.ts';
 import { map, nameOf, text } from '../scenario/notation/values.ts';
 import { readYaml } from '../scenario/notation/yaml.ts';
+import { fileNamed, type Subject } from './subject.ts';
 
 const baselineFile = map({
   accepted: z
@@ -32,7 +31,7 @@ const baselineFile = map({
     .nullish(),
 });
 
-type Source = Pick<Loaded, 'file' | 'scenario' | 'module'>;
+export const baselineName = 'skerry-baseline.yaml';
 
 const emptyText = `# Findings that do not fail skerry run. Delete an entry when its bug is fixed.
 accepted:
@@ -73,7 +72,7 @@ export class Baseline {
   }
 
   /** @param isMinimal whether the run has only the faults that it needs. Otherwise it is enough that it has those of an entry. */
-  find(source: Source, cause: Cause, isMinimal: boolean): BaselineEntry | undefined {
+  find(source: Subject, cause: Cause, isMinimal: boolean): BaselineEntry | undefined {
     return this.entries.find(({ finding: name, faults, program, scenario }) => {
       // A regression test fails as long as its bug exists, unless that very test was accepted.
       if (source.scenario.regression !== undefined && scenario !== this.#relative(source.file)) return false;
@@ -92,7 +91,7 @@ export class Baseline {
    * @throws the system's error if the file cannot be written
    */
   async accept(
-    findings: readonly (Source & { name: string; cause: Cause })[],
+    findings: readonly (Subject & { name: string; cause: Cause })[],
     reason: string,
   ): Promise<BaselineEntry[]> {
     const added: BaselineEntry[] = [];
@@ -127,7 +126,7 @@ export class Baseline {
   }
 
   /** The same for two scenarios that run the same code, in whichever folders they are. */
-  #programsOf(source: Source): string[] {
+  #programsOf(source: Subject): string[] {
     const { machines } = source.scenario;
     const code = Object.entries(machines).filter(([, { kind }]) => kind === 'program' || kind === 'protocol');
     const files = code

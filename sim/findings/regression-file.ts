@@ -3,27 +3,27 @@ import { mkdir } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { Document, isCollection, isSeq, visit } from 'yaml';
 import { type Catalogue, type Outcome, type Scenario, writeScenario } from '../index.ts';
-import { fileNamed, type Loaded } from '../load/load.ts';
 import { writeWhole } from '../modules/whole-file.ts';
 import { relativePath } from '../paths.ts';
 import { relocatePrograms } from '../scenario/notation/extends.ts';
 import { readScenario } from '../scenario/notation/parse.ts';
 import { type DataMap, isMap } from '../scenario/notation/source.ts';
 import { hashOf } from './failure-file.ts';
+import { fileNamed } from './subject.ts';
 
 /** A map or a list whose JSON has at most this length is written on one line. */
 const oneLineMax = 100;
 
 /**
  * Writes a scenario to a file in any folder, without its defaults, and adjusts the paths in it.
- * @param loaded the scenario as it was loaded, or a variant of it
+ * @param scenario as it was loaded, or a variant of it
  * @param outcome of its run. The requests that this has not sent are left out.
  * @throws the system's error if the file cannot be written
  */
 export async function saveRegression(
   path: string,
   scenario: Scenario,
-  { catalogue, module }: Pick<Loaded, 'catalogue' | 'module'>,
+  { catalogue, module }: { readonly catalogue: Catalogue; readonly module?: string | undefined },
   outcome?: Outcome,
 ): Promise<void> {
   const folder = dirname(resolve(path));

@@ -1,30 +1,21 @@
 /** Sorts the failed runs of a sweep into findings, one for each bug, and decides which of them fail the sweep. */
 import { byImportance, isNew, type ReportedFinding } from '../../reports/index.ts';
 import { addTo } from '../check/collections.ts';
-import {
-  bySeverity,
-  type Cause,
-  type Finding,
-  isSameCause,
-  mayShow,
-  type Outcome,
-  type Violation,
-} from '../index.ts';
-import type { Loaded } from '../load/load.ts';
+import { bySeverity, type Finding, mayShow, type Outcome, type Scenario } from '../index.ts';
 import { causeOf, focusedOn } from '../run/judging/causes.ts';
 import { incidentOf } from '../run/settings/incidents.ts';
-import {
-  type ExamineOptions,
-  examine,
-  isUnexpected,
-  isWorthShrinking,
-  save,
-  seedCommand,
-} from '../runner/examine.ts';
-import { isWarning } from '../search/sweep.ts';
 import type { Baseline } from './baseline.ts';
+import {
+  distinctIn,
+  firstCauseOf,
+  type Identified,
+  identify,
+  isSameFinding,
+  isUnexpected,
+} from './identity.ts';
+import type { Subject } from './subject.ts';
 
-export interface TriageOptions extends ExamineOptions {
+export interface TriageOptions {
   readonly baseline?: Baseline | undefined;
   /** Looks as hard for further findings as if all those so far had been accepted. */
   readonly isThorough?: boolean;
@@ -32,74 +23,40 @@ export interface TriageOptions extends ExamineOptions {
   readonly skipsExpected?: boolean;
 }
 
-type Source = Pick<Loaded, 'file' | 'scenario' | 'module'>;
-type Triaged = Finding & Pick<ReportedFinding, 'cause' | 'seeds' | 'accepted' | 'unexamined'>;
+/** Performs the runs and writes the files that triage asks for. */
+export interface Examiner {
+  isWorthShrinking(outcome: Outcome): boolean;
+  /** Repeats a failed run, and explains its first violation. */
+  examine(outcome: Outcome, shrinks: boolean): Promise<Finding>;
+  /** Writes the failure file and its page, and returns the command that repeats the run. */
+  save(finding: Finding): Promise<Pick<ReportedFinding, 'replay' | 'file' | 'page' | 'sources' | 'guide'>>;
+  /** The command that runs a seed which was not saved. */
+  commandFor(seed: string): string;
+  /** False after an interrupt, or when the time is up. */
+  mayGoOn(): boolean;
+}
 
-/** At most so many findings of a scenario are shrunk, and so many are shown if it expects to fail. */
-const [shrunkMax, expectedMax] = [12, 3];
+/** The most findings of one scenario that are shrunk. */
+const shrunkMax = 12;
+/** The most findings that are shown for a scenario that expects to fail. */
+const expectedMax = 3;
 /** How many further runs with the same symptom are shrunk: if they differ in their faults, and behind an accepted finding. */
 const furtherRunsMax = { differing: 2, behindAccepted: 8 };
-
-const firstCauseOf = ({ violations }: Outcome): Cause => causeOf(violations[0]!);
-
-/** The cause of a failure, and the entry that accepts it. Faults are only part of a cause if the failure needs them. */
-export function identify(
-  source: Source,
-  { outcome, shrunk }: Pick<Finding, 'outcome' | 'shrunk'>,
-  baseline?: Baseline,
-): Pick<ReportedFinding, 'cause' | 'accepted'> {
-  const [violation] = (shrunk?.outcome ?? outcome).violations;
-  if (violation === undefined) return {};
-  const { regression, nemesis, expect } = source.scenario;
-  const { faults: _, ...symptom } = causeOf(violation);
-  const isSmall = shrunk !== undefined || (regression !== undefined && nemesis === undefined);
-  const accepted =
-    expect.verdict === 'passed' && baseline?.find(source, causeOf(violation), isSmall && !shrunk?.isCutShort);
-  if (accepted)
-    return { cause: { ...symptom, ...(accepted.faults && { faults: accepted.faults }) }, accepted };
-  return { cause: isSmall ? causeOf(violation) : symptom };
-}
-
-const mayBeTolerated = (source: Source, violation: Violation, baseline: Baseline | undefined): boolean =>
-  isWarning(source.scenario, violation) ||
-  (source.scenario.expect.verdict === 'passed' &&
-    baseline?.find(source, causeOf(violation), false) !== undefined);
-
-/**
- * The violations of a run that count as bugs of their own. One bug often violates several checks, as a hang also stops progress, so a
- * later violation only counts if it is worse, or has a more telling cause than its check.
- */
-function distinctIn({ scenario }: Source, { violations }: Outcome): Violation[] {
-  if (scenario.expect.verdict === 'failed') return violations.slice(0, 1);
-  return violations.filter((violation, at) => {
-    const [{ check, evidence }, cause, earlier] = [
-      violation,
-      causeOf(violation),
-      violations.slice(0, at).map(causeOf),
-    ];
-    const followsLeak = evidence?.type === 'hang' && earlier.some(({ kind }) => kind === 'connection leak');
-    if (followsLeak || earlier.some(({ name }) => name === cause.name)) return false;
-    return cause.name !== check || earlier.every((other) => bySeverity(cause, other) < 0);
-  });
-}
-
-/** Whether a failed run shows nothing but warnings and accepted findings, as far as one can tell without shrinking it. */
-export const looksTolerated = (source: Source, outcome: Outcome, baseline: Baseline | undefined): boolean =>
-  distinctIn(source, outcome).every((violation) => mayBeTolerated(source, violation, baseline));
 
 /**
  * The findings of a sweep, the worst first. Every failed run counts towards one of them. New ones are repeated, shrunk and saved;
  * after an interrupt they are only saved.
  */
 export async function triage(
-  loaded: Loaded,
+  subject: Subject,
   outcomes: readonly Outcome[],
-  options: TriageOptions,
+  examiner: Examiner,
+  options: TriageOptions = {},
 ): Promise<ReportedFinding[]> {
-  const { scenario } = loaded;
+  const { scenario } = subject;
   const bySymptom = new Map<string, Outcome[]>();
   for (const outcome of outcomes.filter((each) => !options.skipsExpected || isUnexpected(scenario, each))) {
-    for (const violation of distinctIn(loaded, outcome))
+    for (const violation of distinctIn(subject, outcome))
       addTo(bySymptom, causeOf(violation).name, focusedOn(outcome, violation));
   }
   const isExpected = scenario.expect.verdict === 'failed';
@@ -110,17 +67,18 @@ export async function triage(
   for (const runs of isExpected ? groups.slice(0, expectedMax) : groups) {
     const mayShrink = findings.filter(({ shrunk }) => shrunk).length < (isExpected ? 1 : shrunkMax);
     for (const finding of await findingsIn(
-      loaded,
+      subject,
       runs,
       { mayShrink, isRare: 2 * runs.length <= outcomes.length },
+      examiner,
       options,
     )) {
       const at = findings.findIndex((other) => isSameFinding(other, finding));
       const known = findings[at];
       if (known !== undefined) findings[at] = withSeedsOf(known, finding);
       else if (finding.accepted)
-        findings.push({ ...finding, replay: seedCommand(loaded, finding.outcome.seed) });
-      else findings.push({ ...finding, ...(await save(loaded, finding, options)) });
+        findings.push({ ...finding, replay: examiner.commandFor(finding.outcome.seed) });
+      else findings.push({ ...finding, ...(await examiner.save(finding)) });
     }
   }
   const aborted = outcomes.find(({ isAborted, verdict }) => isAborted && verdict === 'inconclusive');
@@ -128,15 +86,15 @@ export async function triage(
     ...(isExpected ? findings : findings.sort(byImportance)),
     ...(aborted === undefined || options.skipsExpected
       ? []
-      : [{ outcome: aborted, ...(await save(loaded, { outcome: aborted }, options)) }]),
+      : [{ outcome: aborted, ...(await examiner.save({ outcome: aborted })) }]),
   ];
 }
 
 /** Whether a sweep would have failed without its baseline, and does not with it. */
-export const areAllAccepted = (scenario: Source['scenario'], findings: readonly ReportedFinding[]): boolean =>
+export const areAllAccepted = (scenario: Scenario, findings: readonly ReportedFinding[]): boolean =>
   findings.some(({ accepted }) => accepted) && !findings.some((finding) => isNew(scenario, finding));
 
-export function withSeedsOf(finding: ReportedFinding, other: Triaged): ReportedFinding {
+export function withSeedsOf(finding: ReportedFinding, other: Identified): ReportedFinding {
   const unexamined = (finding.unexamined ?? 0) + (other.unexamined ?? 0);
   return {
     ...finding,
@@ -145,34 +103,23 @@ export function withSeedsOf(finding: ReportedFinding, other: Triaged): ReportedF
   };
 }
 
-/** Without shrinking, only their incidents show that two runs may violate a guarantee for different reasons. */
-export function isSameFinding(left: Triaged, right: Triaged): boolean {
-  if (left.cause === undefined || right.cause === undefined) return left.cause === right.cause;
-  const isVague = left.cause.faults === undefined && firstCauseOf(left.outcome).faults !== undefined;
-  return (
-    isSameCause(left.cause, right.cause) &&
-    (left.accepted === undefined) === (right.accepted === undefined) &&
-    (!isVague || incidentOf(left.outcome) === incidentOf(right.outcome))
-  );
-}
-
 /** @param runs failed runs with the same symptom */
 async function findingsIn(
-  loaded: Loaded,
+  subject: Subject,
   runs: readonly Outcome[],
   { mayShrink, isRare }: { readonly mayShrink: boolean; readonly isRare: boolean },
-  options: TriageOptions,
-): Promise<Triaged[]> {
-  const { baseline, isThorough, signal, deadline } = options;
+  examiner: Examiner,
+  { baseline, isThorough }: TriageOptions,
+): Promise<Identified[]> {
   const { name, faults } = firstCauseOf(runs[0]!);
   const first = runs.find(({ cutOuts }) => cutOuts?.[name] !== undefined) ?? runs[0]!;
-  const shrinks = mayShrink && isWorthShrinking(loaded, first, options.shrink);
-  const examined = async (outcome: Outcome): Promise<Triaged> => {
-    const finding = await examine(loaded, outcome, shrinks, options);
-    return { ...finding, ...identify(loaded, finding, baseline) };
+  const shrinks = mayShrink && examiner.isWorthShrinking(first);
+  const examined = async (outcome: Outcome): Promise<Identified> => {
+    const finding = await examiner.examine(outcome, shrinks);
+    return { ...finding, ...identify(subject, finding, baseline) };
   };
-  if (faults === undefined || loaded.scenario.expect.verdict === 'failed') {
-    const asFound = { outcome: first, ...identify(loaded, { outcome: first }, baseline) };
+  if (faults === undefined || subject.scenario.expect.verdict === 'failed') {
+    const asFound = { outcome: first, ...identify(subject, { outcome: first }, baseline) };
     // The name of a race is only certain if it has failed by itself.
     const unexamined = runs.filter(
       ({ violations, cutOuts }) => violations[0]!.evidence?.type === 'serial' && !cutOuts?.[name],
@@ -187,14 +134,12 @@ async function findingsIn(
   }
 
   const found = [await examined(first)];
-  const explains = ({ cause }: Triaged, outcome: Outcome) => mayShow(firstCauseOf(outcome), cause!);
+  const explains = ({ cause }: Identified, outcome: Outcome) => mayShow(firstCauseOf(outcome), cause!);
   let rest = runs.filter((outcome) => outcome !== first);
   for (;;) {
     const areAccepted = isThorough || found.every(({ accepted }) => accepted);
     const mayGoOn =
-      found.length <= furtherRunsMax[areAccepted ? 'behindAccepted' : 'differing'] &&
-      !signal?.aborted &&
-      deadline?.leftMs !== 0;
+      found.length <= furtherRunsMax[areAccepted ? 'behindAccepted' : 'differing'] && examiner.mayGoOn();
     const unexplained = rest.find((outcome) => !found.some((finding) => explains(finding, outcome)));
     const incidents = [undefined, ...found.map(({ outcome }) => incidentOf(outcome))];
     const ofOtherIncident = rest.find((outcome) => isRare && !incidents.includes(incidentOf(outcome)));

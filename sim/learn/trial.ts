@@ -6,12 +6,12 @@ import type { FullStep } from '../http/requests/notation.ts';
 import type { Heartbeat } from '../kernel/heartbeat.ts';
 import type { Loaded } from '../load/load.ts';
 import { type DraftMock, needsMock, type OutsideCalls, watchOutsideCalls } from '../project/draft/mocks.ts';
+import type { StartResult } from '../project/draft/tried.ts';
 import { programName } from '../project/reading/project.ts';
 import type { Driver } from '../run/driver.ts';
 import { bodyDriver } from '../run/drivers/test-body/body-driver.ts';
 import type { TestWorld } from '../run/drivers/test-body/test-world.ts';
 import { healthOf } from '../run/judging/unhealthy.ts';
-import type { UnhealthyProgram, Unsupported } from '../run/outcome.ts';
 import { faultFreeScenario } from '../scenario/fault-free.ts';
 import { postgresPrimaries } from '../scenario/invariants.ts';
 import { entriesOf, type ProgramSpec } from '../scenario/machines/spec.ts';
@@ -44,25 +44,13 @@ export interface TrialPlan {
   readonly deadlineMs: number;
 }
 
-export interface TrialResult {
+export interface TrialResult extends StartResult {
   readonly outside?: OutsideCalls;
   /** The mocks that were added for it. */
   readonly mocks?: readonly DraftMock[];
-  /** The port of the service; absent if it has not listened where other machines can reach it. */
-  readonly port?: number;
   readonly knowledge?: ServiceKnowledge;
-  readonly health?: UnhealthyProgram;
-  /** All environment variables that the program has read and not found. */
-  readonly unset?: readonly string[];
-  /** The ports to which it has tried to connect in vain. */
-  readonly refusedPorts?: readonly number[];
-  /** How many tables Postgres had once the service listened, without those in which tools record their migrations. */
-  readonly tables?: number;
   /** Whether the requests that were learnt have run into a rate limit. */
   readonly isThrottled?: boolean;
-  readonly unsupported?: Pick<Unsupported, 'capability' | 'instead' | 'package'>;
-  /** Why the run ended early, if it was not because of something unsupported. */
-  readonly failure?: string;
 }
 
 export interface TrialProgress {

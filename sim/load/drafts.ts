@@ -2,7 +2,7 @@
 import { readFile, realpath } from 'node:fs/promises';
 import { dirname, isAbsolute, join, resolve } from 'node:path';
 import { watchLoading } from '../harness/this-thread.ts';
-import { near } from '../modules/module-error.ts';
+import { fileProblem, near } from '../modules/module-error.ts';
 import { loadModule } from '../modules/modules.ts';
 import { relativePath } from '../paths.ts';
 import { nearest } from '../scenario/nearest.ts';
@@ -10,7 +10,7 @@ import { baseOf, extend } from '../scenario/notation/extends.ts';
 import { type Draft, isMap, readValue, Source } from '../scenario/notation/source.ts';
 import { readYaml } from '../scenario/notation/yaml.ts';
 import type { ProblemDetails } from '../scenario/problem.ts';
-import { builtInFolder, builtInScenarios, fileProblem } from './scenario-files.ts';
+import { builtInFolder, builtInScenarios } from './scenario-files.ts';
 
 const isModule = (file: string): boolean => /\.[cm]?[jt]s$/.test(file);
 const isPath = (name: string): boolean =>

@@ -14,20 +14,18 @@ import {
   programsOf,
   type Scenario,
 } from '../index.ts';
-import { EntryError, ModuleError } from '../modules/module-error.ts';
+import { EntryError, fileProblem, ModuleError } from '../modules/module-error.ts';
 import { relativePath } from '../paths.ts';
 import { ownProgramHash, sha256 } from '../program-hash.ts';
 import { choosesEngine, withEngineOverride } from '../project/engine-override.ts';
 import type { Driver } from '../run/driver.ts';
 import { missingFrom } from '../scenario/catalogue/catalogue.ts';
 import { pathsOf } from '../scenario/machines/section.ts';
-import { unnamed } from '../scenario/machines/spec.ts';
 import type { Issue } from '../scenario/problem.ts';
 import { nothingRequired } from '../scenario/regression.ts';
 import type { Servers } from '../services/server-facts.ts';
 import { loadCatalogue, type Resolved } from './catalogue.ts';
 import { readDraft } from './drafts.ts';
-import { fileProblem } from './scenario-files.ts';
 
 /** A scenario, ready to run. */
 export interface Loaded {
@@ -211,11 +209,6 @@ function homeOf({ scenario: { file, value } }: Failure, failureFile: string): st
 
 /** One of the files that the machines run. Undefined if everything is built in. */
 const programPath = ({ machines }: Scenario): string | undefined => pathsOf(machines)[0];
-
-/** The absolute path of a file that a loaded scenario names. */
-export function fileNamed(path: string, { scenario, module }: Pick<Loaded, 'scenario' | 'module'>): string {
-  return unnamed in scenario.machines ? module! : resolve(module!, path);
-}
 
 async function loadFailureAsScenario(file: string, set: readonly string[]): Promise<Loading> {
   if (set.length > 0) {

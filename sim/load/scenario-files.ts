@@ -2,11 +2,12 @@
 import { readdir, stat } from 'node:fs/promises';
 import { basename, normalize } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { baselineName } from '../findings/baseline.ts';
 import { isFailureFile } from '../findings/failure-file.ts';
 import { packageRoot } from '../installation.ts';
-import { near } from '../modules/module-error.ts';
+import { fileProblem, near } from '../modules/module-error.ts';
 import { joinPath, relativePath, withSlashes } from '../paths.ts';
-import type { Problem, ProblemDetails } from '../scenario/problem.ts';
+import type { Problem } from '../scenario/problem.ts';
 
 export interface FoundScenarios {
   /** The files without duplicates, in the order of the arguments, and sorted within a folder. */
@@ -17,7 +18,8 @@ export interface FoundScenarios {
   readonly missing: readonly string[];
 }
 
-export const baselineName = 'skerry-baseline.yaml';
+/** What `skerry init` writes for a service, and what is meant if no scenario is named. */
+export const defaultScenario = 'skerry.yaml';
 
 const inFolder = /(\.ya?ml|\.scenario\.[cm]?[jt]s)$/;
 const byName = /\.(ya?ml|[cm]?[jt]s|json)$/;
@@ -74,19 +76,6 @@ async function walk(folder: string, problems: Problem[]): Promise<string[]> {
     }
   }
   return files;
-}
-
-export function fileProblem({ code }: NodeJS.ErrnoException): ProblemDetails {
-  switch (code) {
-    case 'ENOENT':
-    case 'ENOTDIR':
-      return { code: 'not-found', message: 'there is no such file or folder' };
-    case 'EACCES':
-    case 'EPERM':
-      return { code: 'unreadable', message: 'permission denied' };
-    default:
-      return { code: 'unreadable', message: `it cannot be read (${code})` };
-  }
 }
 
 export interface BuiltInScenario {

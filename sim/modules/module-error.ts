@@ -1,5 +1,5 @@
 import { relativePath } from '../paths.ts';
-import type { Issue, Problem } from '../scenario/problem.ts';
+import type { Issue, Problem, ProblemDetails } from '../scenario/problem.ts';
 
 /** A user's module could not be loaded. There is at least one problem; `formatProblem` turns them into text. */
 export class ModuleError extends Error {
@@ -18,6 +18,20 @@ export class EntryError extends ModuleError {
     const { path: _, ...details } = issue;
     super([{ file: value, ...details }]);
     this.issue = issue;
+  }
+}
+
+/** Why a file or folder that a user has named cannot be read. */
+export function fileProblem({ code }: NodeJS.ErrnoException): ProblemDetails {
+  switch (code) {
+    case 'ENOENT':
+    case 'ENOTDIR':
+      return { code: 'not-found', message: 'there is no such file or folder' };
+    case 'EACCES':
+    case 'EPERM':
+      return { code: 'unreadable', message: 'permission denied' };
+    default:
+      return { code: 'unreadable', message: `it cannot be read (${code})` };
   }
 }
 

@@ -4,16 +4,19 @@ import { mkdir } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import type { ReportedFinding } from '../../reports/index.ts';
 import { type Failure, ownFailurePath, saveFailure } from '../findings/failure-file.ts';
+import { isUnexpected } from '../findings/identity.ts';
 import { sourcesOf } from '../findings/sources.ts';
-import type { Finding, NotShrunkReason, Outcome, Scenario, ShrinkBudget, ShrinkProgress } from '../index.ts';
+import type { Examiner } from '../findings/triage.ts';
+import type { Finding, NotShrunkReason, Outcome, ShrinkBudget, ShrinkProgress } from '../index.ts';
 import { buildFinding, withoutRecord } from '../index.ts';
 import type { Loaded } from '../load/load.ts';
 import { writeWhole } from '../modules/whole-file.ts';
 import { focusedOn } from '../run/judging/causes.ts';
 import { shellWord } from '../shell.ts';
 import type { Deadline } from './deadline.ts';
-import { runFully, shrinkFailure } from './engine.ts';
+import { runFully } from './one-run.ts';
 import { withReplies } from './recorded-services.ts';
+import { shrinkFailure } from './shrink.ts';
 import { withLastOperations } from './test-body.ts';
 import type { JobRunner } from './worker-pool.ts';
 
@@ -42,13 +45,15 @@ export interface ExamineListener {
   notSaved?(seed: string, error: unknown): void;
 }
 
-/** Whether a run failed although its scenario expects no failure, or a violation of another check. */
-export const isUnexpected = ({ expect }: Scenario, { verdict, violations }: Outcome): boolean =>
-  verdict === 'failed' &&
-  (expect.verdict === 'passed' || (expect.by !== undefined && violations[0]?.check !== expect.by));
+export const examinerOf = (loaded: Loaded, options: ExamineOptions): Examiner => ({
+  isWorthShrinking: (outcome) => isWorthShrinking(loaded, outcome, options.shrink),
+  examine: (outcome, shrinks) => examine(loaded, outcome, shrinks, options),
+  save: (finding) => save(loaded, finding, options),
+  commandFor: (seed) => seedCommand(loaded, seed),
+  mayGoOn: () => !options.signal?.aborted && options.deadline?.leftMs !== 0,
+});
 
-/** Repeats a failed run, and explains its first violation. */
-export async function examine(
+async function examine(
   loaded: Loaded,
   outcome: Outcome,
   shrinks: boolean,
@@ -121,12 +126,12 @@ async function shrunkFailure(
   return result.shrunk;
 }
 
-/** Writes the failure file and its page, unless there is a file already, and returns the command that repeats the run. */
-export async function save(
+/** A regression test and a run that cannot be repeated get no failure file. */
+async function save(
   loaded: Loaded,
   finding: Finding,
   { describeTest, listener, shrink, pool, watchdogMs, signal }: ExamineOptions,
-): Promise<Pick<ReportedFinding, 'replay' | 'file' | 'page' | 'sources' | 'guide'>> {
+): ReturnType<Examiner['save']> {
   const { seed, verdict } = finding.outcome;
   // `replay` would shrink the run, and show another one.
   const asShown = shrink.what === 'nothing' && !loaded.isRealTime ? ' --no-shrink' : '';

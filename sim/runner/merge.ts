@@ -11,7 +11,8 @@ import {
   storedSweeps,
 } from '../../reports/index.ts';
 import type { Baseline } from '../findings/baseline.ts';
-import { areAllAccepted, identify, isSameFinding, withSeedsOf } from '../findings/triage.ts';
+import { identify, isSameFinding } from '../findings/identity.ts';
+import { areAllAccepted, withSeedsOf } from '../findings/triage.ts';
 import { judgeSweep, type Nondeterminism, type Outcome, type Sweep, type SweepReason } from '../index.ts';
 import { combinedCoverage } from '../search/coverage.ts';
 import { withoutAvoided } from '../search/seed.ts';

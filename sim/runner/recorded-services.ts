@@ -3,7 +3,7 @@ import type { Finding } from '../explain/finding.ts';
 import type { Loaded } from '../load/load.ts';
 import { packReplies, type Transcripts } from '../services/replies.ts';
 import type { Servers } from '../services/server-facts.ts';
-import { type OneRunOptions, runOne } from './engine.ts';
+import { type OneRunOptions, runOne } from './one-run.ts';
 
 /**
  * Adds what the servers reply in the original and the shrunk run of a finding. A worker that does not remember them repeats the runs.

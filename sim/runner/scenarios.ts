@@ -1,20 +1,23 @@
 /** The loop under `skerry run` and under every test: sweep the seeds, then examine, shrink and save the failures. */
 
 import { counted, type ReportedFinding, type Result } from '../../reports/index.ts';
-import { areAllAccepted, looksTolerated, type TriageOptions, triage } from '../findings/triage.ts';
+import { isUnexpected, looksTolerated } from '../findings/identity.ts';
+import { areAllAccepted, type TriageOptions, triage } from '../findings/triage.ts';
 import { judgeSweep, type Nondeterminism, type Outcome, type SeedRequest } from '../index.ts';
 import { expectsFailure, type Loaded } from '../load/load.ts';
 import { hasLostService } from '../run/judging/reason.ts';
+import { endsSweep } from '../search/batches.ts';
 import { withoutAvoided } from '../search/seed.ts';
 import { seedsForEvidence, seedsToFailure } from '../search/seeds.ts';
 import { hasTimings, timingSeeds } from '../search/timings.ts';
 import { errorAsData } from '../threads/job.ts';
 import { abortedOutcome } from './aborted.ts';
 import { Allocation } from './allocation.ts';
-import { endsSweep, runFully, type SweepOptions, type SweepResult, sweep } from './engine.ts';
-import { type ExamineListener, isUnexpected, isWorthShrinking } from './examine.ts';
+import { type ExamineListener, type ExamineOptions, examinerOf, isWorthShrinking } from './examine.ts';
 import { asExplored, explore } from './explore.ts';
+import { runFully } from './one-run.ts';
 import { callingThread } from './perform.ts';
+import { type SweepOptions, type SweepResult, sweep } from './sweep.ts';
 import { tryWorkload } from './trial.ts';
 
 /** A scenario with its seeds. */
@@ -30,6 +33,7 @@ export interface Target {
 /** What all scenarios of a command or test have in common. */
 export interface Plan
   extends TriageOptions,
+    ExamineOptions,
     Pick<
       SweepOptions,
       'jobs' | 'bail' | 'budgetMs' | 'checkDeterminism' | 'runsOnce' | 'coverage' | 'around'
@@ -164,11 +168,14 @@ async function sweepScenario(
   progress: SweepListener | undefined,
 ): Promise<Swept> {
   const { name, file, scenario, hash, programHash, modules } = loaded;
-  const { bail, budgetMs, changesMax, signal, listener, deadline } = plan;
+  const { budgetMs, changesMax, signal, listener, deadline } = plan;
+  // Once an expected failure has been found, further seeds would only prove it again.
+  const bail = plan.bail || scenario.expect.verdict === 'failed';
   const startMs = performance.now();
   const isTolerated = (outcome: Outcome) => looksTolerated(loaded, outcome, plan.baseline);
   const options = {
     ...plan,
+    bail,
     isTolerated,
     goesOn: scenario.expect.verdict === 'passed',
     triesTimings: asked === undefined ? hasDefaultSeeds || seeds.length > 1 : asked.seeds.kind !== 'one',
@@ -234,7 +241,7 @@ async function sweepScenario(
 }
 
 async function examined({ loaded, sweep, ...figures }: Swept, plan: Plan): Promise<Result> {
-  const findings = await triage(loaded, sweep.outcomes, plan);
+  const findings = await triage(loaded, sweep.outcomes, examinerOf(loaded, plan), plan);
   const facts = {
     isPart: figures.origin?.asked[0]?.shard !== undefined,
     areTolerated: areAllAccepted(loaded.scenario, findings),

@@ -4,7 +4,7 @@ import { startUpLines } from '../../reports/terminal/unhealthy.ts';
 import type { Loaded } from '../load/load.ts';
 import { ModuleError } from '../modules/module-error.ts';
 import { workloadOf } from '../scenario/notation/workload-model.ts';
-import { type OneRunOptions, runOne } from './engine.ts';
+import { type OneRunOptions, runOne } from './one-run.ts';
 
 /**
  * Whatever else goes wrong in the trial, such as an error that a request causes, is left for the sweep to report.

@@ -19,7 +19,7 @@ import {
 } from '../../reports/index.ts';
 import { engineLimits } from '../../reports/words/engines.ts';
 import { Baseline } from '../findings/baseline.ts';
-import { looksTolerated } from '../findings/triage.ts';
+import { isUnexpected, looksTolerated } from '../findings/identity.ts';
 import {
   type Finding,
   type Nondeterminism,
@@ -29,8 +29,8 @@ import {
   type Violation,
 } from '../index.ts';
 import { ModuleError } from '../modules/module-error.ts';
-import { runFully } from '../runner/engine.ts';
-import { isUnexpected, seedCommand } from '../runner/examine.ts';
+import { seedCommand } from '../runner/examine.ts';
+import { runFully } from '../runner/one-run.ts';
 import { callingThread } from '../runner/perform.ts';
 import { type Plan, runScenarios } from '../runner/scenarios.ts';
 import { withWorkerPool } from '../runner/worker-pool.ts';

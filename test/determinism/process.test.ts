@@ -1,6 +1,6 @@
 /** Within one process, a scenario and a seed always give the same run. */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { sweep } from '../../sim/runner/engine.ts';
+import { sweep } from '../../sim/runner/sweep.ts';
 import { WorkerPool } from '../../sim/runner/worker-pool.ts';
 import { essence, loadedNamed, outcomeOf, scenarioNames, shortened } from './runs.ts';
 

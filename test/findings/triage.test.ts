@@ -5,9 +5,10 @@ import { triage } from '../../sim/findings/triage.ts';
 import type { FaultClass, Outcome } from '../../sim/index.ts';
 import { incidentPath } from '../../sim/run/settings/incidents.ts';
 import { Deadline } from '../../sim/runner/deadline.ts';
-import { sweep } from '../../sim/runner/engine.ts';
+import { examinerOf } from '../../sim/runner/examine.ts';
 import { callingThread } from '../../sim/runner/perform.ts';
 import { runScenarios } from '../../sim/runner/scenarios.ts';
+import { sweep } from '../../sim/runner/sweep.ts';
 import { loadInput } from '../../sim/testing/input.ts';
 
 /** Every seed loses the write. */
@@ -59,7 +60,7 @@ async function examine(
     baseline,
     listener: { shrinking },
   };
-  const findings = await triage(loaded, failures, options);
+  const findings = await triage(loaded, failures, examinerOf(loaded, options), options);
   return {
     findings,
     shrunk,

@@ -1,7 +1,7 @@
 /** Published packages that ask much of the loader. */
 import { describe, expect, test } from 'vitest';
 import { assertBody } from '../../sim/main.ts';
-import { runFully } from '../../sim/runner/engine.ts';
+import { runFully } from '../../sim/runner/one-run.ts';
 import { callingThread } from '../../sim/runner/perform.ts';
 import { loadInput } from '../../sim/testing/input.ts';
 import { printedBy } from '../process/projects.ts';

@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { buildCounterexample } from '../../sim/explain/counterexample.ts';
 import type { Outcome, ScenarioValue } from '../../sim/main.ts';
-import { runFully } from '../../sim/runner/engine.ts';
+import { runFully } from '../../sim/runner/one-run.ts';
 import { callingThread } from '../../sim/runner/perform.ts';
 import { loadInput } from '../../sim/testing/input.ts';
 import { fencesOf, wording } from '../reports/fences.ts';

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, test } from 'vitest';
 import { loadScenario } from '../../sim/load/load.ts';
-import { sweep } from '../../sim/runner/engine.ts';
+import { sweep } from '../../sim/runner/sweep.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'skerry-children-'));
 afterAll(() => rmSync(folder, { recursive: true }));

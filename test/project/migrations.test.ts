@@ -2,7 +2,7 @@ import { existsSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { loadScenario } from '../../sim/load/load.ts';
-import { choosePreparation } from '../../sim/project/draft/choose-migrations.ts';
+import { chooseMigrations } from '../../sim/project/draft/choose-migrations.ts';
 import type { ServiceProject } from '../../sim/project/reading/project.ts';
 import { upFiles, upPart } from '../../sim/services/sql-migrations.ts';
 import { assertBody } from '../../sim/testing/body.ts';
@@ -70,7 +70,7 @@ test.each([
   ['a service that never starts keeps the first guess', { a: {}, '': {} }, ['a']],
 ])('in skerry init, %s', async (_, trials: Record<string, object>, expected) => {
   const project = { databases: [{ init: ['a'], alternatives: [['b']] }] } as unknown as ServiceProject;
-  const chosen = await choosePreparation(project, async (draft) => ({
+  const chosen = await chooseMigrations(project, async (draft) => ({
     project: draft,
     problems: [],
     trial: trials[draft.databases[0]!.init.join()]!,

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
 import { loadScenario } from '../../sim/load/load.ts';
-import { sweep } from '../../sim/runner/engine.ts';
+import { sweep } from '../../sim/runner/sweep.ts';
 
 const module = fileURLToPath(new URL('../cli/fixtures/recovers.ts', import.meta.url));
 const lineWith = (text: string): number =>

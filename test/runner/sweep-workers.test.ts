@@ -1,7 +1,8 @@
 /** Sweeps in workers, and the ways to end them early. */
 
 import { afterAll, expect, test } from 'vitest';
-import { type SweepOptions, shrinkFailure, sweep } from '../../sim/runner/engine.ts';
+import { shrinkFailure } from '../../sim/runner/shrink.ts';
+import { type SweepOptions, sweep } from '../../sim/runner/sweep.ts';
 import { WorkerPool } from '../../sim/runner/worker-pool.ts';
 import { loadedNamed, shortened } from '../determinism/runs.ts';
 import { failingSeed } from '../zoo/pins.ts';

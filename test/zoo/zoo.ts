@@ -3,7 +3,7 @@ import { readdirSync } from 'node:fs';
 import { makePump } from '../../sim/guards/pump.ts';
 import { judgeSweep, type Outcome, type Sweep, simulate } from '../../sim/index.ts';
 import type { Loaded } from '../../sim/load/load.ts';
-import { sweep } from '../../sim/runner/engine.ts';
+import { sweep } from '../../sim/runner/sweep.ts';
 import { WorkerPool } from '../../sim/runner/worker-pool.ts';
 import { loadedNamed, root } from '../determinism/runs.ts';
 

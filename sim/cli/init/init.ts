@@ -2,6 +2,7 @@
 import { realpathSync } from 'node:fs';
 import { mkdir, stat, writeFile } from 'node:fs/promises';
 import { basename, dirname, resolve, sep } from 'node:path';
+import { defaultScenario } from '../../load/scenario-files.ts';
 import { joinPath, relativePath, withSlashes } from '../../paths.ts';
 import {
   asRelative,
@@ -17,7 +18,6 @@ import { fileTrouble, UsageError } from '../../usage-error.ts';
 import { milliseconds, quoted } from '../arguments.ts';
 import type { Command, CommandContext, ParsedArgs } from '../command.ts';
 import { type ExitCode, exitCodes } from '../exit.ts';
-import { defaultScenario } from '../targets.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 import { starterProtocol, starterScenario, starterTest } from './starter.ts';
 

@@ -8,33 +8,18 @@ import type { RouteCoverage } from '../../learn/coverage.ts';
 import type { LearntRequest, ServiceKnowledge, SignIn } from '../../learn/knowledge.ts';
 import { isWrite } from '../../learn/requests/names.ts';
 import { titleOf } from '../../learn/routes/route.ts';
+import type { LearntService } from '../../learn/service.ts';
 import type { TrialResult } from '../../learn/trial.ts';
 import { mockText } from '../../project/draft/mocks.ts';
-import { programName, type ServiceProject } from '../../project/reading/project.ts';
+import { programName } from '../../project/reading/project.ts';
 import { isFile, workerScript } from '../../project/reading/scripts.ts';
 import type { Terminal } from '../terminal/terminal.ts';
-
-export interface InitSummary {
-  readonly project: ServiceProject;
-  readonly trial: TrialResult;
-  readonly coverage: RouteCoverage;
-  /** Why a likelier way to prepare the database was given up. */
-  readonly notes: readonly string[];
-  /** As the scenario has them, with the user's edits, and (below) the number of those edits. */
-  readonly machines: Readonly<
-    Record<
-      string,
-      { readonly run?: string; readonly service?: string; readonly init?: unknown; readonly env?: object }
-    >
-  >;
-  readonly edits: number;
-}
 
 /** So many routes that were left out are shown with their responses. */
 const examplesMax = 8;
 const columnsDefault = 200;
 
-export function summaryOf(summary: InitSummary, { palette, columns = columnsDefault }: Terminal): string[] {
+export function summaryOf(summary: LearntService, { palette, columns = columnsDefault }: Terminal): string[] {
   const { project, trial, coverage, notes, machines, edits } = summary;
   const { knowledge } = trial;
   const [good, doubt] = [palette.good('✓'), palette.doubt('?')];
@@ -154,7 +139,7 @@ function routeLines(
 /** Only tables show that migrations have worked. */
 function databaseLine(
   name: string,
-  { service, init = [] }: InitSummary['machines'][string],
+  { service, init = [] }: LearntService['machines'][string],
   { tables }: TrialResult,
   palette: Palette,
 ): string | undefined {

@@ -1,52 +1,27 @@
-/** The failure that a command names, as a failure file or as a scenario and a seed, and what has become of it. */
+/** The failure that a command names, as a failure file or as a scenario and a seed. */
 
 import { existsSync } from 'node:fs';
-import { notShrunkLines, type Replay } from '../../../reports/index.ts';
-import {
-  type Failure,
-  FailureFileError,
-  type KeptShrunk,
-  OnlyInTestError,
-  readFailure,
-} from '../../findings/failure-file.ts';
-import {
-  buildFinding,
-  type Finding,
-  type Nondeterminism,
-  type Outcome,
-  type Shrunk,
-  type SweepReason,
-  type Violation,
-} from '../../index.ts';
+import { notShrunkLines } from '../../../reports/index.ts';
+import { FailureFileError, OnlyInTestError } from '../../findings/failure-file.ts';
 import { version } from '../../installation.ts';
-import { expectsFailure, type Loaded, loadFailure, loadScenario } from '../../load/load.ts';
+import { expectsFailure, loadFailure, loadScenario } from '../../load/load.ts';
 import { ModuleError } from '../../modules/module-error.ts';
 import { engineOverride } from '../../project/engine-override.ts';
-import { causeOf, focusedOn } from '../../run/judging/causes.ts';
-import { findFailingSeed, runFully, shrinkFailure, sweep } from '../../runner/engine.ts';
+import { blamed } from '../../runner/blame.ts';
+import {
+  dependsOnOtherNode,
+  failingRun,
+  type NamedRun,
+  type ReproduceOptions,
+} from '../../runner/reproduce.ts';
+import { shrinkFailure } from '../../runner/shrink.ts';
+import { findFailingSeed } from '../../runner/sweep.ts';
 import type { JobRunner } from '../../runner/worker-pool.ts';
-import { runsProcesses } from '../../scenario/machines/spec.ts';
-import { hasOnlyWarnings } from '../../search/sweep.ts';
-import { hasTimings } from '../../search/timings.ts';
 import { shellWord } from '../../shell.ts';
 import { badScenarios, UsageError } from '../../usage-error.ts';
-import { blamed } from '../blame.ts';
 import type { CommandContext } from '../command.ts';
 import { oneScenario } from '../targets.ts';
 import { type ShrinkCost, scenarioWords, shrinkingLine } from '../terminal/shrinking.ts';
-
-/** A run that a command names. */
-export interface NamedRun {
-  /** The scenario of the original run. */
-  readonly loaded: Loaded;
-  readonly seed: string;
-  /** The arguments that name the run, quoted for a shell. */
-  readonly words: string;
-  /** What the failure file has recorded, if one was named. */
-  readonly failure?: Failure;
-  /** Whether the command has asked for this very seed. */
-  readonly hasSeed?: boolean;
-}
 
 /**
  * @param target a failure file or a scenario. With a seed, a failure file counts as a scenario, as it does for `skerry run`.
@@ -74,33 +49,6 @@ export async function loadSubject(
   }
   const words = [target, '--seed', seed, ...set.flatMap((value) => ['--set', value])];
   return { loaded, seed, hasSeed: given.seed !== undefined, words: words.map(shellWord).join(' ') };
-}
-
-/** A failure file stands for its shrunk run, unless only its original run still fails. Any other scenario is returned as it is. */
-export async function failingRun(loaded: Loaded): Promise<Loaded> {
-  // A program that cannot even start is reported by whoever sweeps it.
-  const run = (source: Loaded) => runFully(source, source.scenario.seeds[0]!).catch(() => undefined);
-  const { original, file } = loaded;
-  if (original === undefined || (await run(loaded))?.verdict === 'failed') return loaded;
-  const outcome = await run(original);
-  return outcome?.verdict === 'failed' && !showsOtherBug(outcome, await readFailure(file))
-    ? original
-    : loaded;
-}
-
-/** Whether a run fails, but only because of bugs that are known to differ from the recorded one. */
-function showsOtherBug({ violations }: Outcome, { violations: [recorded] }: Failure): boolean {
-  // A change to a handler can rename its race, so the same requests count as the same bug.
-  const requestsOf = ({ evidence }: Violation) =>
-    evidence?.type === 'serial' &&
-    evidence.rows
-      .flatMap(({ operation }) => (evidence.culprits.includes(operation.call) ? operation.f : []))
-      .sort()
-      .join();
-  const isOther = (violation: Violation) =>
-    causeOf(violation).name !== recorded!.cause!.name &&
-    (!requestsOf(violation) || requestsOf(violation) !== requestsOf(recorded!));
-  return recorded?.cause?.kind !== undefined && violations.length > 0 && violations.every(isOther);
 }
 
 export function asUsageError(error: unknown): never {
@@ -163,173 +111,25 @@ export async function warnOfChanges(
   }
 }
 
-export interface ReproduceOptions {
-  /**
-   * Which shrunk run explains the failure. `stored`: the one in the failure file, if it still fails. `any`: that one, or else a
-   * new one. `new`: always a new one.
-   */
-  readonly shrunk: 'none' | 'stored' | 'any' | 'new';
-  readonly budget: ShrinkCost;
-  readonly pool: JobRunner;
-  readonly watchdogMs?: number;
-}
-
-/** A run as it goes with the program as it is now. */
-export interface Reproduction {
-  /** The original run; or the shrunk run of the failure file, if only that one does not pass. */
-  readonly outcome: Outcome;
-  /** The scenario of `outcome`. */
-  readonly loaded: Loaded;
-  /** Explains `outcome`, whatever its verdict. */
-  readonly finding: Finding;
-  /** Whether `finding.shrunk` was made just now, so that no file contains it. */
-  readonly isNewlyShrunk: boolean;
-  /** The runs of a failure file, then and now. */
-  readonly recorded?: Replay['recorded'];
-  /** The search through the other timings of the shrunk run, if it was needed. */
-  readonly timings?: Replay['timings'];
-  /** Why that search shows nothing. */
-  readonly doubts?: readonly SweepReason[];
-  /** Runs that differ from the recorded ones although nothing has changed. */
-  readonly nondeterministic: readonly Nondeterminism[];
-}
-
-/**
- * Repeats a run. For a failure file it repeats both the original and the shrunk run, because a change that does not fix
- * the bug can make either of them miss it. If both pass, it tries the other timings of the shrunk run.
- */
-export async function reproduce(
-  subject: NamedRun,
-  options: ReproduceOptions,
-  context: CommandContext,
-): Promise<Reproduction> {
-  const { loaded, seed, failure } = subject;
-  const { checks } = loaded.catalogue;
-  const original = focusedOn(await runOnce(loaded, seed, options), failure?.violations[0]);
-  const kept = failure?.shrunk;
-  const small = kept && { ...loaded, scenario: kept.scenario };
-  const again = kept && small && focusedOn(await runOnce(small, kept.seed, options), kept.violations[0]);
-  const stored = kept && again && withOutcome(kept, again);
-  const check = failure?.violations[0]?.check;
-  // A warning is what was recorded, or else what a fix may leave.
-  const warnings = failure?.violations[0]?.cause?.severity === 'warning' ? 'fail' : loaded.scenario.warnings;
-  const verdictOf = (outcome: Outcome) =>
-    outcome.verdict === 'failed' && hasOnlyWarnings({ ...loaded.scenario, warnings }, outcome)
-      ? 'passed'
-      : outcome.verdict;
-  const hasOtherBug = kept !== undefined && showsOtherBug(original, failure!);
-  const verdict = hasOtherBug ? 'passed' : verdictOf(original);
-  const facts = {
-    ...(check !== undefined && {
-      recorded: {
-        check,
-        original: verdict,
-        ...(again && { shrunk: verdictOf(again) }),
-        ...(hasOtherBug && { hasOtherBug }),
-      },
-    }),
-    nondeterministic: differences(subject, original, again),
-  };
-  if (verdict !== 'failed' && small && again && verdictOf(again) !== 'passed') {
-    const finding = buildFinding(small.scenario, again, checks, stored);
-    return { ...facts, outcome: again, loaded: small, finding, isNewlyShrunk: false };
-  }
-  const test = small ?? loaded;
-  if (verdict === 'passed' && hasTimings(test.scenario) && !subject.hasSeed) {
-    const { pool, watchdogMs } = options;
-    const search = {
-      pool,
-      watchdogMs,
-      signal: context.signal,
-      seeds: [kept?.seed ?? seed],
-      triesTimings: true,
-      runsOnce: true,
-    };
-    const { outcomes, reasons } = await sweep({ ...test, scenario: { ...test.scenario, warnings } }, search);
-    const failing = outcomes.find((outcome) => verdictOf(outcome) === 'failed');
-    const [source, outcome] = failing
-      ? [test, await runOnce(test, failing.seed, options)]
-      : hasOtherBug
-        ? [test, again!]
-        : [loaded, original];
-    const doubts = context.signal.aborted ? [{ type: 'interrupted' } as const] : reasons;
-    const timings = {
-      tried: outcomes.length - 1,
-      verdict: failing ? 'failed' : doubts.length > 0 ? 'inconclusive' : 'passed',
-    } as const;
-    return {
-      ...facts,
-      timings,
-      doubts,
-      outcome,
-      loaded: source,
-      finding: buildFinding(source.scenario, outcome, checks),
-      isNewlyShrunk: false,
-    };
-  }
-  const isWanted = options.shrunk === 'new' || (options.shrunk === 'any' && stored === undefined);
-  const isPossible = original.verdict === 'failed' && original.record !== undefined && !loaded.isRealTime;
-  const fresh = isWanted && isPossible ? await shrinkVisibly(loaded, original, options, context) : undefined;
-  const shrunk = fresh ?? (options.shrunk === 'none' ? undefined : stored);
-  const finding = buildFinding(loaded.scenario, original, checks, shrunk);
-  return { ...facts, outcome: original, loaded, finding, isNewlyShrunk: fresh !== undefined };
-}
-
-/** `runFully`, with the errors of a user's module as usage errors. */
-export const runOnce: typeof runFully = (loaded, seed, options) =>
-  runFully(loaded, seed, options).catch((error) => {
-    throw blamed(error, loaded);
-  });
-
-/** Undefined if the shrunk run no longer fails. What shrinking has learned about a run does not apply to a different one. */
-function withOutcome({ draws, necessity, ...kept }: KeptShrunk, outcome: Outcome): Shrunk | undefined {
-  const check = outcome.violations[0]?.check;
-  if (check === undefined || outcome.record === undefined) return undefined;
-  const { violations: _, events: __, fingerprint, ...sizes } = kept;
-  const learned = fingerprint === outcome.fingerprint ? { necessity, ...(draws && { draws }) } : {};
-  return { ...sizes, check, outcome, necessity: [], ...learned };
-}
-
-/** Even a minor version of Node may change what its modules do in a program. Protocols run the same on all versions. */
-const dependsOnOtherNode = (
-  { node }: NonNullable<NamedRun['failure']>,
-  { scenario }: NamedRun['loaded'],
-): boolean => node !== undefined && node !== process.versions.node && runsProcesses(scenario.machines);
-
-function differences({ failure, loaded }: NamedRun, original: Outcome, shrunk?: Outcome): Nondeterminism[] {
-  if (failure?.program.hash !== loaded.programHash || failure.version !== version()) return [];
-  if (dependsOnOtherNode(failure, loaded)) return [];
-  const pairs = [
-    [failure, original],
-    [failure.shrunk, shrunk],
-  ] as const;
-  return pairs.flatMap(([before, now]): Nondeterminism[] =>
-    before === undefined || now === undefined || before.fingerprint === now.fingerprint
-      ? []
-      : [{ seed: now.seed, fingerprints: [before.fingerprint, now.fingerprint] }],
-  );
-}
-
-async function shrinkVisibly(
-  loaded: Loaded,
-  { seed, violations: [focus] }: Outcome,
-  { budget, pool }: ReproduceOptions,
+/** The options of `reproduce` that show the progress of shrinking, and say why a failure was not shrunk. */
+export function shrinkingVisibly(
+  budget: ShrinkCost,
+  pool: JobRunner,
   { terminal, signal }: CommandContext,
-): Promise<Shrunk | undefined> {
-  const replayed = Object.values(loaded.services ?? {}).find(({ replies }) => replies !== undefined);
-  if (replayed !== undefined) {
-    terminal.say(terminal.sayPalette.doubt(`not shrunk: that needs ${replayed.version}`));
-    return undefined;
-  }
-  const line = shrinkingLine(terminal, loaded.name, seed);
-  const result = await shrinkFailure(loaded, seed, { focus, budget, pool, onProgress: line.show, signal })
-    .catch((error) => {
-      throw blamed(error, loaded);
-    })
-    .finally(line.stop);
-  if (result.shrunk === undefined && !signal.aborted) {
-    const lines = notShrunkLines(result.reason, scenarioWords(loaded), shellWord(seed));
-    for (const text of lines) terminal.say(terminal.sayPalette.doubt(text));
-  }
-  return result.shrunk;
+): Pick<ReproduceOptions, 'shrink' | 'pool' | 'signal'> {
+  const warn = (text: string) => terminal.say(terminal.sayPalette.doubt(text));
+  const shrink: ReproduceOptions['shrink'] = async (loaded, { seed, violations: [focus] }) => {
+    const replayed = Object.values(loaded.services ?? {}).find(({ replies }) => replies !== undefined);
+    if (replayed !== undefined) return void warn(`not shrunk: that needs ${replayed.version}`);
+    const line = shrinkingLine(terminal, loaded.name, seed);
+    const result = await shrinkFailure(loaded, seed, { focus, budget, pool, onProgress: line.show, signal })
+      .catch((error) => {
+        throw blamed(error, loaded);
+      })
+      .finally(line.stop);
+    if (result.shrunk === undefined && !signal.aborted)
+      for (const text of notShrunkLines(result.reason, scenarioWords(loaded), shellWord(seed))) warn(text);
+    return result.shrunk;
+  };
+  return { shrink, pool, signal };
 }

@@ -5,12 +5,13 @@ import { causeText, counted, type Result, statusOf, violationText } from '../../
 import { engineLimits } from '../../../reports/words/engines.ts';
 import { Baseline } from '../../findings/baseline.ts';
 import { isFailureFile } from '../../findings/failure-file.ts';
+import { identify } from '../../findings/identity.ts';
 import { saveRegression } from '../../findings/regression-file.ts';
-import { identify } from '../../findings/triage.ts';
 import { asRegression, type Scenario, type Violation } from '../../index.ts';
 import { near } from '../../modules/module-error.ts';
 import { joinPath } from '../../paths.ts';
 import { causeOf } from '../../run/judging/causes.ts';
+import { reproduce } from '../../runner/reproduce.ts';
 import { withWorkerPool } from '../../runner/worker-pool.ts';
 import { fileTrouble, UsageError } from '../../usage-error.ts';
 import { jobCount, quoted, seedChoice, shellWord } from '../arguments.ts';
@@ -21,7 +22,7 @@ import { type CommandPlan, sweeps } from '../run/sweeps.ts';
 import { checkSeed } from '../seed.ts';
 import { loadScenarios } from '../targets.ts';
 import { shrinkBudget, shrinkEventsDefault } from '../terminal/shrinking.ts';
-import { loadSubject, reproduce } from './failure.ts';
+import { loadSubject, shrinkingVisibly } from './failure.ts';
 
 const shrinkEvents = 10_000_000;
 
@@ -61,7 +62,7 @@ async function smallestFailure(target: string, given: ParsedArgs, context: Comma
   const { loaded, failure } = subject;
   const budget = shrinkBudget('budget', undefined, shrinkEvents);
   const { outcome, finding, nondeterministic, timings } = await withWorkerPool(undefined, (pool) =>
-    reproduce(subject, { shrunk: 'any', budget, pool }, context),
+    reproduce(subject, { shrunk: 'any', ...shrinkingVisibly(budget, pool, context) }),
   );
   if (context.signal.aborted) return undefined;
   // Even if the bug is already fixed, the failure that the file has recorded is still worth a test.

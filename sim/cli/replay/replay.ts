@@ -8,13 +8,20 @@ import {
   statusOf,
 } from '../../../reports/index.ts';
 import { readFailure, saveFailure } from '../../findings/failure-file.ts';
+import { identify } from '../../findings/identity.ts';
 import { sourcesOf } from '../../findings/sources.ts';
-import { identify } from '../../findings/triage.ts';
 import { buildFinding, judgeSweep, operationLine } from '../../index.ts';
 import type { Loaded } from '../../load/load.ts';
 import { writeWhole } from '../../modules/whole-file.ts';
 import { findPointOfNoReturn } from '../../runner/point-of-no-return.ts';
 import { withReplies } from '../../runner/recorded-services.ts';
+import {
+  type NamedRun,
+  type ReproduceOptions,
+  type Reproduction,
+  reproduce,
+  runOnce,
+} from '../../runner/reproduce.ts';
 import { withWorkerPool } from '../../runner/worker-pool.ts';
 import { fileTrouble, UsageError } from '../../usage-error.ts';
 import { milliseconds, shellWord } from '../arguments.ts';
@@ -26,15 +33,7 @@ import { outputOptions, ResultPrinter } from '../terminal/output.ts';
 import { printedLines } from '../terminal/printed.ts';
 import { whileLoading } from '../terminal/progress.ts';
 import { shrinkBudget, shrinkEventsDefault } from '../terminal/shrinking.ts';
-import {
-  loadSubject,
-  type NamedRun,
-  type ReproduceOptions,
-  type Reproduction,
-  reproduce,
-  runOnce,
-  warnOfChanges,
-} from './failure.ts';
+import { loadSubject, shrinkingVisibly, warnOfChanges } from './failure.ts';
 
 /** The point of no return of a failure that would need more events is not looked for. */
 const pointOfNoReturnEvents = 3_000_000;
@@ -131,7 +130,7 @@ async function replayCommand(given: ParsedArgs, context: CommandContext): Promis
   const shrunk = shrunkRunWanted(given, subject);
   await warnOfChanges(subject, context);
   return withWorkerPool(undefined, async (pool) => {
-    const options = { shrunk, budget, pool, ...(watchdogMs !== undefined && { watchdogMs }) };
+    const options = { shrunk, watchdogMs, ...shrinkingVisibly(budget, pool, context) };
     if (debugging !== undefined) {
       const stored = shrunk === 'none' ? undefined : subject.failure?.shrunk;
       const { seed } = stored ?? subject;
@@ -187,7 +186,7 @@ async function showResult(
 ): Promise<ExitCode> {
   const startMs = performance.now();
   const output = new ResultPrinter(given, context.terminal, [subject.loaded]);
-  const reproduction = await reproduce(subject, options, context);
+  const reproduction = await reproduce(subject, options);
   const { loaded, outcome, recorded, timings, doubts = [], nondeterministic } = reproduction;
   const hasFailed = outcome.verdict === 'failed';
   const finding: ReportedFinding = {
@@ -240,8 +239,7 @@ async function showState(
 ): Promise<ExitCode> {
   const { loaded, failure, words } = subject;
   const stored = options.shrunk === 'none' ? undefined : failure?.shrunk;
-  const shrunk =
-    options.shrunk === 'new' ? (await reproduce(subject, options, context)).finding.shrunk : stored;
+  const shrunk = options.shrunk === 'new' ? (await reproduce(subject, options)).finding.shrunk : stored;
   const { scenario, seed } = shrunk ?? { scenario: loaded.scenario, seed: subject.seed };
   const outcome = await runOnce({ ...loaded, scenario }, seed, { ...options, untilUs });
   const replay = `skerry replay ${words}${shrunk ? '' : ' --no-shrink'}`;

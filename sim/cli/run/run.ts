@@ -3,6 +3,7 @@ import { counted, type Result, statusOf } from '../../../reports/index.ts';
 import { Baseline } from '../../findings/baseline.ts';
 import type { Shrinking } from '../../runner/examine.ts';
 import { Journal } from '../../runner/journal.ts';
+import { failingRun } from '../../runner/reproduce.ts';
 import { type JobRunner, WorkerPool } from '../../runner/worker-pool.ts';
 import { fileTrouble, UsageError } from '../../usage-error.ts';
 import {
@@ -18,7 +19,6 @@ import type { Command, CommandContext, ParsedArgs } from '../command.ts';
 import { codeOf, type ExitCode, exitCodes, exitCodesHelp, worst } from '../exit.ts';
 import { sayInternalError } from '../internal-error.ts';
 import { jobsOption } from '../options.ts';
-import { failingRun } from '../replay/failure.ts';
 import { checkSeed } from '../seed.ts';
 import { loadScenarios, scenarioNames, setOption } from '../targets.ts';
 import { outputOptions, ResultPrinter } from '../terminal/output.ts';

@@ -2,7 +2,7 @@
 import { counted, logLines } from '../../../reports/index.ts';
 import type { Outcome } from '../../index.ts';
 import type { Loaded } from '../../load/load.ts';
-import { runFully } from '../../runner/engine.ts';
+import { runFully } from '../../runner/one-run.ts';
 import type { JobRunner } from '../../runner/worker-pool.ts';
 import { shellWord } from '../../shell.ts';
 import type { Terminal } from './terminal.ts';

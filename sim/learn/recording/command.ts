@@ -7,7 +7,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
-import type { Terminal } from '../../cli/terminal/terminal.ts';
 import { parsed } from '../../http/messages.ts';
 import type { Loaded } from '../../load/load.ts';
 import { createTemporaryFolder } from '../../modules/temporary-folder.ts';
@@ -27,15 +26,14 @@ const sandboxVariables = {
   npm_config_update_notifier: 'false',
 };
 
+/** Shows the user a line about the recording. */
+export type Say = (line: string) => void;
+
 /**
  * @param draft the scenario whose databases, mocks and variables the command gets
  * @throws UsageError the command cannot be isolated, and the user has not agreed to run it anyway
  */
-export async function recordCommand(
-  command: string,
-  draft: Loaded,
-  terminal: Terminal,
-): Promise<RecordedExchange[]> {
+export async function recordCommand(command: string, draft: Loaded, say: Say): Promise<RecordedExchange[]> {
   const folder = createTemporaryFolder(join(realpathSync(tmpdir()), 'skerry-recording-'));
   const [log, preload] = [join(folder, 'log'), join(folder, 'preload.cjs')];
   const env = {
@@ -47,19 +45,16 @@ export async function recordCommand(
     writeFileSync(preload, preloadText(log, true));
     const obstacle =
       process.platform === 'linux'
-        ? await runIsolated({ command, env, folder }, draft, terminal)
+        ? await runIsolated({ command, env, folder }, draft, say)
         : 'isolation requires Linux';
     if (obstacle !== undefined) {
-      await askForConsent(
-        `"${command}" cannot be isolated from your real databases here: ${obstacle}`,
-        terminal,
-      );
+      await askForConsent(`"${command}" cannot be isolated from your real databases here: ${obstacle}`, say);
       writeFileSync(preload, preloadText(log, false));
       reportStatus(
         await statusOf(
           spawn(command, { shell: true, env, detached: process.platform !== 'win32', stdio: ['pipe', 2, 2] }),
         ),
-        terminal,
+        say,
       );
     }
     return exchangesOf(readFileSync(log, 'utf8').split('\n').map(parsed));
@@ -72,7 +67,7 @@ export async function recordCommand(
 async function runIsolated(
   plan: Omit<SandboxPlan, 'hosts' | 'ports'>,
   draft: Loaded,
-  terminal: Terminal,
+  say: Say,
 ): Promise<string | undefined> {
   const { machines } = draft.scenario;
   // Test runners set NODE_ENV unless it has a value.
@@ -85,7 +80,7 @@ async function runIsolated(
   const listeners: Server[] = [];
   let child: ChildProcess | undefined;
   const servers = new ThrowawayServers(({ message }) => {
-    terminal.say(`The recording ended early because a throwaway database stopped: ${message}`);
+    say(`The recording ended early because a throwaway database stopped: ${message}`);
     child?.kill('SIGKILL');
   });
   try {
@@ -102,10 +97,8 @@ async function runIsolated(
     child.on('message', (message: SandboxMessage, listener: Server) => {
       if (message.kind === 'started') {
         hasStarted = true;
-        terminal.say(
-          `Recording "${plan.command}" with throwaway databases. Press Ctrl-C to end the recording.`,
-        );
-      } else if (message.kind === 'publish') void publish(message.port, child!, terminal);
+        say(`Recording "${plan.command}" with throwaway databases. Press Ctrl-C to end the recording.`);
+      } else if (message.kind === 'publish') void publish(message.port, child!, say);
       else
         listeners.push(
           listener.on('connection', (socket) =>
@@ -119,7 +112,7 @@ async function runIsolated(
     );
     const status = await statusOf(child);
     if (!hasStarted && status !== null) return complaint.split('\n')[0];
-    reportStatus(status, terminal);
+    reportStatus(status, say);
     return undefined;
   } finally {
     servers.close();
@@ -127,7 +120,7 @@ async function runIsolated(
   }
 }
 
-async function publish(port: number, sandbox: ChildProcess, { say }: Terminal): Promise<void> {
+async function publish(port: number, sandbox: ChildProcess, say: Say): Promise<void> {
   const listener = createServer();
   const listen = (at: number) => once(listener.listen(at, '127.0.0.1'), 'listening');
   await listen(port).catch(() => listen(0));
@@ -154,11 +147,11 @@ async function statusOf(child: ChildProcess): Promise<number | null> {
   return status;
 }
 
-function reportStatus(status: number | null, { say }: Terminal): void {
+function reportStatus(status: number | null, say: Say): void {
   if (status) say(`The command exited with status ${status}. Its successful requests are still used.`);
 }
 
-async function askForConsent(problem: string, { say }: Terminal): Promise<void> {
+async function askForConsent(problem: string, say: Say): Promise<void> {
   if (process.stdin.isTTY && process.stderr.isTTY) {
     say(
       `${problem}. It would use the databases configured in your environment and .env, and might erase their data.`,

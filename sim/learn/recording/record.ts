@@ -1,7 +1,6 @@
-import type { Terminal } from '../../cli/terminal/terminal.ts';
 import type { Loaded } from '../../load/load.ts';
 import { UsageError } from '../../usage-error.ts';
-import { recordCommand } from './command.ts';
+import { recordCommand, type Say } from './command.ts';
 import { readHar } from './har.ts';
 import type { ServiceRecording } from './routes.ts';
 import { sourceText } from './vocabulary.ts';
@@ -13,10 +12,10 @@ import { sourceText } from './vocabulary.ts';
 export async function record(
   from: string,
   loadDraft: () => Promise<Loaded>,
-  terminal: Terminal,
+  say: Say,
 ): Promise<ServiceRecording> {
   const isFile = from.endsWith('.har');
-  const exchanges = await (isFile ? readHar(from) : recordCommand(from, await loadDraft(), terminal));
+  const exchanges = await (isFile ? readHar(from) : recordCommand(from, await loadDraft(), say));
   if (exchanges.length > 0) return { exchanges, source: sourceText(process.cwd()) };
   throw new UsageError(
     `there is no successful request to an API in the recording of "${from}"`,

@@ -1,15 +1,8 @@
 /** Finds out by experiment what prepares the database of a service. */
 
-import type { TrialResult } from '../../learn/trial.ts';
-import { type Problem, problemLines } from '../../scenario/problem.ts';
+import { problemLines } from '../../scenario/problem.ts';
 import type { ServiceProject } from '../reading/project.ts';
-
-export interface TriedDraft {
-  readonly project: ServiceProject;
-  /** Why the draft cannot be loaded. It then has no trial. */
-  readonly problems: readonly Problem[];
-  readonly trial?: TrialResult;
-}
+import type { StartResult, TriedDraft } from './tried.ts';
 
 const createsTablesAgain = (draft: TriedDraft | undefined): boolean =>
   JSON.stringify(draft?.trial?.health ?? {}).includes('already exists');
@@ -18,10 +11,10 @@ const createsTablesAgain = (draft: TriedDraft | undefined): boolean =>
  * Returns the first draft with which the service starts and has tables, or else the one that says most about what is wrong.
  * `notes` explains why a likelier one was given up.
  */
-export async function choosePreparation(
+export async function chooseMigrations<Result extends StartResult>(
   project: ServiceProject,
-  tryDraft: (project: ServiceProject) => Promise<TriedDraft>,
-): Promise<TriedDraft & { readonly notes: readonly string[] }> {
+  tryDraft: (project: ServiceProject) => Promise<TriedDraft<Result>>,
+): Promise<TriedDraft<Result> & { readonly notes: readonly string[] }> {
   const first = await tryDraft(project);
   const postgres = project.databases.find(({ init }) => init.length > 0);
   if (postgres === undefined || postgres.isChosen) return { ...first, notes: [] };

@@ -4,17 +4,17 @@ import { preparations } from '../reading/databases.ts';
 import { type Database, plausibleValue, settingOf, settingsOf } from '../reading/environment.ts';
 import type { ServiceProject } from '../reading/project.ts';
 import { installed } from '../reading/scripts.ts';
-import type { TriedDraft } from './choose-migrations.ts';
+import type { StartResult, TriedDraft } from './tried.ts';
 
 /** Many programs name only the first thing that they miss. */
 const roundsMax = 6;
 
 /** Tries a draft again for as long as a repair changes the complaint. */
-export async function tryWithRepairs(
+export async function tryWithRepairs<Result extends StartResult>(
   project: ServiceProject,
   deadlineMs: number,
-  tryDraft: (project: ServiceProject) => Promise<TriedDraft>,
-): Promise<TriedDraft> {
+  tryDraft: (project: ServiceProject) => Promise<TriedDraft<Result>>,
+): Promise<TriedDraft<Result>> {
   let last = await tryDraft(project);
   let repairs = repairsOf(last);
   for (let round = 0; round < roundsMax && repairs.length > 0 && Date.now() < deadlineMs; round += 1) {

@@ -1,0 +1,98 @@
+/** Decides which bug a failure shows, whether two failures show the same one, and whether a sweep tolerates it. */
+import type { ReportedFinding } from '../../reports/index.ts';
+import {
+  bySeverity,
+  type Cause,
+  type Finding,
+  isSameCause,
+  type Outcome,
+  type Scenario,
+  type Violation,
+} from '../index.ts';
+import { causeOf } from '../run/judging/causes.ts';
+import { incidentOf } from '../run/settings/incidents.ts';
+import { isWarning } from '../search/sweep.ts';
+import type { Baseline } from './baseline.ts';
+import type { Failure } from './failure-file.ts';
+import type { Subject } from './subject.ts';
+
+export type Identified = Finding & Pick<ReportedFinding, 'cause' | 'seeds' | 'accepted' | 'unexamined'>;
+
+export const firstCauseOf = ({ violations }: Outcome): Cause => causeOf(violations[0]!);
+
+/** Whether a run failed although its scenario expects no failure, or a violation of another check. */
+export const isUnexpected = ({ expect }: Scenario, { verdict, violations }: Outcome): boolean =>
+  verdict === 'failed' &&
+  (expect.verdict === 'passed' || (expect.by !== undefined && violations[0]?.check !== expect.by));
+
+/** The cause of a failure, and the entry that accepts it. Faults are only part of a cause if the failure needs them. */
+export function identify(
+  subject: Subject,
+  { outcome, shrunk }: Pick<Finding, 'outcome' | 'shrunk'>,
+  baseline?: Baseline,
+): Pick<ReportedFinding, 'cause' | 'accepted'> {
+  const [violation] = (shrunk?.outcome ?? outcome).violations;
+  if (violation === undefined) return {};
+  const { regression, nemesis, expect } = subject.scenario;
+  const { faults: _, ...symptom } = causeOf(violation);
+  const isSmall = shrunk !== undefined || (regression !== undefined && nemesis === undefined);
+  const accepted =
+    expect.verdict === 'passed' &&
+    baseline?.find(subject, causeOf(violation), isSmall && !shrunk?.isCutShort);
+  if (accepted)
+    return { cause: { ...symptom, ...(accepted.faults && { faults: accepted.faults }) }, accepted };
+  return { cause: isSmall ? causeOf(violation) : symptom };
+}
+
+const mayBeTolerated = (subject: Subject, violation: Violation, baseline: Baseline | undefined): boolean =>
+  isWarning(subject.scenario, violation) ||
+  (subject.scenario.expect.verdict === 'passed' &&
+    baseline?.find(subject, causeOf(violation), false) !== undefined);
+
+/**
+ * The violations of a run that count as bugs of their own. One bug often violates several checks, as a hang also stops progress, so a
+ * later violation only counts if it is worse, or has a more telling cause than its check.
+ */
+export function distinctIn({ scenario }: Subject, { violations }: Outcome): Violation[] {
+  if (scenario.expect.verdict === 'failed') return violations.slice(0, 1);
+  return violations.filter((violation, at) => {
+    const [{ check, evidence }, cause, earlier] = [
+      violation,
+      causeOf(violation),
+      violations.slice(0, at).map(causeOf),
+    ];
+    const followsLeak = evidence?.type === 'hang' && earlier.some(({ kind }) => kind === 'connection leak');
+    if (followsLeak || earlier.some(({ name }) => name === cause.name)) return false;
+    return cause.name !== check || earlier.every((other) => bySeverity(cause, other) < 0);
+  });
+}
+
+/** Whether a failed run shows nothing but warnings and accepted findings, as far as one can tell without shrinking it. */
+export const looksTolerated = (subject: Subject, outcome: Outcome, baseline: Baseline | undefined): boolean =>
+  distinctIn(subject, outcome).every((violation) => mayBeTolerated(subject, violation, baseline));
+
+/** Without shrinking, only their incidents show that two runs may violate a guarantee for different reasons. */
+export function isSameFinding(left: Identified, right: Identified): boolean {
+  if (left.cause === undefined || right.cause === undefined) return left.cause === right.cause;
+  const isVague = left.cause.faults === undefined && firstCauseOf(left.outcome).faults !== undefined;
+  return (
+    isSameCause(left.cause, right.cause) &&
+    (left.accepted === undefined) === (right.accepted === undefined) &&
+    (!isVague || incidentOf(left.outcome) === incidentOf(right.outcome))
+  );
+}
+
+/** Whether a run fails, but only because of bugs that are known to differ from the recorded one. */
+export function showsOtherBug({ violations }: Outcome, { violations: [recorded] }: Failure): boolean {
+  // A change to a handler can rename its race, so the same requests count as the same bug.
+  const requestsOf = ({ evidence }: Violation) =>
+    evidence?.type === 'serial' &&
+    evidence.rows
+      .flatMap(({ operation }) => (evidence.culprits.includes(operation.call) ? operation.f : []))
+      .sort()
+      .join();
+  const isOther = (violation: Violation) =>
+    causeOf(violation).name !== recorded!.cause!.name &&
+    (!requestsOf(violation) || requestsOf(violation) !== requestsOf(recorded!));
+  return recorded?.cause?.kind !== undefined && violations.length > 0 && violations.every(isOther);
+}

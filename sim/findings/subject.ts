@@ -1,0 +1,16 @@
+/** The scenario that a finding belongs to, and where its files are. */
+import { resolve } from 'node:path';
+import { unnamed } from '../scenario/machines/spec.ts';
+import type { Scenario } from '../scenario/scenario.ts';
+
+/** The part of a `Loaded` that findings need. */
+export interface Subject {
+  readonly file: string;
+  readonly scenario: Scenario;
+  readonly module?: string | undefined;
+}
+
+/** The absolute path of a file that a scenario names. */
+export function fileNamed(path: string, { scenario, module }: Omit<Subject, 'file'>): string {
+  return unnamed in scenario.machines ? module! : resolve(module!, path);
+}

@@ -1,0 +1,27 @@
+/** What has happened when a draft of a scenario was tried. */
+import type { UnhealthyProgram, Unsupported } from '../../run/outcome.ts';
+import type { Problem } from '../../scenario/problem.ts';
+import type { ServiceProject } from '../reading/project.ts';
+
+/** How far a service has got in starting. */
+export interface StartResult {
+  /** The port of the service; absent if it has not listened where other machines can reach it. */
+  readonly port?: number;
+  readonly health?: UnhealthyProgram;
+  /** All environment variables that the program has read and not found. */
+  readonly unset?: readonly string[];
+  /** The ports to which it has tried to connect in vain. */
+  readonly refusedPorts?: readonly number[];
+  /** How many tables Postgres had once the service listened, without those in which tools record their migrations. */
+  readonly tables?: number;
+  readonly unsupported?: Pick<Unsupported, 'capability' | 'instead' | 'package'>;
+  /** Why the run ended early, if it was not because of something unsupported. */
+  readonly failure?: string;
+}
+
+export interface TriedDraft<Result extends StartResult = StartResult> {
+  readonly project: ServiceProject;
+  /** Why the draft cannot be loaded. It then has no trial. */
+  readonly problems: readonly Problem[];
+  readonly trial?: Result;
+}

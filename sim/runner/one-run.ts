@@ -1,0 +1,46 @@
+/** Performs a single run in a worker. */
+import type { Outcome, RunSettings } from '../index.ts';
+import type { Loaded } from '../load/load.ts';
+import type { Job, JobResult } from './job-data.ts';
+import { type JobRunner, withWorkerPool } from './worker-pool.ts';
+
+export interface OneRunOptions {
+  /** Runs the jobs, and is not closed. Default: temporary workers. */
+  readonly pool?: JobRunner | undefined;
+  /** A run hangs if one event takes this much processor time, in milliseconds. */
+  readonly watchdogMs?: number | undefined;
+}
+
+/** Runs one seed and records everything. */
+export async function runFully(
+  loaded: Loaded,
+  seed: string,
+  options: Pick<RunSettings, 'replay' | 'untilUs'> & OneRunOptions = {},
+): Promise<Outcome> {
+  const { replay, untilUs } = options;
+  const job: Job = {
+    seed,
+    settings: { record: 'full', ...(replay && { replay }), ...(untilUs !== undefined && { untilUs }) },
+  };
+  return (await runOne(loaded, job, options)).outcome;
+}
+
+export async function runOne(
+  loaded: Loaded,
+  job: Job,
+  { pool, watchdogMs }: OneRunOptions,
+): Promise<JobResult> {
+  let result: JobResult | undefined;
+  await withWorkerPool(pool, (workers) =>
+    workers.run(loaded, {
+      jobs: [job],
+      workers: 1,
+      onResult: (_, done) => {
+        result = done;
+      },
+      throwsErrors: true,
+      watchdogMs,
+    }),
+  );
+  return result!;
+}

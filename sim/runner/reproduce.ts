@@ -1,0 +1,191 @@
+/** Repeats a known failure with the program as it is now, and finds out what has become of it. */
+import type { Replay } from '../../reports/index.ts';
+import { type Failure, type KeptShrunk, readFailure } from '../findings/failure-file.ts';
+import { showsOtherBug } from '../findings/identity.ts';
+import {
+  buildFinding,
+  type Finding,
+  type Nondeterminism,
+  type Outcome,
+  type Shrunk,
+  type SweepReason,
+} from '../index.ts';
+import { version } from '../installation.ts';
+import type { Loaded } from '../load/load.ts';
+import { focusedOn } from '../run/judging/causes.ts';
+import { runsProcesses } from '../scenario/machines/spec.ts';
+import { hasOnlyWarnings } from '../search/sweep.ts';
+import { hasTimings } from '../search/timings.ts';
+import { blamed } from './blame.ts';
+import { runFully } from './one-run.ts';
+import { sweep } from './sweep.ts';
+import type { JobRunner } from './worker-pool.ts';
+
+/** A run that a command names. */
+export interface NamedRun {
+  /** The scenario of the original run. */
+  readonly loaded: Loaded;
+  readonly seed: string;
+  /** The arguments that name the run, quoted for a shell. */
+  readonly words: string;
+  /** What the failure file has recorded, if one was named. */
+  readonly failure?: Failure;
+  /** Whether the command has asked for this very seed. */
+  readonly hasSeed?: boolean;
+}
+
+/** A failure file stands for its shrunk run, unless only its original run still fails. Any other scenario is returned as it is. */
+export async function failingRun(loaded: Loaded): Promise<Loaded> {
+  // A program that cannot even start is reported by whoever sweeps it.
+  const run = (source: Loaded) => runFully(source, source.scenario.seeds[0]!).catch(() => undefined);
+  const { original, file } = loaded;
+  if (original === undefined || (await run(loaded))?.verdict === 'failed') return loaded;
+  const outcome = await run(original);
+  return outcome?.verdict === 'failed' && !showsOtherBug(outcome, await readFailure(file))
+    ? original
+    : loaded;
+}
+
+export interface ReproduceOptions {
+  /**
+   * Which shrunk run explains the failure. `stored`: the one in the failure file, if it still fails. `any`: that one, or else a
+   * new one. `new`: always a new one.
+   */
+  readonly shrunk: 'none' | 'stored' | 'any' | 'new';
+  /** Makes a new shrunk run. Returns undefined if that is not possible. */
+  shrink(loaded: Loaded, outcome: Outcome): Promise<Shrunk | undefined>;
+  readonly signal: AbortSignal;
+  readonly pool: JobRunner;
+  readonly watchdogMs?: number | undefined;
+}
+
+/** A run as it goes with the program as it is now. */
+export interface Reproduction {
+  /** The original run; or the shrunk run of the failure file, if only that one does not pass. */
+  readonly outcome: Outcome;
+  /** The scenario of `outcome`. */
+  readonly loaded: Loaded;
+  /** Explains `outcome`, whatever its verdict. */
+  readonly finding: Finding;
+  /** Whether `finding.shrunk` was made just now, so that no file contains it. */
+  readonly isNewlyShrunk: boolean;
+  /** The runs of a failure file, then and now. */
+  readonly recorded?: Replay['recorded'];
+  /** The search through the other timings of the shrunk run, if it was needed. */
+  readonly timings?: Replay['timings'];
+  /** Why that search shows nothing. */
+  readonly doubts?: readonly SweepReason[];
+  /** Runs that differ from the recorded ones although nothing has changed. */
+  readonly nondeterministic: readonly Nondeterminism[];
+}
+
+/**
+ * Repeats a run. For a failure file it repeats both the original and the shrunk run, because a change that does not fix
+ * the bug can make either of them miss it. If both pass, it tries the other timings of the shrunk run.
+ */
+export async function reproduce(subject: NamedRun, options: ReproduceOptions): Promise<Reproduction> {
+  const { loaded, seed, failure } = subject;
+  const { signal } = options;
+  const { checks } = loaded.catalogue;
+  const original = focusedOn(await runOnce(loaded, seed, options), failure?.violations[0]);
+  const kept = failure?.shrunk;
+  const small = kept && { ...loaded, scenario: kept.scenario };
+  const again = kept && small && focusedOn(await runOnce(small, kept.seed, options), kept.violations[0]);
+  const stored = kept && again && withOutcome(kept, again);
+  const check = failure?.violations[0]?.check;
+  // A warning is what was recorded, or else what a fix may leave.
+  const warnings = failure?.violations[0]?.cause?.severity === 'warning' ? 'fail' : loaded.scenario.warnings;
+  const verdictOf = (outcome: Outcome) =>
+    outcome.verdict === 'failed' && hasOnlyWarnings({ ...loaded.scenario, warnings }, outcome)
+      ? 'passed'
+      : outcome.verdict;
+  const hasOtherBug = kept !== undefined && showsOtherBug(original, failure!);
+  const verdict = hasOtherBug ? 'passed' : verdictOf(original);
+  const facts = {
+    ...(check !== undefined && {
+      recorded: {
+        check,
+        original: verdict,
+        ...(again && { shrunk: verdictOf(again) }),
+        ...(hasOtherBug && { hasOtherBug }),
+      },
+    }),
+    nondeterministic: differences(subject, original, again),
+  };
+  if (verdict !== 'failed' && small && again && verdictOf(again) !== 'passed') {
+    const finding = buildFinding(small.scenario, again, checks, stored);
+    return { ...facts, outcome: again, loaded: small, finding, isNewlyShrunk: false };
+  }
+  const test = small ?? loaded;
+  if (verdict === 'passed' && hasTimings(test.scenario) && !subject.hasSeed) {
+    const { pool, watchdogMs } = options;
+    const search = {
+      pool,
+      watchdogMs,
+      signal,
+      seeds: [kept?.seed ?? seed],
+      triesTimings: true,
+      runsOnce: true,
+    };
+    const { outcomes, reasons } = await sweep({ ...test, scenario: { ...test.scenario, warnings } }, search);
+    const failing = outcomes.find((outcome) => verdictOf(outcome) === 'failed');
+    const [source, outcome] = failing
+      ? [test, await runOnce(test, failing.seed, options)]
+      : hasOtherBug
+        ? [test, again!]
+        : [loaded, original];
+    const doubts = signal.aborted ? [{ type: 'interrupted' } as const] : reasons;
+    const timings = {
+      tried: outcomes.length - 1,
+      verdict: failing ? 'failed' : doubts.length > 0 ? 'inconclusive' : 'passed',
+    } as const;
+    return {
+      ...facts,
+      timings,
+      doubts,
+      outcome,
+      loaded: source,
+      finding: buildFinding(source.scenario, outcome, checks),
+      isNewlyShrunk: false,
+    };
+  }
+  const isWanted = options.shrunk === 'new' || (options.shrunk === 'any' && stored === undefined);
+  const isPossible = original.verdict === 'failed' && original.record !== undefined && !loaded.isRealTime;
+  const fresh = isWanted && isPossible ? await options.shrink(loaded, original) : undefined;
+  const shrunk = fresh ?? (options.shrunk === 'none' ? undefined : stored);
+  const finding = buildFinding(loaded.scenario, original, checks, shrunk);
+  return { ...facts, outcome: original, loaded, finding, isNewlyShrunk: fresh !== undefined };
+}
+
+/** `runFully`, with the errors of a user's module as usage errors. */
+export const runOnce: typeof runFully = (loaded, seed, options) =>
+  runFully(loaded, seed, options).catch((error) => {
+    throw blamed(error, loaded);
+  });
+
+/** Undefined if the shrunk run no longer fails. What shrinking has learned about a run does not apply to a different one. */
+function withOutcome({ draws, necessity, ...kept }: KeptShrunk, outcome: Outcome): Shrunk | undefined {
+  const check = outcome.violations[0]?.check;
+  if (check === undefined || outcome.record === undefined) return undefined;
+  const { violations: _, events: __, fingerprint, ...sizes } = kept;
+  const learned = fingerprint === outcome.fingerprint ? { necessity, ...(draws && { draws }) } : {};
+  return { ...sizes, check, outcome, necessity: [], ...learned };
+}
+
+/** Even a minor version of Node may change what its modules do in a program. Protocols run the same on all versions. */
+export const dependsOnOtherNode = ({ node }: Failure, { scenario }: Loaded): boolean =>
+  node !== undefined && node !== process.versions.node && runsProcesses(scenario.machines);
+
+function differences({ failure, loaded }: NamedRun, original: Outcome, shrunk?: Outcome): Nondeterminism[] {
+  if (failure?.program.hash !== loaded.programHash || failure.version !== version()) return [];
+  if (dependsOnOtherNode(failure, loaded)) return [];
+  const pairs = [
+    [failure, original],
+    [failure.shrunk, shrunk],
+  ] as const;
+  return pairs.flatMap(([before, now]): Nondeterminism[] =>
+    before === undefined || now === undefined || before.fingerprint === now.fingerprint
+      ? []
+      : [{ seed: now.seed, fingerprints: [before.fingerprint, now.fingerprint] }],
+  );
+}

@@ -1,0 +1,173 @@
+/** Turns the seeds of a sweep into jobs, and collects their outcomes. */
+
+import { availableParallelism } from 'node:os';
+import { type Difference, judgeSweep, type Outcome, type RunSettings, type Sweep } from '../index.ts';
+import type { Loaded } from '../load/load.ts';
+import { batchesOf, type SeedPlan } from '../search/batches.ts';
+import { Branches } from '../search/branching.ts';
+import { combinedCoverage } from '../search/coverage.ts';
+import { seedsToFailure } from '../search/seeds.ts';
+import type { Job, JobResult } from './job-data.ts';
+import type { OneRunOptions } from './one-run.ts';
+import { SpillFile } from './spill-file.ts';
+import { type JobRunner, withWorkerPool } from './worker-pool.ts';
+
+/** What each run of a sweep does besides running its seed. */
+interface JobOptions {
+  /** Run every seed twice, with another seed in between, and compare the runs. By default, only the first seed runs twice. */
+  readonly checkDeterminism?: boolean;
+  /** Do not run even the first seed twice. */
+  readonly runsOnce?: boolean;
+  /** Measure what the runs exercise. Needs workers that have not loaded the protocol yet, so `pool` is not used. */
+  readonly coverage?: boolean;
+  /** The settings of every run. */
+  readonly settings?: RunSettings;
+  /**
+   * Also run branches of the runs that have reached rare coverage points: up to one for every eight seeds, after the first 64. Which ones
+   * depends on all of `seeds`, but not on the workers.
+   */
+  readonly branches?: boolean;
+  /** Whether jobs report the functions that were called for the first time, for the use of `around`. */
+  readonly findsCode?: boolean;
+}
+
+export interface SweepOptions extends SeedPlan, JobOptions, OneRunOptions {
+  /** The number of workers, which does not affect the result. Default: one per processor. */
+  readonly jobs?: number;
+  /** Stop after this many real milliseconds. */
+  readonly budgetMs?: number | undefined;
+  readonly signal?: AbortSignal;
+  /** Replaces the workers that run the seeds, or adds to what they do. */
+  around?(runner: JobRunner): JobRunner;
+  /** Called as outcomes come in, in any order. */
+  onOutcome?(outcome: Outcome, done: number, total: number): void;
+}
+
+/** The outcomes of a sweep and its verdict. */
+export interface SweepResult extends Sweep {
+  /** The seeds that behaved differently when they were run twice. */
+  readonly nondeterministic: readonly ({ readonly seed: string } & Difference)[];
+}
+
+/**
+ * Runs a scenario with many seeds and gives an overall verdict. Unlike `check`, it does not analyse or save failures. Unless you
+ * set a budget or a signal, the result does not depend on the number of workers.
+ *
+ * @example
+ * import { loadScenario, sweep } from 'skerry';
+ *
+ * const loading = await loadScenario('ledger.yaml');
+ * if (loading.ok) console.log((await sweep(loading.loaded, { seeds: ['1', '2+priorities'] })).verdict);
+ *
+ * @throws Error if a worker cannot be started. A run that hangs or runs out of memory is reported as an outcome instead.
+ */
+export async function sweep(loaded: Loaded, options: SweepOptions): Promise<SweepResult> {
+  const ending = new AbortController();
+  const end = () => ending.abort();
+  options.signal?.addEventListener('abort', end, { once: true });
+  if (options.signal?.aborted) end();
+  const timer = options.budgetMs === undefined ? undefined : setTimeout(end, options.budgetMs);
+  const results = await withWorkerPool(options.coverage ? undefined : options.pool, (pool) =>
+    runBatches(loaded, options, options.around?.(pool) ?? pool, ending),
+  ).finally(() => {
+    clearTimeout(timer);
+    options.signal?.removeEventListener('abort', end);
+  });
+  const outcomes = results.map(({ outcome }) => outcome);
+  return {
+    scenario: loaded.name,
+    file: loaded.file,
+    outcomes,
+    ...judgeSweep(loaded.scenario, outcomes, { isPart: options.isPart }),
+    ...(options.coverage && {
+      coverage: combinedCoverage(results.flatMap(({ coverage }) => coverage ?? [])),
+    }),
+    nondeterministic: results.flatMap(({ outcome: { seed }, difference }) =>
+      difference === undefined ? [] : [{ seed, ...difference }],
+    ),
+  };
+}
+
+/** Returns the results in the order of their seeds, up to the one that ends the sweep. */
+async function runBatches(
+  loaded: Loaded,
+  options: SweepOptions,
+  runner: JobRunner,
+  ending: AbortController,
+): Promise<JobResult[]> {
+  const branches = options.branches ? new Branches() : undefined;
+  const spillFile = new SpillFile();
+  const results: JobResult[] = [];
+  const outcomes: Outcome[] = [];
+  let total = options.seeds.length;
+  let done = 0;
+  for (const { seeds, added, isLast } of batchesOf(loaded.scenario, options, outcomes, branches)) {
+    total += added;
+    const batch: (JobResult | undefined)[] = seeds.map(() => undefined);
+    const observed: Outcome[] = [];
+    let last = Number.POSITIVE_INFINITY;
+    const how = await runner.run(loaded, {
+      jobs: seeds.map((seed, place) => jobOf(seed, results.length + place === 0, options)),
+      workers: options.jobs ?? availableParallelism(),
+      onResult: (place, result) => {
+        if (branches !== undefined) observed[place] = result.outcome;
+        const outcome = withPlaces(branches ? withoutObserved(result.outcome) : result.outcome, loaded);
+        batch[place] = { ...result, outcome: spillFile.add(outcome) };
+        done += 1;
+        options.onOutcome?.(outcome, done, total);
+        if (isLast(outcome)) last = Math.min(last, place);
+        // Earlier seeds must finish first, because one of them may fail, too.
+        if (last < seeds.length - 1 && !batch.slice(0, last).includes(undefined)) ending.abort();
+      },
+      isLast: ({ outcome }) => isLast(outcome),
+      isFollowedUp: ({ outcome }) => outcome.verdict === 'failed',
+      signal: ending.signal,
+      watchdogMs: options.watchdogMs,
+    });
+    for (const result of batch.slice(0, last + 1).filter((known) => known !== undefined)) {
+      results.push(result);
+      outcomes.push(result.outcome);
+    }
+    if (how === 'aborted' || ending.signal.aborted || last < seeds.length) break;
+    for (const outcome of observed) branches?.add(outcome);
+  }
+  return results;
+}
+
+function jobOf(seed: string, isFirst: boolean, options: JobOptions): Job {
+  const settings: RunSettings | undefined = options.branches
+    ? { ...options.settings, observe: 'coverage-points' }
+    : options.settings;
+  return {
+    seed,
+    ...(settings && { settings }),
+    ...(options.checkDeterminism
+      ? { twice: 'after another' }
+      : isFirst && !options.runsOnce && { twice: 'at once' }),
+    ...(options.coverage && { coverage: true }),
+    ...(options.findsCode && { findsCode: true }),
+  };
+}
+
+const withoutObserved = ({ observed: _, ...rest }: Outcome): Outcome => rest;
+
+/** Adds the file and line to the reasons of an outcome. Runs know the entries of a scenario, but not its file. */
+function withPlaces(outcome: Outcome, { locate }: Loaded): Outcome {
+  if (locate === undefined || outcome.reasons.length === 0) return outcome;
+  const reasons = outcome.reasons.map((reason) => {
+    if (reason.type !== 'check' || reason.path === undefined) return reason;
+    const { file, line } = locate({ path: reason.path, code: 'syntax', message: reason.text });
+    return { ...reason, where: [file, line ?? []].flat().join(':') };
+  });
+  return { ...outcome, reasons };
+}
+
+/** The first seed that fails: a pinned one, or one within the bound of the scenario's `expect`. Undefined if there is none. */
+export async function findFailingSeed(
+  loaded: Loaded,
+  options: Pick<OneRunOptions, 'pool'> = {},
+): Promise<string | undefined> {
+  const [first, ...reserve] = seedsToFailure(loaded.scenario);
+  const { outcomes } = await sweep(loaded, { ...options, seeds: [first!], reserve, triesTimings: true });
+  return outcomes.find(({ verdict }) => verdict === 'failed')?.seed;
+}
