@@ -156,3 +156,15 @@ test('a sweep that is interrupted before any seed has failed is inconclusive', a
     reasons: [{ type: 'interrupted' }],
   });
 });
+
+test('a sweep that expects a failure stops at the first one', async () => {
+  const expecting = { ...loaded, scenario: { ...loaded.scenario, expect: { verdict: 'failed' } as const } };
+  const results = runScenarios([{ loaded: expecting, seeds: ['1', '2', '3'] }], {
+    pool: callingThread,
+    shrink: { what: 'nothing', budget: {} },
+  });
+  expect((await results.next()).value.result.sweep).toMatchObject({
+    expected: true,
+    outcomes: [{ seed: '1' }],
+  });
+});

@@ -5,6 +5,7 @@ import { judgeSweep } from '../../sim/search/sweep.ts';
 import type { SweepReason } from '../../sim/search/sweep-result.ts';
 import type { NemesisSpec } from '../../sim/world/spec.ts';
 import { scenarioOf } from '../run/fixture.ts';
+import { broken, outcome } from './outcomes.ts';
 
 const expecting = (expect: Expectation, atLeast: Partial<AtLeast> = {}) =>
   scenarioOf({
@@ -13,32 +14,8 @@ const expecting = (expect: Expectation, atLeast: Partial<AtLeast> = {}) =>
 
 const scenario = expecting({ verdict: 'passed' });
 
-function outcome(seed: number, change: Partial<Outcome> = {}): Outcome {
-  return {
-    seed: String(seed),
-    verdict: 'passed',
-    violations: [],
-    reasons: [],
-    fingerprint: '0'.repeat(16),
-    events: 100,
-    virtualUs: 1_000_000,
-    wallMs: 1,
-    faults: { kill: 2, partition: 1 },
-    messages: { sent: 0, delivered: 0, lost: 0, duplicated: 0 },
-    operations: { invoked: 12, ok: 10, fail: 2, info: 0, overlapping: 4 },
-    sometimes: {},
-    ...change,
-  };
-}
-
 const held = (count: number, change: Partial<Outcome> = {}) =>
   Array.from({ length: count }, (_, index) => outcome(index + 1, change));
-
-const broken = (seed: number, ...checks: string[]) =>
-  outcome(seed, {
-    verdict: 'failed',
-    violations: checks.map((check) => ({ check, message: '', about: {} })),
-  });
 
 const unknown = (seed: number) =>
   outcome(seed, { verdict: 'inconclusive', reasons: [{ type: 'no-operations' }] });

@@ -245,7 +245,9 @@ const expectation = z
       verdict,
       by: text(100)
         .optional()
-        .describe('The check that is expected to fail. No other check may fail first in any seed.'),
+        .describe(
+          'The check that is expected to fail. It must be the first check that the failing seed violates.',
+        ),
       within: whole(1, 1_000_000)
         .optional()
         .describe(
@@ -262,7 +264,9 @@ const expectation = z
       return reject(context, { code: 'conflict', message: `${key} requires verdict: failed` }, [key]);
     }),
   )
-  .describe('The expected verdict over all seeds: `passed` if all checks pass, or `failed` if one fails.');
+  .describe(
+    'The expected verdict over all seeds: `passed` if all checks pass, or `failed` if one fails. A sweep that expects a failure stops at the first one.',
+  );
 
 const limits = map({
   events: whole(1, 1_000_000_000).prefault(5_000_000).describe('The maximum number of events in a run.'),

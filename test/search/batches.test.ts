@@ -1,0 +1,59 @@
+/** Which seeds a sweep runs next, decided on made-up outcomes. */
+import { describe, expect, test } from 'vitest';
+import type { Outcome } from '../../sim/run/outcome.ts';
+import type { Scenario } from '../../sim/scenario/index.ts';
+import { batchesOf, type SeedPlan } from '../../sim/search/batches.ts';
+import { Branches } from '../../sim/search/branching.ts';
+import { scenarioOf } from '../run/fixture.ts';
+import { broken, outcome } from './outcomes.ts';
+
+const protocol = scenarioOf({});
+const seedsTo = (last: number) => Array.from({ length: last }, (_, index) => String(index + 1));
+
+/** The seeds of each batch, if every seed has the outcome that `run` gives it. */
+function batches(plan: SeedPlan, run = (_seed: string) => outcome(0), scenario: Scenario = protocol) {
+  const [all, outcomes]: [(readonly string[])[], Outcome[]] = [[], []];
+  for (const { seeds, isLast } of batchesOf(scenario, plan, outcomes)) {
+    all.push(seeds);
+    outcomes.push(...seeds.map((seed) => ({ ...run(seed), seed })));
+    if (outcomes.slice(-seeds.length).some(isLast)) break;
+  }
+  return all;
+}
+
+const failingAt = (failing: string) => (seed: string) =>
+  seed === failing ? broken(0, 'linearizable') : outcome(0);
+
+test('the seeds of a protocol all run at once', () => {
+  expect(batches({ seeds: seedsTo(100) })).toEqual([seedsTo(100)]);
+});
+
+test('with branches, later batches wait for the outcomes of earlier ones', () => {
+  const all = [...batchesOf(protocol, { seeds: seedsTo(150) }, [], new Branches())];
+  expect(all.map(({ seeds }) => seeds.length)).toEqual([64, 64, 22]);
+});
+
+describe('the reserve', () => {
+  const plan = { seeds: ['1', '2'], reserve: ['3', '4'] };
+
+  test('runs only if no seed has failed', () => {
+    expect(batches(plan)).toEqual([plan.seeds, plan.reserve]);
+    expect(batches(plan, failingAt('2'))).toEqual([plan.seeds]);
+    expect(batches({ ...plan, isTolerated: () => true }, failingAt('2'))).toEqual([plan.seeds, plan.reserve]);
+  });
+
+  test('stops at its first failure, even without bail', () => {
+    const all = [...batchesOf(protocol, plan, [outcome(1)])];
+    expect(all.map(({ isLast }) => isLast(broken(3, 'linearizable')))).toEqual([false, true]);
+    expect(all.map(({ added }) => added)).toEqual([0, 2]);
+  });
+});
+
+test('further seeds run four at a time, until there is enough evidence', () => {
+  const idle = outcome(0, { verdict: 'inconclusive', reasons: [{ type: 'no-operations' }] });
+  const plan = { seeds: ['a', 'b'], forEvidence: seedsTo(12) };
+  const sizes = (run: (seed: string) => Outcome) => batches(plan, run).map(({ length }) => length);
+  expect(sizes(() => outcome(0))).toEqual([2]);
+  expect(sizes((seed) => (seed === '6' ? outcome(0) : idle))).toEqual([2, 4, 4]);
+  expect(sizes(() => idle)).toEqual([2, 4, 4, 4]);
+});
