@@ -17,8 +17,8 @@ const functions: Readonly<Record<string, string>> = { get: 'read', put: 'write' 
 function jepsenEdn(history: readonly Operation[]): string {
   const events = history.flatMap((operation) => {
     const { call, return: end, callUs = call, returnUs = end, type, value, output, f } = operation;
-    const isRefused = f === 'cas' && output === false;
-    const outcome = type === 'ok' && isRefused ? 'fail' : type;
+    const isFailedCas = f === 'cas' && output === false;
+    const outcome = type === 'ok' && isFailedCas ? 'fail' : type;
     const answer = type === 'ok' && output !== undefined && typeof output !== 'boolean' ? output : value;
     const invoke = { at: call, line: formatEvent(operation, 'invoke', value, callUs) };
     if (end === null) return [invoke];

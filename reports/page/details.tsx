@@ -77,7 +77,7 @@ export function EventDetails({
             <div key={host} class="state">
               <h3>{host}</h3>
               {after === undefined && <p class="faint">exposes nothing, or is down</p>}
-              <Fields fields={leavesOf(after, diskAfter)} />
+              <Fields fields={stateFields(after, diskAfter)} />
             </div>
           ))}
         </details>
@@ -120,8 +120,8 @@ function Log({ model, host, until, onSelect }: Linking & { readonly host: string
 function Changes({ state }: { readonly state: HostState }) {
   const { host, before, after, diskBefore, diskAfter } = state;
   // What a machine exposed when it went down says nothing about the change, but what its disk has lost does.
-  const old = leavesOf(after === undefined ? undefined : before, diskBefore);
-  const now = leavesOf(after, diskAfter);
+  const old = stateFields(after === undefined ? undefined : before, diskBefore);
+  const now = stateFields(after, diskAfter);
   const names = [...new Set([...old.keys(), ...now.keys()])].filter(
     (name) => old.get(name) !== now.get(name),
   );
@@ -169,7 +169,7 @@ function Fields({ fields }: { readonly fields: ReadonlyMap<string, string> }) {
 }
 
 /** What a machine exposes and stores, by name: `log.lastIndex` → `3`, `disk: votes` → `40 bytes, 1 change not synced …`. */
-function leavesOf(state: object | undefined, disk: HostState['diskAfter']): Map<string, string> {
+function stateFields(state: object | undefined, disk: HostState['diskAfter']): Map<string, string> {
   const leaves = new Map<string, string>();
   const visit = (value: object, prefix: string) => {
     for (const [name, inner] of Object.entries(value)) {

@@ -222,8 +222,8 @@ function typicalUs(distribution: Distribution): number {
   }
 }
 
-function restartText(names: string, { how, rounds }: FaultOf<'restart'>, isOne: boolean): string {
-  const times = rounds === 1 ? '' : `, ${rounds} times`;
+function restartText(names: string, { how, cycles }: FaultOf<'restart'>, isOne: boolean): string {
+  const times = cycles === 1 ? '' : `, ${cycles} times`;
   if (isOne)
     return how === 'crash' ? `${names} began to crash and restart${times}` : `${names} was restarted${times}`;
   return `${names} began to ${how === 'crash' ? 'crash' : 'restart'} one after another${times}`;

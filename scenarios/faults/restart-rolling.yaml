@@ -10,7 +10,7 @@ recovery: 0s
 network: { latency: { dist: uniform, min: 1ms, max: 10ms } }
 workload: { type: kv, clients: 4, rate: 80, keys: 30, cas: 0 }
 faults:
-  - { at: 3s, restart: { targets: all, how: stop, down: 100ms, gap: 100ms, rounds: 4 } }
+  - { at: 3s, restart: { targets: all, how: stop, down: 100ms, gap: 100ms, cycles: 4 } }
 checks: [linearizable]
 seeds: [1]
 expect: { verdict: failed, by: linearizable }

@@ -130,7 +130,7 @@ export {
   followsFault,
   groupsOf,
   type Interruption,
-  isRefusal,
+  wasTurnedDown,
   isUnknown,
   type OperationTraits,
   overlaps,

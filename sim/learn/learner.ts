@@ -12,14 +12,14 @@ import { complaintsIn } from './requests/complaints.ts';
 import { RequestFields } from './requests/fields.ts';
 import { isLogout, isRemoval, isWrite, nounOf, routeSubject, routeWords, wordsOf } from './requests/names.ts';
 import { afterAnotherWrite, withOtherThings, writesIn } from './requests/preconditions.ts';
-import { effectsOf, hasSucceeded, Interrupted, isRefused, obstacleIn } from './requests/reaction.ts';
+import { effectsOf, hasWorked, Interrupted, isUnauthorized, obstacleIn } from './requests/reaction.ts';
 import { type RequestAttempt, RequestSearch } from './requests/search.ts';
 import type { TrialSession } from './requests/session.ts';
 import {
   addMailSource,
   addSources,
   isSessionToken,
-  leavesOf,
+  capturableValues,
   looksLikeReference,
   missedSource,
   type ReferringField,
@@ -115,7 +115,7 @@ export class Learner {
     session.jar = jar;
     // Its cookies would make the client somebody else.
     const logsOut = seen.response?.changesCookies === true;
-    if (hasSucceeded(seen) && !(logsOut && signIn.renewal.length === 0)) {
+    if (hasWorked(seen) && !(logsOut && signIn.renewal.length === 0)) {
       const request = { ...learntFrom(signUp.route, { step, seen }), logsOut };
       if (logsOut) knowledge.requests.set(request.id, request);
       else await this.#keep(request, seen.response!);
@@ -168,7 +168,7 @@ export class Learner {
     if (await this.#tryWritten(route)) return;
     let search = new RequestSearch(route, session);
     let attempt = await search.run();
-    const hasExpired = isRefused(attempt.seen) && !(await session.isSignedIn());
+    const hasExpired = isUnauthorized(attempt.seen) && !(await session.isSignedIn());
     if (hasExpired) await this.#recover();
     if (
       hasExpired ||
@@ -183,7 +183,7 @@ export class Learner {
     const headers = /refresh/.test(routeWords(route))
       ? refresh && { authorization: `Bearer {${refresh.variable}}` }
       : adminHeaders;
-    if (headers !== undefined && isRefused(attempt.seen) && !isLogout(route)) {
+    if (headers !== undefined && isUnauthorized(attempt.seen) && !isLogout(route)) {
       search = new RequestSearch(route, session, { headers });
       attempt = await search.run();
     }
@@ -217,7 +217,7 @@ export class Learner {
     if (!segments.some((segment) => segment.includes('{key}'))) return attempt;
     const step = { ...attempt.step, request: attempt.step.request.replaceAll('{key}', 'a') };
     const seen = await this.#session.send(step);
-    if (!hasSucceeded(seen)) return attempt;
+    if (!hasWorked(seen)) return attempt;
     for (const [at, segment] of segments.entries())
       if (segment.includes('{key}'))
         this.#session.knowledge.names.set(
@@ -237,7 +237,7 @@ export class Learner {
     if (
       !isWrite(route) ||
       isMalformed ||
-      hasSucceeded(attempt.seen) ||
+      hasWorked(attempt.seen) ||
       ['upload', 'unsupported'].includes(kind)
     )
       return;
@@ -259,7 +259,7 @@ export class Learner {
     ];
     const seen =
       step && variablesIn(step).every((name) => known.includes(name)) ? await session.send(step) : undefined;
-    if (step === undefined || seen === undefined || !hasSucceeded(seen)) return false;
+    if (step === undefined || seen === undefined || !hasWorked(seen)) return false;
     await this.#adopt(route, { step, seen });
     return true;
   }
@@ -342,7 +342,7 @@ export class Learner {
           .join(),
       );
     const renewed = spent.flatMap(({ variable, capture }) =>
-      leavesOf(response.body)
+      capturableValues(response.body)
         .filter((leaf) => lastName(leaf.capture) === lastName(capture))
         .slice(0, 1)
         .map((leaf) => [variable, leaf.capture]),
@@ -373,7 +373,7 @@ export class Learner {
       )
         source.isMain = false;
     const addresses = [
-      ...leavesOf(step.json ?? step.form).map(({ value }) => value),
+      ...capturableValues(step.json ?? step.form).map(({ value }) => value),
       ...(/verif|confirm|send/.test(routeWords(route)) ? Object.values(signIn.identity) : []),
     ];
     const address = addresses.map(String).find((value) => /@.*\./.test(value));
@@ -433,7 +433,7 @@ export class Learner {
       isAuxiliary: true,
     };
     const seen = await session.perform(request);
-    if (!hasSucceeded(seen)) return;
+    if (!hasWorked(seen)) return;
     knowledge.requests.set(request.id, request);
     addSources(knowledge, request, seen.response!, 'created');
     session.capture(request, seen.response!);

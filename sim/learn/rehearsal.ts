@@ -3,7 +3,7 @@ import { find } from '../http/responses/captures.ts';
 import type { LearntRequest, Obstacle } from './knowledge.ts';
 import { isLogout, isWrite } from './requests/names.ts';
 import { afterAnotherWrite } from './requests/preconditions.ts';
-import { hasSucceeded, obstacleIn, type Reaction } from './requests/reaction.ts';
+import { hasWorked, obstacleIn, type Reaction } from './requests/reaction.ts';
 import type { TrialSession } from './requests/session.ts';
 import { isSessionToken } from './requests/sources.ts';
 import { replaced } from './requests/values.ts';
@@ -33,7 +33,7 @@ export async function rehearse(session: TrialSession): Promise<void> {
     const seen = await session.perform(request);
     last = seen;
     if (request.logsOut) await session.renew();
-    if (!hasSucceeded(seen) && !(isLogout(request.route) && seen.response?.answer.kind === 'success'))
+    if (!hasWorked(seen) && !(isLogout(request.route) && seen.response?.answer.kind === 'success'))
       return obstacleIn(seen).detail;
     // The request works, and so do those that need its other values.
     const lost = sources.filter(
@@ -62,7 +62,7 @@ export async function rehearse(session: TrialSession): Promise<void> {
     const later = new Set(requests.slice(requests.indexOf(request)).map(({ id }) => id));
     const helped =
       isWrite(route) &&
-      !hasSucceeded(failed.seen) &&
+      !hasWorked(failed.seen) &&
       (await afterAnotherWrite(session, route, failed, later));
     if (helped) [request.step, request.after] = [helped.step, helped.after];
     else forget(knowledge, request.id, { kind: 'unrepeatable', detail });

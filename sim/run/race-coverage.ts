@@ -5,7 +5,7 @@ import {
   changedBy,
   groupsOf,
   intersect,
-  isRefusal,
+  wasTurnedDown,
   kindOfData,
   overlaps,
   readBy,
@@ -27,7 +27,7 @@ export interface RaceCoverage {
 }
 
 const isSuccessfulWrite = ({ operation, isRead, footprint }: Call): boolean =>
-  operation.type === 'ok' && !isRefusal(operation) && (!isRead || changedBy(footprint).length > 0);
+  operation.type === 'ok' && !wasTurnedDown(operation) && (!isRead || changedBy(footprint).length > 0);
 
 const pairOf = (left: string, right: string): string => [left, right].sort().join(' × ');
 

@@ -8,30 +8,30 @@ import { type SweepOptions, type SweepResult, sweep } from './engine.ts';
  * Runs the fault-free run, then all runs with one change, and so on. Ends before `changesMax` once a run fails, so that the
  * failure needs as few changes as possible.
  *
- * @param onRound is called with the number of runs in each round
+ * @param onLevel is called before each number of changes, with the number of runs that it takes
  */
 export async function explore(
   loaded: Loaded,
   changesMax: number,
   { budgetMs, ...options }: Omit<SweepOptions, 'seeds' | 'settings'>,
-  onRound: (runs: number) => void = () => {},
+  onLevel: (runs: number) => void = () => {},
 ): Promise<SweepResult> {
   const startMs = performance.now();
-  const rounds: SweepResult[] = [];
+  const levels: SweepResult[] = [];
   const known = new Set<string>();
   let explored: Explored = {};
   let seeds: readonly string[] = [faultFreeSeed];
   for (let changes = 0; changes <= changesMax && seeds.length > 0; changes += 1) {
-    onRound(seeds.length);
-    const round = await sweep(loaded, {
+    onLevel(seeds.length);
+    const level = await sweep(loaded, {
       ...options,
       seeds,
       ...(changes < changesMax && { settings: { observe: 'alternatives' } }),
       ...(budgetMs !== undefined && { budgetMs: Math.max(1, budgetMs - (performance.now() - startMs)) }),
     });
-    const { outcomes } = round;
+    const { outcomes } = level;
     // Drops `observed`, which holds thousands of seeds for each run and is no longer needed.
-    rounds.push({ ...round, outcomes: outcomes.map(({ observed: _, ...outcome }) => outcome) });
+    levels.push({ ...level, outcomes: outcomes.map(({ observed: _, ...outcome }) => outcome) });
     if (outcomes.length < seeds.length) {
       explored = { ...explored, next: { runs: seeds.length, done: outcomes.length } };
       break;
@@ -45,12 +45,12 @@ export async function explore(
       return alternativesOf(outcome);
     });
   }
-  const outcomes = rounds.flatMap((round) => round.outcomes);
+  const outcomes = levels.flatMap((level) => level.outcomes);
   return {
-    ...rounds[0]!,
+    ...levels[0]!,
     outcomes,
     ...judgeSweep(asExplored(loaded.scenario), outcomes),
-    nondeterministic: rounds.flatMap(({ nondeterministic }) => nondeterministic),
+    nondeterministic: levels.flatMap(({ nondeterministic }) => nondeterministic),
     explored,
   };
 }

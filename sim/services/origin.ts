@@ -4,7 +4,7 @@ import type { AccessOrigin, Claim, NotedWrite } from '../world/programs/accesses
 export class Origins {
   /** The writes that have not arrived yet. */
   readonly #writes: NotedWrite[];
-  /** The statements that a driver has announced, and that have not arrived yet. */
+  /** The statements that a client library has announced, and that have not arrived yet. */
   readonly #claims: Claim[] = [];
   #offset = 0;
   #writer: AccessOrigin;

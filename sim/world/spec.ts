@@ -272,7 +272,7 @@ export type Fault =
   /** With these odds, a program on the targets cannot resolve the name of a machine. Only ordinary programs resolve names. */
   | { readonly kind: 'dns'; readonly targets: Targets; readonly odds: Ratio }
   /**
-   * Restarts the targets one after another, `rounds` times: a rolling restart, or a crash loop if there is one target.
+   * Restarts the targets one after another, `cycles` times: a rolling restart, or a crash loop if there is one target.
    * `stop` lets a program finish its `onStop` tasks, for as long as it is meant to be down, or for the grace period of an
    * ordinary process; `crash` is a power loss.
    */
@@ -284,7 +284,7 @@ export type Fault =
       readonly down: Distribution;
       /** The time from the boot of one target to the end of the next. */
       readonly gap: Distribution;
-      readonly rounds: number;
+      readonly cycles: number;
     }
   /**
    * Makes the clocks of the targets wrong. `clock.interval()` widens so that it still contains the true time, unless

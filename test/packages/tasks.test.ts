@@ -32,7 +32,7 @@ describe.skipIf(!hasPackages || !hasServers)(`tasks (${withoutPackages}; ${witho
     const { trace, world, log, outcome } = await run({ record: true });
     const statements = trace
       .filter((event) => event.type === 'statement')
-      // Some drivers ask for the version or the types on a new connection.
+      // Some client libraries ask for the version or the types on a new connection.
       .filter(({ stage, text }) => stage === 'done' && !/version\(\)|pg_catalog/.test(text));
     expect(world.accesses.answeredUs.size).toBeGreaterThan(5);
     for (const operation of world.accesses.answeredUs.keys()) {

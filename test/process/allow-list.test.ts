@@ -12,7 +12,7 @@ import {
   modules,
   namesIn,
 } from '../../sim/process/realm/allow-list.ts';
-import { isRefusal } from '../../sim/process/realm/builtins.ts';
+import { isUnsupportedStub } from '../../sim/process/realm/builtins.ts';
 import { ownNames } from '../../sim/process/realm/start-up.ts';
 import { printedBy, projectOf } from './projects.ts';
 
@@ -64,7 +64,7 @@ test('a process gets what the list says, and of Node’s own functions only the 
     const entry = entryOf(name) ?? {};
     const real = name === 'globalThis' ? globalThis : entry.isAvoided ? {} : nodeInternals().require(name);
     const isNodes = typeof value === 'function' && originalOf(value) === originalOf(real[key]);
-    const is = isRefusal(value)
+    const is = isUnsupportedStub(value)
       ? 'refused'
       : value === undefined
         ? 'missing'

@@ -87,7 +87,7 @@ const faults: readonly (readonly [Fault, readonly string[], string, string])[] =
   ],
   [{ kind: 'kill', targets: ['n1'], storage: 'keep' }, ['n1'], 'n1 was killed', 'n1 restarted'],
   [
-    { kind: 'restart', targets: ['n1'], how: 'crash', down: noDelay, gap: noDelay, rounds: 3 },
+    { kind: 'restart', targets: ['n1'], how: 'crash', down: noDelay, gap: noDelay, cycles: 3 },
     ['n1'],
     'n1 began to crash and restart, 3 times',
     'the restarts of n1 ended',

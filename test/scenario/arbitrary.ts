@@ -153,7 +153,7 @@ const kind = fc.oneof(
         how: fc.constantFrom('stop', 'crash'),
         down: distribution,
         gap: distribution,
-        rounds: fc.integer({ min: 1, max: 9 }),
+        cycles: fc.integer({ min: 1, max: 9 }),
       },
       { requiredKeys: ['targets'] },
     ),

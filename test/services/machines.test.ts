@@ -88,7 +88,7 @@ describe.skipIf(!hasServers)(`Postgres (${withoutServers})`, () => {
     inWorld({ db: notes }, async (world) => {
       const sleeping = world.query('db', 'select pg_sleep(10)').catch((error) => error.code);
       await world.sleep('100ms');
-      world.fault({ restart: { targets: ['db'], how: 'stop', down: '1s', rounds: 1 } });
+      world.fault({ restart: { targets: ['db'], how: 'stop', down: '1s', cycles: 1 } });
       expect(await sleeping).toBe('57P01');
       await world.until(() => !world.isUp('db'), { within: '900ms' });
       await world.until(() => world.isUp('db'));
@@ -151,7 +151,7 @@ describe.skipIf(!hasServers)(`Redis (${withoutServers})`, () => {
   test('saves its data when it shuts down', () =>
     inWorld({ cache: { service: 'redis' } }, async (world) => {
       await world.query('cache', 'SET kept 1');
-      world.fault({ restart: { targets: ['cache'], how: 'stop', down: '1s', rounds: 1 } });
+      world.fault({ restart: { targets: ['cache'], how: 'stop', down: '1s', cycles: 1 } });
       await world.sleep('2s');
       expect(await keysIn(world)).toEqual(['kept']);
     }));

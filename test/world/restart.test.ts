@@ -28,7 +28,7 @@ async function restarted(fault: Partial<FaultOf<'restart'>>, healMs?: number) {
         how: 'stop',
         down: constant(100 * ms),
         gap: constant(200 * ms),
-        rounds: 1,
+        cycles: 1,
         ...fault,
       },
       { label: 'fault 1' },
@@ -71,7 +71,7 @@ describe('a rolling restart', () => {
 });
 
 test('a crash loop kills one server repeatedly', async () => {
-  const { story, up } = await restarted({ targets: ['n2'], how: 'crash', rounds: 5 });
+  const { story, up } = await restarted({ targets: ['n2'], how: 'crash', cycles: 5 });
   expect(story.length).toBe(5);
   expect(story.every((line) => line.includes('n2 has'))).toBe(true);
   expect(up.map(({ kills }) => kills)).toEqual([0, 5, 0]);
@@ -90,7 +90,7 @@ test('in the recovery phase only servers outside the core are still restarted', 
           how: 'crash',
           down: constant(50 * ms),
           gap: constant(50 * ms),
-          rounds: 20,
+          cycles: 20,
         },
         { label: 'fault 1' },
       );

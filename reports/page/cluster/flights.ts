@@ -101,8 +101,8 @@ function flightOf(
   const byHand = actions.find(
     (action) => isAboutMessage(action) && action.dueUs === dueUs && action.from === from && action.to === to,
   );
-  const isRefused = event.type === 'deliver' && conditions.isDown(to, atUs);
-  const loss = event.type === 'lost' ? event.why : isRefused ? 'killed' : undefined;
+  const isReceiverDown = event.type === 'deliver' && conditions.isDown(to, atUs);
+  const loss = event.type === 'lost' ? event.why : isReceiverDown ? 'killed' : undefined;
   const isLostHalfway = loss === 'cut' ? conditions.isCut(from, to, partUs(0.5)) : loss !== 'killed';
   const stopUs = byHand?.atUs ?? partUs(loss !== undefined && isLostHalfway ? 0.5 : door);
   const isCopy = byHand?.type === 'duplicate' && atUs > dueUs;

@@ -19,7 +19,7 @@ interface Step {
   /** The value that the operation found or, if it was refused, did not find. */
   readonly from: number;
   readonly to: number;
-  readonly isRefused: boolean;
+  readonly isFailedCas: boolean;
   readonly isOptional: boolean;
 }
 
@@ -58,7 +58,7 @@ export function findOrder(
       stored.push(numberOf(canonical([key, initial])));
     }
     const isOptional = type !== 'ok';
-    const isRefused = f === 'cas' && !isOptional && output === false;
+    const isFailedCas = f === 'cas' && !isOptional && output === false;
     const read = f === 'cas' ? { value: (value as [unknown, unknown])[0] } : readBy(operation);
     const written = writtenBy(operation);
     // A read of unknown outcome says nothing.
@@ -68,7 +68,7 @@ export function findOrder(
       key,
       from: read === undefined ? -1 : numberOf(canonical([key, read.value])),
       to: written === undefined ? -1 : numberOf(canonical([key, written.value])),
-      isRefused,
+      isFailedCas,
       isOptional,
     };
     const ofProcess = byProcess.get(process);
@@ -86,14 +86,14 @@ export function findOrder(
   const writers = new Int32Array(numbers.size);
   let left = 0;
   let refusals = 0;
-  const count = ({ from, to, isRefused, isOptional }: Step, change: 1 | -1): void => {
-    if (from !== -1 && !isRefused) {
+  const count = ({ from, to, isFailedCas, isOptional }: Step, change: 1 | -1): void => {
+    if (from !== -1 && !isFailedCas) {
       seekers[from]! += change;
       if (!isOptional) readers[from]! += change;
     }
     if (to !== -1) writers[to]! += change;
     if (!isOptional) left += change;
-    if (isRefused) refusals += change;
+    if (isFailedCas) refusals += change;
   };
   for (const steps of processes) for (const step of steps) count(step, 1);
 
@@ -102,8 +102,8 @@ export function findOrder(
   const done: (readonly [process: number, before: number])[] = [];
   const nextOf = (process: number): Step | undefined => processes[process]![place[process]!];
 
-  const fits = ({ key, from, isRefused }: Step): boolean =>
-    from === -1 || (stored[key] === from) !== isRefused;
+  const fits = ({ key, from, isFailedCas }: Step): boolean =>
+    from === -1 || (stored[key] === from) !== isFailedCas;
 
   function mayWrite(step: Step): boolean {
     const { key, from, to, isOptional } = step;

@@ -48,7 +48,7 @@ const stepsPerOperation = 20;
 const wordsDefault = 16_000_000;
 const coreStepsDefault = 4_000_000;
 /** The most steps for each key, before all others have had as many. */
-const stepsByRound = [20_000, 1_000_000, Number.POSITIVE_INFINITY];
+const stepsByPass = [20_000, 1_000_000, Number.POSITIVE_INFINITY];
 /** In smaller histories every key is judged by its engine, which takes no time. */
 const quietMin = 1000;
 /** The operations judged between two calls of `watch`. */
@@ -115,7 +115,7 @@ export function linearizable(
   };
   // First a little work on every key, so that one that is hard to decide does not keep the others waiting.
   let waiting = parts.map(([key, part]): Waiting => ({ key, part }));
-  for (const most of stepsByRound) {
+  for (const most of stepsByPass) {
     const postponed: Waiting[] = [];
     for (const [at, { key, part, before }] of waiting.entries()) {
       if (!hasTime) break;

@@ -4,21 +4,21 @@
  */
 import type { Operation } from '../history.ts';
 import { show } from '../plain.ts';
-import { defineModel, illegal, isNothing, isRefused, type Model } from './model.ts';
+import { defineModel, illegal, isNothing, answeredFalse, type Model } from './model.ts';
 
 const acquireUsage = 'no value; returns false if the lock was taken, anything else if it was acquired';
 const releaseUsage = 'no value; the answer is ignored';
 
-const isRefusal = (operation: Operation): boolean =>
-  operation.f.startsWith('acquire') && isRefused(operation);
+const isFailedAcquire = (operation: Operation): boolean =>
+  operation.f.startsWith('acquire') && answeredFalse(operation);
 
 /** The state after an acquisition: `acquired` if the lock was free, and no change if it was refused. */
 function acquire(operation: Operation, isFree: boolean, state: unknown, acquired: unknown): unknown {
-  if (isRefused(operation)) return isFree ? illegal : state;
+  if (answeredFalse(operation)) return isFree ? illegal : state;
   return isFree ? acquired : illegal;
 }
 
-const outcomeOf = (operation: Operation): string => (isRefused(operation) ? 'was refused' : 'succeeded');
+const outcomeOf = (operation: Operation): string => (answeredFalse(operation) ? 'was refused' : 'succeeded');
 
 export const mutex: Model = defineModel({
   name: 'mutex',
@@ -29,8 +29,8 @@ export const mutex: Model = defineModel({
     if (operation.f === 'acquire') return acquire(operation, state === 'free', state, 'held');
     return state === 'held' ? 'free' : illegal;
   },
-  isReadOnly: isRefusal,
-  settles: (operation) => !isRefusal(operation),
+  isReadOnly: isFailedAcquire,
+  settles: (operation) => !isFailedAcquire(operation),
   why: (state, operation) => `${outcomeOf(operation)} although the lock was ${state}`,
 });
 
@@ -51,7 +51,7 @@ export const reentrantMutex: Model = defineModel({
     if (!isOwn || times === 0) return illegal;
     return times === 1 ? null : [owner, times - 1];
   },
-  isReadOnly: isRefusal,
+  isReadOnly: isFailedAcquire,
   why(state, operation) {
     if (state === null) return `${outcomeOf(operation)} although the lock was free`;
     const [owner, times] = state as [number, number];
@@ -84,7 +84,7 @@ export const readWriteLock: Model = defineModel({
         return readers === -1 ? 0 : illegal;
     }
   },
-  isReadOnly: isRefusal,
+  isReadOnly: isFailedAcquire,
   why(state, operation) {
     const readers = state as number;
     const held =
@@ -120,10 +120,10 @@ export const fencingLock: Model = defineModel({
     const [isHeld, token] = state as Fenced;
     if (operation.f === 'release') return isHeld ? [false, token] : illegal;
     if (isStale(token, operation)) return illegal;
-    const isGranted = operation.type === 'ok' && !isRefused(operation);
+    const isGranted = operation.type === 'ok' && !answeredFalse(operation);
     return acquire(operation, !isHeld, state, [true, isGranted ? operation.output : token]);
   },
-  isReadOnly: isRefusal,
+  isReadOnly: isFailedAcquire,
   isLost: (state, operation) => isStale((state as Fenced)[1], operation),
   why(state, operation) {
     const [isHeld, token] = state as Fenced;
@@ -161,7 +161,7 @@ export const semaphore: Model = defineModel({
     }
     return count <= taken ? [available + count, taken - count] : illegal;
   },
-  isReadOnly: isRefusal,
+  isReadOnly: isFailedAcquire,
   why(state, operation) {
     const [available, taken] = state as Permits;
     return `${outcomeOf(operation)} although ${available} of ${available + taken} permits were available`;

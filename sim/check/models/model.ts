@@ -80,7 +80,7 @@ export function defineModel(
 }
 
 /** Whether an operation was answered with `false`. */
-export const isRefused = (operation: Operation): boolean =>
+export const answeredFalse = (operation: Operation): boolean =>
   operation.type === 'ok' && operation.output === false;
 
 /** A text that is longer than all of these values, so that no value equals it or begins with it. */

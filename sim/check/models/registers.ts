@@ -2,7 +2,7 @@
 import { countWhile } from '../collections.ts';
 import type { Operation } from '../history.ts';
 import { canonical, same, show } from '../plain.ts';
-import { defineModel, illegal, isRefused, type Model, unlike } from './model.ts';
+import { defineModel, illegal, answeredFalse, type Model, unlike } from './model.ts';
 
 type Action = 'read' | 'write' | 'delete' | 'cas';
 
@@ -36,7 +36,7 @@ function createRegister(name: string, about: string, actions: Readonly<Record<st
           return null;
         case 'cas': {
           const [from, to] = operation.value as [unknown, unknown];
-          if (isRefused(operation)) return same(state, from) ? illegal : state;
+          if (answeredFalse(operation)) return same(state, from) ? illegal : state;
           return same(state, from) ? to : illegal;
         }
         default:
@@ -45,7 +45,7 @@ function createRegister(name: string, about: string, actions: Readonly<Record<st
     },
     isReadOnly(operation) {
       const action = actionOf(operation);
-      return action === 'read' || (action === 'cas' && isRefused(operation));
+      return action === 'read' || (action === 'cas' && answeredFalse(operation));
     },
     isOverwrite(operation) {
       const action = actionOf(operation);
@@ -54,7 +54,7 @@ function createRegister(name: string, about: string, actions: Readonly<Record<st
     // A value that was never read or expected may as well never have been written. But a refused cas only says that
     // some other value was stored, which any write may explain.
     mattering(history) {
-      if (history.some((operation) => actionOf(operation) === 'cas' && isRefused(operation)))
+      if (history.some((operation) => actionOf(operation) === 'cas' && answeredFalse(operation)))
         return () => true;
       const observed = new Set<string>();
       for (const operation of history) {
@@ -78,7 +78,7 @@ function createRegister(name: string, about: string, actions: Readonly<Record<st
       if (action === 'read') return `returned ${show(operation.output)} although ${show(state)} was stored`;
       if (action !== 'cas') return `is not an operation of a ${name}`;
       const [from] = operation.value as [unknown, unknown];
-      if (isRefused(operation)) return `was refused because ${show(from)} was not stored, although it was`;
+      if (answeredFalse(operation)) return `was refused because ${show(from)} was not stored, although it was`;
       return `replaced ${show(from)} although ${show(state)} was stored`;
     },
   });

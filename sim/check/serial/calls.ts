@@ -107,13 +107,13 @@ export interface ConcurrentRun {
 }
 
 /** Whether the system has turned an operation down. Without a classification, that is a condition which did not hold. */
-export const isRefusal = ({ answer, output }: Pick<Operation, 'answer' | 'output'>): boolean =>
+export const wasTurnedDown = ({ answer, output }: Pick<Operation, 'answer' | 'output'>): boolean =>
   answer === undefined ? output === false : answer.kind !== 'success';
 
 export const routeOf = ({ route, operation }: Call): string => route ?? `"${operation.f}"`;
 
 export const isUnknown = ({ operation, wasRepeated = false }: Call): boolean =>
-  operation.type === 'info' || (wasRepeated && isRefusal(operation));
+  operation.type === 'info' || (wasRepeated && wasTurnedDown(operation));
 
 export const wasCrashed = ({ interruption }: Call): boolean =>
   interruption !== undefined && interruption.by !== 'others';

@@ -1,7 +1,7 @@
 /** Performs serial runs, compares their answers with those of a concurrent run, and learns which differences say nothing about races. */
 import { isThrottled } from '../answers.ts';
 import { inconclusive, passed, type Verdict } from '../verdict.ts';
-import { type Call, type ConcurrentRun, finishesLater, isRefusal, withSources } from './calls.ts';
+import { type Call, type ConcurrentRun, finishesLater, wasTurnedDown, withSources } from './calls.ts';
 import { Comparison, type Mismatch, type SerialAnswer } from './comparison.ts';
 import { disagreementText, type SerialFit } from './explain.ts';
 import { keyOf, leavesOf, scalarsIn } from './fields.ts';
@@ -56,8 +56,8 @@ export class Experiments {
   readonly run: ConcurrentRun;
   /** What orders consist of. The list can grow, but its entries keep their places. */
   obligations: readonly Obligation[];
-  /** How often something was learnt that may make a refuted order fit. */
-  lessons = 0;
+  /** Increases whenever something is learnt that may make a refuted order fit. */
+  revision = 0;
   readonly #runSerially: RunSerially;
   readonly #given: ReadonlySet<string>;
   readonly #pageSizes: ReadonlyMap<string, number>;
@@ -124,7 +124,7 @@ export class Experiments {
   tolerate(call: Call): boolean {
     if (this.#harmless.has(pathOf(call))) return false;
     this.#harmless.add(pathOf(call));
-    this.lessons += 1;
+    this.revision += 1;
     return true;
   }
 
@@ -139,7 +139,7 @@ export class Experiments {
 
   /** An attempt in the light of what has been learnt since. */
   refit({ order, fit }: Attempt): Attempt {
-    return fit.lessons === this.lessons ? { order, fit } : { order, fit: this.#fit(order, fit.answers) };
+    return fit.revision === this.revision ? { order, fit } : { order, fit: this.#fit(order, fit.answers) };
   }
 
   #fit(order: Order, answers: readonly SerialAnswer[]): SerialFit {
@@ -157,7 +157,7 @@ export class Experiments {
         this.#harmless.size > 0 &&
         this.#harmless.has(pathOf(call)) &&
         differsInStatusOnly(call, answer, this.run.calls);
-      const isMet = isRefusal(answer) ? isHarmless : demands === 'success' && answer.type === 'ok';
+      const isMet = wasTurnedDown(answer) ? isHarmless : demands === 'success' && answer.type === 'ok';
       const serial = isHarmless ? { ...answer, answer: operation.answer! } : answer;
       const mismatches = isMet ? [] : this.#compare(comparison, call, operation, serial);
       const copied = (call.copies ?? []).flatMap(({ from, path, value }, index) =>
@@ -174,7 +174,7 @@ export class Experiments {
       wrongAt: wrong && Math.min(wrong.at, order.length),
       distance: wrongs.reduce((sum, { mismatches }) => sum + Math.min(mismatches.length, distanceMax), 0),
       omissions: comparison.omissions,
-      lessons: this.lessons,
+      revision: this.revision,
     };
   }
 
@@ -278,7 +278,7 @@ export class Experiments {
 
   #leaveOut({ path }: Mismatch): void {
     this.#roles.set(keyOf(path), 'unstable');
-    this.lessons += 1;
+    this.revision += 1;
   }
 
   /** Gives the role `random` to the fields that hold an id which each run draws anew. */
@@ -342,7 +342,7 @@ export class Experiments {
       .slice(0, probingReadsMax);
     const ordered = this.callsOf(order);
     const writesIn = (some: readonly Call[]) =>
-      some.filter(({ isRead, operation }) => !isRead && !isRefusal(operation));
+      some.filter(({ isRead, operation }) => !isRead && !wasTurnedDown(operation));
     const latest = writesIn(ordered.slice(0, fit.wrong!.at + 1)).slice(-shortOrderMax / 2);
     const sample = [...writesIn(ordered).slice(0, shortOrderMax / 2), ...latest, ...reads];
     const probing = probingCalls(
@@ -366,7 +366,7 @@ export class Experiments {
       // Some random ids contain a time.
       if (this.#roles.has(key) && (this.#roles.get(key) !== 'time' || role === 'time')) continue;
       this.#roles.set(key, role);
-      this.lessons += 1;
+      this.revision += 1;
     }
   }
 

@@ -20,8 +20,8 @@ export interface SerialFit extends Fit {
   readonly wrong: Wrong | undefined;
   /** The differences that did not count. */
   readonly omissions: readonly Omission[];
-  /** How much had been learnt about fields when the answers were compared. */
-  readonly lessons: number;
+  /** The revision of the experiments at which the answers were compared. */
+  readonly revision: number;
 }
 
 interface Wrong {

@@ -5,7 +5,7 @@
  */
 import type { SerialEvidence } from '../evidence.ts';
 import { failed, inconclusive, type Violation } from '../verdict.ts';
-import { type Call, groupsOf, isRefusal, isUnknown, overlaps, wasCrashed, withSources } from './calls.ts';
+import { type Call, groupsOf, wasTurnedDown, isUnknown, overlaps, wasCrashed, withSources } from './calls.ts';
 import type { Mismatch } from './comparison.ts';
 import { changedBy, hasCycle } from './conflicts.ts';
 import type { Attempt, Experiments, SerialVerdict } from './experiments.ts';
@@ -189,7 +189,7 @@ export class LongRun {
   /** Finds out why an answer is wrong, the cheapest explanations first. Returns an attempt that gets further, or the verdict. */
   async #explain(attempt: Attempt): Promise<Attempt | SerialVerdict | undefined> {
     const experiments = this.#experiments;
-    const { lessons } = experiments;
+    const { revision } = experiments;
     const suspects = suspectsOf(attempt, this.#suspects);
     const repeats = this.#repaired.filter((field) => field === fieldOf(attempt)).length;
     const steps = [
@@ -211,7 +211,7 @@ export class LongRun {
     for (const step of steps) {
       const result = await step();
       if (result) return result;
-      if (experiments.lessons > lessons) return experiments.refit(attempt);
+      if (experiments.revision > revision) return experiments.refit(attempt);
     }
     return undefined;
   }
@@ -369,7 +369,7 @@ export class LongRun {
       run.finalReads.includes(wrong) ? isEarlier(call) : call.operation.call < wrong.operation.call;
     const writes = ordered
       .filter(isBeforeWrong)
-      .filter((call) => changedBy(call.footprint).length > 0 || !(call.isRead || isRefusal(call.operation)));
+      .filter((call) => changedBy(call.footprint).length > 0 || !(call.isRead || wasTurnedDown(call.operation)));
     const related = writes.filter((call) => suspect.some((other) => areRelated(call, other)));
     return [[], [...related, ...writes.slice(-latestWrites)], writes]
       .map((past) => withSources([...past, ...suspect, wrong], all))

@@ -6,7 +6,7 @@ import {
   endOf,
   finishesLater,
   followsFault,
-  isRefusal,
+  wasTurnedDown,
   isUnknown,
   overlaps,
 } from './calls.ts';
@@ -120,14 +120,14 @@ export class Obligations {
   #ofRead(read: Call, others: readonly Call[]): Terms {
     const { operation, isUsed = false } = read;
     const { consistency, faults } = this.#run;
-    const mayBeError = isUnknown(read) || (isRefusal(operation) && followsFault(operation, faults));
+    const mayBeError = isUnknown(read) || (wasTurnedDown(operation) && followsFault(operation, faults));
     const isContended = consistency !== 'strict' && others.some(({ isRead }) => !isRead);
     const waiver = mayBeError
       ? 'refusal'
       : (this.#whyOutdated(read) ?? (isContended ? 'overlap' : undefined));
     if (waiver === undefined) return { demands: 'answer' };
     // A read that changes something, such as a link that signs its user in, needs a place in the order at which it can succeed.
-    if (waiver === 'overlap' && hasChanged(read) && !isRefusal(operation))
+    if (waiver === 'overlap' && hasChanged(read) && !wasTurnedDown(operation))
       return { demands: 'success', waiver };
     return { demands: 'nothing', waiver, isOptional: !isUsed, isIdle: !isUsed && !hasChanged(read) };
   }
@@ -145,16 +145,16 @@ export class Obligations {
       const isUnlikely = hasDoneNothing || hasNotArrived || isUnfinished;
       return { demands: 'nothing', waiver: 'retry', isOptional: true, isUnlikely };
     }
-    const isRefused = isRefusal(operation);
+    const isTurnedDown = wasTurnedDown(operation);
     if (this.#seesPartialWrite(write))
-      return { demands: 'nothing', waiver: 'partial', isOptional: isRefused, isUnlikely: isRefused };
+      return { demands: 'nothing', waiver: 'partial', isOptional: isTurnedDown, isUnlikely: isTurnedDown };
     // Whatever it is called, an operation that only ever makes several queries may see a part of a write, as any such read does.
-    if (!isRefused && !this.#writing.has(operation.f)) {
+    if (!isTurnedDown && !this.#writing.has(operation.f)) {
       if (this.#meetsBackground(write)) return { demands: 'nothing', waiver: 'background' };
       if (this.#run.consistency !== 'strict' && others.some(hasChanged))
         return { demands: 'success', waiver: 'overlap' };
     }
-    if (!isRefused) return { demands: wasRepeated ? 'success' : 'answer', waiver: 'retry' };
+    if (!isTurnedDown) return { demands: wasRepeated ? 'success' : 'answer', waiver: 'retry' };
     const { callUs = 0, returnUs } = operation;
     const isDisturbed = faults.some(({ fromUs, toUs }) => fromUs <= returnUs! && callUs <= toUs);
     const isContended =

@@ -118,7 +118,7 @@ async function tryAllOrders(
   experiments: Experiments,
   ordersMax: number,
 ): Promise<SerialVerdict | Refutation | undefined> {
-  const { run, lessons } = experiments;
+  const { run, revision } = experiments;
   const all = await search(experiments, ordersMax);
   if (all.result === 'found') return experiments.accept(all);
 
@@ -129,7 +129,7 @@ async function tryAllOrders(
   const fatal = dependsOnTime ? undefined : await experiments.calibrate(closest);
   if (fatal !== undefined) return fatal;
   await findSequences(experiments, all.attempts);
-  if (experiments.lessons > lessons || (await experiments.admitsIdleReads(closest.order))) return undefined;
+  if (experiments.revision > revision || (await experiments.admitsIdleReads(closest.order))) return undefined;
   const parted = all.attempts.find((attempt) => experiments.hasSentOutdated(attempt));
   if (parted !== undefined) return experiments.accept(parted);
   for (const variant of dependsOnTime ? (['hurried', 'late'] as const) : []) {

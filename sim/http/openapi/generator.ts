@@ -4,7 +4,7 @@ import type { DataMap, SourceData } from '../../scenario/notation/source.ts';
 import { builtInVariables } from '../requests/plan.ts';
 import { type ApiOperation, flattened, type Parameter, type Schema } from './document.ts';
 import { poolOf } from './pools.ts';
-import { type CaptureSource, isIdName, sourcesByLink, sourcesByName, wantedBy } from './sources.ts';
+import { type CaptureSource, isForeignKey, sourcesByLink, sourcesByName, wantedBy } from './sources.ts';
 
 const depthMax = 5;
 
@@ -62,7 +62,7 @@ export class Generator {
     if (this.#given.has(name)) return `{${name}}`;
     const { resource, field } = wantedBy(operation, name);
     const linked = sourcesByLink(operation, name, this.#operations);
-    const isReference = parameter.in === 'path' || isIdName(name);
+    const isReference = parameter.in === 'path' || isForeignKey(name);
     const sources =
       linked.length > 0 || !isReference ? linked : sourcesByName({ resource, field }, this.#operations);
     const variable = isReference ? `${resource}_${field}` : name;
@@ -87,7 +87,7 @@ export class Generator {
         fields.map(([key, part]) => [key, this.#value(operation, key, part, depth + 1)]),
       );
     }
-    if (!isIdName(name)) return this.#pooled(name, schema);
+    if (!isForeignKey(name)) return this.#pooled(name, schema);
     const wanted = wantedBy(operation, name);
     const others = sourcesByName(wanted, this.#operations).filter((source) => source.operation !== operation);
     return this.#captured(`${wanted.resource}_id`, others) ?? this.#pooled(`${wanted.resource}_id`, schema);

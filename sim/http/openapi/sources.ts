@@ -26,12 +26,12 @@ const singular = (name: string): string =>
 export const resourceOf = (path: string): string =>
   singular(path.split('/').findLast((part) => /^[^{]/.test(part)) ?? '');
 
-/** A document has no responses to observe, so generating its requests is the one place that goes by names. */
-export const isIdName = (name: string): boolean => /[a-z\d](Id|ID|[_-]id)$/.test(name);
+/** Whether a field holds the id of another resource, as `petId` does. A document has no responses to observe, so only the name can tell. */
+export const isForeignKey = (name: string): boolean => /[a-z\d](Id|ID|[_-]id)$/.test(name);
 
 /** `petId` is the id of a pet. Other fields belong to the resource that they are part of. */
 const fieldOf = (name: string, resource: string): Field =>
-  isIdName(name) ? { resource: singular(name.slice(0, -2)), field: 'id' } : { resource, field: plain(name) };
+  isForeignKey(name) ? { resource: singular(name.slice(0, -2)), field: 'id' } : { resource, field: plain(name) };
 
 /** What a parameter, or a field of the body, stands for. */
 export const wantedBy = ({ path }: Pick<ApiOperation, 'path'>, name: string): Field =>
@@ -92,7 +92,7 @@ function sourcesOf(
       const query = fieldsIn(operation.result!, '$', ownResource).find(isWanted)?.query;
       // An order repeats the id of its pet, but does not create one.
       const isEcho = Object.keys(flattened(operation.body?.schema ?? {}).properties ?? {}).some(
-        (name) => isIdName(name) && isWanted(fieldOf(name, ownResource)),
+        (name) => isForeignKey(name) && isWanted(fieldOf(name, ownResource)),
       );
       return query === undefined || isEcho
         ? []

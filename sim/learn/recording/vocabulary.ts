@@ -103,4 +103,5 @@ export class Vocabulary {
   }
 }
 
+/** Whether a field identifies something, as `id`, `slug` and `userIds` do. */
 export const isIdName = (name: string): boolean => /(^|_|-)(id|uuid|slug)s?\d?$|(Id|ID|Slug)s?$/.test(name);

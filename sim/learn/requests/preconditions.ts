@@ -3,7 +3,7 @@ import type { FullStep } from '../../http/requests/notation.ts';
 import type { LearntRequest } from '../knowledge.ts';
 import type { ServiceRoute } from '../routes/route.ts';
 import { isWrite } from './names.ts';
-import { effectsOf, hasSucceeded, type Reaction } from './reaction.ts';
+import { effectsOf, hasWorked, type Reaction } from './reaction.ts';
 import type { TrialSession } from './session.ts';
 import { replaced } from './values.ts';
 
@@ -53,14 +53,14 @@ export async function afterAnotherWrite(
       let [sent, next] = [step, await session.send(step, true)];
       if (
         guestHeaders !== undefined &&
-        !hasSucceeded(next) &&
+        !hasWorked(next) &&
         next.response?.text.length !== seen.response?.text.length
       ) {
         // The write has helped, and what remains may be that nobody can bid in their own auction.
         sent = { ...step, headers: { ...step.headers, ...guestHeaders } };
         next = await session.send(sent, true);
       }
-      if (!hasSucceeded(next)) continue;
+      if (!hasWorked(next)) continue;
       helper.step = variant;
       return { step: sent, seen: next, after: helper.id };
     }
@@ -78,7 +78,7 @@ export async function withOtherThings(
   const attempt = async (sent: FullStep) => {
     session.startAfresh();
     const seen = await session.send(sent);
-    return hasSucceeded(seen) ? { step: sent, seen } : undefined;
+    return hasWorked(seen) ? { step: sent, seen } : undefined;
   };
   const asGuest = async (sent: FullStep) =>
     guestHeaders && attempt({ ...sent, headers: { ...sent.headers, ...guestHeaders } });

@@ -12,8 +12,9 @@ export interface Reaction extends WatchedReads {
   readonly read: readonly string[];
   readonly written: readonly string[];
   readonly changed: readonly string[];
-  /** The errors of its statements, and (below) what the program has printed or thrown. */
+  /** The errors of its statements. */
   readonly errors: readonly string[];
+  /** What the program has printed or thrown. */
   readonly printed: readonly string[];
   /** What it has needed that is not simulated. */
   readonly lacks?: string | undefined;
@@ -52,8 +53,11 @@ export const effectsOf = ({ changed }: Pick<Reaction, 'changed'>): string[] =>
 const locationOf = ({ response }: Reaction): string =>
   response !== undefined && response.status >= 300 ? (response.headers.get('location') ?? '') : '';
 
-/** A status below 400 is not enough: services also report errors in the body, or by redirecting to the form. */
-export function hasSucceeded(seen: Reaction): boolean {
+/**
+ * Whether a request is worth keeping in a scenario. That takes more than a response that `classify` calls a success, because
+ * services also report errors in the body, or by redirecting back to the form.
+ */
+export function hasWorked(seen: Reaction): boolean {
   const { response, errors } = seen;
   if (response?.answer.kind !== 'success') return false;
   const hasEffect = effectsOf(seen).length > 0;
@@ -75,9 +79,9 @@ const asksForSession =
   /unauthori[sz]ed|unauthenticated|forbidden|not (currently )?(logged|signed|authori|authenti)|must be (logged|signed)|authori[sz]ation (header|token)|no (auth\w* )?token|access denied|jwt m/i;
 
 /** Whether the service has turned the request away because of who has sent it. */
-export function isRefused(seen: Reaction): boolean {
+export function isUnauthorized(seen: Reaction): boolean {
   const { status = 0, text = '' } = seen.response ?? {};
-  if (hasSucceeded(seen)) return false;
+  if (hasWorked(seen)) return false;
   return (
     [401, 403, 419].includes(status) ||
     /log-?in|sign-?in/i.test(locationOf(seen)) ||
@@ -116,9 +120,9 @@ export function obstacleIn(seen: Reaction): Obstacle {
     `${answer?.label ?? 'no response'} ${cause?.trim() ?? (locationOf(seen) || plainText(text))}`.trim();
   if (/multipart|no files? |\bfiles?\W+(is )?(required|expected|should be provided)/i.test(detail))
     return { kind: 'upload', detail };
-  if (isRefused(seen)) return { kind: 'refused', detail };
+  if (isUnauthorized(seen)) return { kind: 'refused', detail };
   if (status >= 500) return { kind: 'error', detail };
-  if (hasSucceeded(seen))
+  if (hasWorked(seen))
     return { kind: 'missing', detail: `${status}, but the request did not find or change any data` };
   return {
     kind: answer?.kind === 'missing' || /not.(found|find)/i.test(text) ? 'missing' : 'invalid',

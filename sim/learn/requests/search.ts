@@ -9,7 +9,7 @@ import type { ServiceRoute } from '../routes/route.ts';
 import { complaintsIn, type FieldComplaint } from './complaints.ts';
 import { holdsFields, type Preferences, type RequestField, RequestFields } from './fields.ts';
 import { isPassword, isRemoval, isWrite, nounOf, routeSubject, wordsOf } from './names.ts';
-import { effectsOf, hasSucceeded, isRefused, obstacleIn, progressOf, type Reaction } from './reaction.ts';
+import { effectsOf, hasWorked, isUnauthorized, obstacleIn, progressOf, type Reaction } from './reaction.ts';
 import type { RequestPlace } from './reads.ts';
 import type { TrialSession } from './session.ts';
 import { looksLikeReference, missedSource, twinOf } from './sources.ts';
@@ -114,7 +114,7 @@ export class RequestSearch {
           ({ value }) => JSON.stringify(value) === '[]' && this.#session.probe.columns.length > 0,
         ) ||
         (seen.read.length + seen.written.length > 0 && fields.sent.some(fields.isDangling)));
-    const variants = hasSucceeded(seen)
+    const variants = hasWorked(seen)
       ? fields
           .variants()
           .map((variant) => ({ ...step, ...variant, ...(step.headers && { headers: step.headers }) }))
@@ -124,7 +124,7 @@ export class RequestSearch {
       seen,
       key,
       variants,
-      works: accepts ? await accepts(seen, step) : hasSucceeded(seen) && !isIdle,
+      works: accepts ? await accepts(seen, step) : hasWorked(seen) && !isIdle,
     };
   }
 
@@ -170,7 +170,7 @@ export class RequestSearch {
   async #withOptionalFields(found: RequestAttempt): Promise<RequestAttempt> {
     const { fields } = this;
     let best = found;
-    for (let round = 0; round < 2; round += 1) {
+    for (let pass = 0; pass < 2; pass += 1) {
       const present = fields.sent.filter(({ path, value }) => path[0] === 'body' && !holdsFields(value));
       const known = [
         ...this.#lookups(best.seen).filter(([part]) => part === 'body'),
@@ -228,11 +228,11 @@ export class RequestSearch {
       this.fields.route.encoding === undefined &&
       seen.response?.status !== 500 &&
       this.#vagueText(seen) !== '';
-    return !mayBeOwnership && (isUnread || (isRefused(seen) && !this.#options.accepts && !usesBody));
+    return !mayBeOwnership && (isUnread || (isUnauthorized(seen) && !this.#options.accepts && !usesBody));
   }
 
   async #switchesToForm({ json, ...step }: FullStep, seen: Reaction): Promise<boolean> {
-    const needsBody = !hasSucceeded(seen) || seen.lookups.some(([part]) => part === 'body');
+    const needsBody = !hasWorked(seen) || seen.lookups.some(([part]) => part === 'body');
     if (json === undefined || seen.isParsed || this.#hasTriedForm || this.fields.route.encoding || !needsBody)
       return false;
     this.#hasTriedForm = true;
@@ -463,7 +463,7 @@ export class RequestSearch {
     const parts = [
       'body',
       'headers',
-      ...(this.fields.sent.some(({ path }) => path[0] === 'body') || isRefused(seen) ? [] : ['query']),
+      ...(this.fields.sent.some(({ path }) => path[0] === 'body') || isUnauthorized(seen) ? [] : ['query']),
     ];
     return parts.some((part) => this.#addAll(lookups.filter((path) => path[0] === part)));
   }

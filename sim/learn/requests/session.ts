@@ -7,7 +7,7 @@ import { planRequests } from '../../http/requests/plan.ts';
 import { find } from '../../http/responses/captures.ts';
 import { variablesIn } from '../../http/template.ts';
 import type { LearntRequest, ServiceKnowledge, SignIn, ValueSource } from '../knowledge.ts';
-import { hasSucceeded, isRefused, type Reaction, type ServiceProbe } from './reaction.ts';
+import { hasWorked, isUnauthorized, type Reaction, type ServiceProbe } from './reaction.ts';
 import { literal } from './values.ts';
 
 export class TrialSession {
@@ -104,7 +104,7 @@ export class TrialSession {
     for (const request of requests) {
       const seen = await this.perform(request);
       const isRedirect = seen.response?.answer.kind === 'success' && seen.response.status >= 300;
-      if (!hasSucceeded(seen) && !isRedirect) return { request, seen };
+      if (!hasWorked(seen) && !isRedirect) return { request, seen };
     }
     return undefined;
   }
@@ -126,7 +126,7 @@ export class TrialSession {
 
   async isSignedIn(): Promise<boolean> {
     const { guarded } = this.signIn;
-    return guarded === undefined || !isRefused(await this.send(guarded));
+    return guarded === undefined || !isUnauthorized(await this.send(guarded));
   }
 
   /** Logs in again with the same account. Returns whether that has worked. */

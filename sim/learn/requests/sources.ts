@@ -17,12 +17,12 @@ export interface ResponseValue {
 const depthMax = 6;
 
 /** The texts and numbers in a value, the outermost first. A list stands for its first element. */
-export function leavesOf(value: unknown, steps: readonly string[] = []): ResponseValue[] {
+export function capturableValues(value: unknown, steps: readonly string[] = []): ResponseValue[] {
   if (typeof value === 'number' || (typeof value === 'string' && value !== ''))
     return [{ steps, capture: formatJsonPath(steps), value }];
   if (typeof value !== 'object' || value === null || steps.length === depthMax) return [];
   return (Array.isArray(value) ? [['*', value[0]]] : Object.entries(value))
-    .flatMap(([key, part]) => leavesOf(part, [...steps, key]))
+    .flatMap(([key, part]) => capturableValues(part, [...steps, key]))
     .sort((left, right) => left.steps.length - right.steps.length);
 }
 
@@ -57,7 +57,7 @@ export function addSources(
   const common = { request: id, origin, path: route.operation ?? route.path, tables };
   const nameOf = ({ steps }: ResponseValue) =>
     wordsOf(steps.findLast((step) => !wrapper.test(step) && step !== route.operation) ?? 'id');
-  const leaves = leavesOf(body).filter(
+  const leaves = capturableValues(body).filter(
     (leaf) =>
       keyName.test(nameOf(leaf)) &&
       !/^((request|trace|correlation) id|status code)$/.test(nameOf(leaf)) &&

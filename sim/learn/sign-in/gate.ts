@@ -5,10 +5,10 @@ import type { FullStep } from '../../http/requests/notation.ts';
 import { find } from '../../http/responses/captures.ts';
 import type { HeaderTemplates, LearntRequest } from '../knowledge.ts';
 import { isLogout, isRemoval, isWrite, routeWords } from '../requests/names.ts';
-import { hasSucceeded, isRefused, type Reaction } from '../requests/reaction.ts';
+import { hasWorked, isUnauthorized, type Reaction } from '../requests/reaction.ts';
 import { RequestSearch } from '../requests/search.ts';
 import type { TrialSession } from '../requests/session.ts';
-import { leavesOf } from '../requests/sources.ts';
+import { capturableValues } from '../requests/sources.ts';
 import { type ServiceRoute, titleOf } from '../routes/route.ts';
 
 /** What lets a client in. Without headers, its cookies do. */
@@ -67,8 +67,8 @@ export class SessionGate {
       session.onRoute(titleOf(route));
       // A service may check the body, or a CSRF token in it, before it asks who has sent it.
       const accepts = async (seen: Reaction, { json, form }: FullStep) =>
-        hasSucceeded(seen) ||
-        (isRefused(seen) &&
+        hasWorked(seen) ||
+        (isUnauthorized(seen) &&
           (csrf.test(JSON.stringify([json, form])) ||
             !seen.lookups.some(([part, name]) => part === 'body' && csrf.test(name!))));
       // The first user of a service may be special, so none is created here.
@@ -76,9 +76,9 @@ export class SessionGate {
         isWrite(route) && !/\busers?$/.test(routeWords(route)) ? surveyed.attempts : 1,
       );
       if (await this.adaptHeaders(step, seen)) seen = await session.send(step);
-      hasWritten ||= isWrite(route) && hasSucceeded(seen);
+      hasWritten ||= isWrite(route) && hasWorked(seen);
       this.#noteCsrfRequest(route, step, seen);
-      if (isRefused(seen) && !aboutSessions.test(routeWords(route))) this.#guards.push({ route, step, seen });
+      if (isUnauthorized(seen) && !aboutSessions.test(routeWords(route))) this.#guards.push({ route, step, seen });
     }
     const lookups = this.#guards.map(({ seen }) => seen.lookups.map((path) => path.join('.')));
     for (const field of lookups.flat().filter((name) => /^(body|query)\..*(key|token|jwt)$/i.test(name)))
@@ -222,7 +222,7 @@ export class SessionGate {
       const seen = await this.#session.send({ ...step, headers: { ...step.headers, ...headers } });
       const hasGotFurther =
         (seen.response?.status ?? 500) < 500 || seen.lookups.some(([part]) => part === 'body');
-      if (!isRefused(seen) && hasGotFurther && seen.response?.status !== 429) return step;
+      if (!isUnauthorized(seen) && hasGotFurther && seen.response?.status !== 429) return step;
     }
     return undefined;
   }
@@ -236,7 +236,7 @@ export class SessionGate {
 
 /** The captures of what may be the token of a session, the likeliest first. */
 export function tokensIn({ body, headers }: Received): string[] {
-  const inBody = leavesOf(body).filter(
+  const inBody = capturableValues(body).filter(
     ({ capture, value }) =>
       typeof value === 'string' &&
       (/token|jwt|access|session|api_?key/i.test(capture) || /^(Bearer )?eyJ/.test(value)) &&
@@ -256,7 +256,7 @@ export function tokensIn({ body, headers }: Received): string[] {
 }
 
 function csrfIn(response: Received): string | undefined {
-  const leaf = leavesOf(response.body).find(({ steps }) => steps.length < 3 && csrf.test(steps.join()));
+  const leaf = capturableValues(response.body).find(({ steps }) => steps.length < 3 && csrf.test(steps.join()));
   const [tag] = /name=["'][\w-]*csrf[\w-]*["'][^<>]*?(value|content)=["']/i.exec(response.text) ?? [];
   const cookie = cookiesOf(response).find((name) => /^(csrf|xsrf)[_-]?token$/i.test(name));
   return (

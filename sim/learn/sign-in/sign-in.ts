@@ -5,10 +5,10 @@ import type { FullStep } from '../../http/requests/notation.ts';
 import { escapeTemplate } from '../../http/template.ts';
 import type { LearntRequest, SignIn } from '../knowledge.ts';
 import { isPassword, isWrite, routeWords } from '../requests/names.ts';
-import { effectsOf, hasSucceeded, obstacleIn, type Reaction } from '../requests/reaction.ts';
+import { effectsOf, hasWorked, obstacleIn, type Reaction } from '../requests/reaction.ts';
 import { type RequestAttempt, RequestSearch, type RequestSearchOptions } from '../requests/search.ts';
 import type { TrialSession } from '../requests/session.ts';
-import { addSources, addWrittenSources, leavesOf } from '../requests/sources.ts';
+import { addSources, addWrittenSources, capturableValues } from '../requests/sources.ts';
 import { replaced } from '../requests/values.ts';
 import { type ServiceRoute, titleOf } from '../routes/route.ts';
 import { type Credential, cookiesOf, type SessionGate } from './gate.ts';
@@ -58,7 +58,7 @@ export const learntFrom = (
 });
 
 const identityIn = ({ json, form }: FullStep): Identity =>
-  Object.fromEntries(leavesOf(json ?? form).map(({ steps, value }) => [steps.at(-1), value]));
+  Object.fromEntries(capturableValues(json ?? form).map(({ steps, value }) => [steps.at(-1), value]));
 
 export class SignInSearch {
   readonly #session: TrialSession;
@@ -183,7 +183,7 @@ export class SignInSearch {
   }
 
   #noteRefusal(route: ServiceRoute, seen: Reaction): void {
-    const answer = hasSucceeded(seen)
+    const answer = hasWorked(seen)
       ? `${seen.response!.status}, but no session that other routes accept`
       : obstacleIn(seen).detail;
     this.#session.signIn.refusals.push(`${titleOf(route)} got ${answer}`);
@@ -192,7 +192,7 @@ export class SignInSearch {
   /** Without tables, nothing tells whether a redirect means success. */
   #hasMadeAccount(seen: Reaction): boolean {
     return (
-      hasSucceeded(seen) ||
+      hasWorked(seen) ||
       (this.#session.probe.columns.length === 0 && seen.response?.answer.kind === 'success')
     );
   }
@@ -242,7 +242,7 @@ export class SignInSearch {
     const mail = address === undefined ? undefined : await fetchMail(session, String(address), signUp.id);
     const capture =
       mail?.capture ??
-      leavesOf(response.body).find((leaf) => /(verif|confirm|activat).*(token|code)|otp/i.test(leaf.capture))
+      capturableValues(response.body).find((leaf) => /(verif|confirm|activat).*(token|code)|otp/i.test(leaf.capture))
         ?.capture;
     if (capture === undefined) return [];
     const holder = mail?.request ?? signUp;
@@ -253,7 +253,7 @@ export class SignInSearch {
     const accepts = async (seen: Reaction, sent: FullStep) =>
       JSON.stringify(sent).includes('{code}') &&
       seen.response?.answer.kind === 'success' &&
-      (effectsOf(seen).length > 0 || (session.probe.columns.length === 0 && hasSucceeded(seen)));
+      (effectsOf(seen).length > 0 || (session.probe.columns.length === 0 && hasWorked(seen)));
     for (const route of [...this.#routesFor('confirm'), ...(mail?.link ? [mail.link] : [])]) {
       const found = await this.#search(route, { preferences, accepts });
       if (!found.works) continue;
@@ -380,7 +380,7 @@ export class SignInSearch {
     session.jar = new CookieJar();
     for (const request of steps) {
       const seen = await session.perform(request);
-      if (!hasSucceeded(seen) && !(seen.response?.answer.kind === 'success' && seen.response.status >= 300))
+      if (!hasWorked(seen) && !(seen.response?.answer.kind === 'success' && seen.response.status >= 300))
         break;
       done.push({ ...request });
       this.#responses.set(done.at(-1)!, seen.response!);

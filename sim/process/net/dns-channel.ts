@@ -31,13 +31,13 @@ export class DnsChannel {
   #settings: QuerySettings;
 
   /** @param timeoutMs -1 for the default, as is 0 for `timeoutMsMax` */
-  constructor(system: SocketProcess, timeoutMs: number, rounds: number, timeoutMsMax = 0) {
+  constructor(system: SocketProcess, timeoutMs: number, tries: number, timeoutMsMax = 0) {
     this.#system = system;
     this.#settings = {
       servers: [{ address: '10.0.255.254', port: 53 }],
       timeoutMs: timeoutMs < 0 ? timeoutsMs.usual : Math.max(timeoutMs, timeoutsMs.min),
       timeoutMsMax: timeoutMsMax || Math.max(timeoutMs, timeoutsMs.max),
-      rounds,
+      tries,
     };
   }
 

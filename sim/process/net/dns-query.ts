@@ -7,16 +7,16 @@ import { attempt } from './system.ts';
 
 export interface QuerySettings {
   readonly servers: readonly Endpoint[];
-  /** The timeout in the first round through the servers. It doubles with each further round, up to `timeoutMsMax`. */
+  /** The timeout of the first try at each server. It doubles with each further try, up to `timeoutMsMax`. */
   readonly timeoutMs: number;
   readonly timeoutMsMax: number;
-  readonly rounds: number;
+  readonly tries: number;
 }
 
 /** Asks one server after the other over UDP, as c-ares does. Returns a function that gives up without calling `done`. */
 export function askServers(
   host: ProcessHost,
-  { servers, timeoutMs, timeoutMsMax, rounds }: QuerySettings,
+  { servers, timeoutMs, timeoutMsMax, tries }: QuerySettings,
   [name, type]: readonly [string, RecordType],
   done: (answer: DnsAnswer) => void,
 ): () => void {
@@ -33,7 +33,7 @@ export function askServers(
     done(answer);
   };
   const ask = (count: number, failure: string): void => {
-    if (question === undefined || count >= rounds * servers.length) {
+    if (question === undefined || count >= tries * servers.length) {
       finish(question === undefined ? 'EBADNAME' : failure);
       return;
     }

@@ -17,7 +17,7 @@ type Step = (module: object) => void;
 const plans = new Map<string, readonly Step[]>();
 const refusals = new WeakSet<object>();
 
-export const isRefusal = (value: unknown): boolean => refusals.has(value as object);
+export const isUnsupportedStub = (value: unknown): boolean => refusals.has(value as object);
 
 /**
  * @param name without `node:`

@@ -15,7 +15,7 @@ import { parseNodeOptions, preloadsOf } from '../node-arguments.ts';
 import type { Untyped } from '../node-library.ts';
 import { nodeHostFile, type Project } from '../project.ts';
 import type { Runtime } from '../runtime.ts';
-import { Drivers } from '../tasks/drivers.ts';
+import { ClientLibraries } from '../tasks/client-libraries.ts';
 import { Addons } from './addons.ts';
 import { modules as allowList } from './allow-list.ts';
 import { completeGlobals, completeModule } from './builtins.ts';
@@ -154,7 +154,7 @@ export class Realm {
     const { host, runtime } = this.#simulated;
     const addons = new Addons(project, { host, loop: runtime.loop, library: runtime.library });
     const { tasks } = this.#simulated.runtime.loop;
-    const drivers = new Drivers(tasks);
+    const clientLibraries = new ClientLibraries(tasks);
     return {
       sources: project.sources,
       graph: project.graph,
@@ -165,7 +165,7 @@ export class Realm {
       addon: (file) => addons.load(file),
       loading: (file, run) => addons.loading(file, run),
       loaded: (file, exports) => {
-        drivers.adapt(file, exports);
+        clientLibraries.adapt(file, exports);
         addons.loaded(file, exports);
         for (const inspector of host.run.inspectors) inspector.loaded?.(file, exports);
       },

@@ -99,10 +99,10 @@ const prisma: Replacement = (args, folder) => {
   const adapter = moduleAt('@prisma/adapter-pg', folder) && '@prisma/adapter-pg';
   if (adapter === undefined && moduleAt('pg', folder) === undefined) {
     const hint = `install @prisma/adapter-pg, or give "init" the folder ${near(resolve(folder, migrations))}`;
-    throw new CommandError(`"prisma ${command}" needs a Postgres driver in JavaScript`, hint);
+    throw new CommandError(`"prisma ${command}" needs a Postgres client library in JavaScript`, hint);
   }
   const variable = /\burl *[:=].*?env\W+(\w+)/.exec(config + textIn(resolve(folder, schema)))?.[1];
-  return evaluating({ migrations, variable, driver: adapter ?? 'pg' }, prismaMigration);
+  return evaluating({ migrations, variable, library: adapter ?? 'pg' }, prismaMigration);
 };
 
 /** Applies each `migration.sql` once, and records it where Prisma does. */
@@ -113,7 +113,7 @@ const prismaMigration = `
     process.exit(1);
   });
   const fs = require('fs');
-  const { Client } = require('module').createRequire(require.resolve(given.driver))('pg');
+  const { Client } = require('module').createRequire(require.resolve(given.library))('pg');
   if (fs.existsSync('.env')) process.loadEnvFile();
   const connectionString = process.env[given.variable] ?? process.env.DATABASE_URL;
   const db = new Client({ connectionString });

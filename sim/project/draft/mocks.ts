@@ -32,7 +32,7 @@ export function watchOutsideCalls(world: World, calls: OutsideCalls): void {
 }
 
 /** Each call that is answered may lead to another one. */
-const roundsMax = 6;
+const retriesMax = 6;
 
 export const needsMock = ({ kind, name }: Absence, knownHosts: readonly string[]): boolean =>
   ['host', 'mail'].includes(kind) && !knownHosts.includes(name);
@@ -40,7 +40,7 @@ export const needsMock = ({ kind, name }: Absence, knownHosts: readonly string[]
 /**
  * Repeats a trial until it shows no further hosts. A mock that is never reached is dropped again: its host speaks another protocol.
  * @param taken the names of the other machines
- * @param attempt gets the hosts that have been dealt with, or undefined in the last round
+ * @param attempt gets the hosts that have been dealt with, or undefined on the last attempt
  */
 export async function tryWithMocks<Trial extends { readonly outside?: OutsideCalls }>(
   taken: readonly string[],
@@ -48,8 +48,8 @@ export async function tryWithMocks<Trial extends { readonly outside?: OutsideCal
 ): Promise<Trial & { readonly mocks: readonly DraftMock[] }> {
   const [known, active]: [string[], string[]] = [[], []];
   let mocks: DraftMock[] = [];
-  for (let round = 0; ; round += 1) {
-    const trial = await attempt(mocks, round < roundsMax ? known : undefined);
+  for (let retries = 0; ; retries += 1) {
+    const trial = await attempt(mocks, retries < retriesMax ? known : undefined);
     const { outside } = trial;
     if (outside === undefined) return { ...trial, mocks };
     active.push(...new Set(outside.active));
@@ -61,7 +61,7 @@ export async function tryWithMocks<Trial extends { readonly outside?: OutsideCal
       next.push({ name: nameFor(absence, [...taken, ...next.map(({ name }) => name)]), absence, routes: [] });
     }
     if (next.length === mocks.length) next = next.filter(({ name }) => active.includes(name));
-    if (next.length === mocks.length || round === roundsMax) return { ...trial, mocks };
+    if (next.length === mocks.length || retries === retriesMax) return { ...trial, mocks };
     mocks = next;
   }
 }

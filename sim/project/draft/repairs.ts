@@ -7,7 +7,7 @@ import { installed } from '../reading/scripts.ts';
 import type { TriedDraft } from './choose-migrations.ts';
 
 /** Many programs name only the first thing that they miss. */
-const roundsMax = 6;
+const repairsMax = 6;
 
 /** Tries a draft again for as long as a repair changes the complaint. */
 export async function tryWithRepairs(
@@ -17,7 +17,7 @@ export async function tryWithRepairs(
 ): Promise<TriedDraft> {
   let last = await tryDraft(project);
   let repairs = repairsOf(last);
-  for (let round = 0; round < roundsMax && repairs.length > 0 && Date.now() < deadlineMs; round += 1) {
+  for (let tried = 0; tried < repairsMax && repairs.length > 0 && Date.now() < deadlineMs; tried += 1) {
     const next = await tryDraft(repairs.shift()!);
     if (next.trial?.port !== undefined || complaintIn(next) !== complaintIn(last))
       [last, repairs] = [next, repairsOf(next)];

@@ -24,7 +24,7 @@ const signs = {
     client: /^(redis|ioredis|iovalkey|@redis\/client|bull|bullmq|@[\w-]+\/(io)?redis)$/,
   },
 };
-/** Object-relational mappers and query builders, which load their database driver by themselves. */
+/** Object-relational mappers and query builders, which load their client library by themselves. */
 const mappers = [
   'knex',
   'sequelize',
@@ -56,7 +56,7 @@ export function findDatabases(
   return (['postgres', 'redis'] as const).flatMap((service): Database[] => {
     const { image, client } = signs[service];
     const container = containers.find((candidate) => image.test(candidate.image));
-    // A framework loads its drivers by itself, so that only the manifest and the variables show them.
+    // A framework loads its client libraries by itself, so that only the manifest and the variables show them.
     const hasAddress = Object.entries(env).some(([name, value]) =>
       [`${service} url`, `${service} host`].includes(settingOf(name, value) ?? ''),
     );

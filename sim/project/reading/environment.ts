@@ -111,7 +111,7 @@ export function environmentOf(
     /^postgres (url|user)$/.test(settingOf(name, env[name]) ?? ''),
   );
   const postgres = isNamed ? undefined : databases.find(({ service }) => service === 'postgres');
-  // The driver reads these by itself.
+  // The client library reads these by itself.
   const implied = postgres && {
     PGHOST: postgres.name,
     PGUSER: postgres.user!,

@@ -112,7 +112,7 @@ export async function mutateModule(
       );
     let seedsDone = 0;
     for (let size = 1; seedsDone < seedsMax && !signal.aborted; size *= 2) {
-      const rounds = plans.map(({ seeds }, at) => {
+      const batches = plans.map(({ seeds }, at) => {
         const left = mutants.flatMap((_, mutant) =>
           isWanted(mutant) && reached[at]![mutant] && !caught.has(mutant) && spentMs(mutant) < mutantBudgetMs
             ? [mutant]
@@ -122,11 +122,11 @@ export async function mutateModule(
         return { left, jobs: next.flatMap((seed) => left.map((mutant) => ({ seed, mutant }))) };
       });
       total = done;
-      for (const [at, { left }] of rounds.entries()) {
+      for (const [at, { left }] of batches.entries()) {
         total += left.length * Math.max(0, plans[at]!.seeds.length - seedsDone);
       }
       for (const [at, { loaded, outcomes }] of plans.entries()) {
-        const jobs = rounds[at]!.jobs.filter(({ mutant }) => !caught.has(mutant));
+        const jobs = batches[at]!.jobs.filter(({ mutant }) => !caught.has(mutant));
         await run(loaded, jobs, new Int32Array(mutants.length), (outcome, { seed, mutant }) => {
           outcomes[mutant!]!.push(outcome);
           const [violation] = outcome.violations;

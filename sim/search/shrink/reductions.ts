@@ -186,12 +186,12 @@ const times: Reduction = function* (scenario) {
   }
   const script = scenario.workload.script ?? [];
   for (const unit of [second / 10, second / 100, second / 1000]) {
-    const round = script.map((operation) => ({
+    const rounded = script.map((operation) => ({
       ...operation,
       atUs: Math.max(unit, Math.round(operation.atUs / unit) * unit),
     }));
-    if (round.some(({ atUs }, index) => atUs !== script[index]!.atUs)) {
-      yield { ...scenario, workload: { ...scenario.workload, script: round } };
+    if (rounded.some(({ atUs }, index) => atUs !== script[index]!.atUs)) {
+      yield { ...scenario, workload: { ...scenario.workload, script: rounded } };
     }
   }
 };

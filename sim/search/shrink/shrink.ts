@@ -341,7 +341,7 @@ class Search {
   /** Runs without each remaining fault. These few runs do not depend on the budget. */
   async #necessity(): Promise<Necessity[]> {
     let needed: TimedFault[] = [];
-    // Repeats until nothing changes: some faults may have been needed only because of one that the last round has
+    // Repeats until nothing changes: some faults may have been needed only because of one that the last pass has
     // removed.
     for (let count = -1; count !== this.#best.faults.length; ) {
       count = this.#best.faults.length;

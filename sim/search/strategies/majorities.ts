@@ -1,9 +1,9 @@
 /**
- * Keeps a system at a bare majority that changes from round to round, like the partitions of Twins (Bano et al., *Twins: BFT Systems
+ * Keeps a system at a bare majority that keeps changing, like the partitions of Twins (Bano et al., *Twins: BFT Systems
  * Made Robust*, OPODIS 2021). Random partitions leave gaps, in which the servers that fell behind catch up unnoticed. Here the
  * next majority needs them at once, with whatever they have.
  *
- * Most rounds end right after a client was told that its write has succeeded, and the next majority shares as few machines as
+ * Most splits end right after a client was told that its write has succeeded, and the next majority shares as few machines as
  * possible with that one. Everything then depends on those, so they may be restarted, too.
  */
 
@@ -37,14 +37,14 @@ export const majorities: Strategy = {
     const subject = { nemesis: nemesis.spec, varied: settings.map(({ path }) => ({ path })) };
     const splits = majorities.appliesTo(subject);
     if (replicas.length < 3 || !splits) return nemesis.start();
-    new Rounds(stage, nemesis, replicas).start();
+    new Splits(stage, nemesis, replicas).start();
     // A bare majority gets nothing done if its servers keep failing.
     startThinned(nemesis, world, 1, 'partition');
   },
 };
 
 /**
- * What ends a round: an acknowledged write; a number of messages, which may be in the middle of an operation; or time. With `late
+ * What ends a split: an acknowledged write; a number of messages, which may be in the middle of an operation; or time. With `late
  * message`, it is a message between two servers that is held up while its receiver is cut off, as the last renewal of a lease might be.
  */
 type Ending = 'write' | 'message' | 'time' | 'late message';
@@ -59,11 +59,11 @@ const endingMixes: readonly (readonly Ending[])[] = [
   ['late message'],
 ];
 
-/** A round that waits for something ends after so many of the longest timeouts at the latest. */
+/** A split that waits for something ends after so many of the longest timeouts at the latest. */
 const patience = 5;
 
 /** Cuts off one minority of the replicas after another. Servers of other roles stay with the majority, which could not work without them. */
-class Rounds {
+class Splits {
   readonly #stage: Stage;
   readonly #nemesis: Nemesis;
   readonly #timeouts: Timeouts;
@@ -85,7 +85,7 @@ class Rounds {
   #replicas: readonly HostId[];
   #minority: readonly HostId[] = [];
   #count = 0;
-  /** What the current round still waits for. */
+  /** What the current split still waits for. */
   #left = { writes: 0, messages: 0, lateFromUs: Infinity, end: (_victim?: HostId) => {} };
 
   constructor(stage: Stage, nemesis: Nemesis, replicas: readonly HostId[]) {
@@ -121,7 +121,7 @@ class Rounds {
       if (--this.#left.writes === 0) world.at(world.nowUs + 2, this.#left.end);
     });
     world.subscribe({ departure: (packet) => this.#departs(packet) });
-    world.at(1, () => this.#round());
+    world.at(1, () => this.#split());
   }
 
   #departs(packet: Packet): void {
@@ -158,7 +158,7 @@ class Rounds {
   }
 
   /** @param victim a machine that must be cut off */
-  #round(victim?: HostId): void {
+  #split(victim?: HostId): void {
     const { world, faults } = this.#stage;
     if (world.nowUs >= this.#nemesis.untilUs) return;
     this.#count += 1;
@@ -175,7 +175,7 @@ class Rounds {
       if (count !== this.#count) return;
       if (started !== undefined) faults.endNow(started);
       this.#stragglers?.releaseAll();
-      this.#round(next);
+      this.#split(next);
     };
     const ending = random.pick(this.#endings);
     const lastsUs = 1 + createSampler(this.#nemesis.spec.lasts).next(random);

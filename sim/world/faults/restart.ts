@@ -36,15 +36,15 @@ export const restart: FaultInjector<'restart'> = {
       return start();
     };
     /** Restarts one target, then continues with the next. */
-    const step = (round: number, index: number) => {
-      if (remaining.size === 0 || round === fault.rounds) return;
+    const step = (cycle: number, index: number) => {
+      if (remaining.size === 0 || cycle === fault.cycles) return;
       const machine = targets[index]!;
       const isLast = index + 1 === targets.length;
       const downUs = remaining.has(machine) ? down.next(random) : 0;
       if (remaining.has(machine)) end(machine);
       const next = () => {
         const gapUs = Math.max(1, gap.next(random));
-        world.at(world.nowUs + gapUs, () => step(isLast ? round + 1 : round, isLast ? 0 : index + 1));
+        world.at(world.nowUs + gapUs, () => step(isLast ? cycle + 1 : cycle, isLast ? 0 : index + 1));
       };
       world.at(world.nowUs + downUs, () => boot(machine, next));
     };
@@ -68,6 +68,6 @@ export const restart: FaultInjector<'restart'> = {
     how: random.pick(['stop', 'crash']),
     down: { dist: 'exponential', meanUs: random.pick([20_000, 200_000]) },
     gap: { dist: 'exponential', meanUs: random.pick([500_000, 50_000]) },
-    rounds: 1 + random.below(5),
+    cycles: 1 + random.below(5),
   }),
 };

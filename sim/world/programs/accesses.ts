@@ -20,11 +20,11 @@ export interface AccessOrigin {
   readonly callers?: () => string[];
   /** The statement that it is about, if that is known before it is sent. */
   readonly sql?: string | undefined;
-  /** The statements that a database driver has collected for its next write. */
+  /** The statements that a client library has collected for its next write. */
   readonly batch?: Claim[] | undefined;
 }
 
-/** Says whose statement a driver is about to send among those of others. */
+/** Says whose statement a client library is about to send among those of others. */
 export interface Claim {
   /** The text of the SQL, or the name of the Redis command in lower case. */
   key(): string | undefined;

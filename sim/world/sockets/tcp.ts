@@ -25,7 +25,7 @@ const handshakeTimeoutUs = 1_000_000;
 const retriesMax = { open: 15, orphan: 8, accept: 5 };
 /** How long a connection is remembered after its program has closed it (`tcp_fin_timeout`). */
 const orphanUsMax = 60_000_000;
-/** How long a program takes to notice what happens within its machine: until the next round of its event loop. */
+/** How long a program takes to notice what happens within its machine: until the next turn of its event loop. */
 export const localUs = 2;
 
 /** The time before the next attempt, after this many have failed. */

@@ -1,5 +1,5 @@
 /** Locks that anyone may release: acquisitions and releases alternate; see alternation.ts. */
-import { isRefused } from '../../models/model.ts';
+import { answeredFalse } from '../../models/model.ts';
 import { calledAt, named, returnedAt } from '../../wording.ts';
 import { illegalBecause, type LinearizabilityEngine } from '../engine.ts';
 import { type AlternationTurn, operationsOf, stuckTurn } from './alternation.ts';
@@ -16,7 +16,7 @@ export const mutexEngine: LinearizabilityEngine = {
   models: ['mutex'],
   judge(history, model) {
     const turns = history.map((operation): AlternationTurn => {
-      const kind = operation.f === 'release' ? 'return' : isRefused(operation) ? 'saw taken' : 'take';
+      const kind = operation.f === 'release' ? 'return' : answeredFalse(operation) ? 'saw taken' : 'take';
       return { operation, kind };
     });
     const stuck = stuckTurn(turns, model.initial === 'held');

@@ -8,7 +8,7 @@
  * them, so a set that was read as a whole and has several elements is either illegal or undecided.
  */
 import { endOf, type Operation } from '../../history.ts';
-import { isRefused } from '../../models/model.ts';
+import { answeredFalse } from '../../models/model.ts';
 import { show } from '../../plain.ts';
 import { calledAt, named, returnedAt } from '../../wording.ts';
 import { type EngineDecision, type Illegal, illegalBecause, type LinearizabilityEngine } from '../engine.ts';
@@ -71,8 +71,8 @@ export const setEngine: LinearizabilityEngine = {
 
 /** An element that is present is taken. */
 function kindOf(operation: Operation): TurnKind {
-  if (operation.f === 'add') return isRefused(operation) ? 'saw taken' : 'take';
-  if (operation.f === 'remove') return isRefused(operation) ? 'saw free' : 'return';
+  if (operation.f === 'add') return answeredFalse(operation) ? 'saw taken' : 'take';
+  if (operation.f === 'remove') return answeredFalse(operation) ? 'saw free' : 'return';
   return operation.output === true ? 'saw taken' : 'saw free';
 }
 

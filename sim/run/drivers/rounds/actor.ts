@@ -1,6 +1,6 @@
 /** A client's turn, seen from the round that directs it: each operation waits until the round lets it go. */
 import type { HostId } from '../../../../protocols/host.ts';
-import { type Interruption, isRefusal, isThrottled } from '../../../check/index.ts';
+import { type Interruption, wasTurnedDown, isThrottled } from '../../../check/index.ts';
 import type { Reply } from '../../../scenario/catalogue/session.ts';
 import type { NextOperation, Turn, TurnCue, VariableValues } from '../../../scenario/rounds.ts';
 import { alarm } from '../../../world/machines/host.ts';
@@ -21,7 +21,7 @@ interface Waiting {
 
 function resultOf({ ok, answer }: Reply): Played['result'] {
   if (isThrottled({ type: 'ok', answer })) return 'throttled';
-  return isRefusal({ output: ok, answer }) ? 'refusal' : 'success';
+  return wasTurnedDown({ output: ok, answer }) ? 'refusal' : 'success';
 }
 
 export class Actor implements Turn {

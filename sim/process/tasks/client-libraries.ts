@@ -1,7 +1,7 @@
 /**
- * Database drivers queue statements, and send them later from the callback of another request. Like a tracing agent, this wraps the few
- * methods at which the async context gets lost. ORMs need nothing, because they wait for these drivers with promises. With any other
- * driver, a statement belongs to the task that writes it to the socket.
+ * The client libraries of databases queue statements, and send them later from the callback of another request. Like a tracing agent,
+ * this class wraps the few methods at which the async context gets lost. ORMs need nothing, because they wait for these libraries with
+ * promises. With any other library, a statement belongs to the task that writes it to the socket.
  */
 
 import { withSlashes } from '../../paths.ts';
@@ -30,11 +30,11 @@ function wrap(
 /** The name of a package, without the version that an alias may add, and the path of a file in it. */
 const packageFile = /.*\/node_modules\/(pg-pool|pg|postgres|ioredis|@redis\/client)(?:-[\d.]+)?(\/.*)/;
 
-export class Drivers {
+export class ClientLibraries {
   readonly #tasks: Tasks;
-  /** By a driver's object for a statement. */
+  /** By a library's object for a statement. */
   readonly #origins = new WeakMap<object, AccessOrigin>();
-  /** By a driver's object for a connection. */
+  /** By a library's object for a connection. */
   readonly #batches = new WeakMap<object, Claim[]>();
 
   constructor(tasks: Tasks) {
@@ -175,7 +175,7 @@ export class Drivers {
       this.#origins.set(statement, this.#tasks.here());
   }
 
-  /** Adds a statement to the batch of its connection. The write that the driver makes or schedules next takes the batch along. */
+  /** Adds a statement to the batch of its connection. The write that the library makes or schedules next takes the batch along. */
   #claim(statement: object, key: Claim['key'], batch: Claim[] | undefined): void {
     const origin = this.#origins.get(statement);
     if (origin === undefined || batch === undefined) return;
