@@ -8,6 +8,10 @@ export function shellWord(text: string): string {
   return /["$`]|\\$/.test(text) ? powerShellText(text) : `"${text}"`;
 }
 
+/** Quotes the arguments of a skerry command, and adds `--set` for each of the given values. */
+export const shellArguments = (words: readonly string[], set: readonly string[] = []): string =>
+  [...words, ...set.flatMap((value) => ['--set', value])].map(shellWord).join(' ');
+
 /** A command that runs with an environment variable, which later commands do not get. */
 export const withVariable = (name: string, value: string, command: string): string =>
   process.platform === 'win32'

@@ -187,6 +187,7 @@ const layers: readonly Layer[] = [
     ],
     mayImport: [
       'letterparser',
+      'sim/world/programs/path-ids.ts',
       'sim/http',
       'sim/kernel',
       'sim/scenario',

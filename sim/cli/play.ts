@@ -18,7 +18,8 @@ import { joinPath } from '../paths.ts';
 import { findFailingSeed, runFully } from '../runner/engine.ts';
 import { withWorkerPool } from '../runner/worker-pool.ts';
 import { badScenarios, fileTrouble, UsageError } from '../usage-error.ts';
-import { near, quoted, shellWord } from './arguments.ts';
+import { near, quoted } from './arguments.ts';
+import { shellArguments, shellWord } from '../shell.ts';
 import type { Command, CommandContext, ParsedArgs } from './command.ts';
 import { type ExitCode, exitCodes } from './exit.ts';
 import { checkSeed } from './seed.ts';
@@ -93,9 +94,8 @@ async function writePlayground(target: string, given: ParsedArgs, folder: string
   const sought = async () => (expectsFailure(loaded) ? findFailingSeed(loaded) : undefined);
   const seed = checkSeed(given.text('seed')) ?? (await sought()) ?? loaded.scenario.seeds[0] ?? '1';
   const record = async () => {
-    const words = [target, '--seed', seed, ...set.flatMap((value) => ['--set', value])].map(shellWord);
     const finding = buildFinding(loaded.scenario, await runFully(loaded, seed), loaded.catalogue.checks);
-    return { ...finding, replay: `skerry replay ${words.join(' ')}` };
+    return { ...finding, replay: `skerry replay ${shellArguments([target, '--seed', seed], set)}` };
   };
   return write(folder, loaded.name.replace(/\W+/g, '-'), await playgroundPage(loaded, seed, record));
 }

@@ -15,7 +15,8 @@ import { runsFromSource } from '../installation.ts';
 import { Heartbeat } from '../kernel/heartbeat.ts';
 import type { Pump } from '../kernel/loop.ts';
 import { nodeInternals } from '../process/node-library.ts';
-import { placeOf, type WatchdogSetup, type WorkerSetup } from '../threads/job.ts';
+import { placeOf } from '../threads/hang.ts';
+import type { WatchdogSetup, WorkerSetup } from '../threads/job.ts';
 import { importable } from '../threads/workers.ts';
 
 // Captured at load, because guards and fake timers replace them.

@@ -10,7 +10,7 @@ import { buildFinding, withoutRecord } from '../index.ts';
 import type { Loaded } from '../load/load.ts';
 import { writeWhole } from '../modules/whole-file.ts';
 import { focusedOn } from '../run/judging/causes.ts';
-import { shellWord } from '../shell.ts';
+import { shellArguments, shellWord } from '../shell.ts';
 import type { Deadline } from './deadline.ts';
 import { runFully, shrinkFailure } from './engine.ts';
 import { withReplies } from './recorded-services.ts';
@@ -160,7 +160,6 @@ export async function save(
 }
 
 /** The command that runs one seed of a scenario file. */
-export function seedCommand({ file, isRealTime, set = [] }: Loaded, seed: string): string {
-  const values = set.map((value) => ` --set ${shellWord(value)}`).join('');
-  return `skerry ${isRealTime ? 'run' : 'replay'} ${shellWord(file)} --seed ${shellWord(seed)}${values}`;
+export function seedCommand({ file, isRealTime, set }: Loaded, seed: string): string {
+  return `skerry ${isRealTime ? 'run' : 'replay'} ${shellArguments([file, '--seed', seed], set)}`;
 }

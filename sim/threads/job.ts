@@ -41,20 +41,9 @@ export interface WatchdogSetup {
   readonly memory: SharedArrayBuffer;
   /** The id of the parent. */
   readonly threadId: number;
-  /** An expression for the function that is called in the parent when it hangs. It gets the place, from `placeOf`. */
+  /** An expression for the function that is called in the parent when it hangs. It gets the place, from `placeOf` in `hang.ts`. */
   readonly callee: string;
 }
-
-/** Changes whenever a thread makes progress. */
-export const placeOf = ({ job, slice, event }: Heartbeat): string => `${job} ${slice} ${event}`;
-
-export const watchdogMsDefault = 5_000;
-/** How much longer a job may take where no event is processed: while it is prepared, and while checks run. */
-const outsideFactor = 12;
-
-/** The processor time after which a thread hangs, unless its heartbeat changes. */
-export const limitMsOf = ({ isInSlice, isSlow }: Heartbeat, watchdogMs: number): number =>
-  watchdogMs * (isInSlice && !isSlow ? 1 : outsideFactor);
 
 export type ToWorker =
   /** A parcel: jobs whose reports are posted together. */

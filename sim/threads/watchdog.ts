@@ -5,33 +5,27 @@
 import { Session } from 'node:inspector';
 import { workerData } from 'node:worker_threads';
 import { Heartbeat } from '../kernel/heartbeat.ts';
-import { limitMsOf, placeOf, type WatchdogSetup, watchdogMsDefault } from './job.ts';
+import { limitMsOf, sight, watchdogMsDefault, workedMs } from './hang.ts';
+import type { WatchdogSetup } from './job.ts';
 
 const observationsMs = 250;
 const interruptsMs = 10;
 
 const { memory, threadId, callee } = workerData as WatchdogSetup;
 const heartbeat = new Heartbeat(memory);
-let seen = { place: '', processorMs: 0, realMs: 0 };
+let seen = sight(heartbeat);
 let session: Session | undefined;
 /** Set while the parent hangs, as soon as it can be reached. */
 let interrupt: (() => void) | undefined;
 
 function observe(): void {
-  const { user, system } = process.cpuUsage();
-  const now = {
-    place: placeOf(heartbeat),
-    processorMs: (user + system) / 1000,
-    realMs: performance.now(),
-  };
+  const now = sight(heartbeat);
   if (heartbeat.job < 0 || now.place !== seen.place) {
     seen = now;
     session?.disconnect();
     [session, interrupt] = [undefined, undefined];
   }
-  // Real time would blame a slow machine, and processor time includes that of other threads.
-  const spentMs = Math.min(now.processorMs - seen.processorMs, now.realMs - seen.realMs);
-  if (spentMs > limitMsOf(heartbeat, watchdogMsDefault)) session ??= connect();
+  if (workedMs(seen, now) > limitMsOf(heartbeat, watchdogMsDefault)) session ??= connect();
   interrupt?.();
   setTimeout(observe, session === undefined ? observationsMs : interruptsMs);
 }

@@ -21,12 +21,11 @@ import { Heartbeat } from '../kernel/heartbeat.ts';
 import {
   type ErrorData,
   errorAsData,
-  limitMsOf,
   type ToPool,
   type ToWorker,
   type WorkerSetup,
-  watchdogMsDefault,
 } from './job.ts';
+import { limitMsOf, type Sighting, sight, watchdogMsDefault, workedMs } from './hang.ts';
 import { stackOf } from './thread-stack.ts';
 
 /** Jobs that share data and options. */
@@ -104,19 +103,16 @@ interface Member {
   readonly jobs: number[];
   /** The number of messages in which those jobs were sent. */
   parcels: number;
-  /** Where the watchdog first saw the worker, and the processor time and memory of this process at that moment. */
-  seen: {
-    readonly job: number;
-    readonly slice: number;
+  /** When the watchdog first saw the worker at its current place, and the memory of this process at that moment. */
+  seen: Sighting & {
     readonly event: number;
-    readonly processorMs: number;
     readonly residentBytes: number;
     /** What the worker was doing when it had used up much memory in this event. */
     readonly stack?: string;
   };
 }
 
-const nowhere: Member['seen'] = { job: -1, slice: 0, event: 0, processorMs: 0, residentBytes: 0 };
+const nowhere: Member['seen'] = { place: '', processorMs: 0, realMs: 0, event: 0, residentBytes: 0 };
 
 /**
  * Threads that load a module once and are reused for further batches. A batch that fails terminates them, and one that is
@@ -378,28 +374,25 @@ class Run<Job, Result> {
   }
 
   #observe(watchdogMs: number): void {
-    const { user, system } = process.cpuUsage();
-    const processorMs = (user + system) / 1000;
     const residentBytes = process.memoryUsage.rss();
     const busy = [...this.#members].filter(({ jobs }) => jobs.length > 0);
     for (const member of busy) {
-      const { event, slice, isInSlice, arrayBufferBytes, job } = member.heartbeat;
+      const { event, isInSlice, arrayBufferBytes, job } = member.heartbeat;
       if (!member.jobs.includes(job)) continue;
-      const { seen } = member;
+      const [seen, now] = [member.seen, sight(member.heartbeat)];
       if (arrayBufferBytes > (this.#threads.memoryMb ?? Number.POSITIVE_INFINITY) * 2 ** 20) {
         this.#replace(member, job, 'memory', {
           name: 'Error',
           message: 'its array buffers used up the memory',
           ...whereIs(member),
         });
-      } else if (job !== seen.job || slice !== seen.slice || event !== seen.event) {
-        member.seen = { job, slice, event, processorMs, residentBytes };
+      } else if (now.place !== seen.place) {
+        member.seen = { event, residentBytes, ...now };
       } else {
         // When V8 has run out of memory, it is too late to ask where.
         const isGrowing = isInSlice && residentBytes > seen.residentBytes + growthBytes;
         if (isGrowing && seen.stack === undefined) member.seen = { ...seen, ...whereIs(member) };
-        // Real time would blame a machine that is slow or was suspended. Workers that are busy share the processors equally.
-        const spentMs = (processorMs - seen.processorMs) / busy.length;
+        const spentMs = workedMs(seen, now, busy.length);
         if (spentMs < limitMsOf(member.heartbeat, watchdogMs * this.#timeoutPart)) continue;
         this.#timeoutPart = Math.max(timeoutPartMin, this.#timeoutPart / 2);
         this.#replace(member, job, 'hang', {

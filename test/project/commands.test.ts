@@ -27,6 +27,7 @@ const workspace = {
 test.each([
   ['npm start', 'b.js; a.js -x'],
   ['node --enable-source-maps dist/main "a && b" 2>&1 | pino-pretty', 'dist/main.js a && b'],
+  ['node a.js --color=#fff > "my app.log" # && node b.js', 'a.js --color=#fff'],
   ['rimraf dist && tsc && node dist/main.js', 'src/main.ts'],
   ['cross-env A=1 npx tsx watch --tsconfig x.json src/main.ts', 'src/main.ts'],
   ['nodemon --watch src --exec ts-node src/main.ts', 'src/main.ts'],
@@ -54,6 +55,9 @@ test.each([
   ['npm run loop', 'calls itself'],
   ['bun run a.js', 'only Node'],
   ['node a.js & node b.js', '"&"'],
+  ['node a.js &', '"&"'],
+  ['node a.js < input', '"<"'],
+  ['(node a.js)', '"("'],
   ['node a.js `date`', 'real shell'],
   ['node --loader ./b.js a.js', '--loader'],
   ['pnpm -r start', 'several packages'],

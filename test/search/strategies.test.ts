@@ -118,13 +118,13 @@ describe('majorities', () => {
 
   test('cut off one minority after another, without a gap, until the recovery phase', async () => {
     const minorities = new Set<string>();
-    for (const rounds of await partitionsBy('faults: [partition], every: 400ms, lasts: 300ms')) {
-      expect(rounds.map(({ atUs }) => atUs).slice(1)).toEqual(
-        rounds.map(({ atUs, forUs }) => atUs + forUs!).slice(0, -1),
+    for (const splits of await partitionsBy('faults: [partition], every: 400ms, lasts: 300ms')) {
+      expect(splits.map(({ atUs }) => atUs).slice(1)).toEqual(
+        splits.map(({ atUs, forUs }) => atUs + forUs!).slice(0, -1),
       );
       // A fault without a length lasts until the recovery phase.
-      expect(rounds.at(-1)).not.toHaveProperty('forUs');
-      for (const { fault } of rounds) {
+      expect(splits.at(-1)).not.toHaveProperty('forUs');
+      for (const { fault } of splits) {
         if ('groups' in fault) minorities.add(fault.groups[1]!.filter((id) => id.startsWith('n')).join());
       }
     }

@@ -7,7 +7,8 @@ import { type MutationProgress, mutateModule } from '../../runner/mutation/mutat
 import { systemName, unnamed } from '../../scenario/machines/spec.ts';
 import { seedsOf } from '../../search/seeds.ts';
 import { UsageError } from '../../usage-error.ts';
-import { jobCount, milliseconds, seedChoice, shellWord } from '../arguments.ts';
+import { jobCount, milliseconds, seedChoice } from '../arguments.ts';
+import { shellArguments } from '../../shell.ts';
 import type { Command, CommandContext, ParsedArgs } from '../command.ts';
 import { codeOfVerdict, type ExitCode, exitCodes } from '../exit.ts';
 import { jobsOption, jsonOption } from '../options.ts';
@@ -112,8 +113,7 @@ async function mutateCommand(given: ParsedArgs, context: CommandContext): Promis
     }
     if ('failing' in result) {
       const { file } = result.failing;
-      const settings = given.list('set').flatMap((setting) => ['--set', setting]);
-      const command = ['skerry', 'run', file, '--seeds', seeds, ...settings].map(shellWord).join(' ');
+      const command = `skerry run ${shellArguments([file, '--seeds', seeds], given.list('set'))}`;
       terminal.say(`${file} does not pass even without planted bugs. Find out why first: ${command}`);
       return codeOfVerdict(result.verdict);
     }

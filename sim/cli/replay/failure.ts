@@ -28,7 +28,7 @@ import type { JobRunner } from '../../runner/worker-pool.ts';
 import { runsProcesses } from '../../scenario/machines/spec.ts';
 import { hasOnlyWarnings } from '../../search/sweep.ts';
 import { hasTimings } from '../../search/timings.ts';
-import { shellWord } from '../../shell.ts';
+import { shellArguments, shellWord } from '../../shell.ts';
 import { badScenarios, UsageError } from '../../usage-error.ts';
 import { blamed } from '../blame.ts';
 import type { CommandContext } from '../command.ts';
@@ -72,8 +72,8 @@ export async function loadSubject(
       `To find one that fails: skerry run ${shellWord(target)}`,
     );
   }
-  const words = [target, '--seed', seed, ...set.flatMap((value) => ['--set', value])];
-  return { loaded, seed, hasSeed: given.seed !== undefined, words: words.map(shellWord).join(' ') };
+  const words = shellArguments([target, '--seed', seed], set);
+  return { loaded, seed, hasSeed: given.seed !== undefined, words };
 }
 
 /** A failure file stands for its shrunk run, unless only its original run still fails. Any other scenario is returned as it is. */
@@ -103,7 +103,7 @@ function showsOtherBug({ violations }: Outcome, { violations: [recorded] }: Fail
   return recorded?.cause?.kind !== undefined && violations.length > 0 && violations.every(isOther);
 }
 
-export function asUsageError(error: unknown): never {
+function asUsageError(error: unknown): never {
   if (error instanceof ModuleError) throw badScenarios(error.problems);
   if (!(error instanceof FailureFileError)) throw error;
   if (error instanceof OnlyInTestError) throw new UsageError(error.message);

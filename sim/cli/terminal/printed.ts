@@ -4,7 +4,7 @@ import type { Outcome } from '../../index.ts';
 import type { Loaded } from '../../load/load.ts';
 import { runFully } from '../../runner/engine.ts';
 import type { JobRunner } from '../../runner/worker-pool.ts';
-import { shellWord } from '../../shell.ts';
+import { shellArguments } from '../../shell.ts';
 import type { Terminal } from './terminal.ts';
 
 /** Of a sweep with several seeds, only this many lines are shown. */
@@ -32,8 +32,7 @@ export async function sayPrinted(
   const { faint } = terminal.sayPalette;
   terminal.say(faint(`${loaded.name} printed with seed ${chosen.seed}:`));
   if (shown.length < lines.length) {
-    const set = (loaded.set ?? []).flatMap((value) => ['--set', value]);
-    const words = [loaded.file, '--seed', chosen.seed, ...set].map(shellWord).join(' ');
+    const words = shellArguments([loaded.file, '--seed', chosen.seed], loaded.set);
     const hidden = counted(lines.length - shown.length, 'earlier line');
     terminal.say(faint(`… ${hidden}: skerry replay ${words} --no-shrink`));
   }

@@ -5,7 +5,7 @@
 import { counted } from '../../../reports/index.ts';
 import type { ShrinkBudget, ShrinkProgress } from '../../index.ts';
 import type { Loaded } from '../../load/load.ts';
-import { shellWord } from '../../shell.ts';
+import { shellArguments } from '../../shell.ts';
 import { UsageError } from '../../usage-error.ts';
 import { milliseconds, quoted } from '../arguments.ts';
 import type { Terminal } from './terminal.ts';
@@ -49,5 +49,4 @@ export function shrinkingLine(terminal: Terminal, scenario: string, seed: string
 export const shrinkEventsDefault = 3_000_000;
 
 /** The arguments that load the same scenario again, for the advice about a failure that was not shrunk. */
-export const scenarioWords = ({ file, set = [] }: Loaded): string =>
-  [file, ...set.flatMap((value) => ['--set', value])].map(shellWord).join(' ');
+export const scenarioWords = ({ file, set }: Loaded): string => shellArguments([file], set);

@@ -6,6 +6,7 @@ import { isServerFailure } from '../../check/index.ts';
 import { type Outgoing, parsed, type Received } from '../messages.ts';
 import { classify } from '../responses/classify.ts';
 import type { CookieJar } from './cookies.ts';
+import { redirectOf, redirectsMax } from './redirects.ts';
 
 export interface Sender {
   readonly host: Host<never>;
@@ -80,9 +81,10 @@ export function send(sender: Sender, request: Outgoing, patienceMs?: number): Pr
   });
 }
 
-const redirectsMax = 20;
-
-/** A redirect after a write is its response: the page that it leads to is another read. */
+/**
+ * Follows redirects one at a time, because each may set cookies. Unlike `fetch`, it takes a redirect after a write as the response,
+ * since the page that it leads to is another read.
+ */
 async function follow(
   sender: Sender,
   request: Outgoing,
@@ -105,9 +107,8 @@ async function follow(
     for (const header of isLate() ? [] : response.headers.getSetCookie()) {
       if (jar.store(header, url, host.clock.now(), sender.operation)) changesCookies = true;
     }
-    const location = response.headers.get('location');
-    const isFollowed =
-      status === 307 || status === 308 || (method === 'GET' && status > 300 && status <= 303);
+    const location = redirectOf(response);
+    const isFollowed = method === 'GET' || status === 307 || status === 308;
     if (location === null || !isFollowed || redirects === redirectsMax || isLate()) {
       const text = new TextDecoder().decode(bytes);
       const content = { status, headers: response.headers, body: parsed(text) };

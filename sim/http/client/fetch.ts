@@ -7,12 +7,10 @@ import { brotliDecompressSync, unzipSync } from 'node:zlib';
 import { unguarded } from '../../guards/guards.ts';
 import { encodeBody } from './body.ts';
 import type { Connections, Destination, Head } from './connections.ts';
+import { redirectOf, redirectsMax } from './redirects.ts';
 
 // Node loads these classes when they are first used, which must not happen during a run.
 const { Response, Headers, ReadableStream } = globalThis;
-
-const redirects = [301, 302, 303, 307, 308];
-const redirectsMax = 20;
 
 /** By `content-encoding`. */
 const decoders: Readonly<Record<string, (bytes: Buffer) => Buffer>> = {
@@ -45,7 +43,7 @@ export async function clientFetch(
   for (let count = 0; ; count += 1) {
     signal?.throwIfAborted();
     const answer = await send(connections, asked, signal ?? undefined);
-    const location = redirects.includes(answer.status) ? answer.headers.get('location') : null;
+    const location = redirectOf(answer);
     if (location === null || redirect === 'manual') return answer;
     if (redirect === 'error') throw failed(new Error('unexpected redirect'));
     if (count === redirectsMax) throw failed(new Error('redirect count exceeded'));

@@ -16,7 +16,8 @@ import type { ServiceProgram } from '../../world/world.ts';
 import { modulesOn } from '../client/on-machine.ts';
 import { fillJson, fillText } from '../template.ts';
 import type { MockFault, MockSpec, Route } from './notation.ts';
-import { findRoute, generalPath, parseBody } from './routes.ts';
+import { findRoute, parseBody } from './routes.ts';
+import { withoutIds } from '../../world/programs/path-ids.ts';
 import { answer, serve, statusOf } from './serving.ts';
 import { type Mail, SmtpSession } from './smtp.ts';
 
@@ -149,7 +150,7 @@ class Mock {
       return mail === undefined ? [404, { error: 'there is no message to this address' }] : [200, mail];
     }
     if (this.#spec.host === undefined || sender === undefined) return [404, this.#noRoute(method, url)];
-    const path = generalPath(url.split('?')[0]!);
+    const path = withoutIds(url, (at) => `{id${at}}`);
     const name = `${method} ${this.#spec.host}${path}`;
     const instead = `add it to the routes of ${id}: "${method} ${path}": { json: … }`;
     const refusal = { capability: `the answer to ${name}`, instead };

@@ -28,12 +28,3 @@ export function parseBody(text: string, contentType = ''): unknown {
   const isForm = text !== '' && contentType.startsWith('application/x-www-form-urlencoded');
   return isForm ? Object.fromEntries(new URLSearchParams(text)) : parsed(text);
 }
-
-/** A path with parameters in place of the segments that look like ids: `/v1/customers/{id3}`. Versions and dates stay. */
-export const generalPath = (path: string): string =>
-  path
-    .split('/')
-    .map((part, at) =>
-      /[\d@%{}]/.test(part) && !/^(v\d\w{0,6}|oauth2|\d{4}-\d\d-\d\d)$/.test(part) ? `{id${at}}` : part,
-    )
-    .join('/');

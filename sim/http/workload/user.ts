@@ -10,6 +10,7 @@ import { drawHangUpMs, type Sender, sendWithRetries } from '../client/exchange.t
 import { bodyText, type Outgoing, type Received } from '../messages.ts';
 import { fill, type Template } from '../requests/fill.ts';
 import { isGraphQl, isReadRequest } from '../requests/graphql.ts';
+import { namesLogout } from '../requests/logout.ts';
 import type { RequestPlan, RequestTemplate } from '../requests/plan.ts';
 import { find } from '../responses/captures.ts';
 import { modelReply, wholeReply } from '../responses/replies.ts';
@@ -324,6 +325,6 @@ function routeOf({ name, method, url, path }: RequestTemplate, outgoing: Outgoin
 /** See RFC 9110, §9.2.2 and §13.1. */
 function idempotenceOf({ method, url, headers }: Outgoing): Note['idempotence'] {
   if (Object.keys(headers).some((name) => /^if-/i.test(name))) return undefined;
-  if (/\b(log|sign)[-_]?out\b/i.test(url)) return 'logs-out';
+  if (namesLogout(url)) return 'logs-out';
   return method === 'PUT' ? 'replaces' : method === 'DELETE' ? 'removes' : undefined;
 }

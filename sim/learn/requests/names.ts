@@ -1,5 +1,6 @@
 /** What the names of routes and fields suggest. They decide what is tried, and the service decides what works. */
 import { resourceOf } from '../../http/openapi/sources.ts';
+import { namesLogout } from '../../http/requests/logout.ts';
 import type { ServiceRoute } from '../routes/route.ts';
 
 /** `from account id` for `fromAccountId`. */
@@ -43,6 +44,6 @@ export const isWrite = ({ method, encoding }: ServiceRoute): boolean =>
 export const isRemoval = (route: ServiceRoute): boolean =>
   route.method === 'DELETE' || /\b(delete|remove|destroy|revoke)\b/.test(routeWords(route));
 
-export const isLogout = (route: ServiceRoute): boolean => /\b(log|sign) ?(out|off)/.test(routeWords(route));
+export const isLogout = (route: ServiceRoute): boolean => namesLogout(routeWords(route));
 
 export const isPassword = (name: string): boolean => /password|^(pass|pwd?|passwd|passphrase)$/i.test(name);

@@ -2,15 +2,15 @@
 import { basename } from 'node:path/posix';
 
 export interface SimpleCommand {
-  /** What joins it to the command before it: `;`, `&`, `&&`, `||` or `|`. */
+  /** The operator that joins it to the previous command: `;`, `&`, `&&`, `||`, `|` or a line break. */
   readonly after: string;
-  /** Without quotes, and without the assignments to variables that precede the name. */
   readonly words: string[];
   /** Without spaces: `2>/dev/null`. */
   readonly redirections: string[];
 }
 
-const tokens = /(&&|\|\||[;|&\n])|(\d?[<>]+&?\s*[^\s;|&]+)|(?:'[^']*'|"(?:\\.|[^"\\])*"|\\.|[^\s;|&<>])+/g;
+const word = /(?:'[^']*'|"(?:\\.|[^"\\])*"|\\.|\$\{[^}]*\}|[^\s;|&<>])+/.source;
+const tokens = new RegExp(String.raw`#.*|(&&|\|\||[;|&\n])|(\d?[<>]+&?\s*${word})|(${word})`, 'g');
 
 const unquoted = (word: string): string => word.replace(/'([^']*)'|"((?:\\.|[^"\\])*)"|\\(.)/g, '$1$2$3');
 
@@ -18,13 +18,21 @@ const unquoted = (word: string): string => word.replace(/'([^']*)'|"((?:\\.|[^"\
 export const shellLineOf = ([file = '', flag, line]: readonly string[]): string | undefined =>
   /^(ba|da|z)?sh$/.test(basename(file)) && flag === '-c' ? line : undefined;
 
-export function commandsIn(line: string): SimpleCommand[] {
+/** Splits a line at its operators, and drops comments. Words keep their quotes, and a command may have no words. */
+export function splitLine(line: string): SimpleCommand[] {
   const commands: SimpleCommand[] = [{ after: ';', words: [], redirections: [] }];
-  for (const [word, operator, redirection] of line.matchAll(tokens)) {
+  for (const [, operator, redirection, text] of line.matchAll(tokens)) {
     const { words, redirections } = commands.at(-1)!;
     if (operator !== undefined) commands.push({ after: operator, words: [], redirections: [] });
     else if (redirection !== undefined) redirections.push(redirection.replace(/\s/g, ''));
-    else if (words.length > 0 || !/^\w+=/.test(word)) words.push(unquoted(word));
+    else if (text !== undefined) words.push(text);
   }
-  return commands.filter(({ words }) => words.length > 0);
+  return commands;
 }
+
+/** The commands that a line runs, without quotes and without the variable assignments before their names. */
+export const commandsIn = (line: string): SimpleCommand[] =>
+  splitLine(line).flatMap(({ words, ...command }) => {
+    const start = words.findIndex((text) => !/^\w+=/.test(text));
+    return start < 0 ? [] : { words: words.slice(start).map(unquoted), ...command };
+  });

@@ -27,7 +27,7 @@ import {
 import {
   afterOptions,
   CommandError,
-  commandsIn,
+  scriptCommands,
   type ShellVariables,
   separateMachines,
   takeOption,
@@ -115,7 +115,7 @@ class Interpreter {
       .replaceAll('\r\n', '\n')
       .replace(continuation, ' ')
       .split('\n')
-      .flatMap(commandsIn)) {
+      .flatMap(scriptCommands)) {
       const all = words({ PWD: '.', ...shell.defaults, ...shell.env, ...this.#given, ...numbered });
       const [name, ...args] = all;
       const line = all.join(' ');

@@ -1,5 +1,6 @@
-/** Splits a line of the shell into commands. No shell is ever started. */
+/** Expands the words of a command line as a shell would. No shell is ever started. */
 import { parse, quote } from 'shell-quote';
+import { splitLine } from '../../process/children/shell.ts';
 
 export type ShellVariables = Readonly<Record<string, string>>;
 
@@ -22,52 +23,44 @@ export interface ShellCommand {
 export const separateMachines = 'give each program its own entry under "machines"';
 
 /** @throws CommandError the line uses more of the shell than variables, redirections, `&&`, `||`, `;` and `|` */
-export function commandsIn(line: string): ShellCommand[] {
+export function scriptCommands(line: string): ShellCommand[] {
   if (/`|\$\(/.test(line.replace(/^\s*#.*|'[^']*'|\\./g, '')))
     throw new CommandError(
       `the substitution in "${line}" needs a real shell`,
       'replace the substitution with its result',
     );
-  return split(line, {}).map(({ operator }, index) => ({
-    operator,
-    words: (env) => split(line, env)[index]!.words,
-  }));
+  return splitLine(line).map(({ after, words, redirections }) => {
+    if (after === '&') throw needsShell('&', line, separateMachines);
+    if (redirections.some((text) => /^\d?</.test(text))) throw needsShell('<', line);
+    return { operator: after, words: (env) => words.flatMap((word) => expand(word, env, line)) };
+  });
 }
 
-function split(line: string, env: ShellVariables) {
-  const commands = [{ operator: ';', words: [] as string[] }];
-  let isRedirected = false;
-  for (const token of tokensOf(line, env)) {
-    const { words } = commands.at(-1)!;
-    if (isRedirected) isRedirected = false;
-    else if (typeof token === 'string') words.push(token);
-    else if ('comment' in token) break;
-    else if (token.op === 'glob') words.push(token.pattern);
-    else if (['&&', '||', ';', '|'].includes(token.op)) commands.push({ operator: token.op, words: [] });
-    else if (token.op.startsWith('>')) isRedirected = true;
-    else {
-      const hint = token.op === '&' ? separateMachines : 'name the Node program that it starts';
-      throw new CommandError(`the "${token.op}" in "${line}" needs a real shell`, hint);
-    }
-  }
-  return commands;
-}
+const needsShell = (operator: string, line: string, hint = 'name the Node program that it starts') =>
+  new CommandError(`the "${operator}" in "${line}" needs a real shell`, hint);
 
-function tokensOf(line: string, env: ShellVariables) {
+function expand(word: string, env: ShellVariables, line: string): string[] {
   const lookUp = (expression: string) => {
     const [name = '', fallback = ''] = expression.split(/:?[-=](.*)/s);
     return env[name] || fallback;
   };
   // A variable that stands alone and without quotes may hold any number of words.
-  const expanded = line.replace(
-    /'[^']*'|"(?:\\.|[^"])*"|(?<!\S)\$(?:(\w+)|\{([^}]+)\})(?![^\s;])/g,
-    (all, name, braced) => ((name ?? braced) ? quote(lookUp(name ?? braced).match(/\S+/g) ?? []) : all),
-  );
+  const [, name, expression = name] = /^\$(?:(\w+)|\{([^}]+)\})$/.exec(word) ?? [];
+  if (expression !== undefined) return lookUp(expression).match(/\S+/g) ?? [];
+  let tokens: ReturnType<typeof parse>;
   try {
-    return parse(expanded.replace(/ [12]>/g, ' >'), lookUp);
+    tokens = parse(word, lookUp);
   } catch (error) {
     throw new CommandError(`"${line}" is not a valid command: ${(error as Error).message}`);
   }
+  const parts = tokens.map((token) => {
+    if (typeof token === 'string') return token;
+    // shell-quote mistakes a # inside a word for the start of a comment.
+    if ('comment' in token) return `#${token.comment}`;
+    if (token.op === 'glob') return token.pattern;
+    throw needsShell(token.op, line);
+  });
+  return [parts.join('')];
 }
 
 /** A script with its arguments in place of each `$@` that stands alone. */

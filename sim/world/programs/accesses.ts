@@ -1,5 +1,6 @@
 /** What programs do outside their own memory, and on whose behalf. Processes and services report it; drivers and checks read it. */
 import type { HostId } from '../../../protocols/host.ts';
+import { withoutIds } from './path-ids.ts';
 
 /** A request that a program serves, or work that it has begun by itself. */
 export interface Task {
@@ -10,8 +11,7 @@ export interface Task {
 }
 
 /** The name of a task without its query, and without the parts of its path that look like ids. */
-export const guessRoute = ({ name }: Task): string =>
-  name.replace(/\?.*/, '').replace(/(?<=\/)(?!v\d+\/)[^/]*\d[^/]*/g, '*');
+export const guessRoute = ({ name }: Task): string => withoutIds(name, () => '*');
 
 /** Who has asked for something. */
 export interface AccessOrigin {

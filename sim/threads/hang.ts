@@ -1,0 +1,34 @@
+/** Decides whether a thread hangs. A pool asks this about its workers, and the watchdog thread about its parent. */
+import type { Heartbeat } from '../kernel/heartbeat.ts';
+
+export const watchdogMsDefault = 5_000;
+/** How much longer a job may take where no event is processed: while it is prepared, and while checks run. */
+const outsideFactor = 12;
+
+/** Changes whenever a thread makes progress. */
+export const placeOf = ({ job, slice, event }: Heartbeat): string => `${job} ${slice} ${event}`;
+
+/** Where a thread was seen, and when. */
+export interface Sighting {
+  readonly place: string;
+  /** The processor time of the whole process. */
+  readonly processorMs: number;
+  readonly realMs: number;
+}
+
+export function sight(heartbeat: Heartbeat): Sighting {
+  const { user, system } = process.cpuUsage();
+  return { place: placeOf(heartbeat), processorMs: (user + system) / 1000, realMs: performance.now() };
+}
+
+/**
+ * How long a thread has worked between two sightings. Real time alone would blame a machine that is slow or was suspended, and
+ * processor time alone includes that of other threads.
+ * @param threads the number of busy threads, which share the processors equally
+ */
+export const workedMs = (from: Sighting, to: Sighting, threads = 1): number =>
+  Math.min((to.processorMs - from.processorMs) / threads, to.realMs - from.realMs);
+
+/** How long a thread may work without a change of its heartbeat. */
+export const limitMsOf = ({ isInSlice, isSlow }: Heartbeat, watchdogMs: number): number =>
+  watchdogMs * (isInSlice && !isSlow ? 1 : outsideFactor);
