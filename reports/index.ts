@@ -4,7 +4,6 @@ import { githubReporter, markdownReporter } from './formats/github.ts';
 import { jepsenReporter } from './formats/jepsen.ts';
 import { jsonReporter } from './formats/json.ts';
 import { junitReporter } from './formats/junit.ts';
-import { mermaidReporter } from './formats/mermaid.ts';
 import { perfettoReporter } from './formats/perfetto.ts';
 import { prometheusReporter } from './formats/prometheus.ts';
 import { shivizReporter } from './formats/shiviz.ts';
@@ -23,7 +22,6 @@ export const reporters: ReadonlyMap<string, Reporter> = new Map(
     junitReporter,
     githubReporter,
     markdownReporter,
-    mermaidReporter,
     perfettoReporter,
     prometheusReporter,
     shivizReporter,

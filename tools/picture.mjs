@@ -14,7 +14,15 @@ const frameMs = 80;
 
 const skerry = (...words) =>
   spawnSync(process.execPath, [join(root, 'dist/skerry.js'), ...words], { stdio: 'ignore' });
-skerry('replay', 'demo/unsynced', '--seed', '2', '--no-shrink', '--html', join(folder, 'failure.html'));
+skerry(
+  'replay',
+  'demo/unsynced',
+  '--seed',
+  '2',
+  '--no-shrink',
+  '--reporter',
+  `html:${join(folder, 'failure.html')}`,
+);
 skerry('play', 'raft', '--site', folder);
 const browser = await chromium.launch({
   executablePath: process.env.CHROMIUM ?? '/usr/bin/chromium',

@@ -1,21 +1,8 @@
 /** A Mermaid sequence diagram (https://mermaid.js.org/syntax/sequenceDiagram.html), which GitHub draws in Markdown. */
 import { type Arrow, buildDiagram, type Mark } from '../diagram.ts';
 import { moment } from '../numbers.ts';
-import type { Reporter } from '../style.ts';
 import { arrowText, markText } from '../words/diagram.ts';
-import { runsOf, type ShownRun } from './runs.ts';
-
-export const mermaidReporter: Reporter = {
-  name: 'mermaid',
-  about: 'a sequence diagram of the first failure',
-  end: (report) => {
-    for (const run of runsOf(report)) {
-      const diagram = mermaidDiagram(run);
-      if (diagram !== undefined) return diagram;
-    }
-    return 'sequenceDiagram\n  %% no failure was recorded';
-  },
-};
+import type { ShownRun } from './runs.ts';
 
 /** Undefined if the run has no counterexample. */
 export function mermaidDiagram(run: ShownRun): string | undefined {

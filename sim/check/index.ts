@@ -130,11 +130,11 @@ export {
   followsFault,
   groupsOf,
   type Interruption,
-  wasTurnedDown,
   isUnknown,
   type OperationTraits,
   overlaps,
   wasCrashed,
+  wasTurnedDown,
   withSources,
 } from './serial/calls.ts';
 export type { SerialAnswer } from './serial/comparison.ts';

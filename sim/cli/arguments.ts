@@ -1,7 +1,9 @@
 /** Parses option values. Errors say what was expected. */
 import { cpus } from 'node:os';
+import { joinPath } from '../paths.ts';
 import { nearest } from '../scenario/nearest.ts';
 import { parseDuration } from '../scenario/notation/units.ts';
+import { removalHint } from '../scenario/removed.ts';
 import type { SeedChoice, Shard } from '../search/seeds.ts';
 import { UsageError } from '../usage-error.ts';
 import { commitVariables, currentCommit } from './commit.ts';
@@ -106,28 +108,29 @@ export interface Reporting {
   readonly files: readonly { readonly reporter: string; readonly path: string }[];
 }
 
-/**
- * Reads `verbose`, `junit:report.xml` and `default,json:report.json`. `text` is another name of the default reporter, which
- * prints if all others write to files.
- */
+/** Where the `html` reporter writes if it is given no path. */
+export const pageDefault = joinPath('.skerry', 'report.html');
+
+/** Reads values such as `verbose` and `junit:report.xml`. The default reporter prints if all others write to files. */
 export function reporting(asked: readonly string[], known: readonly string[]): Reporting {
   const printed = new Set<string>();
   const files: { reporter: string; path: string }[] = [];
-  for (const word of asked.flatMap((words) => words.split(','))) {
-    const colon = word.indexOf(':');
-    const typed = (colon < 0 ? word : word.slice(0, colon)).trim();
-    const reporter = typed === 'text' ? 'default' : typed;
+  for (const word of asked) {
+    if (word.includes(',')) {
+      const repeated = word.replaceAll(',', ' --reporter ');
+      throw new UsageError('--reporter takes one reporter at a time', `Write --reporter ${repeated}`);
+    }
+    const [reporter = '', path = reporter === 'html' ? pageDefault : undefined] = word.split(/:(.*)/s);
     if (!known.includes(reporter)) {
       throw new UsageError(
-        `there is no reporter ${quoted(typed)}`,
-        near(typed, known),
+        `there is no reporter ${quoted(reporter)}`,
+        replacementOf(`--reporter ${reporter}`) ?? near(reporter, known),
         `Reporters: ${known.join(', ')}. To write to a file: --reporter ${known.at(-1)}:PATH`,
       );
     }
-    if (colon < 0) printed.add(reporter);
-    else if (colon === word.length - 1)
-      throw new UsageError(`--reporter ${word} needs a path after the colon`);
-    else files.push({ reporter, path: word.slice(colon + 1) });
+    if (path === '') throw new UsageError(`--reporter ${word} needs a path after the colon`);
+    if (path === undefined) printed.add(reporter);
+    else files.push({ reporter, path });
   }
   return { printed: printed.size === 0 ? ['default'] : [...printed], files };
 }
@@ -136,6 +139,12 @@ export function reporting(asked: readonly string[], known: readonly string[]): R
 export function near(name: string, known: readonly string[]): string | undefined {
   const similar = nearest(name, known);
   return similar === undefined ? undefined : `Did you mean "${similar}"?`;
+}
+
+/** What to use instead of a command, option or reporter that was removed. Undefined for anything else. */
+export function replacementOf(written: string): string | undefined {
+  const hint = removalHint(written);
+  return hint && sentence(hint);
 }
 
 /** A hint as a full sentence. */

@@ -106,21 +106,10 @@ export class ParsedArgs {
     );
   }
 
-  /**
-   * The same options for another command, as far as it has them.
-   * @param aliases options of this command by their names in the other one
-   */
-  for(
-    command: Command,
-    positional: readonly string[],
-    aliases: Readonly<Record<string, string>> = {},
-  ): ParsedArgs {
-    const values = [...this.#values].map(([name, all]) => [aliases[name] ?? name, all] as const);
-    return new ParsedArgs(
-      command,
-      positional,
-      new Map(values.filter(([name]) => Object.hasOwn(command.options, name))),
-    );
+  /** The same options for another command, as far as it has them. */
+  for(command: Command, positional: readonly string[]): ParsedArgs {
+    const values = [...this.#values].filter(([name]) => Object.hasOwn(command.options, name));
+    return new ParsedArgs(command, positional, new Map(values));
   }
 }
 

@@ -56,7 +56,7 @@ export const commands: CommandTable = {
     },
   },
   analyze: {
-    about: 'Compare protocols, plant bugs, or bisect a failure',
+    about: 'Compare protocols, or plant bugs to test your checks',
     commands: {
       compare: {
         about: 'Compare protocols or options, fault by fault',
@@ -65,10 +65,6 @@ export const commands: CommandTable = {
       mutate: {
         about: 'Plant bugs, and list those that go unnoticed',
         load: async () => (await import('./analyze/mutate.ts')).mutate,
-      },
-      bisect: {
-        about: 'Find the commit that introduced a failure',
-        load: async () => (await import('./analyze/bisect.ts')).bisect,
       },
     },
   },

@@ -1,7 +1,7 @@
 /** yargs says what is wrong with a command line; this adds what to type instead. */
 import { nearest } from '../scenario/nearest.ts';
 import { UsageError } from '../usage-error.ts';
-import { near, quoted } from './arguments.ts';
+import { near, quoted, replacementOf } from './arguments.ts';
 import { type Command, missingValue } from './command.ts';
 import { type CommandTable, commands } from './commands.ts';
 
@@ -35,7 +35,7 @@ export function explainRejection(
     const similar = typed.length > 2 ? nearest(typed.replace(/^-+/, ''), shown) : undefined;
     return new UsageError(
       `${name} has no option ${typed}`,
-      similar && `Did you mean "--${similar}"?`,
+      replacementOf(`${name} ${typed}`) ?? (similar && `Did you mean "--${similar}"?`),
       `${name} --help lists the options.`,
     );
   }
@@ -69,7 +69,7 @@ function noCommand(name: string, table: CommandTable, word: string | undefined):
   return new UsageError(
     `${name} has no command ${quoted(word)}`,
     group === undefined
-      ? (near(word, names) ?? `Commands: ${names.join(', ')}`)
+      ? (replacementOf(`${name} ${word}`) ?? near(word, names) ?? `Commands: ${names.join(', ')}`)
       : `Did you mean "skerry ${group} ${word}"?`,
     /\.(ya?ml|json)$/.test(word) ? `To run a scenario: skerry run ${word}` : help,
   );

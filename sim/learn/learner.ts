@@ -18,8 +18,8 @@ import type { TrialSession } from './requests/session.ts';
 import {
   addMailSource,
   addSources,
-  isSessionToken,
   capturableValues,
+  isSessionToken,
   looksLikeReference,
   missedSource,
   type ReferringField,
@@ -234,12 +234,7 @@ export class Learner {
     const isMalformed =
       complaintsIn(attempt.seen).some(({ subjects }) => subjects.length > 0) &&
       attempt.seen.read.length === 0;
-    if (
-      !isWrite(route) ||
-      isMalformed ||
-      hasWorked(attempt.seen) ||
-      ['upload', 'unsupported'].includes(kind)
-    )
+    if (!isWrite(route) || isMalformed || hasWorked(attempt.seen) || ['upload', 'unsupported'].includes(kind))
       return;
     session.onRoute(titleOf(route));
     let found = await afterAnotherWrite(session, route, attempt, helpers);

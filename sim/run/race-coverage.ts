@@ -5,11 +5,11 @@ import {
   changedBy,
   groupsOf,
   intersect,
-  wasTurnedDown,
   kindOfData,
   overlaps,
   readBy,
   wasCrashed,
+  wasTurnedDown,
 } from '../check/index.ts';
 import type { Access } from '../world/programs/accesses.ts';
 import { isCrashPoint } from './drivers/interruptions.ts';

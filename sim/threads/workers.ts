@@ -18,14 +18,8 @@ import { Worker } from 'node:worker_threads';
 import { looksMax, whereItLoops } from '../guards/endless-loop.ts';
 import { runsFromSource } from '../installation.ts';
 import { Heartbeat } from '../kernel/heartbeat.ts';
-import {
-  type ErrorData,
-  errorAsData,
-  type ToPool,
-  type ToWorker,
-  type WorkerSetup,
-} from './job.ts';
 import { limitMsOf, type Sighting, sight, watchdogMsDefault, workedMs } from './hang.ts';
+import { type ErrorData, errorAsData, type ToPool, type ToWorker, type WorkerSetup } from './job.ts';
 import { stackOf } from './thread-stack.ts';
 
 /** Jobs that share data and options. */

@@ -82,9 +82,8 @@ describe('reporters', () => {
 
   test('the default one prints unless others are asked for', () => {
     expect(report().printed).toEqual(['default']);
-    expect(report('text').printed).toEqual(['default']);
     expect(report('json').printed).toEqual(['json']);
-    expect(report('verbose,json', 'json').printed).toEqual(['verbose', 'json']);
+    expect(report('verbose', 'json', 'json').printed).toEqual(['verbose', 'json']);
   });
 
   test('each may write to files', () => {

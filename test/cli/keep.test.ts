@@ -1,9 +1,10 @@
-/** `skerry keep` and `skerry analyze bisect`, in a git repository whose third commit has a bug. */
+/** `skerry keep` and the guide's recipe for `git bisect`, in a repository in which one commit adds a bug. */
 import { execFileSync } from 'node:child_process';
-import { existsSync, readFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, expect, test } from 'vitest';
-import { failureIn, readOnlyStore, scenario, workplace } from './skerry.ts';
+import { fencesOf, writeFences } from '../reports/fences.ts';
+import { failureIn, main, oneProcessor, readOnlyStore, scenario, workplace } from './skerry.ts';
 
 const { folder, write, skerry, reported } = workplace();
 const slow = { timeout: 120_000 };
@@ -25,13 +26,17 @@ let failure = '';
 
 beforeAll(async () => {
   git('init', '--quiet');
-  write('.gitignore', '.skerry\n');
+  write('.gitignore', '.skerry\nnode_modules\n');
   write('scenarios/store.mjs', readOnlyStore('null'));
   write('scenarios/store.yaml', scenario('./store.mjs', { nodes: '1' }));
   commit('a store');
-  git('tag', 'v1');
-  write('readme.md', 'A store.');
-  commit('describe it');
+  git('tag', 'v1.0');
+  for (const subject of ['break the build', 'fail to fix it']) {
+    write('scenarios/store.mjs', subject);
+    commit(subject);
+  }
+  write('scenarios/store.mjs', readOnlyStore('null'));
+  commit('fix the build');
   write('scenarios/store.mjs', readOnlyStore('7'));
   culprit = commit('answer faster');
   write('readme.md', 'A fast store.');
@@ -56,25 +61,19 @@ test('keep shrinks a failure, and reports take it and its test for one finding',
   expect(merged).toMatchObject({ code: 1, report: { groups: report.groups } });
 });
 
-test(
-  'bisect takes a regression test that no commit contains, even one that expects to fail',
-  slow,
-  async () => {
-    write(kept, `${readFileSync(join(folder, kept), 'utf8')}expect: failed\n`);
-    const { code, out } = await skerry('analyze', 'bisect', kept, '--good', 'v1', '--seeds', '1');
-    expect({ code, out }).toEqual({ code: 0, out: expect.stringContaining(culprit.slice(0, 7)) });
-  },
-);
-
-test('bisect finds the commit, and leaves the working tree alone', slow, async () => {
-  write('scenarios/store.mjs', 'work in progress');
-  const { code, out } = await skerry('analyze', 'bisect', failure, '--good', 'v1');
-  expect({ code, out }).toEqual({ code: 0, out: expect.stringContaining(culprit.slice(0, 7)) });
-  expect(readFileSync(join(folder, 'scenarios/store.mjs'), 'utf8')).toBe('work in progress');
-  expect(git('worktree', 'list').split('\n')).toHaveLength(1);
-  expect(existsSync(join(folder, '.git', 'BISECT_LOG'))).toBe(false);
-  write('scenarios/store.mjs', readOnlyStore('7'));
-  for (const wrong of [['--good', 'v2'], ['--good', 'HEAD'], []]) {
-    expect(await skerry('analyze', 'bisect', failure, ...wrong)).toMatchObject({ code: 64 });
-  }
+test('the recipe for git bisect finds the commit, and skips those that cannot run', slow, () => {
+  const guide = readFileSync(new URL('../../docs/guides/replaying.md', import.meta.url), 'utf8');
+  const fences = fencesOf(guide.slice(guide.indexOf('## Find the commit')));
+  writeFences(fences, folder);
+  write(kept, `${readFileSync(join(folder, kept), 'utf8')}expect: failed\n`);
+  mkdirSync(join(folder, 'node_modules/.bin'), { recursive: true });
+  symlinkSync(main, join(folder, 'node_modules/.bin/skerry'));
+  const commands = fences[1]!.body
+    .replaceAll('regressions/', 'scenarios/regressions/')
+    .replace('lost-write', 'invented');
+  const env = { ...process.env, NODE_OPTIONS: `--require ${JSON.stringify(oneProcessor)}` };
+  const out = execFileSync('sh', ['-ec', `exec 2>&1\n${commands}`], { cwd: folder, encoding: 'utf8', env });
+  expect(out).toContain('nothing was run');
+  expect(out).toMatch(new RegExp(`${culprit} is the first '?bad'? commit`));
+  expect(git('log', '-1', '--format=%s')).toBe('praise it');
 });

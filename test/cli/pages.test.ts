@@ -31,7 +31,7 @@ test('run writes a page for every failure, and one for all scenarios if asked', 
 
 test('replay writes one for a run without a failure, too', async () => {
   write('good.yaml', scenario(fixture('sound')));
-  expect((await skerry('replay', 'good.yaml', '--seed', '1', '--html', 'good.html')).code).toBe(0);
+  expect((await skerry('replay', 'good.yaml', '--seed', '1', '--reporter', 'html:good.html')).code).toBe(0);
   expect(isPage('good.html')).toBe(true);
 });
 
@@ -42,8 +42,8 @@ test('replay and check write theirs where they are told', async () => {
     '--seed',
     '1',
     '--no-shrink',
-    '--html',
-    'a.html',
+    '--reporter',
+    'html:a.html',
   );
   expect(replayed.code).toBe(1);
   expect(isPage('a.html')).toBe(true);
@@ -52,10 +52,10 @@ test('replay and check write theirs where they are told', async () => {
     { process: 0, type: 'ok', f: 'get', key: 'x', value: 1 },
   ];
   write('h.jsonl', events.map((event) => JSON.stringify(event)).join('\n'));
-  const checked = await skerry('check', 'h.jsonl', '--model', 'kv', '--html', 'b.html');
+  const checked = await skerry('check', 'h.jsonl', '--model', 'kv', '--reporter', 'html:b.html');
   expect(checked.code).toBe(1);
   expect(isPage('b.html')).toBe(true);
-  const { code, error } = await skerry('check', 'h.jsonl', '--model', 'kv', '--html', 'none/b.html');
+  const { code, error } = await skerry('check', 'h.jsonl', '--model', 'kv', '--reporter', 'html:none/b.html');
   expect(code).toBe(64);
   expect(error).toContain('none/b.html');
 });

@@ -49,7 +49,9 @@ test('merge combines shards into the report of one machine, with a page', { time
     'part-2.json',
     'part-1.json',
     '--reporter',
-    'json:all.json,html:all.html',
+    'json:all.json',
+    '--reporter',
+    'html:all.html',
   );
   expect(merged.code).toBe(0);
   expect(reportIn('all.json').results).toEqual(reportIn('whole.json').results);

@@ -8,8 +8,9 @@ test.each(['/logout', '/auth/sign-out', '/logoff', '/user_logout', '/trpc/auth.l
   (name) => expect(namesLogout(name)).toBe(true),
 );
 
-test.each(['/documents/1/sign-off', '/jobs/1/log-output', '/blog-outline', '/catalog/out'])('%s is not a logout', (name) =>
-  expect(namesLogout(name)).toBe(false),
+test.each(['/documents/1/sign-off', '/jobs/1/log-output', '/blog-outline', '/catalog/out'])(
+  '%s is not a logout',
+  (name) => expect(namesLogout(name)).toBe(false),
 );
 
 test.each([

@@ -12,6 +12,7 @@ import { transcript } from '../transcripts/transcript.ts';
 
 const files = {
   'good.yaml': scenario('raft'),
+  'rounds.yaml': scenario('raft', { faults: '[{ at: 1s, restart: { targets: all, rounds: 2 } }]' }),
   'many/nodes.yaml': scenario('raft', { nodes: '0' }),
   'many/duration.yaml': scenario('raft', { duration: '5' }),
   'many/good.yaml': scenario('raft'),

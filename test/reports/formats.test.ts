@@ -73,7 +73,7 @@ test('Markdown: a table and a diagram', () => {
 });
 
 test('Mermaid: every line is a participant, a message or a note', () => {
-  const [head, ...lines] = text('mermaid').split('\n');
+  const [head, ...lines] = /```mermaid\n(.*?)\n```/s.exec(text('markdown'))![1]!.split('\n');
   expect(head).toBe('sequenceDiagram');
   const known = /^ {2}(participant h\d+ as [^;]+|h\d+(->>|-x)h\d+: .+|Note over h\d+(,h\d+)?: .+)$/;
   expect(lines.filter((line) => !known.test(line))).toEqual([]);

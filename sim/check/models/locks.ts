@@ -4,7 +4,7 @@
  */
 import type { Operation } from '../history.ts';
 import { show } from '../plain.ts';
-import { defineModel, illegal, isNothing, answeredFalse, type Model } from './model.ts';
+import { answeredFalse, defineModel, illegal, isNothing, type Model } from './model.ts';
 
 const acquireUsage = 'no value; returns false if the lock was taken, anything else if it was acquired';
 const releaseUsage = 'no value; the answer is ignored';

@@ -2,7 +2,7 @@
 import { countWhile } from '../collections.ts';
 import type { Operation } from '../history.ts';
 import { canonical, same, show } from '../plain.ts';
-import { defineModel, illegal, answeredFalse, type Model, unlike } from './model.ts';
+import { answeredFalse, defineModel, illegal, type Model, unlike } from './model.ts';
 
 type Action = 'read' | 'write' | 'delete' | 'cas';
 
@@ -78,7 +78,8 @@ function createRegister(name: string, about: string, actions: Readonly<Record<st
       if (action === 'read') return `returned ${show(operation.output)} although ${show(state)} was stored`;
       if (action !== 'cas') return `is not an operation of a ${name}`;
       const [from] = operation.value as [unknown, unknown];
-      if (answeredFalse(operation)) return `was refused because ${show(from)} was not stored, although it was`;
+      if (answeredFalse(operation))
+        return `was refused because ${show(from)} was not stored, although it was`;
       return `replaced ${show(from)} although ${show(state)} was stored`;
     },
   });

@@ -5,7 +5,7 @@
  */
 import type { SerialEvidence } from '../evidence.ts';
 import { failed, inconclusive, type Violation } from '../verdict.ts';
-import { type Call, groupsOf, wasTurnedDown, isUnknown, overlaps, wasCrashed, withSources } from './calls.ts';
+import { type Call, groupsOf, isUnknown, overlaps, wasCrashed, wasTurnedDown, withSources } from './calls.ts';
 import type { Mismatch } from './comparison.ts';
 import { changedBy, hasCycle } from './conflicts.ts';
 import type { Attempt, Experiments, SerialVerdict } from './experiments.ts';
@@ -369,7 +369,9 @@ export class LongRun {
       run.finalReads.includes(wrong) ? isEarlier(call) : call.operation.call < wrong.operation.call;
     const writes = ordered
       .filter(isBeforeWrong)
-      .filter((call) => changedBy(call.footprint).length > 0 || !(call.isRead || wasTurnedDown(call.operation)));
+      .filter(
+        (call) => changedBy(call.footprint).length > 0 || !(call.isRead || wasTurnedDown(call.operation)),
+      );
     const related = writes.filter((call) => suspect.some((other) => areRelated(call, other)));
     return [[], [...related, ...writes.slice(-latestWrites)], writes]
       .map((past) => withSources([...past, ...suspect, wrong], all))

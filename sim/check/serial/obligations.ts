@@ -6,9 +6,9 @@ import {
   endOf,
   finishesLater,
   followsFault,
-  wasTurnedDown,
   isUnknown,
   overlaps,
+  wasTurnedDown,
 } from './calls.ts';
 import { changedBy, intersect, momentUsOf, readBy } from './conflicts.ts';
 import type { Omission } from './omissions.ts';

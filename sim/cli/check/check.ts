@@ -1,4 +1,5 @@
 /** `skerry check`: judges a recorded history. */
+import { mkdir } from 'node:fs/promises';
 import { type CheckReport, checkJson, checkText } from '../../../reports/commands/check.ts';
 import { plainPalette } from '../../../reports/palette.ts';
 import { printable } from '../../../reports/printable.ts';
@@ -10,14 +11,14 @@ import type { Judged } from '../../histories/judged.ts';
 import { judgeFile } from '../../histories/judging.ts';
 import { writeWhole } from '../../modules/whole-file.ts';
 import { fileTrouble, UsageError } from '../../usage-error.ts';
-import { milliseconds, reporting, sentence, shellWord } from '../arguments.ts';
+import { milliseconds, pageDefault, reporting, sentence, shellWord } from '../arguments.ts';
 import type { Command, CommandContext, ParsedArgs } from '../command.ts';
 import { codeOfVerdict, type ExitCode } from '../exit.ts';
 import { checkerOptions, givenOptions, sameSettings } from './options.ts';
 import { CheckProgress } from './progress.ts';
 import { buildReport, checkerGiven, refuse } from './report.ts';
 
-const reporterNames = ['default', 'json'];
+const reporterNames = ['default', 'json', 'html'];
 const formatNames = ['auto', ...formats.keys()];
 
 export const check: Command = {
@@ -50,11 +51,10 @@ export const check: Command = {
       about: 'Write the operations that contradict each other as JSON lines',
       example: 'core.jsonl',
     },
-    html: { value: 'PATH', about: 'Write an HTML report', example: 'page.html' },
     ...checkerOptions(),
     reporter: {
       value: 'NAME[:PATH]',
-      about: 'What to print, or to write to a file: default, json',
+      about: `What to print, or to write to a file: ${reporterNames.join(', ')}`,
       example: 'json:report.json',
       repeatable: true,
     },
@@ -117,14 +117,16 @@ async function checkCommand(given: ParsedArgs, context: CommandContext): Promise
     printText(name === 'json' ? checkJson(report) : checkText(report, { palette, nameWidth: 0, columns }));
   }
   for (const { reporter, path: file } of output.files) {
-    const style = { palette: plainPalette, nameWidth: 0 };
-    const text = reporter === 'json' ? checkJson(report) : checkText(report, style);
-    await writeInto(file, `${printable(text)}\n`, 'the report');
-  }
-  const page = given.text('html');
-  if (page !== undefined) {
-    const { historyPage } = await import('../../pages/page.ts');
-    await writeInto(page, historyPage(report), 'the page');
+    if (reporter === 'html') {
+      const { historyPage } = await import('../../pages/page.ts');
+      if (file === pageDefault) await mkdir('.skerry', { recursive: true });
+      await writeInto(file, historyPage(report), 'the page');
+      context.terminal.say(`page: ${file}`);
+    } else {
+      const style = { palette: plainPalette, nameWidth: 0 };
+      const text = reporter === 'json' ? checkJson(report) : checkText(report, style);
+      await writeInto(file, `${printable(text)}\n`, 'the report');
+    }
   }
   return codeOfVerdict(report.verdict);
 }

@@ -30,11 +30,6 @@ export const maelstromTest: Command = {
       example: 'node.js',
     },
     'node-count': { value: 'N', about: 'The number of nodes. Default: 5', example: '5' },
-    nodes: {
-      value: 'NAMES',
-      about: 'A list of nodes. Only its length is used',
-      example: 'n1,n2,n3',
-    },
     'time-limit': {
       value: 'SECONDS',
       about: 'How long clients write, in virtual time. Default: 20',
@@ -92,7 +87,6 @@ export const maelstromTest: Command = {
       about: 'For transactions and kafka: replace a key with a new one after this many writes. Default: 16',
       example: '16',
     },
-    'test-count': { value: 'N', about: 'The same as --seeds', example: '10', conflicts: ['seed', 'seeds'] },
     ...Object.fromEntries(
       ['log-stderr', 'log-net-send', 'log-net-recv'].map((name) => [
         name,
@@ -139,7 +133,7 @@ async function testCommand(given: ParsedArgs, context: CommandContext): Promise<
     if (error instanceof UsageError) throw error;
     throw new UsageError(`${file} cannot be written: ${fileTrouble(error)}`);
   }
-  return run.run(given.for(run, [file], { 'test-count': 'seeds' }), context);
+  return run.run(given.for(run, [file]), context);
 }
 
 /** Runs until Maelstrom closes the standard input. */

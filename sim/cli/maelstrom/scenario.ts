@@ -57,7 +57,7 @@ export function formatScenario(workload: string, bin: string, file: string, give
     if (!/^\d{1,9}(\.\d+)?$/.test(text)) throw new UsageError(`--${name} ${quoted(text)} is not a number`);
     return Number(text);
   };
-  const nodes = number('node-count', given.text('nodes')?.split(',').length ?? 5);
+  const nodes = number('node-count', 5);
   const seconds = number('time-limit', 20);
   const { type = workload, recovery = 0, topology, flags = {} } = workloads[workload]!;
   const concurrency = /^(\d{1,4})(n?)$/.exec(given.text('concurrency') ?? '1n');

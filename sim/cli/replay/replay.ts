@@ -86,11 +86,6 @@ export const replay: Command = {
       about: 'Write the operations of the clients as JSON lines, for skerry check',
       example: 'history.jsonl',
     },
-    html: {
-      value: 'PATH',
-      about: 'Write an HTML report, even if the run passes',
-      example: 'page.html',
-    },
     'point-of-no-return': { about: 'Find the moment after which the original run was bound to fail' },
     ...outputOptions,
   },
@@ -203,7 +198,7 @@ async function showResult(
   const shown = small
     ? buildFinding(small.scenario, await runOnce(small, kept.seed, options), loaded.catalogue.checks)
     : finding;
-  await lookInside(loaded, { ...shown, replay: finding.replay }, given, context);
+  await lookInside(shown, given, context);
 
   // `expect` is a statement about a sweep. A replay says whether the bug is there.
   const scenario = { ...loaded.scenario, expect: { verdict: 'passed' } } as const;
@@ -227,8 +222,8 @@ async function showResult(
     nondeterministic,
     replay: { isExpected, ...(recorded && { recorded }), ...(timings && { timings }) },
   };
-  output.result(result, loaded);
-  await output.end();
+  output.result(result);
+  await output.end({}, () => pageOf(loaded, { ...shown, replay: finding.replay }));
   return codeOf(statusOf(result));
 }
 
@@ -245,12 +240,9 @@ async function showState(
   const { scenario, seed } = shrunk ?? { scenario: loaded.scenario, seed: subject.seed };
   const outcome = await runOnce({ ...loaded, scenario }, seed, { ...options, untilUs });
   const replay = `skerry replay ${words}${shrunk ? '' : ' --no-shrink'}`;
-  await lookInside(
-    loaded,
-    { ...buildFinding(scenario, outcome, loaded.catalogue.checks), replay },
-    given,
-    context,
-  );
+  const finding = { ...buildFinding(scenario, outcome, loaded.catalogue.checks), replay };
+  await lookInside(finding, given, context);
+  await new ResultPrinter(given, context.terminal, []).writePage(() => pageOf(loaded, finding));
   const name = shrunk ? `${loaded.name}, shrunk` : loaded.name;
   context.terminal.printText(stateText(name, outcome, { ...context.terminal, nameWidth: 0 }));
   return exitCodes.ok;
@@ -297,10 +289,13 @@ async function pointOfNoReturn(
   return {};
 }
 
+/** A replay's page shows its one run, even if that passes. */
+const pageOf = async (loaded: Loaded, finding: ReportedFinding): Promise<string> =>
+  (await import('../../pages/page.ts')).findingPage(loaded, finding);
+
 /** Prints the logs, and writes the files, that the options ask for. */
 async function lookInside(
-  loaded: Loaded,
-  finding: ReportedFinding,
+  finding: Pick<ReportedFinding, 'run'>,
   given: ParsedArgs,
   { terminal }: CommandContext,
 ): Promise<void> {
@@ -311,9 +306,9 @@ async function lookInside(
     const hint = `Machines: ${machines.join(', ')}.`;
     throw new UsageError(`--log ${missing}: there is no such machine in this run`, hint);
   }
-  const write = async (what: string, path: string | undefined, text: () => Promise<string> | string[]) => {
+  const write = async (what: string, path: string | undefined, text: () => string[]) => {
     if (path === undefined) return;
-    await writeWhole(path, await text()).catch((error) => {
+    await writeWhole(path, text()).catch((error) => {
       throw new UsageError(`the ${what} could not be written to ${path}: ${fileTrouble(error)}`);
     });
   };
@@ -321,9 +316,6 @@ async function lookInside(
     history.map((operation) => `${operationLine(operation)}\n`),
   );
   await write('trace', given.text('trace'), () => trace.map((event) => `${JSON.stringify(event)}\n`));
-  await write('page', given.text('html'), async () =>
-    (await import('../../pages/page.ts')).findingPage(loaded, finding),
-  );
   if (given.flag('log')) for (const line of logLines(trace, given.list('log'))) terminal.print(line);
   else if (finding.run !== undefined && !isInspected(given)) {
     // The output of other reporters may be read by a program.

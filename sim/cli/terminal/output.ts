@@ -16,15 +16,14 @@ import { version } from '../../installation.ts';
 import type { Loaded } from '../../load/load.ts';
 import { writeWhole } from '../../modules/whole-file.ts';
 import type { LoadedResult } from '../../pages/page.ts';
-import { joinPath } from '../../paths.ts';
 import { fileTrouble, UsageError } from '../../usage-error.ts';
-import { reporting } from '../arguments.ts';
+import { pageDefault, reporting } from '../arguments.ts';
 import type { OptionSpec, ParsedArgs } from '../command.ts';
 import { withLocations } from './location.ts';
 import type { Terminal } from './terminal.ts';
 
 /** Written to a file, never printed. */
-const html = { name: 'html', about: `an HTML report, written to ${joinPath('.skerry', 'report.html')}` };
+const html = { name: 'html', about: `an HTML report, written to ${pageDefault}` };
 export const allReporters = [...reporters.values(), html];
 const names = allReporters.map(({ name }) => name);
 
@@ -60,14 +59,9 @@ export class ResultPrinter {
   /** @throws UsageError there is no such reporter */
   constructor(given: ParsedArgs, terminal: Terminal, scenarios: readonly { readonly name: string }[]) {
     const chosen = reporting(given.list('reporter'), names);
-    const isPageAsked = chosen.printed.includes(html.name);
-    const page = chosen.files.find(({ reporter }) => reporter === html.name);
-    this.#page = page?.path ?? (isPageAsked ? joinPath('.skerry', 'report.html') : undefined);
-    const printed = chosen.printed.filter((name) => name !== html.name);
+    this.#page = chosen.files.find(({ reporter }) => reporter === html.name)?.path;
     this.#terminal = terminal;
-    this.#printed = (isPageAsked && printed.length === 0 ? ['default'] : printed).map(
-      (name) => reporters.get(name)!,
-    );
+    this.#printed = chosen.printed.map((name) => reporters.get(name)!);
     this.#files = chosen.files
       .filter(({ reporter }) => reporter !== html.name)
       .map(({ reporter, path }) => ({
@@ -105,9 +99,13 @@ export class ResultPrinter {
     this.#shown.push(shorten(shown));
   }
 
-  /** @throws UsageError a file cannot be written */
+  /**
+   * @param page makes the HTML page. Default: an overview of all results
+   * @throws UsageError a file cannot be written
+   */
   async end(
     about: Partial<Pick<Report, 'isMerged' | 'wallMs' | 'absent' | 'interruption'>> = {},
+    page = async () => (await import('../../pages/page.ts')).sweepPage(this.#pageResults),
   ): Promise<readonly Result[]> {
     const report: Report = {
       version: version(),
@@ -123,13 +121,16 @@ export class ResultPrinter {
         reporter.lines ? printedLines(reporter.lines(report)) : `${parts.join('\n')}\n`,
       );
     }
-    if (this.#page !== undefined) {
-      const { sweepPage } = await import('../../pages/page.ts');
-      await mkdir('.skerry', { recursive: true });
-      await this.#write(this.#page, await sweepPage(this.#pageResults));
-      this.#terminal.say(`page: ${this.#page}`);
-    }
+    await this.writePage(page);
     return this.#results;
+  }
+
+  /** Writes the HTML page, if one was asked for. */
+  async writePage(page: () => Promise<string>): Promise<void> {
+    if (this.#page === undefined) return;
+    if (this.#page === pageDefault) await mkdir('.skerry', { recursive: true });
+    await this.#write(this.#page, await page());
+    this.#terminal.say(`page: ${this.#page}`);
   }
 
   async #write(path: string, text: string | Iterable<string>): Promise<void> {

@@ -31,7 +31,9 @@ export const isForeignKey = (name: string): boolean => /[a-z\d](Id|ID|[_-]id)$/.
 
 /** `petId` is the id of a pet. Other fields belong to the resource that they are part of. */
 const fieldOf = (name: string, resource: string): Field =>
-  isForeignKey(name) ? { resource: singular(name.slice(0, -2)), field: 'id' } : { resource, field: plain(name) };
+  isForeignKey(name)
+    ? { resource: singular(name.slice(0, -2)), field: 'id' }
+    : { resource, field: plain(name) };
 
 /** What a parameter, or a field of the body, stands for. */
 export const wantedBy = ({ path }: Pick<ApiOperation, 'path'>, name: string): Field =>

@@ -11,13 +11,13 @@ import { callOn, callReporter, socketBelow } from '../../process/tasks/calls.ts'
 import { reportAccess } from '../../process/tasks/report.ts';
 import { mockCredentials } from '../../process/web/mock-certificate.ts';
 import type { RecordedCall } from '../../scenario/catalogue/content.ts';
+import { withoutIds } from '../../world/programs/path-ids.ts';
 import type { ProcessHost } from '../../world/programs/process-host.ts';
 import type { ServiceProgram } from '../../world/world.ts';
 import { modulesOn } from '../client/on-machine.ts';
 import { fillJson, fillText } from '../template.ts';
 import type { MockFault, MockSpec, Route } from './notation.ts';
 import { findRoute, parseBody } from './routes.ts';
-import { withoutIds } from '../../world/programs/path-ids.ts';
 import { answer, serve, statusOf } from './serving.ts';
 import { type Mail, SmtpSession } from './smtp.ts';
 

@@ -78,7 +78,8 @@ export class SessionGate {
       if (await this.adaptHeaders(step, seen)) seen = await session.send(step);
       hasWritten ||= isWrite(route) && hasWorked(seen);
       this.#noteCsrfRequest(route, step, seen);
-      if (isUnauthorized(seen) && !aboutSessions.test(routeWords(route))) this.#guards.push({ route, step, seen });
+      if (isUnauthorized(seen) && !aboutSessions.test(routeWords(route)))
+        this.#guards.push({ route, step, seen });
     }
     const lookups = this.#guards.map(({ seen }) => seen.lookups.map((path) => path.join('.')));
     for (const field of lookups.flat().filter((name) => /^(body|query)\..*(key|token|jwt)$/i.test(name)))
@@ -256,7 +257,9 @@ export function tokensIn({ body, headers }: Received): string[] {
 }
 
 function csrfIn(response: Received): string | undefined {
-  const leaf = capturableValues(response.body).find(({ steps }) => steps.length < 3 && csrf.test(steps.join()));
+  const leaf = capturableValues(response.body).find(
+    ({ steps }) => steps.length < 3 && csrf.test(steps.join()),
+  );
   const [tag] = /name=["'][\w-]*csrf[\w-]*["'][^<>]*?(value|content)=["']/i.exec(response.text) ?? [];
   const cookie = cookiesOf(response).find((name) => /^(csrf|xsrf)[_-]?token$/i.test(name));
   return (

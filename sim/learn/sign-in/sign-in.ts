@@ -242,8 +242,9 @@ export class SignInSearch {
     const mail = address === undefined ? undefined : await fetchMail(session, String(address), signUp.id);
     const capture =
       mail?.capture ??
-      capturableValues(response.body).find((leaf) => /(verif|confirm|activat).*(token|code)|otp/i.test(leaf.capture))
-        ?.capture;
+      capturableValues(response.body).find((leaf) =>
+        /(verif|confirm|activat).*(token|code)|otp/i.test(leaf.capture),
+      )?.capture;
     if (capture === undefined) return [];
     const holder = mail?.request ?? signUp;
     const step = withCapture(holder.step, { code: capture });

@@ -27,8 +27,8 @@ import {
 import {
   afterOptions,
   CommandError,
-  scriptCommands,
   type ShellVariables,
+  scriptCommands,
   separateMachines,
   takeOption,
   withArguments,

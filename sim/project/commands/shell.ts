@@ -1,5 +1,5 @@
 /** Expands the words of a command line as a shell would. No shell is ever started. */
-import { parse, quote } from 'shell-quote';
+import { type ParseEntry, parse, quote } from 'shell-quote';
 import { splitLine } from '../../process/children/shell.ts';
 
 export type ShellVariables = Readonly<Record<string, string>>;
@@ -47,7 +47,7 @@ function expand(word: string, env: ShellVariables, line: string): string[] {
   // A variable that stands alone and without quotes may hold any number of words.
   const [, name, expression = name] = /^\$(?:(\w+)|\{([^}]+)\})$/.exec(word) ?? [];
   if (expression !== undefined) return lookUp(expression).match(/\S+/g) ?? [];
-  let tokens: ReturnType<typeof parse>;
+  let tokens: ParseEntry[];
   try {
     tokens = parse(word, lookUp);
   } catch (error) {

@@ -2,6 +2,7 @@
 import { z } from 'zod';
 import { hintFor, listed, nearest } from '../nearest.ts';
 import { formatPath, type Issue, type Path, type ProblemDetails } from '../problem.ts';
+import { removalHint } from '../removed.ts';
 import { isMap } from './source.ts';
 import { type Notation, notText, nounOf, shown } from './units.ts';
 
@@ -207,7 +208,7 @@ export const unknownKey = (path: Path, key: string, known: readonly string[]): I
   known,
   suggestion: nearest(key, known),
   message: `unknown key "${key}"`,
-  hint: hintFor(key, known),
+  hint: removalHint(`${path.at(-1)}.${key}`) ?? hintFor(key, known),
 });
 
 /** If the map lacks the key that says what it is, an unknown key is probably meant to be that one. */

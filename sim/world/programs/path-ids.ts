@@ -7,5 +7,7 @@ export const withoutIds = (path: string, placeholder: (at: number) => string): s
   path
     .replace(/\?.*/, '')
     .split('/')
-    .map((segment, at) => (at > 0 && /[\d@%{}]/.test(segment) && !isVersion(segment, at) ? placeholder(at) : segment))
+    .map((segment, at) =>
+      at > 0 && /[\d@%{}]/.test(segment) && !isVersion(segment, at) ? placeholder(at) : segment,
+    )
     .join('/');

@@ -1,6 +1,6 @@
 /** A client's turn, seen from the round that directs it: each operation waits until the round lets it go. */
 import type { HostId } from '../../../../protocols/host.ts';
-import { type Interruption, wasTurnedDown, isThrottled } from '../../../check/index.ts';
+import { type Interruption, isThrottled, wasTurnedDown } from '../../../check/index.ts';
 import type { Reply } from '../../../scenario/catalogue/session.ts';
 import type { NextOperation, Turn, TurnCue, VariableValues } from '../../../scenario/rounds.ts';
 import { alarm } from '../../../world/machines/host.ts';

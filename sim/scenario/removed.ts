@@ -1,0 +1,17 @@
+/** The commands, options, reporters and scenario keys that skerry no longer has, and what replaces each. */
+const replacements: ReadonlyMap<string, string> = new Map([
+  ['skerry analyze bisect', 'git bisect run, as in docs/guides/replaying.md'],
+  ['skerry check --html', '--reporter html:PATH'],
+  ['skerry replay --html', '--reporter html:PATH'],
+  ['skerry maelstrom test --nodes', '--node-count'],
+  ['skerry maelstrom test --test-count', '--seeds'],
+  ['--reporter text', '--reporter default'],
+  ['--reporter mermaid', '--reporter markdown, which includes the diagram'],
+  ['restart.rounds', '"cycles"'],
+]);
+
+/** A hint for someone who has written something that was removed. Undefined for anything else. */
+export function removalHint(written: string): string | undefined {
+  const replacement = replacements.get(written);
+  return replacement && `it was removed; use ${replacement}`;
+}
