@@ -5,11 +5,11 @@ import {
   changedBy,
   groupsOf,
   intersect,
-  isRefusal,
   kindOfData,
   overlaps,
   readBy,
   wasCrashed,
+  wasTurnedDown,
 } from '../check/index.ts';
 import type { Access } from '../world/programs/accesses.ts';
 import { isCrashPoint } from './drivers/interruptions.ts';
@@ -27,7 +27,7 @@ export interface RaceCoverage {
 }
 
 const isSuccessfulWrite = ({ operation, isRead, footprint }: Call): boolean =>
-  operation.type === 'ok' && !isRefusal(operation) && (!isRead || changedBy(footprint).length > 0);
+  operation.type === 'ok' && !wasTurnedDown(operation) && (!isRead || changedBy(footprint).length > 0);
 
 const pairOf = (left: string, right: string): string => [left, right].sort().join(' × ');
 

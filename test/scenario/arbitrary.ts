@@ -1,4 +1,4 @@
-/** Random scenario files that are valid with the catalogue of `scenario-fixture.ts`. */
+/** Random scenario files that are valid with the catalogue of `fixture.ts`. */
 import fc from 'fast-check';
 
 /** From `least` microseconds to some seconds, in different units. */
@@ -153,7 +153,7 @@ const kind = fc.oneof(
         how: fc.constantFrom('stop', 'crash'),
         down: distribution,
         gap: distribution,
-        rounds: fc.integer({ min: 1, max: 9 }),
+        cycles: fc.integer({ min: 1, max: 9 }),
       },
       { requiredKeys: ['targets'] },
     ),

@@ -17,7 +17,7 @@ import {
 import { shrinkFailure } from '../../runner/shrink.ts';
 import { findFailingSeed } from '../../runner/sweep.ts';
 import type { JobRunner } from '../../runner/worker-pool.ts';
-import { shellWord } from '../../shell.ts';
+import { shellArguments, shellWord } from '../../shell.ts';
 import { badScenarios, UsageError } from '../../usage-error.ts';
 import type { CommandContext } from '../command.ts';
 import { oneScenario } from '../targets.ts';
@@ -47,11 +47,11 @@ export async function loadSubject(
       `To find one that fails: skerry run ${shellWord(target)}`,
     );
   }
-  const words = [target, '--seed', seed, ...set.flatMap((value) => ['--set', value])];
-  return { loaded, seed, hasSeed: given.seed !== undefined, words: words.map(shellWord).join(' ') };
+  const words = shellArguments([target, '--seed', seed], set);
+  return { loaded, seed, hasSeed: given.seed !== undefined, words };
 }
 
-export function asUsageError(error: unknown): never {
+function asUsageError(error: unknown): never {
   if (error instanceof ModuleError) throw badScenarios(error.problems);
   if (!(error instanceof FailureFileError)) throw error;
   if (error instanceof OnlyInTestError) throw new UsageError(error.message);

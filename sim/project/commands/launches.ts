@@ -27,8 +27,8 @@ import {
 import {
   afterOptions,
   CommandError,
-  commandsIn,
   type ShellVariables,
+  scriptCommands,
   separateMachines,
   takeOption,
   withArguments,
@@ -115,7 +115,7 @@ class Interpreter {
       .replaceAll('\r\n', '\n')
       .replace(continuation, ' ')
       .split('\n')
-      .flatMap(commandsIn)) {
+      .flatMap(scriptCommands)) {
       const all = words({ PWD: '.', ...shell.defaults, ...shell.env, ...this.#given, ...numbered });
       const [name, ...args] = all;
       const line = all.join(' ');

@@ -1,5 +1,6 @@
 /** What programs do outside their own memory, and on whose behalf. Processes and services report it; drivers and checks read it. */
 import type { HostId } from '../../../protocols/host.ts';
+import { withoutIds } from './path-ids.ts';
 
 /** A request that a program serves, or work that it has begun by itself. */
 export interface Task {
@@ -10,8 +11,7 @@ export interface Task {
 }
 
 /** The name of a task without its query, and without the parts of its path that look like ids. */
-export const guessRoute = ({ name }: Task): string =>
-  name.replace(/\?.*/, '').replace(/(?<=\/)(?!v\d+\/)[^/]*\d[^/]*/g, '*');
+export const guessRoute = ({ name }: Task): string => withoutIds(name, () => '*');
 
 /** Who has asked for something. */
 export interface AccessOrigin {
@@ -20,11 +20,11 @@ export interface AccessOrigin {
   readonly callers?: () => string[];
   /** The statement that it is about, if that is known before it is sent. */
   readonly sql?: string | undefined;
-  /** The statements that a database driver has collected for its next write. */
+  /** The statements that a client library has collected for its next write. */
   readonly batch?: Claim[] | undefined;
 }
 
-/** Says whose statement a driver is about to send among those of others. */
+/** Says whose statement a client library is about to send among those of others. */
 export interface Claim {
   /** The text of the SQL, or the name of the Redis command in lower case. */
   key(): string | undefined;
