@@ -33,8 +33,9 @@ export class RealTime {
   readonly #silent = new Map<Child, number>();
   /** What to do outside of the simulation, where Node's own functions work. */
   #tasks: (() => void)[] = [];
-  /** How far virtual time may advance, and (below) how far it has advanced. */
+  /** How far virtual time may advance. */
   #allowedUs = 0;
+  /** How far virtual time has advanced. */
   #virtualUs = 0;
   #readMs = 0;
 

@@ -22,7 +22,7 @@ const reasons: Readonly<Record<Obstacle['kind'], string>> = {
 
 export interface RouteCoverage {
   readonly working: readonly ServiceRoute[];
-  /** The largest group comes first, and in each the writes. */
+  /** The largest group comes first. Within a group, the routes that write come first. */
   readonly leftOut: readonly {
     readonly kind: Obstacle['kind'];
     readonly reason: string;
@@ -57,7 +57,10 @@ export function coverageOf(knowledge: ServiceKnowledge, written: readonly FullSt
   };
 }
 
-/** Whether the scenario changes data. Signing up is not enough if the service has other writes, and neither is the little that strangers may do. */
+/**
+ * Whether the scenario changes data. Signing up does not count if the service has other writes. If clients cannot sign in, at least as
+ * many writes must work as are denied.
+ */
 export function testsWrite({ requests, signIn }: ServiceKnowledge, { leftOut }: RouteCoverage): boolean {
   const denied = leftOut.find(({ kind }) => kind === 'refused')?.routes.filter(isWrite) ?? [];
   const writes = [...requests.values()].filter(({ route }) => isWrite(route));

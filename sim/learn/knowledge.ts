@@ -4,7 +4,7 @@ import type { ServiceRoute } from './routes/route.ts';
 
 export interface ServiceKnowledge {
   routes: ServiceRoute[];
-  /** Where the routes have come from, in words. */
+  /** Where the routes were found, as text for the user. */
   origins: string[];
   /** Undefined until signing in has been tried. */
   signIn?: SignIn | undefined;
@@ -13,7 +13,7 @@ export interface ServiceKnowledge {
   readonly sources: ValueSource[];
   /** The fields that middleware looks for in any request: `body.apikey`. */
   readonly ambient: Set<string>;
-  /** The names that clients have chosen for things, by the path before them. */
+  /** The names that clients have chosen for resources such as keys or queues, indexed by the part of the path before the name. */
   readonly names: Map<string, string>;
   /** Why the other routes are left out, by their titles. */
   readonly obstacles: Map<string, Obstacle>;
@@ -31,7 +31,7 @@ export const noKnowledge = (): ServiceKnowledge => ({
 
 export type HeaderTemplates = Readonly<Record<string, string>>;
 
-/** How clients get in. */
+/** How clients sign in. */
 export interface SignIn {
   /** `own`: each client signs up. `shared`: all use one account or key. `written`: the user's scenario says how. */
   account: 'own' | 'shared' | 'written' | 'unneeded' | 'missing';
@@ -40,9 +40,9 @@ export interface SignIn {
   headers: HeaderTemplates;
   /** The pools of values that the user's own steps may need. */
   variables?: Readonly<Record<string, unknown>>;
-  /** What requests send that ordinary users may not make. */
+  /** The headers for requests that only an administrator may make. */
   adminHeaders?: HeaderTemplates;
-  /** What requests send that have to come from somebody else. */
+  /** The headers for requests that must come from a second user, the guest. */
   guestHeaders?: HeaderTemplates;
   /** The last steps of `setup` or `login`, which start a new session for the same account. */
   renewal: LearntRequest[];
@@ -52,19 +52,20 @@ export interface SignIn {
   identity: Readonly<Record<string, unknown>>;
   /** Set if the steps have worked once, but not for all clients of a new run. */
   isUnrepeatable?: true;
-  /** What the service has answered to the attempts that failed. */
+  /** The service's responses to the failed attempts to sign in. */
   readonly refusals: string[];
 }
 
 export interface LearntRequest {
-  /** The title of its route, with a suffix if the route is used in another way, too. */
+  /** The title of its route. Further requests to the same route add a suffix, such as ` #new`. */
   readonly id: string;
   readonly route: ServiceRoute;
   step: FullStep;
-  /** The tables, keys and files that it has read, and (below) those that it has changed. */
+  /** The tables, keys and files that the request has read. */
   readonly read: readonly string[];
+  /** The tables, keys and files that the request has changed. */
   readonly changed: readonly string[];
-  /** The same request with another choice in one field. They have not been tried. */
+  /** Copies of the request with a different value in one field. They have not been tried. */
   readonly variants?: readonly FullStep[] | undefined;
   /** The id of a write that must precede it. */
   after?: string | undefined;
@@ -78,20 +79,21 @@ export interface LearntRequest {
 export interface ValueSource {
   /** Its name in templates until the scenario is written: `v12`. */
   readonly variable: string;
-  /** The id of the request. */
+  /** The id of the request whose response contains the value. */
   readonly request: string;
   readonly capture: string;
-  /** Both in lower case and without separators: the `id` of a `lineitem`. */
+  /** For `lineitem.id`, `resource` is `lineitem` and `field` is `id`. Both are in lower case, without separators. */
   readonly resource: string;
   readonly field: string;
-  /** Whether it belongs to what the response is about, rather than to something that this refers to. */
+  /** Whether the value belongs to the main object of the response, rather than to a nested or referenced one. */
   isMain: boolean;
   /** Set once its request has been left out. */
   isLost?: boolean;
   /** `self` is the client's own account, and `guest` that of somebody else. */
   readonly origin: 'created' | 'listed' | 'mail' | 'self' | 'guest';
-  /** The path of the request, and (below) the tables that the value may identify a row of. */
+  /** The path of the request. */
   readonly path: string;
+  /** The tables in which the value may identify a row. */
   readonly tables: readonly string[];
 }
 

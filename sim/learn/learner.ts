@@ -1,6 +1,6 @@
 /**
- * Works out a request for each route. What one creates makes others possible, so it goes over them until nothing new works (after
- * Atlidakis et al., *RESTler: Stateful REST API Fuzzing*, ICSE 2019, §III).
+ * Works out a request for each route. One request may create what others need, so the learner goes over the routes until nothing new
+ * works (after Atlidakis et al., *RESTler: Stateful REST API Fuzzing*, ICSE 2019, §III).
  */
 import { CookieJar } from '../http/client/cookies.ts';
 import type { Received } from '../http/messages.ts';
@@ -37,9 +37,9 @@ import { learntFrom, withCapture } from './sign-in/sign-in.ts';
 interface Setback {
   readonly attempt: RequestAttempt;
   readonly references: readonly ReferringField[];
-  /** The values that were on offer for those. It is tried again when there are better ones. */
+  /** The best values that were known for `references`, serialised. The route is tried again when they change. */
   readonly offer: string;
-  /** The writes that have been tried before it. */
+  /** The ids of the writes that have already been tried as its precondition. */
   readonly helpers: Set<string>;
   hasTriedOtherThings?: boolean;
 }
@@ -52,7 +52,7 @@ const creates = (route: ServiceRoute): boolean =>
   !isRemoval(route) &&
   !/\b(update|edit|set)\b/.test(routeWords(route));
 
-/** Lists show what the seeds have made. Parents are created before their children, and deleted after them. */
+/** The order in which routes are tried: creations, reads, other writes, removals, logout. Parents are created first and deleted last. */
 function rankOf(route: ServiceRoute): number {
   const depth = 10 * route.path.split('{').length + routeWords(route).split(' ').length;
   if (isLogout(route)) return 5_000;
@@ -75,7 +75,7 @@ export class Learner {
     const { routes, requests, obstacles } = this.#session.knowledge;
     const { setup, login } = this.#session.signIn;
     const entrances = [...setup, ...login].map(({ route }) => titleOf(route));
-    // What an earlier run has given up on stays so, unless it only lacked something.
+    // Routes that an earlier run gave up on are not tried again, unless they only lacked a value from another request.
     const open = routes
       .filter(
         (route) =>
@@ -97,7 +97,7 @@ export class Learner {
     }
   }
 
-  /** Two people may want the same name at once. */
+  /** Adds signing up as an ordinary request, because two people may try to take the same name at once. */
   async #repeatSignUp(): Promise<void> {
     const session = this.#session;
     const { signIn, knowledge } = session;
@@ -113,7 +113,7 @@ export class Learner {
     const jar = session.jar.copy();
     const seen = await session.send(step);
     session.jar = jar;
-    // Its cookies would make the client somebody else.
+    // If signing up sets cookies, the client is now signed in as the new user.
     const logsOut = seen.response?.changesCookies === true;
     if (hasWorked(seen) && !(logsOut && signIn.renewal.length === 0)) {
       const request = { ...learntFrom(signUp.route, { step, seen }), logsOut };
@@ -291,13 +291,13 @@ export class Learner {
     await this.#recover();
   }
 
-  /** If a write that has worked is now unavailable too, another one has switched the service off, as for maintenance. */
+  /** Called after a 503. If a write that used to work gets one too, some request has turned on a maintenance mode or the like. */
   async #checkAvailability(): Promise<void> {
     const session = this.#session;
     const [first, ...others] = writesIn(session).filter((write) => effectsOf(write).length > 0);
     const response = others.length > 0 ? (await session.perform(first!)).response : undefined;
     if (response?.status !== 503) return;
-    // A setting may take effect only when a cache expires.
+    // The last write may be innocent, since a setting may only apply once a cache expires. Prefer one that the response mentions.
     const named = others.findLast(({ route }) =>
       wordsOf(response.text).split(' ').includes(routeSubject(route)),
     );
@@ -308,7 +308,7 @@ export class Learner {
   async #recover(): Promise<void> {
     const session = this.#session;
     const { account, setup } = session.signIn;
-    // The session of the administrator is as old as that of the client.
+    // If the client's session has expired, so has the administrator's. Repeat the set-up steps that capture tokens.
     const { jar } = session;
     session.jar = new CookieJar();
     for (const request of account === 'own' ? setup : [])
@@ -357,7 +357,7 @@ export class Learner {
     const isNew = request.changed.length > 0 || request.read.length === 0;
     if (isNew && (creates(route) || session.sourcesIn(step).length === 0))
       addSources(knowledge, request, response, 'created');
-    // An action on a thing repeats its id.
+    // An action on an existing resource echoes its id, which must not be mistaken for the id of a new one.
     const needed = session.sourcesIn(step).map(({ variable }) => session.values[variable]);
     session.capture(request, response);
     for (const source of knowledge.sources)
@@ -402,7 +402,7 @@ export class Learner {
       await this.#findInLists(write, [request]);
   }
 
-  /** If a write does not say what it has created, a list has to. */
+  /** If the response to a write does not identify what it created, looks for the new resource in a list. */
   async #findInLists(
     write: LearntRequest,
     reads = [...this.#session.knowledge.requests.values()],

@@ -35,7 +35,7 @@ export async function rehearse(session: TrialSession): Promise<void> {
     if (request.logsOut) await session.renew();
     if (!hasWorked(seen) && !(isLogout(request.route) && seen.response?.answer.kind === 'success'))
       return obstacleIn(seen).detail;
-    // The request works, and so do those that need its other values.
+    // The request works, but its response may lack some values. Forget only the requests that need those.
     const lost = sources.filter(
       (source) => source.request === request.id && find(source.capture, seen.response!) === undefined,
     );
@@ -53,7 +53,7 @@ export async function rehearse(session: TrialSession): Promise<void> {
     await session.renew();
     const detail = await problemOf(request);
     if (detail === undefined) continue;
-    // While it was learnt, its keys were longer, and earlier attempts may have left what it needs.
+    // Two things may have helped during learning: keys were longer, and earlier attempts may have left data that the request needs.
     const { route, step } = request;
     const failed = { step, seen: last! };
     request.step = replaced(step, 'key', '{key}xx');

@@ -13,12 +13,12 @@ import { plainText, type Reaction } from './requests/reaction.ts';
 import type { ReadWatcher } from './requests/reads.ts';
 
 const timeoutMs = 2_000;
-/** Work that a request leaves behind gets this long. */
+/** How long to wait after a response for work that the request left running. */
 const pauseMs = 50;
 /** How long to wait for a rate limit that does not say when it ends. */
 const quotaWaitsMs = [61_000, 901_000];
 const restartMs = 30_000;
-/** Code and templates that are loaded on demand are no stored data. */
+/** Code and templates that are loaded on demand do not count as stored data. */
 const programFile = /node_modules|\.([cm]?[jt]s|map|html|hbs|ejs|pug|edge|lua)$/;
 /** With `NODE_DEBUG=skerry`, each attempt is printed. */
 const isLogged = debuglog('skerry').enabled;
@@ -66,7 +66,7 @@ export class RequestSender {
     const { accesses, absences } = machine.world;
     const streams = [machine.output.stderr, machine.output.stdout, watcher.uncaught];
     const [lengths, logged, { boots }] = [streams.map(({ length }) => length), accesses.log.length, machine];
-    // The space tells this body from the other empty objects that the program parses.
+    // The space lets the watcher tell this body from other empty objects that the program parses.
     const outgoing = request.body === '{}' ? { ...request, body: '{ }' } : request;
     const operation = `trial.${++this.#count}`;
     const { onFailure } = absences;

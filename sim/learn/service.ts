@@ -41,7 +41,7 @@ export interface LearningOptions {
 
 export interface LearningListener {
   readonly say: Say;
-  /** Trials begin. They report their progress to the result. */
+  /** Called when trials begin. Returns the object to which they report their progress. */
   trying(): { show(line: string): void; stop(): void };
 }
 
@@ -66,7 +66,7 @@ export interface LearntService {
   readonly isLate: boolean;
 }
 
-/** A request with a wrong guess in it may crash the program. The trial goes on. */
+/** Settings that keep a trial going when a request with a wrong guess crashes the program. */
 const forTrial = [
   `machines.${programName}.mayCrash=true`,
   `machines.${programName}.restart=100ms`,
@@ -170,7 +170,7 @@ async function readEdits(file: string): Promise<UserEdits> {
   );
 }
 
-/** No other migrations are tried in place of those that the user has chosen. */
+/** Marks the databases whose `init` the user has edited, so that no other migrations are tried for them. */
 function withEdits(project: ServiceProject, edits: UserEdits): ServiceProject {
   const isChosen = (name: string) =>
     edits.at('machines', name, 'init').length > 0 || edits.isDeleted('machines', name, 'init');
@@ -180,7 +180,7 @@ function withEdits(project: ServiceProject, edits: UserEdits): ServiceProject {
   };
 }
 
-/** The draft with whose migrations the service starts. No requests are learnt, and an earlier scenario stays as it is. */
+/** Finds migrations with which the service starts, and loads that draft. Learns no requests, and restores an earlier scenario. */
 async function loadDraft(
   first: ServiceProject,
   edits: UserEdits,

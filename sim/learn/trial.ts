@@ -62,11 +62,11 @@ export interface TrialProgress {
 const startMs = 60_000;
 /** A service that listens may still be creating its tables, or restarting. */
 const settleMs = 1_000;
-/** Each request that ends a run costs another start. So many are allowed even if the time is up. */
+/** Each request that ends a run forces a restart. This many runs are allowed even if the time is up. */
 const runsMin = 3;
 
 const letterOf = (count: number): string => String.fromCharCode(97 + (count % 26));
-/** Keys have one to three characters in a scenario, and the rehearsal has the short ones. */
+/** In a scenario, keys have one to three characters. The rehearsal uses the shortest ones, in case the service rejects them. */
 const keysOf = {
   learning: (count: number) => letterOf(3 + (count % 23)) + Math.floor(count / 23),
   rehearsal: (count: number) => (count < 26 ? letterOf(count) : `k${count}`),
@@ -78,8 +78,9 @@ export class ServiceTrial {
   readonly #heartbeat: Heartbeat;
   readonly #onProgress: (progress: TrialProgress) => void;
   readonly #outside: OutsideCalls = { absences: [], inRequests: [], active: [] };
-  /** The route that is being tried, and (below) why the last run was given up. */
+  /** The route that is being tried. */
   #route: string | undefined;
+  /** Why the last run was abandoned. */
   #interruption: Interrupted['reason'] | undefined;
   #isSigningIn = false;
   readonly #refusedPorts = new Set<number>();
@@ -207,7 +208,7 @@ export class ServiceTrial {
       this.#heartbeat,
     );
     if (defect !== undefined && this.#route === undefined) throw defect;
-    // What was learnt about the other routes is worth keeping.
+    // Blame skerry's own error on the current route instead of throwing, to keep what was learnt about the others.
     if (defect !== undefined)
       return {
         ...found,
@@ -242,10 +243,10 @@ export class ServiceTrial {
       const hasWritten = await gate.survey();
       await new SignInSearch(session, gate).run(passwords);
       this.#route = undefined;
-      // The description of an API may be for its users only.
+      // Look again, since the API's documentation may require signing in.
       if (knowledge.signIn.guarded !== undefined) await findRoutes();
       this.#isSigningIn = false;
-      // What the survey has created would pass for seed data.
+      // Start a new run, or the data that the survey created would be mistaken for seed data.
       if (hasWritten) throw new Interrupted('damage');
     } else {
       await session.setUp();

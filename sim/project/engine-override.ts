@@ -17,8 +17,9 @@ export function engineOverride(): 'installed' | 'embedded' | undefined {
 }
 
 /**
- * Adds what the variable asks for to the values of `--set`, which take precedence. In that form, it reaches failure files and the printed
- * commands, so these repeat a run without the variable.
+ * Adds the engine from `SKERRY_ENGINE` to the values of `--set`, which take precedence. That way it ends up in failure files and
+ * printed commands, which then reproduce a run without the variable.
+ *
  * @throws ModuleError the variable does not name an engine
  */
 export function withEngineOverride(set: readonly string[], machines: Machines = {}): readonly string[] {

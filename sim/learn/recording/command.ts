@@ -21,7 +21,7 @@ const namespaces = ['--map-root-user', '--net', '--ipc', '--pid', '--mount-proc'
 const sandboxVariables = {
   // The mocks answer for any host with one certificate.
   NODE_TLS_REJECT_UNAUTHORIZED: '0',
-  // The command sees itself as root, and would otherwise run into the caches of the real one.
+  // The command sees itself as root, and would otherwise collide with the real root user's caches in /tmp.
   TMPDIR: '/dev/shm',
   npm_config_update_notifier: 'false',
 };
@@ -70,7 +70,7 @@ async function runIsolated(
   say: Say,
 ): Promise<string | undefined> {
   const { machines } = draft.scenario;
-  // Test runners set NODE_ENV unless it has a value.
+  // Test runners only set NODE_ENV if it has no value yet, so leave it to them.
   const {
     NODE_ENV: _mode,
     NODE_OPTIONS: _options,

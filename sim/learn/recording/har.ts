@@ -34,7 +34,7 @@ const entrySchema = z.object({
   response: z.object({ status: z.number().min(200).max(399), headers, content }),
 });
 
-/** Leaves out failures, pages, assets and invalid entries. */
+/** Parses HAR entries, skipping failed requests, pages, assets and invalid entries. */
 export const exchangesOf = (entries: readonly unknown[]): RecordedExchange[] =>
   entries.flatMap((entry) => {
     const { request, response } = entrySchema.safeParse(entry).data ?? {};

@@ -21,7 +21,7 @@ export class RecordedValues {
     this.#vocabulary = vocabulary;
   }
 
-  /** The links of a request, by their places. `parts` has its `body`, `parameters` and so on. */
+  /** Finds the earlier response that each value of a request came from. `parts` holds the `body`, `parameters` and so on. */
   linksOf(route: string, parts: object): Record<string, RouteLink> {
     const links: Record<string, RouteLink> = {};
     for (const [keys, value] of Object.entries(parts).flatMap(([part, content]) =>
@@ -76,7 +76,7 @@ export class RecordedValues {
     if (value !== undefined) add(value, `cookie ${cookie}`);
   }
 
-  /** The texts and numbers inside a value, as far as the keys that lead to them may be repeated. */
+  /** The strings and numbers inside a value. Skips those under keys that the vocabulary does not allow in a scenario. */
   #leaves(value: unknown, keys: readonly string[]): (readonly [keys: readonly string[], value: string])[] {
     if (!isObject(value)) return value && value !== true ? [[keys, String(value)]] : [];
     return Object.entries(value)

@@ -1,4 +1,7 @@
-/** What every Node process of a recorded command loads first. The functions are copied as text, so they use nothing around them. */
+/**
+ * The script that every Node process of a recorded command loads first. Its functions are copied as text, so they must be
+ * self-contained.
+ */
 import type { Untyped } from '../routes/reader.ts';
 
 type Require = (name: string) => Untyped;
@@ -13,7 +16,7 @@ function observeServers(load: Require, log: string): void {
   const { unzipSync, brotliDecompressSync } = load('node:zlib');
   const bytesMax = 2 ** 20;
   const bodies = new WeakMap<object, Buffer>();
-  // Routers change the URL of a request.
+  // Routers rewrite `request.url`, so remember the original.
   const urls = new WeakMap<object, string>();
   load('node:diagnostics_channel').subscribe('http.server.request.start', ({ request }: Untyped) =>
     urls.set(request, request.url),
@@ -60,7 +63,7 @@ function observeServers(load: Require, log: string): void {
   });
 }
 
-/** Leads every host name to the throwaway servers. The isolation does not depend on this. */
+/** Resolves every host name to localhost, where the throwaway servers listen. The isolation does not depend on this. */
 function resolveLocally(load: Require): void {
   const dns = load('node:dns');
   const { isIP } = load('node:net');

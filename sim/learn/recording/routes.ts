@@ -15,11 +15,11 @@ export interface ServiceRecording {
 const places = ['parameters', 'query', 'headers', 'body'] as const;
 type Parts = Record<(typeof places)[number], unknown>;
 
-/** What clients and proxies add by themselves, and what the learner gets by signing in. */
+/** Headers that browsers and proxies add by themselves, or that the learner gets by signing in. */
 const usualHeader =
   /^(accept|content-|sec-|if-(none|modified)|proxy-|cf-|x-(forwarded|real|request-id)|trace|sentry|upgrade)|^(host|connection|cookie|authorization|user-agent|origin|referer|cache-control|pragma|priority|dnt|te|baggage|transfer-encoding)$/;
 
-/** The routes that were found in the program, completed by what the recording shows, and followed by those that only it has. */
+/** Adds what the recording shows to the routes that were found in the program, and appends the routes that only the recording has. */
 export function withRecording(
   found: readonly ServiceRoute[],
   { exchanges, source }: ServiceRecording,
@@ -32,7 +32,7 @@ export function withRecording(
     if (request === undefined) continue;
     const title = titleOf(request.route);
     const { route, samples } = recorded.get(title) ?? { route: request.route, samples: [] };
-    // Another GraphQL document has other variables and results.
+    // Skip a request with a different GraphQL document, since its variables and results differ too.
     if (JSON.stringify(route.encoding) !== JSON.stringify(request.route.encoding)) continue;
     const links = { ...origins.linksOf(title, request.parts), ...route.links };
     recorded.set(title, { route: { ...route, links }, samples: [...samples, request.parts] });
@@ -102,7 +102,7 @@ function requestOf(
   vocabulary: Vocabulary,
 ): { route: ServiceRoute; parts: Parts } | undefined {
   const { pathname, searchParams } = new URL(url);
-  // The procedures of tRPC are all known, and its clients send them in batches.
+  // Skip tRPC requests: its procedures are all known already, and its clients combine several calls in one request.
   if (found.some(({ encoding, path }) => encoding?.kind === 'trpc' && path === pathname.split(',')[0]))
     return undefined;
   const route = routeAt(method, pathname, found, vocabulary);

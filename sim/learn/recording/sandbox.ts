@@ -1,6 +1,7 @@
 /**
- * The first process in the namespaces of a recorded command. Their network has only a loopback interface, and their files are overlays,
- * which discard all writes and do not connect Unix sockets. Nothing crosses the border but the listening sockets that it trades with skerry.
+ * The first process in the namespaces of a recorded command. The network there has only a loopback interface, and the file system
+ * consists of overlays, which discard all writes and do not pass Unix sockets through. The only way in or out is through the listening
+ * sockets that this process exchanges with skerry.
  */
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -23,19 +24,19 @@ import { pipeline } from 'node:stream';
 export interface SandboxPlan {
   readonly command: string;
   readonly env: NodeJS.ProcessEnv;
-  /** The only folder in which writes last. */
+  /** The only folder whose changes are kept. */
   readonly folder: string;
   /** The names and ports of the servers that skerry provides. */
   readonly hosts: readonly string[];
   readonly ports: readonly number[];
 }
 
-/** `serve` comes with a listener inside. The reply to `publish` is the port, with a listener outside. */
+/** `serve` comes with a listener inside the sandbox. skerry replies to `publish` with the port and a listener outside it. */
 export type SandboxMessage =
   | { readonly kind: 'serve' | 'publish'; readonly port: number }
   | { readonly kind: 'started' };
 
-/** Keeps swap files and the like out of memory. */
+/** Larger files, such as swap files, are not copied into the sandbox, whose root is in memory. */
 const copyBytesMax = 2 ** 26;
 
 const [plan] = (await once(process, 'message')) as [SandboxPlan];
@@ -78,7 +79,7 @@ function buildRoot(): void {
     .map((line) => (line.split(' ')[1] ?? '').replaceAll('\\040', ' '))
     .filter((path) => path !== scratch);
   mirror('/', mountPoints);
-  // This overlay must not fail silently, and it is writable even if the folders above belong to somebody else.
+  // The project gets its own overlay: a failure here must not be silent, and it must be writable whoever owns the folders above.
   if (!mountPoints.some((path) => path.startsWith(`${process.cwd()}/`))) overlay(process.cwd());
   mkdirSync(`${root}/dev/shm`, { recursive: true });
   for (const name of ['null', 'zero', 'random', 'urandom']) bind(`/dev/${name}`);
@@ -112,7 +113,7 @@ function overlay(path: string): void {
   const layer = join(scratch, String(readdirSync(scratch).length));
   for (const folder of [`${layer}/upper`, `${layer}/work`, root + path])
     mkdirSync(folder, { recursive: true });
-  // A link spares the path from the syntax of options.
+  // Mounting through a symlink avoids having to escape the path in the mount options.
   symlinkSync(path, `${layer}/lower`);
   run(
     'mount',
@@ -127,7 +128,7 @@ function bind(source: string, path = source): void {
   run('mount', ['--bind', source, root + path]);
 }
 
-/** Lets a browser reach the command's servers. Those on ephemeral ports belong to tests. */
+/** Lets a browser reach the command's servers. Ephemeral ports (32768 and up) are skipped, since only tests listen on them. */
 function publishPorts(): void {
   const seen = new Set(plan.ports);
   process.on('message', (port: number, listener) =>

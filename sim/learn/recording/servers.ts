@@ -17,7 +17,7 @@ import { directAddress, type Instance } from '../../services/engine.ts';
 import { kinds } from '../../services/kinds.ts';
 
 export class ThrowawayServers {
-  /** What accepts the connections to each port. */
+  /** The connection handler for each port. */
   readonly ports = new Map<number, (socket: Socket) => void>();
   readonly #cleanUps: (() => void)[] = [];
   readonly #onFailure: (error: Error) => void;

@@ -1,4 +1,4 @@
-/** Decides what of a recording may be repeated in a scenario: only what the program's own code says anyway. */
+/** Decides which parts of a recording may be copied into a scenario: only words that already occur in the program's own code. */
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { flattened, type Schema } from '../../http/openapi/document.ts';
@@ -7,7 +7,7 @@ import { foldersBelow, textIn } from '../../project/commands/files.ts';
 import { objectSchema } from '../routes/schemas.ts';
 
 const codeFile = /\.([cm]?[jt]sx?|prisma|graphql|gql)$/;
-/** Such files have the very accounts and passwords that get recorded. */
+/** Files to ignore, because they contain the same accounts and passwords that end up in a recording. */
 const dataFile =
   /(\b|_)(tests?|specs?|e2e|cypress|fixtures?|seed\w*|mocks?|factor(y|ies)|env|secrets?)(\b|_)/i;
 const privateName =
@@ -47,7 +47,7 @@ export class Vocabulary {
     this.#constants = all(/(?<=['"`])[a-z][a-z_-]{0,23}(?=['"`])/gi);
   }
 
-  /** For the keys of objects, which may be data too. */
+  /** Whether the key of an object is safe to copy. Keys may be private data too. */
   hasName(key: string): boolean {
     return /^[\w[\]-]+$/.test(key) && (key.match(/\w+/g) ?? []).every((word) => this.#names.has(word));
   }
@@ -67,7 +67,7 @@ export class Vocabulary {
     return segment === '' || this.#segments.has(segment) || /^v\d$/.test(segment);
   }
 
-  /** Describes the values of one place, on top of what the program declares for it. `name` is the nearest key. */
+  /** Infers a schema from the recorded values of one field, on top of what the program declares for it. `name` is the nearest key. */
   schemaOf(all: readonly unknown[], declared: Schema = {}, name = ''): Schema {
     const values = all.filter((value) => value !== null && value !== undefined);
     const [first] = values;

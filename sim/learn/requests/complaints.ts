@@ -4,7 +4,7 @@ import { plainText, type Reaction } from './reaction.ts';
 
 export interface FieldComplaint {
   readonly text: string;
-  /** The fields that it is about, each as the end of a path. Empty if it names none in a known way. */
+  /** The fields that the complaint is about, each as the last steps of a path. Empty if no field could be recognised. */
   readonly subjects: readonly (readonly string[])[];
 }
 
@@ -39,7 +39,7 @@ const stepsIn = (place: unknown): string[] =>
     .filter((step, at) => at > 0 || step !== 'request');
 
 function inSentence(text: string): FieldComplaint {
-  // Ajv names the object and its missing property apart.
+  // Ajv names the object and its missing property separately.
   const [, owner = '', missing] = /(\S*) ?(?:must|should) have required property '(.+?)'/.exec(text) ?? [];
   if (missing !== undefined) return { text, subjects: [[...stepsIn(owner), missing.replace(/^\./, '')]] };
   const readings = subjectPatterns.map((pattern) =>
@@ -54,7 +54,7 @@ function inSentence(text: string): FieldComplaint {
   return { text, subjects: readings.find(({ length }) => length > 0) ?? [] };
 }
 
-/** @param keys those above the value that may be the names of fields */
+/** @param keys the keys leading to `value` that may be names of request fields */
 function inValue(value: unknown, keys: readonly string[], depth: number): FieldComplaint[] {
   if (depth > 10) return [];
   if (typeof value === 'string') {
@@ -69,7 +69,7 @@ function inValue(value: unknown, keys: readonly string[], depth: number): FieldC
   if (typeof value !== 'object' || value === null) return [];
   if (Array.isArray(value)) return value.flatMap((part) => inValue(part, keys, depth + 1));
   const error = value as Readonly<Record<string, unknown>>;
-  // The outermost object has the path of the URL, and GraphQL that of the result.
+  // In the outermost object, `path` is the URL's path, and in a GraphQL error it points into the result. Neither names a field.
   const isWhole =
     depth === 0 || ['locations', 'statusCode', 'httpStatus', 'timestamp'].some((key) => key in error);
   const place = placeKeys.find((key) => error[key] !== undefined && !(isWhole && key === 'path'));
@@ -109,7 +109,8 @@ export function complaintsIn({ response, errors, printed, issues }: Reaction): F
   const found = inValue(issues, [], 0).filter(({ subjects }) => subjects.length > 0);
   const said = [...errors.map(inSentence), ...inValue(response?.body, [], 0)];
   const named = said.flatMap(({ subjects }) => subjects.map((end) => end.at(-1)));
-  // A validator also has issues with the alternatives that it has tried in vain, so the response has the last word if they agree.
+  // Validators also collect issues for alternatives that they tried and rejected. So those issues are only used if the response names none
+  // of their fields.
   const isHidden =
     found.length > 0 &&
     errors.length === 0 &&

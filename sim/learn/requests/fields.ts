@@ -17,7 +17,7 @@ export interface RequestField extends Omit<ValueClues, 'column'> {
   readonly mismatches: ValueClues['mismatches'][number][];
   /** Whether the service has asked for it. Other fields are dropped if they cause trouble. */
   isRequired: boolean;
-  /** A template; undefined while the field is not sent. The fields below it count if it is an empty object or `someList`. */
+  /** A template, or undefined while the field is not sent. Nested fields are only sent if this is `{}` or `someList`. */
   value: unknown;
   readonly tried: unknown[];
 }
@@ -50,14 +50,14 @@ export class RequestFields {
     if (route.method !== 'GET' || route.encoding?.kind === 'trpc') this.add(['body'], true);
   }
 
-  /** The fields that are sent, without the parts of the request that hold them. */
+  /** The fields that are sent, excluding the top-level containers such as `body` and `query`. */
   get sent(): RequestField[] {
     const below = (field: RequestField): RequestField[] =>
       this.#childrenOf(field).flatMap((child) => [child, ...below(child)]);
     return [...this.#all.values()].filter(({ path }) => path.length === 1).flatMap(below);
   }
 
-  /** Also finds a field that has been dropped. */
+  /** The field at a path, even if it has been dropped. */
   at(path: RequestPlace): RequestField | undefined {
     return this.#all.get(path.join('.'));
   }
@@ -74,7 +74,7 @@ export class RequestFields {
     )
       return undefined;
     const parent = above.length === 0 ? undefined : (this.at(above) ?? this.add(above, isRequired));
-    // A GraphQL schema is complete.
+    // A GraphQL schema lists every valid field, so no others are added.
     const declared =
       this.route.encoding?.kind === 'graphql' && path[0] !== 'headers'
         ? path[0] === 'query'
@@ -165,7 +165,7 @@ export class RequestFields {
     };
   }
 
-  /** Whether a field should refer to something, and has a value that was made up instead. */
+  /** Whether a field should refer to an existing resource, but has a made-up value. */
   isDangling = (field: RequestField): boolean =>
     !holdsFields(field.value) &&
     looksLikeReference(this.referenceOf(field)) &&
@@ -184,7 +184,7 @@ export class RequestFields {
         : encoding?.kind === 'trpc' && encoding.isWrapped
           ? { json: body }
           : body;
-    // In a URL, the JSON of tRPC is text, so a variable that stands for a number must lose its quotes.
+    // tRPC puts its JSON into the URL as text, so a placeholder for a number must lose its quotes.
     const input = () =>
       JSON.stringify(json).replace(/"\{(\w+)\}"/g, (whole, name) =>
         typeof this.#session.values[name] === 'number' ? `{${name}}` : whole,
@@ -202,7 +202,7 @@ export class RequestFields {
     };
   }
 
-  /** The request with each other choice that one of its fields has. */
+  /** Copies of the request that each have another plausible value in one field, such as a flipped flag or another enum member. */
   variants(): FullStep[] {
     const identity = Object.values(this.#session.signIn.identity).map((value) =>
       String(value).replace('{client}', '{key}'),
@@ -310,7 +310,7 @@ export class RequestFields {
         : [];
       return [...ofAccount.first, ...referred, ...ids, ...ofAccount.later, ...madeUp.slice(0, 4)];
     }
-    // As in `{ "article": { "title": … } }`.
+    // The field may wrap the whole payload, as in `{ "article": { "title": … } }`.
     const isWrapper =
       path.length === 2 &&
       path[0] === 'body' &&
@@ -326,7 +326,7 @@ export class RequestFields {
     ];
   }
 
-  /** The password and the addresses of the accounts that clients have. */
+  /** Candidate values from the clients' accounts, such as the password or email address: those to try first, and those to try later. */
   #accountValues({ name }: RequestField): Record<'first' | 'later', unknown[]> {
     const { knowledge, values } = this.#session;
     const identity = Object.entries(knowledge.signIn?.identity ?? {});
@@ -362,7 +362,7 @@ export class RequestFields {
     const ranked = sourcesFor(reference, knowledge.sources).filter(
       ({ origin }) => !(deletesIt && origin === 'guest'),
     );
-    // Other places that have the same value are no second opinion.
+    // Sources of the same kind probably hold the same value, so skip the duplicates (except the runner-up).
     const kinds = ranked.map(({ origin, resource, field, request }) =>
       [origin, resource, field, origin === 'mail' && request].join(),
     );
@@ -403,7 +403,7 @@ const inUrl = (value: unknown): string =>
 const pairsOf = (fields: object, prefix?: string): [string, string][] =>
   Object.entries(fields).flatMap(([key, value]) => {
     const name = prefix === undefined ? key : `${prefix}[${key}]`;
-    // An empty object would vanish, and the program could not be seen to look into it.
+    // An empty object would vanish from the form, and we could not see which of its fields the program looks for.
     if (JSON.stringify(value) === '{}') return [[`${name}[field]`, '1']];
     return typeof value === 'object' && value !== null ? pairsOf(value, name) : [[name, asText(value)]];
   });

@@ -1,4 +1,4 @@
-/** What the names of routes and fields suggest. They decide what is tried, and the service decides what works. */
+/** Guesses from the names of routes and fields. They only decide what is tried; the service decides what works. */
 import { resourceOf } from '../../http/openapi/sources.ts';
 import { namesLogout } from '../../http/requests/logout.ts';
 import type { ServiceRoute } from '../routes/route.ts';
@@ -11,7 +11,7 @@ export const wordsOf = (name: string): string =>
     .replace(/[^a-z\d]+/g, ' ')
     .trim();
 
-/** Each field is compared with each column, of which a product has a thousand. */
+/** A cache for `nounOf`. Each field is compared with each column, and a large application has a thousand columns. */
 const nouns = new Map<string, string>();
 
 /** In the singular, in lower case and without separators: `lineitem` for `line_items`. */

@@ -22,8 +22,9 @@ export const writesIn = ({ knowledge }: TrialSession): LearntRequest[] =>
   );
 
 /**
- * An order has to be paid before it can be refunded.
- * @param tried the ids of the writes that have not helped; it adds to them
+ * Tries a request after each of the most closely related writes. For example, an order has to be paid before it can be refunded.
+ *
+ * @param tried the ids of the writes that have been tried already; new ones are added
  */
 export async function afterAnotherWrite(
   session: TrialSession,
@@ -44,7 +45,7 @@ export async function afterAnotherWrite(
     .filter(({ id }) => !tried.has(id));
   for (const helper of helpers) {
     tried.add(helper.id);
-    // A write that others depend on already must stay as it is.
+    // Variants are only tried for a write that no other request depends on yet.
     const isFree =
       helper.route.method !== 'POST' && !writesIn(session).some(({ after }) => after === helper.id);
     for (const variant of [helper.step, ...(isFree ? (helper.variants ?? []) : [])]) {
@@ -56,7 +57,7 @@ export async function afterAnotherWrite(
         !hasWorked(next) &&
         next.response?.text.length !== seen.response?.text.length
       ) {
-        // The write has helped, and what remains may be that nobody can bid in their own auction.
+        // The write has changed the error. The remaining obstacle may be the user: nobody can bid in their own auction, for example.
         sent = { ...step, headers: { ...step.headers, ...guestHeaders } };
         next = await session.send(sent, true);
       }
@@ -68,7 +69,7 @@ export async function afterAnotherWrite(
   return undefined;
 }
 
-/** Only a published event can be booked, and only the user who was invited can accept. */
+/** Tries a request as the guest, and on variants of the resources that it needs: perhaps only a published event can be booked. */
 export async function withOtherThings(
   session: TrialSession,
   step: FullStep,

@@ -30,7 +30,7 @@ export interface ServiceProbe {
   readonly mailboxes: readonly string[];
   /** What it has printed while it started. */
   readonly banner: string;
-  /** Makes each table count its ids from another number, so that the id of one thing cannot pass for that of another. */
+  /** Starts each table's ids at a different number, so that an id from one table is not valid in another by accident. */
   spreadIds(): Promise<unknown>;
   /** @throws Interrupted */
   send(request: Outgoing, jar: CookieJar): Promise<Reaction>;
@@ -46,7 +46,7 @@ export class Interrupted extends Error {
   }
 }
 
-/** What it has changed, apart from the bookkeeping that even a rejected request may cause. */
+/** What a request has changed, apart from bookkeeping such as sessions and rate limits, which even a rejected request may update. */
 export const effectsOf = ({ changed }: Pick<Reaction, 'changed'>): string[] =>
   changed.filter((name) => !/^sess(ions?$|:)|_session$|rate.?limit|throttl|^rl:|\.log$/i.test(name));
 
@@ -89,7 +89,7 @@ export function isUnauthorized(seen: Reaction): boolean {
   );
 }
 
-/** Grows with the distance that a request has got into its handler. */
+/** A score for how far a request got into its handler. Higher is further. */
 export function progressOf({ response, read, written, errors, lookups }: Reaction): number {
   const status = response?.status ?? 500;
   const isPastValidation =

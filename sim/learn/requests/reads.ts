@@ -22,7 +22,7 @@ export interface WatchedReads {
   readonly isEnumerated: boolean;
 }
 
-/** What libraries ask any object for, in order to find out its type. */
+/** Properties that libraries read on any object to find out its type. They are not fields of the request. */
 const typeProbe =
   /^(then|catch|length|size|pipe|inspect|prototype|nodeType|buffer|byteLength|getSQL|to(JSON|Postgres|SQL|Object|Json|Date)|is(Joi|Raw\w*|Sequelize\w*|Luxon\w*|Immutable|Axios\w*)|(?!_(csrf|token|id)$)[_$@].*|\d+|.*[^\w-].*|)$/;
 const optionsMax = 300;
@@ -56,7 +56,7 @@ export class ReadWatcher implements ProgramInspector {
         this.#watchRequest(request);
       },
     );
-    // Packages keep references to this function when they are loaded.
+    // Patch this one right away, because packages keep references to it when they load.
     this.#after(thread.global.JSON, 'parse', (value, _, text) =>
       this.#body !== undefined && text?.length === this.#body.length && String(text) === this.#body
         ? this.#parsed(value)
@@ -64,7 +64,7 @@ export class ReadWatcher implements ProgramInspector {
     );
   }
 
-  /** @param body that of the next request */
+  /** @param body the body of the next request */
   begin(body: string | undefined): void {
     [this.#body, this.#lookups, this.#mismatches] = [body, new Map(), new Map()];
     [this.#isParsed, this.#isEnumerated] = [false, false];
@@ -118,7 +118,7 @@ export class ReadWatcher implements ProgramInspector {
         .on(event, (error: unknown) => this.uncaught.push(String(error)));
   }
 
-  /** Middleware puts what it has parsed on the request. */
+  /** Watches the headers, and the properties in which middleware stores what it has parsed. */
   #watchRequest(request: Untyped): void {
     request.headers = this.#watched(request.headers, ['headers']);
     for (const part of ['body', 'query', 'cookies']) {

@@ -40,10 +40,10 @@ interface FieldChange {
 }
 
 const attemptsMax = { write: 45, read: 10, optional: 8 };
-/** How many values a field gets after complaints, and how many changes in a row may be in vain. */
+/** How many values are tried for a field that the service complains about. `futileMax` limits useless changes in a row. */
 const valuesMax = { required: 10, optional: 3 };
 const futileMax = 16;
-/** A request that works gets optional fields until it has so many. */
+/** Optional fields are added to a working request until it has this many fields. */
 const fieldsWanted = 4;
 const unwanted =
   /should not exist|not allowed(?! to)|unrecognized|unknown (key|field|arg|prop)|additional ?prop|not defined by type|does not exist in|no column named|of relation \S+ does not exist/i;
@@ -55,7 +55,7 @@ export class RequestSearch {
   readonly fields: RequestFields;
   readonly #session: TrialSession;
   readonly #options: RequestSearchOptions;
-  /** The complaints that have made it add fields. If one comes again, that was the wrong name or place. */
+  /** For each field that was added because of a complaint, that complaint. If it recurs, the name or place was wrong. */
   readonly #reasons = new Map<RequestField, string>();
   #hasTriedForm = false;
 
@@ -155,7 +155,7 @@ export class RequestSearch {
       else [change.field.value, futile] = [change.before, futile + 1];
       const scoreOf = ({ seen: reaction, step }: RequestAttempt) =>
         progressOf(reaction) + 10 * this.#session.sourcesIn(step).length;
-      // Once a request is well-formed, its first values are the likeliest.
+      // On a tie, keep the earlier attempt unless it was malformed, because the first values are the likeliest.
       if (
         current.works ||
         scoreOf(current) > scoreOf(best) ||
@@ -166,7 +166,7 @@ export class RequestSearch {
     return best;
   }
 
-  /** An update without fields succeeds, but tests nothing. */
+  /** Adds optional fields to a working request. An update without any fields succeeds, but tests nothing. */
   async #withOptionalFields(found: RequestAttempt): Promise<RequestAttempt> {
     const { fields } = this;
     let best = found;
@@ -205,7 +205,7 @@ export class RequestSearch {
     return best;
   }
 
-  /** No other body will help. */
+  /** Whether the response shows that no change to the fields will help. */
   #isHopeless(seen: Reaction): boolean {
     if (
       ['unsupported', 'upload'].includes(obstacleIn(seen).kind) ||
@@ -258,7 +258,7 @@ export class RequestSearch {
     );
   }
 
-  /** A parameter of the path cannot be what is missing, even if it has the same name. */
+  /** The fields that a message may be about. Path parameters are always present, so they cannot be reported as missing. */
   #suspectsOf(text: string): RequestField[] {
     return this.fields.sent.filter(
       ({ path }) => path[0] !== 'parameters' || !/required|missing|undefined/i.test(text),
@@ -337,7 +337,7 @@ export class RequestSearch {
     return before !== JSON.stringify(fields.step);
   }
 
-  /** A handler without a validator shows by a `TypeError` that it expects an object or a list. */
+  /** Without a validator, a `TypeError` reveals that the handler expects an object or a list. Returns whether a field was added. */
   #repairShape(text: string, seen: Reaction): boolean {
     const { fields } = this;
     if (
@@ -361,7 +361,7 @@ export class RequestSearch {
           : undefined;
     const isText = member !== undefined && member in String.prototype;
     if (path === undefined || isText || (member ?? list) === undefined) return false;
-    // What is undefined may also be the row that a missing key has failed to find.
+    // The undefined value may instead be a row that was not found because its key was missing.
     if (list === undefined && (fields.isColumn(path.at(-1)!) || /\bid$/.test(wordsOf(path.at(-1)!))))
       return false;
     return (
@@ -377,10 +377,10 @@ export class RequestSearch {
     );
   }
 
-  /** Messages often give only the name of a field, and in another spelling. Each place where it could be is tried in turn. */
+  /** Adds a field that a message names. Messages often omit its place or spell it differently, so each candidate is tried in turn. */
   #addNamed(end: RequestPlace, text: string, seen: Reaction, misplaced: RequestField | undefined): void {
     const { fields } = this;
-    // As in "The ticket must be resolved first".
+    // With these statuses, a message such as "The ticket must be resolved first" is about state, not about a field.
     if ([403, 404, 409].includes(seen.response?.status ?? 0) && !/required|missing/i.test(text)) return;
     if (misplaced !== undefined) misplaced.value = undefined;
     const lookups = this.#lookups(seen);
@@ -399,7 +399,7 @@ export class RequestSearch {
       ...fields.objects.map(({ path }) => path).reverse(),
       ['query'],
     ];
-    // A program that looks for its fields one by one has shown all that it wants.
+    // If the program looks up its fields one by one, we have seen all that it wants and need not guess.
     const isComplete =
       !seen.isEnumerated && lookups.some(([part]) => part === 'body') && owners[0] !== absent[0];
     const camel = end.map((key) => key.replace(/_([a-z])/g, (_, letter) => letter.toUpperCase()));
@@ -423,7 +423,10 @@ export class RequestSearch {
     }
   }
 
-  /** Fields such as `source` and `destination` do not say what they refer to, and may only work together. */
+  /**
+   * Fills up to two made-up fields with ids of the kind that the service did not find. Fields such as `source` and `destination` do
+   * not say what they refer to, and may only work together.
+   */
   #referToMissed(seen: Reaction): boolean {
     const { fields } = this;
     const { knowledge, values } = this.#session;
@@ -445,7 +448,7 @@ export class RequestSearch {
     return first !== undefined;
   }
 
-  /** Several names at once may have to be identifiers. */
+  /** Removes the hyphens from all made-up names at once, since several of them may have to be valid identifiers. */
   #dropHyphens({ response, errors }: Reaction): boolean {
     const isAboutSigns = /syntax error|alphanumeric|special char/i.test([response?.text, ...errors].join());
     const texts = isAboutSigns
@@ -459,7 +462,7 @@ export class RequestSearch {
     const lookups = this.#lookups(seen).filter(
       ([part, name]) => part !== 'headers' || requestHeader.test(name!),
     );
-    // Middleware looks for many parameters, so they only come in when the body has had its turn.
+    // Middleware looks up many query parameters, so they are only tried if the request has no body fields.
     const parts = [
       'body',
       'headers',
@@ -468,7 +471,7 @@ export class RequestSearch {
     return parts.some((part) => this.#addAll(lookups.filter((path) => path[0] === part)));
   }
 
-  /** Schemas often fail to say what is required, and some bodies go into a table as they are. */
+  /** Adds optional fields or columns: schemas often fail to say what is required, and some bodies go straight into a table. */
   #addDeclared(seen: Reaction): boolean {
     const { isAboutAccount } = this.#options;
     if (!isAboutAccount && !['invalid', 'error'].includes(obstacleIn(seen).kind)) return false;
@@ -515,7 +518,7 @@ export class RequestSearch {
     return objects.slice(-1).flatMap(({ path }) => names.map((name) => [...path, name]));
   }
 
-  /** What the service has said, unless that names a field. */
+  /** The text of the service's complaints, or an empty string if any of them names a field. */
   #vagueText(seen: Reaction): string {
     const complaints = complaintsIn(seen);
     const isVague = complaints.every(
@@ -524,7 +527,7 @@ export class RequestSearch {
     return isVague ? complaints.map(({ text }) => text).join(' ') : '';
   }
 
-  /** A message such as "URL is not valid" says what is wanted, but not where. */
+  /** Tries a suggested value in one field. A message such as "URL is not valid" says what is wanted, but not where. */
   #followHint(seen: Reaction): FieldChange | undefined {
     const [value] = obstacleIn(seen).kind === 'invalid' ? hintedValues(this.#vagueText(seen)) : [];
     const field = this.fields.sent.find(
@@ -545,7 +548,7 @@ export class RequestSearch {
       2 * Number(field.mismatches.length > 0) -
       2 * Number(isAboutThings && looksLikeReference(fields.referenceOf(field))) +
       3 * Number(holdsFields(field.value) || isPassword(field.name) || field.schema.type !== undefined);
-    // No value that is made up will name a thing that exists.
+    // Give up on a reference after a few made-up values, since none of them will name an existing resource.
     const isSpent = (field: RequestField) => fields.isDangling(field) && field.tried.length > 3;
     for (const field of fields.sent
       .filter((other) => !isSpent(other))
@@ -565,14 +568,14 @@ export class RequestSearch {
 
   #isFurther(next: Reaction, last: Reaction, changed: RequestField): boolean {
     const gain = progressOf(next) - progressOf(last);
-    // A thing that does not exist gives another error, but no better one.
+    // Replacing a real id with a made-up one changes the error, but is not progress.
     if (
       this.fields.isDangling(changed) &&
       changed.tried.some((value) => this.#session.sourcesIn(value).length > 0)
     )
       return false;
     if (gain !== 0) return gain > 0;
-    // A validator that stops at the first mistake now complains about another field.
+    // It is also progress if a validator that stops at the first mistake now complains about another field.
     const old = complaintsIn(last).map(({ text }) => text);
     const fresh = complaintsIn(next).filter(({ text }) => !old.includes(text));
     const blamed = fresh.flatMap((complaint) => this.#blamedBy(complaint));

@@ -1,4 +1,4 @@
-/** One client of the service in one run. It sends templates, and first makes whatever their variables stand for. */
+/** One client of the service in one run. Before it sends a template, it sends the requests that produce the template's variables. */
 import { CookieJar } from '../../http/client/cookies.ts';
 import type { Received } from '../../http/messages.ts';
 import { fill } from '../../http/requests/fill.ts';
@@ -18,7 +18,7 @@ export class TrialSession {
   jar = new CookieJar();
   /** The values of the variables. `key` is that of the last request. */
   readonly values: Record<string, unknown> = { client: 'c1' };
-  /** The messages that have been read. */
+  /** The emails that have already been read. */
   readonly mails = new Set<string>();
   readonly #keyOf: (count: number) => string;
   /** The requests whose latest responses are still good to use. */
@@ -43,7 +43,7 @@ export class TrialSession {
     return this.knowledge.signIn!;
   }
 
-  /** The next requests get new things to work on. */
+  /** Makes the next requests create new resources instead of reusing the current ones. */
   startAfresh(): void {
     this.#fresh.clear();
   }
@@ -73,7 +73,7 @@ export class TrialSession {
     return probe.send(fill(template!, values, probe.target), this.jar);
   }
 
-  /** Sends a request that is no template. */
+  /** Sends a request literally, without filling in variables. */
   sendExactly(method: string, url: string, json: unknown): Promise<Reaction> {
     return this.send(literal({ request: `${method} ${url}`, json }) as FullStep);
   }

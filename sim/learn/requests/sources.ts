@@ -51,7 +51,7 @@ export function addSources(
   const { id, route } = request;
   const isAccount = origin === 'self' || origin === 'guest' || /sign ?up|regist/.test(wordsOf(id));
   const subject = isAccount ? 'user' : routeSubject(route);
-  // The tables that a read begins with are mostly those of the session.
+  // A read usually checks the session first, so the tables that it reads last are the most relevant.
   const touched = origin === 'listed' ? request.read.toReversed() : effectsOf(request);
   const tables = [touched.find((table) => nounOf(table) === subject) ?? touched[0] ?? []].flat();
   const common = { request: id, origin, path: route.operation ?? route.path, tables };
@@ -148,7 +148,7 @@ export function addMailSource(
   });
 }
 
-/** The same value of a second thing, for a request that needs two. Undefined for the values of an account. */
+/** A source for the same field of a second resource, for a request that needs two. Undefined for the values of an account. */
 export function twinOf(knowledge: ServiceKnowledge, source: ValueSource): ValueSource | undefined {
   const request = knowledge.requests.get(source.request);
   if (request === undefined) return undefined;
@@ -173,7 +173,7 @@ export interface ReferringField {
   readonly link?: RouteLink | undefined;
 }
 
-/** Whether a value that is made up is unlikely to do. */
+/** Whether a field seems to refer to something that must exist, so that a made-up value is unlikely to work. */
 export const looksLikeReference = ({ name, isParameter, link }: ReferringField): boolean =>
   isParameter ||
   link !== undefined ||
@@ -223,7 +223,7 @@ export function sourcesFor(reference: ReferringField, sources: readonly ValueSou
             : 0) +
       (isMain && isParameter && shapeOf(source.path) === shapeOf(path) ? 5 : 0) +
       (isMain && source.tables.some((table) => tables.includes(table)) ? 3 : 0);
-    // As in `close(id)`, where nothing says what is closed.
+    // A bare `id`, as in `close(id)`, may refer to anything that a request has created.
     if (
       isId &&
       stem === '' &&
@@ -259,7 +259,7 @@ export function sourcesFor(reference: ReferringField, sources: readonly ValueSou
     .map(({ source }) => source);
 }
 
-/** The kind of thing that a service has failed to find, according to its message or to what it has read last. */
+/** A source of ids for the kind of resource that the service did not find, judging by its message or by what it read last. */
 export function missedSource(seen: Reaction, sources: readonly ValueSource[]): ValueSource | undefined {
   const { kind, detail = '' } = obstacleIn(seen);
   if (kind !== 'missing' && !/unknown|no such|not exist|foreign key/i.test(detail + seen.errors.join()))

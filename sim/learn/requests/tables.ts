@@ -10,14 +10,14 @@ export interface Column {
   readonly isRequired: boolean;
   /** The table to which its foreign key leads. */
   readonly references: string | null;
-  /** The texts that its enum, its checks and its default name, or the least number that a check allows. */
+  /** The strings in its enum, check constraints and default, or the smallest number that a check allows. */
   readonly options: readonly (string | number)[];
   /** Its values in the first rows. */
   readonly samples: readonly unknown[];
 }
 
 type Row = Readonly<Record<string, unknown>>;
-/** `relation` is the table as SQL names it, and `rules` is SQL in which the options are quoted. */
+/** `relation` is the table's name as written in SQL. `rules` is SQL text from which the options are extracted. */
 type Declared = Omit<Column, 'options' | 'samples'> & { readonly relation: string; readonly rules: string };
 
 const inPostgres = `select c.relname as table, c.oid::regclass::text as relation, attname as name,

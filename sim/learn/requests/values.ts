@@ -1,4 +1,7 @@
-/** Values to try for a field that refers to nothing. Texts vary with `{key}` and numbers are small, so that requests collide and things run out. */
+/**
+ * Values to try for a field that is not a reference. Strings vary with `{key}` and numbers are small, so requests collide and stock
+ * runs out.
+ */
 import { sample, stringMatching } from 'fast-check';
 import type { Schema } from '../../http/openapi/document.ts';
 import { escapeTemplate } from '../../http/template.ts';
@@ -36,7 +39,7 @@ const byName: Guesses = [
   [/\b(callback url|redirect\b)/, '/'],
   [/\b(url|uri|link|image|avatar|website|homepage|endpoint|href|photo)$/, 'https://example.com/{key}'],
   [/\b(phone|mobile)\b/, '+14155552671', '4155552671'],
-  // What expires at once cannot collide.
+  // Use long durations, because requests cannot collide over something that expires at once.
   [/\b(ttl|timeout|ms|seconds|lease|expires in)\b/, 60_000, 3_600, 60],
   [/\bcard( number)?$/, '4242424242424242'],
   [/\b(stock|balance|capacity|inventory)\b/, 3, 100],
@@ -72,7 +75,7 @@ export const hintedValues = (message: string): unknown[] =>
       .match(/\b(url|domain|email|phone|colou?r|currency|country|date|amount|number)\b/g) ?? []
   ).flatMap((word) => (word === 'date' ? datesOn('2026-06-10') : matching(byName, word)));
 
-/** The likeliest comes first. */
+/** The values to try for a field, the likeliest first. */
 export function valuesFor({ name, schema, column, complaints, mismatches }: ValueClues): unknown[] {
   const words = wordsOf(name);
   const stem = words.replaceAll(' ', '-').padEnd(3, 'x');
@@ -148,7 +151,7 @@ export function valuesFor({ name, schema, column, complaints, mismatches }: Valu
     ...(least !== undefined && least > 1 ? [least] : []),
     ...matching(byType, format ?? ''),
     ...(minLength > texts[0]!.length - 4 && named.length === 0 ? ofLength(minLength) : []),
-    // A name must vary, but an example is the best guess for a word that the service has to know.
+    // Names must vary, so examples are only preferred for fields that take one of a fixed set of words.
     ...(/\b(type|kind|status|state|role|mode|method|provider|strategy)$/.test(words) ? examples : []),
     ...adminFirst(column?.options ?? []),
     ...matching(byType, String(schema.type ?? (named.includes(true) ? '' : (column?.type ?? '')))).slice(
@@ -176,7 +179,7 @@ export function valuesFor({ name, schema, column, complaints, mismatches }: Valu
   ];
 }
 
-/** Whoever may choose a role gets further as an administrator. */
+/** Moves `admin` to the front: if a request may choose a role, that one opens the most routes. */
 const adminFirst = <T>(options: readonly T[]): T[] =>
   options.toSorted(
     (left, right) => Number(/^admin$/i.test(String(right))) - Number(/^admin$/i.test(String(left))),
@@ -199,7 +202,7 @@ function optionsIn(text: string): unknown[] {
   return options.slice(0, 3).map((word) => (/^-?\d+$/.test(word) ? Number(word) : word));
 }
 
-/** A text that matches a regular expression; one that varies, if that fits. */
+/** A string that matches a regular expression. If the pattern allows it, the string contains `{key}`, so that it varies. */
 function generated(pattern: string | undefined): unknown[] {
   if (pattern === undefined || pattern.length > 200) return [];
   try {

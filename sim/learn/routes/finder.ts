@@ -18,7 +18,7 @@ import { openApi } from './openapi.ts';
 import type { AskService, RunningService, Untyped } from './reader.ts';
 import type { ServiceRoute } from './route.ts';
 
-/** Next.js comes first because it loads code on demand. Those after the routers build on what the routers have. */
+/** Next.js comes first because it loads code on demand. The readers from `openApi` on build on the routes that the routers have. */
 const readers = [
   next,
   express,

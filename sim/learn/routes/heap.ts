@@ -41,7 +41,10 @@ function inspect(global: Untyped, value: unknown, lookUp: (post: Post, id: strin
   });
 }
 
-/** The live objects and functions of a thread, except event emitters, whose class it shares with skerry. It costs a full garbage collection. */
+/**
+ * The live objects and functions of a thread, except event emitters, whose class is shared with skerry. Costs a full garbage
+ * collection.
+ */
 export const objectsOf = (global: typeof globalThis): object[] =>
   inspect(
     global,

@@ -4,7 +4,7 @@ import { type ServiceRoute, titleOf } from './route.ts';
 const methods = ['GET', 'POST', 'PUT', 'PATCH', 'DELETE'];
 const staticFile = /\.(html?|css|m?js|map|ico|png|svg|txt|xml|ya?ml|webmanifest)$/;
 
-/** Each route that can be tried, once. It keeps the path of its first mention, and the schemas that have the most fields. */
+/** Merges duplicate routes and drops those that cannot be tried. Each keeps its first path, and the schemas with the most fields. */
 export function mergeRoutes(routes: readonly ServiceRoute[]): ServiceRoute[] {
   const pathsOf = (some: readonly ServiceRoute[]) => new Set(some.map(({ path }) => shapeOf(path)));
   const withMethods = pathsOf(routes.filter(({ method }) => methods.includes(method)));
@@ -16,7 +16,7 @@ export function mergeRoutes(routes: readonly ServiceRoute[]): ServiceRoute[] {
     const path = shapeOf(route.path);
     if (path.includes('*') || dispatchers.has(path)) continue;
     if (route.operation === undefined && withOperations.has(path)) continue;
-    // Beside handlers for single methods, one for all of them is middleware.
+    // If a path has handlers for specific methods, its handler for all methods is middleware.
     const isForAll = route.method === 'ALL' && !withMethods.has(path);
     for (const method of methods.filter((name) => isForAll || name === route.method)) {
       if (method === 'GET' && route.encoding === undefined && staticFile.test(path)) continue;

@@ -36,7 +36,7 @@ export const openApi: RouteReader = {
   },
 };
 
-/** The router has this path only for other methods, or with braces that the document has forgotten. */
+/** Whether a documented route is wrong: the router has its path only for other methods, or the document forgot a parameter's braces. */
 function isMistaken({ method, path }: ServiceRoute, table: readonly ServiceRoute[]): boolean {
   const alike = table.filter((route) => shapeOf(route.path) === shapeOf(path));
   return alike.length > 0

@@ -14,11 +14,11 @@ export const pathOf = (pattern: string): string =>
 
 export const routesAt = (methods: string | readonly string[], pattern: string): ServiceRoute[] => {
   const all = [methods].flat().map((method) => method.toUpperCase());
-  // Several routers register a handler for any method under each of them.
+  // Several routers register a catch-all handler once for each HTTP method. Only such a handler would include TRACE.
   return (all.includes('TRACE') ? ['ALL'] : all).map((method) => ({ method, path: pathOf(pattern) }));
 };
 
 export const parametersIn = (path: string): string[] => path.match(/(?<=\{)[^}]+/g) ?? [];
 
-/** The same for paths that differ only in the names of their parameters or in a final slash. */
+/** Normalises a path, so that the names of its parameters and a final slash make no difference. */
 export const shapeOf = (path: string): string => path.replace(/\{[^}]+\}/g, '{}').replace(/\/$/, '');

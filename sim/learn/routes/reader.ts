@@ -1,4 +1,4 @@
-/** What a source of routes gets and returns. */
+/** The interface of route readers, and their helpers. */
 import type { Received } from '../../http/messages.ts';
 import type { Untyped } from '../../process/node-library.ts';
 import type { ServiceRoute } from './route.ts';

@@ -9,7 +9,7 @@ export interface ServiceRoute {
   readonly operation?: string;
   /** Without a schema, the fields are found by trying. The same holds for a schema that is incomplete or wrong. */
   readonly body?: Schema;
-  /** The schemas of objects that have a property for each parameter of the path, of the query, and for each header. */
+  /** `parameters`, `query` and `headers` are object schemas, with a property for each path parameter, query parameter or header. */
   readonly parameters?: Schema;
   readonly query?: Schema;
   readonly headers?: Schema;
@@ -29,8 +29,9 @@ type BodyEncoding =
   | { readonly kind: 'trpc'; readonly isWrapped: boolean };
 
 export interface RouteLink {
-  /** The `titleOf` the route whose response has the value, and (below) the capture that finds it there. */
+  /** The title (see `titleOf`) of the route whose response has the value. */
   readonly route: string;
+  /** The capture that finds the value in that response. */
   readonly capture: string;
 }
 

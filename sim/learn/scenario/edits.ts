@@ -18,8 +18,9 @@ const hash = (text: string, length: number): string =>
 interface Entry {
   readonly path: readonly string[];
   readonly pair: Pair;
-  /** The checksums of its path, and (below) of its value and comments. */
+  /** The checksum of its path. */
   readonly place: string;
+  /** The checksum of its value and comments. */
   readonly content: string;
 }
 
@@ -98,7 +99,7 @@ export class UserEdits {
     this.#copyComments(this.document.contents, result.contents, []);
     if (this.document.comment) result.comment = this.document.comment;
     if (this.document.commentBefore) result.commentBefore = this.document.commentBefore;
-    // What was generated once and is gone now must not count as deleted by the user.
+    // Drop the checksums of entries that are no longer generated, or they would look as if the user had deleted them.
     for (const { path, place } of this.#entries) if (!result.hasIn(path)) sums.delete(place);
     return `${result.toString({ lineWidth: 0, singleQuote: true })}${marker} ${[...sums].flat().join('')}${this.isRecorded ? recordedMark : ''}\n`;
   }
@@ -117,7 +118,7 @@ export class UserEdits {
     items[at < 0 ? items.length : at] = pair;
   }
 
-  /** Generated sections have no comments of their own, so these are the user's. */
+  /** Copies the comments on sections. Generated sections have none of their own, so they are the user's. */
   #copyComments(from: unknown, to: unknown, path: readonly string[]): void {
     if (!isMap(from) || !isMap(to) || !sections.test(path.join('.'))) return;
     Object.assign(to, { comment: from.comment, commentBefore: from.commentBefore });

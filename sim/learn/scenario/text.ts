@@ -30,7 +30,7 @@ export function scenarioText(
     const lines = steps.length > 1 ? listOf(steps) : stepLines(steps[0]!);
     return lines.length > 1 ? section(`${inLine(name)}:`, lines) : `${inLine(name)}: ${lines[0]}`;
   });
-  // Names must last for a whole run, in which each request creates what it needs many times.
+  // A workload that creates resources needs many keys, or it would run out of unused names during a run.
   const keys = Object.values(requests)
     .flat()
     .some(({ capture }) => capture)

@@ -33,7 +33,7 @@ export function isRequestTo({ method, path, operation = '' }: ServiceRoute, step
   );
 }
 
-/** A step of the user's without its captures, and with the variables that `workloadOf` has named as they are called while learning. */
+/** Converts a user's step for learning: drops its captures, and changes the names from `workloadOf` back to variables like `v12`. */
 export function withSourceVariables(
   { capture: _, ...step }: FullStep,
   sources: readonly ValueSource[],
@@ -116,7 +116,7 @@ export function workloadOf(
   };
   const chainOf = (request: LearntRequest | undefined): LearntRequest[] =>
     request === undefined ? [] : [...chainOf(knowledge.requests.get(request.after ?? '')), request];
-  // If a write is refused, a run first tries the one that is listed before it.
+  // List each write right after its precondition: when a write is refused, a run first tries the one listed before it.
   const withFollowers = (request: LearntRequest): LearntRequest[] => [
     request,
     ...requests.filter(({ after }) => after === request.id).flatMap(withFollowers),
@@ -138,13 +138,14 @@ export function workloadOf(
         ...(request.logsOut ? renewal.map(stepOf) : []),
       ];
     };
-    // By itself, a write meets more rivals than in a flow. A run finds the write that must precede it, but too late for others to build on.
+    // Also list the write by itself, where it collides with more requests than inside a flow. The flow is still needed if the write
+    // captures values: a run would find the precondition too late for other requests to use them.
     const standsAlone = chain.length === 2 && isWrite(request.route) && !request.isAuxiliary;
     if (standsAlone) add(requestName(request), [plain]);
     if (!standsAlone || capture !== undefined)
       add(chain.slice(-2).map(requestName).join('-then-'), chain.map(stepOf));
   }
-  // What needs a request that the user has deleted goes with it.
+  // Also drop the flows that depend on a request that the user has deleted.
   const capturedBy = (steps: readonly FullStep[]) =>
     steps.flatMap(({ capture = {} }) => Object.keys(capture));
   for (let doomed = Object.keys(flows).filter(isDeleted); doomed.length > 0; ) {

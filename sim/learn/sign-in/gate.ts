@@ -1,4 +1,4 @@
-/** Finds the routes that turn strangers away, and how a service wants to be shown a session. */
+/** Finds the routes that refuse anonymous clients, and how the service expects a client to present its session. */
 import { partsOfCookie } from '../../http/client/cookies.ts';
 import type { Received } from '../../http/messages.ts';
 import type { FullStep } from '../../http/requests/notation.ts';
@@ -11,7 +11,7 @@ import type { TrialSession } from '../requests/session.ts';
 import { capturableValues } from '../requests/sources.ts';
 import { type ServiceRoute, titleOf } from '../routes/route.ts';
 
-/** What lets a client in. Without headers, its cookies do. */
+/** What authenticates a client. If there are no headers, its cookies do. */
 export interface Credential {
   readonly capture: Readonly<Record<string, string>>;
   readonly headers: HeaderTemplates;
@@ -21,7 +21,7 @@ export interface Credential {
 
 const surveyed = { reads: 30, writes: 12, guards: 8, attempts: 3 };
 const csrf = /csrf|xsrf/i;
-/** These routes refuse a wrong body in the same way as others refuse a stranger. */
+/** These routes respond to a wrong body as others do to an anonymous client, so a refusal from them proves nothing. */
 const aboutSessions =
   /log ?in|sign ?(in|up)|regist|refresh|authenticat|token|verif|confirm|password|callback|webhook|setup|install|bootstrap|(create|init) admin|first user|oauth/;
 
@@ -52,7 +52,7 @@ export class SessionGate {
     let hasWritten = false;
     const session = this.#session;
     const rank = (route: ServiceRoute) =>
-      // A request about sessions may end one.
+      // Try routes about sessions late, since a request to one may end a session.
       Number(route.path.includes('{') || /sessions$/.test(route.path)) -
       2 * Number(/\b(me|profile|user|account|csrf|login|current)$/.test(routeWords(route)));
     const routes = session.knowledge.routes
@@ -89,7 +89,7 @@ export class SessionGate {
         field !== 'body.token'
       )
         session.knowledge.ambient.add(field);
-    // The first reads and the last writes.
+    // Limit the number of guarded routes, keeping the first ones (reads) and the last three (writes).
     this.#guards.splice(surveyed.guards - 3, Math.max(0, this.#guards.length - surveyed.guards));
     return hasWritten;
   }
@@ -119,7 +119,7 @@ export class SessionGate {
       });
   }
 
-  /** Adds a header that browsers send, if the service has missed it. Returns whether it has. */
+  /** If the service needs a header that browsers send, such as `origin`, adds it to all requests. Returns whether it added one. */
   async adaptHeaders(step: FullStep, seen: Reaction): Promise<boolean> {
     const { signIn, probe, values } = this.#session;
     for (const path of seen.lookups) this.#lookups.add(path.join(' '));
@@ -217,7 +217,7 @@ export class SessionGate {
     return undefined;
   }
 
-  /** The first request that was refused, and no longer is. */
+  /** The first request that was refused without a session and gets through with these headers. */
   async opened(headers: HeaderTemplates): Promise<FullStep | undefined> {
     for (const { step } of this.#guards) {
       const seen = await this.#session.send({ ...step, headers: { ...step.headers, ...headers } });

@@ -37,7 +37,7 @@ const entrancesMax = 3;
 
 type Identity = SignIn['identity'];
 
-/** Steps that end with a session. */
+/** A way to sign in: steps that end with a session. */
 interface Entry {
   readonly steps: LearntRequest[];
   readonly renewal: LearntRequest[];
@@ -65,7 +65,7 @@ export class SignInSearch {
   readonly #gate: SessionGate;
   readonly #responses = new Map<LearntRequest, Received>();
 
-  /** @param gate after its survey */
+  /** @param gate must have finished its `survey` */
   constructor(session: TrialSession, gate: SessionGate) {
     this.#session = session;
     this.#gate = gate;
@@ -189,7 +189,7 @@ export class SignInSearch {
     this.#session.signIn.refusals.push(`${titleOf(route)} got ${answer}`);
   }
 
-  /** Without tables, nothing tells whether a redirect means success. */
+  /** Without a database to observe, there is no telling whether a redirect means success, so assume that it does. */
   #hasMadeAccount(seen: Reaction): boolean {
     return (
       hasWorked(seen) ||
@@ -296,7 +296,7 @@ export class SignInSearch {
         const login = learntFrom(route, { ...last, step: withCapture(last.step, credential.capture) }, role);
         this.#responses.set(login, last.seen.response!);
         const steps = [...before, login, ...(await gate.refreshCsrf(csrf))];
-        // Some services only check the origin of a request that has cookies.
+        // Log in again, this time with cookies: some services only check the origin of requests that have them.
         if (last.seen.response!.changesCookies) {
           await gate.adaptHeaders(login.step, await this.#session.perform(login));
           await gate.fetchCsrf();
@@ -406,7 +406,7 @@ export class SignInSearch {
     );
   }
 
-  /** Among equal sources the first is chosen, and the tokens of the login are the ones that count. */
+  /** Adds the last step first: among equal sources the first is chosen, and the tokens from the login are the valid ones. */
   #addSources(steps: readonly LearntRequest[], origin: 'self' | 'guest'): void {
     for (const request of steps.toReversed().filter(({ route }) => isWrite(route))) {
       const response = this.#responses.get(request);

@@ -51,7 +51,7 @@ export function foldersBelow(folder: string, depth: number): string[] {
   return levels.flat();
 }
 
-/** The volume of a container often belongs to another user. */
+/** A container's volume inside the project often belongs to another user, and cannot be read. */
 function isReadable(folder: string): boolean {
   try {
     accessSync(folder, constants.R_OK);

@@ -39,7 +39,7 @@ import { fileCommand, isFileCommand, replacements } from './tools.ts';
 interface Shell {
   readonly folder: string;
   readonly env: ShellVariables;
-  /** The variables from files and from the package manager, which all others override. */
+  /** The variables from env files and from the package manager. They have the lowest precedence. */
   readonly defaults: ShellVariables;
   readonly depth: number;
   /** The next script is run with `sh -e`. */
@@ -85,7 +85,7 @@ export function launchesOf(
     throw missingFile(run, folder);
   const shell = { folder: realpathSync(folder), env: {}, defaults: {}, depth: 0 };
   const launches = new Interpreter(env, absences).lines(run, shell);
-  // What tidies up after the last program must not receive its arguments or hide its exit status.
+  // Drop trailing clean-up such as `rm`, which would otherwise receive the entry's arguments and hide the real exit status.
   while (launches.length > 1 && isFileCommand(launches.at(-1)!.text)) launches.pop();
   if (launches.length === 0) throw new CommandError(`"${run}" does not start a Node program`);
   return launches;
@@ -94,7 +94,7 @@ export function launchesOf(
 class Interpreter {
   readonly #given: ShellVariables;
   readonly #absences: Absence[];
-  /** Once a build has been left out, what it would have written may be out of date. */
+  /** Set once a build step has been skipped, because its output may then be out of date. */
   #prefersSources = false;
 
   constructor(given: ShellVariables, absences: Absence[]) {
@@ -291,7 +291,7 @@ class Interpreter {
         file,
         text,
         args,
-        // A child would otherwise inherit the code, and run it again.
+        // Remove `-e` and its code, or a child process would inherit them and run the code again.
         execArgv: execArgv.filter((word) => word !== text && !/^(-[ep]|--eval|--print)\b/.test(word)),
         env,
         defaults,

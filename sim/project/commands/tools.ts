@@ -44,7 +44,7 @@ const next: Replacement = ([command, ...args], folder) => {
     port: ports.values[0],
     hostname: hosts.values[0],
     keepAliveTimeout: Number(timeouts.values[0]) || undefined,
-    // It makes the hash of the program change with each build.
+    // Including the build id makes the program's hash change with each build.
     build: textIn(join(dirname(stored), 'BUILD_ID')),
   };
   return evaluating(

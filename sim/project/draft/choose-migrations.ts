@@ -24,9 +24,9 @@ export async function chooseMigrations<Result extends StartResult>(
   for (const init of [...(postgres.alternatives ?? []), []]) {
     const { trial } = last;
     if (trial?.tables || trial?.unsupported || trial?.failure) break;
-    // Other migrations are unlikely to help a service that does not start.
+    // If the service does not start, other migrations are unlikely to help, so only try an empty database.
     if (trial !== undefined && trial.port === undefined && init.length > 0) continue;
-    // If no migration has worked, the tables of a session store or a queue would pass for the schema.
+    // If every migration failed, do not try an empty database: the tables of a session store or queue would be mistaken for the schema.
     if (init.length === 0 && loaded === undefined) break;
     const databases = last.project.databases.map((found) =>
       found.name === postgres.name
@@ -36,7 +36,7 @@ export async function chooseMigrations<Result extends StartResult>(
     last = await tryDraft({ ...last.project, databases });
     if (init.length > 0) loaded ??= last.trial && last;
   }
-  // If the service has stumbled over tables that it creates itself, what stops it without them is the real obstacle.
+  // If the service failed because its tables already existed, the later draft shows the real problem, even if it fails too.
   const isBetter =
     last.trial?.tables || (last.trial && createsTablesAgain(loaded) && !createsTablesAgain(last));
   const chosen = isBetter ? last : (loaded ?? first);

@@ -6,7 +6,7 @@ import type { World } from '../../world/world.ts';
 /** What the runs of a trial have shown. */
 export interface OutsideCalls {
   readonly absences: Absence[];
-  /** The names of those that requests have run into. */
+  /** The names of the absences that came up while a request was being handled. */
   readonly inRequests: string[];
   /** The machines that have been called. */
   readonly active: string[];
@@ -31,7 +31,7 @@ export function watchOutsideCalls(world: World, calls: OutsideCalls): void {
   });
 }
 
-/** Each call that is answered may lead to another one. */
+/** Once a mock answers one call, the service may go on to call another host. */
 const retriesMax = 6;
 
 export const needsMock = ({ kind, name }: Absence, knownHosts: readonly string[]): boolean =>
@@ -66,7 +66,10 @@ export async function tryWithMocks<Trial extends { readonly outside?: OutsideCal
   }
 }
 
-/** Calls in the background, such as those of telemetry, get no route, so they are no part of the final state. */
+/**
+ * Adds a route for each call that a request made. Background calls, such as telemetry, get none, which keeps them out of the final
+ * state.
+ */
 function withRoutes(mock: DraftMock, { inRequests }: OutsideCalls): DraftMock {
   const seen = inRequests.flatMap((call) => {
     const [, method, host, path] = /^(GET|POST|PUT|PATCH|DELETE) ([^/]+)(.*)/.exec(call) ?? [];

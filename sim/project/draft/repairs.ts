@@ -1,4 +1,4 @@
-/** Gives a program that fails to start what it complains about: environment variables, a database, or another name for that. */
+/** Gives a program that fails to start what it complains about: environment variables, a database, or a different database name or user. */
 import { problemLines } from '../../scenario/problem.ts';
 import { preparations } from '../reading/databases.ts';
 import { type Database, plausibleValue, settingOf, settingsOf } from '../reading/environment.ts';
@@ -6,7 +6,7 @@ import type { ServiceProject } from '../reading/project.ts';
 import { installed } from '../reading/scripts.ts';
 import type { StartResult, TriedDraft } from './tried.ts';
 
-/** Many programs name only the first thing that they miss. */
+/** Many programs report only the first thing that is missing, so several repairs may be needed. */
 const repairsMax = 6;
 
 /** Tries a draft again for as long as a repair changes the complaint. */
@@ -25,7 +25,7 @@ export async function tryWithRepairs<Result extends StartResult>(
   return last;
 }
 
-/** The likeliest comes first. */
+/** The repaired projects to try, the likeliest first. */
 function repairsOf(draft: TriedDraft): ServiceProject[] {
   const database = wantedDatabase(draft);
   if (database !== undefined) return [withDatabase(draft, database)];
@@ -43,7 +43,7 @@ function complaintIn({ trial, problems }: TriedDraft): string {
   return [...stdout, ...stderr, ...crash, ...ofMigrations].join('\n');
 }
 
-/** Chooses among the kinds of databases that a program supports. */
+/** A variable with which a program chooses among the kinds of databases that it supports. */
 const kindVariable = /^(DB|DATABASE)_(CONNECTION|TYPE|DIALECT|CLIENT)$/;
 
 function wantedDatabase(draft: TriedDraft): Database | undefined {
@@ -97,7 +97,7 @@ function withVariables(draft: TriedDraft): ServiceProject[] {
   const read = draft.trial?.unset ?? [];
   const mentioned = new Set(complaintIn(draft).match(/\b[A-Z][A-Z\d]*_[A-Z\d_]+\b|\b(PORT|HOST|SECRET)\b/g));
   const named = [...mentioned].filter((name) => read.includes(name) || variables.includes(name));
-  // A library that is given no key throws an error which names no variable.
+  // A library that lacks a key throws an error that names no variable, so also try the likely ones.
   const suspects = read.filter(
     (name) => unset.includes(name) || /SECRET|^(APP_|API_|SERVER_)?HOST$/.test(name),
   );

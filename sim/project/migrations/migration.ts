@@ -164,7 +164,7 @@ const untilExit = (
   },
 });
 
-/** Many seeds log their error and exit with 0. If it is about a command that only the simulation lacks, the data would be incomplete. */
+/** Many seed scripts log an error and exit with 0. If a command was missing only because of the simulation, the data is incomplete. */
 function swallowedIn({ absences = [] }: Outcome, machine: Machine | undefined): string | undefined {
   const logged = machine?.output.stderr.join('\n') ?? '';
   const command = absences.find(

@@ -62,7 +62,7 @@ export async function imageOf(name: string, context: MigrationContext): Promise<
   const inputs = planned.map(({ engine, steps, ...entry }) => [
     entry,
     engine.title,
-    // The files that a migration program reads are not known yet, so another project must not get its image.
+    // We do not know yet which files a migration program reads, so the key includes the folder to keep projects apart.
     steps.map((step) =>
       'role' in step
         ? [step.hash, step.program, folder, entriesOf(withoutMachineFaults(machines), 'mock')]
@@ -73,7 +73,7 @@ export async function imageOf(name: string, context: MigrationContext): Promise<
   const build = () =>
     (hasProgram && isMainThread ? prepareInWorker({ machines, folder }) : prepare(planned, context)).catch(
       async (error) => {
-        // A server that is not installed is the likelier cause.
+        // If a server is not installed, report that instead, as the likelier cause.
         for (const [, spec] of hasProgram ? primariesOf(machines) : []) await findEngine(spec, folder);
         throw error;
       },
@@ -92,7 +92,7 @@ export async function imageOf(name: string, context: MigrationContext): Promise<
   }
 }
 
-/** The primaries whose servers are there. Any other is reported, or replayed, when its own entry is loaded. */
+/** The primaries whose servers are available. A missing server is reported, or replayed, when its own entry is loaded. */
 export async function planServices(context: MigrationContext): Promise<Planned[]> {
   const planned: Planned[] = [];
   for (const [name, spec] of primariesOf(context.machines)) {

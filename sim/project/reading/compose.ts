@@ -36,7 +36,7 @@ export function exampleVariables(): EnvironmentVariables {
         .flatMap((name) => (exampleFile.test(name) ? joinPath(folder, name) : [])),
     )
     .find(isFile);
-  // The first account of a product is often an option that the example has commented out.
+  // Example files often have the settings for the first admin account commented out, so uncomment them.
   const text =
     file === undefined
       ? ''
@@ -56,7 +56,7 @@ export function readContainers(known: EnvironmentVariables): Container[] {
     .find(isFile);
   if (file === undefined) return [];
   const folder = dirname(file);
-  // The file of a workspace also builds its other packages.
+  // The Compose file of a workspace also builds its other packages. Skip those.
   const isOther = ({ build }: WrittenContainer) =>
     build !== undefined && folder !== '.' && !JSON.stringify(build).includes(basename(process.cwd()));
   return Object.entries(readServices(file)).flatMap(([name, written]) =>

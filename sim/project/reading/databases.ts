@@ -56,7 +56,7 @@ export function findDatabases(
   return (['postgres', 'redis'] as const).flatMap((service): Database[] => {
     const { image, client } = signs[service];
     const container = containers.find((candidate) => image.test(candidate.image));
-    // A framework loads its client libraries by itself, so that only the manifest and the variables show them.
+    // Frameworks load client libraries on their own, so these may only show up in package.json and in the variables.
     const hasAddress = Object.entries(env).some(([name, value]) =>
       [`${service} url`, `${service} host`].includes(settingOf(name, value) ?? ''),
     );
@@ -64,7 +64,7 @@ export function findDatabases(
     const declared = hasAddress || isAskedFor ? Object.keys(manifestIn('.').dependencies ?? {}) : [];
     const isImported = [...code.packages, ...declared].some((name) => client.test(name));
     if (container === undefined && !isImported && !(service === 'postgres' && mapsToPostgres)) return [];
-    // A program may have the name of the container in its code.
+    // Keep the container's name, since the program may have it hard-coded as the host.
     const name = /^[a-z][a-z\d-]*[a-z]$/.exec(container?.name ?? '')?.[0];
     if (service === 'redis') return [{ name: name ?? 'cache', service, init: [] }];
     const login = loginOf({ ...env, ...container?.env }, code);

@@ -42,7 +42,7 @@ export function settingOf(name: string, value = ''): string | undefined {
   return part && `${prefix === 'REDIS' ? 'redis' : 'postgres'} ${part}`;
 }
 
-/** The servers ask for no password. Redis would even refuse one without a user. */
+/** The values that point a program at a simulated database. No password is needed, and Redis would reject one without a user. */
 export const settingsOf = ({ name, service, user = '', database = '' }: Database): EnvironmentVariables =>
   service === 'redis'
     ? {
@@ -63,7 +63,7 @@ export const settingsOf = ({ name, service, user = '', database = '' }: Database
         'postgres client': 'pg',
       };
 
-/** Clients send more requests than the usual rate limits allow. */
+/** Variables for rate limits. They are raised, because simulated clients send more requests than the usual limits allow. */
 const requestLimit = /(RATE_?LIMIT|THROTTL).*_(MAX|LIMIT|POINTS|REQUESTS)$/;
 const mailHost = /(SMTP|MAIL)\w*_HOST$/;
 const secretName = /SECRET|(^|_)(KEY|TOKEN|PASSWORD)$/;
@@ -131,7 +131,7 @@ const madeUp = (name: string): string | undefined =>
 function override(name: string, given: string | undefined): string | undefined {
   if (name === 'HOST') return '0.0.0.0';
   if (requestLimit.test(name)) return '10000';
-  // Such as the name of a container. Only a host with a domain gets a mock.
+  // The value is probably the name of a container. Replace it, because only a host with a domain gets a mock.
   return mailHost.test(name) && given && !/^(localhost|[\w-]+\.[\w.-]+)$/.test(given)
     ? 'smtp.example.com'
     : undefined;

@@ -12,7 +12,7 @@ export const express: RouteReader = {
     const walk = (router: Untyped, base: string, above: readonly unknown[]): ServiceRoute[] =>
       readEach(router.stack, (layer: Untyped) => {
         if (layer.route) return routesOf(layer, base);
-        // A sub-application is wrapped in a function, and so are some routers.
+        // Sub-applications, and some routers, are wrapped in a function, so look at what it calls.
         const handlers = layer.handle.stack ? [layer.handle] : [layer.handle, ...calledBy(layer.handle)];
         const inner = readEach(handlers, routerOf).filter((other) => !above.includes(other));
         for (const other of inner) mounted.add(other);
@@ -34,7 +34,7 @@ function routerOf(handler: Untyped): Untyped[] {
   return Array.isArray(router.stack) ? [router] : [];
 }
 
-/** Without what the middleware only consults, as in `app.get('env')`. */
+/** The captured variables that a middleware calls. Those that it only reads from, as in `app.get('env')`, are left out. */
 const calledBy = (middleware: unknown) =>
   Object.entries(capturedBy(middleware))
     .filter(([name]) =>

@@ -9,7 +9,7 @@ export const hono: RouteReader = {
       tables
         .filter((table) => !tables.some((other) => includes(other, table) && !includes(table, other)))
         .flat()
-        // What takes `next` for every method is middleware.
+        // A handler for all methods that takes `next` is middleware.
         .flatMap(({ method, path, handler }) =>
           routesAt(method, method === 'ALL' && unwrapped(handler).length > 1 ? `${path}/*` : path),
         )
@@ -20,7 +20,7 @@ export const hono: RouteReader = {
 const unwrapped = (handler: Untyped): Untyped =>
   handler.__COMPOSED_HANDLER ? unwrapped(handler.__COMPOSED_HANDLER) : handler;
 
-/** Mounting an application copies its routes, with a prefix. */
+/** Whether `inner` is mounted in `outer`. Mounting an application copies its routes, with a prefix. */
 const includes = (outer: readonly Untyped[], inner: readonly Untyped[]) =>
   inner.every(({ handler, path }) =>
     outer.some(

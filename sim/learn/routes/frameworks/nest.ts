@@ -6,7 +6,7 @@ import { objectSchema, schemaOf } from '../schemas.ts';
 
 /** In the order of the enum `RequestMethod`. */
 const methods = ['GET', 'POST', 'PUT', 'DELETE', 'PATCH'];
-/** How the key of a parameter with `@Body()` begins. */
+/** The prefix of the metadata key of a parameter with `@Body()`. */
 const bodyKey = '3:';
 
 const constraints: Record<string, (...values: Untyped[]) => Schema> = {

@@ -6,7 +6,7 @@ import { defined, schemaOf } from '../schemas.ts';
 export const trpc: RouteReader = {
   name: 'tRPC',
   async read(service) {
-    // The root has the procedures of all other routers, under longer names.
+    // The root router is the largest: it has the procedures of all the others, under longer names.
     const size = ({ procedures }: Untyped) => Object.keys(procedures).join().length;
     const [root] = service
       .objectsWith('procedures', '_config')
