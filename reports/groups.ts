@@ -22,8 +22,9 @@ export interface FailureGroup {
   /** The lines whose statements conflict: `api.ts:12`. */
   readonly lines: readonly string[];
   readonly scenarios: readonly string[];
-  /** How many seeds count towards it, and (below) how many of those only resemble it, because they were not shrunk. */
+  /** How many seeds count towards this finding. */
   readonly seeds: number;
+  /** How many of those seeds were not shrunk, and so only resemble it. */
   readonly unexamined: number;
   /** Its smallest failure. */
   readonly example: {

@@ -60,8 +60,9 @@ export interface ReportedFinding extends Finding {
   readonly page?: string;
   /** Which bug it is. Absent if nothing was violated. */
   readonly cause?: Cause;
-  /** How many seeds count towards it, and (below) how many of those only resemble it, because they were not shrunk. Default: 1 and 0. */
+  /** How many seeds count towards this finding. Default: 1. */
   readonly seeds?: number;
+  /** How many of those seeds were not shrunk, and so only resemble it. Default: 0. */
   readonly unexamined?: number;
   readonly accepted?: BaselineEntry;
   /** The code around the lines that its statements name, by `file:line`. */

@@ -59,8 +59,9 @@ export interface RequestRow {
   readonly outcome?: string;
   readonly where?: string | undefined;
   readonly mark?: number;
-  /** Whether no serial order gives this answer, and (below) whether it is an error, a hang or a fault. */
+  /** Whether no serial order gives this answer. */
   readonly isWrong?: boolean;
+  /** Whether it is an error, a hang or a fault. */
   readonly isFailure?: boolean;
 }
 

@@ -78,8 +78,9 @@ export interface SerialEvidence {
   readonly field: readonly string[];
   /** How many orders were tried. All others begin like one of them. */
   readonly orders: number;
-  /** The `call` of each operation to blame, the likeliest first, and (below) those of their accesses that conflict. */
+  /** The `call` of each operation to blame, the likeliest first. */
   readonly culprits: readonly number[];
+  /** The conflicting accesses of those operations. */
   readonly conflicts: readonly Conflict[];
   /** Whether the wrong answer is about another machine than those on which these accesses were made. */
   readonly spansMachines: boolean;
@@ -118,8 +119,9 @@ export interface HangEvidence {
    * process.
    */
   readonly waitsFor: 'lock' | 'half-open' | 'reply' | 'pool' | 'program';
-  /** The machine of the program that waits, and (below) the one that should answer. */
+  /** The machine of the program that waits. */
   readonly host: string;
+  /** The machine that should answer. */
   readonly peer?: string;
   readonly request: Pick<Holder, 'route' | 'operation'>;
   readonly connection?: number;
@@ -128,8 +130,9 @@ export interface HangEvidence {
 }
 
 export interface Holder {
-  /** Such as `POST /orders/{order}`, or `background`; and (below) the id of its operation. */
+  /** Such as `POST /orders/{order}`, or `background`. */
   readonly route: string;
+  /** The id of the request's operation. */
   readonly operation?: string | undefined;
   readonly connection: number;
   readonly hasAnswered: boolean;

@@ -26,8 +26,9 @@ export interface PointOfNoReturn {
 
 /** The first samples divide the run into this many equal intervals. */
 const intervals = 8;
-/** The number of runs for each sample while the jump is searched for, and (below) when it is measured. */
+/** The number of runs for each sample while searching for the jump. */
 const few = 6;
+/** The number of runs for each sample when the jump is measured. */
 const many = 15;
 const resolutionUs = 1000;
 /** The smallest rise of the share of failures that counts as a jump. A smaller one may be chance. */

@@ -71,7 +71,7 @@ export class Baseline {
     return new Baseline(path, data.accepted ?? []);
   }
 
-  /** @param isMinimal whether the run has only the faults that it needs. Otherwise it is enough that it has those of an entry. */
+  /** @param isMinimal whether the run has only the faults that it needs. If not, it matches any entry whose faults it includes. */
   find(source: Subject, cause: Cause, isMinimal: boolean): BaselineEntry | undefined {
     return this.entries.find(({ finding: name, faults, program, scenario }) => {
       // A regression test fails as long as its bug exists, unless that very test was accepted.
@@ -119,13 +119,13 @@ export class Baseline {
     return added;
   }
 
-  /** What entries call a scenario: its path, or its name if it is not in the project. */
+  /** The name of a scenario in baseline entries: its path, or its own name if it is outside the project. */
   scenarioOf(file: string, name: string): string {
     const path = this.#relative(file);
     return /^\.\.|node_modules\//.test(path) ? name : path;
   }
 
-  /** The same for two scenarios that run the same code, in whichever folders they are. */
+  /** Identifies the code that a scenario runs. Scenarios that run the same code get the same result, whichever folder they are in. */
   #programsOf(source: Subject): string[] {
     const { machines } = source.scenario;
     const code = Object.entries(machines).filter(([, { kind }]) => kind === 'program' || kind === 'protocol');

@@ -228,12 +228,12 @@ export interface FailureSource extends Omit<Failure['scenario'], 'value'> {
   readonly services?: Servers | undefined;
 }
 
-/** A path that no other scenario uses. The plain name belongs to the first scenario file that fails with it, and runs without `--set`. */
+/** A path that no other scenario uses. The short name goes to the first scenario file that fails under it without `--set`. */
 export async function ownFailurePath(
   { name, file, hash, set, owner }: FailureSource,
   { seed: whole, violations }: Pick<Outcome, 'seed' | 'violations'>,
 ): Promise<string> {
-  // One run may show several bugs, of which the worst gets the plain name. And what a seed avoids would make a long name.
+  // A run may show several bugs; all but the worst get a short hash in their name. A hash also replaces what the seed avoids.
   const [cause, ...others] = violations.map(causeOf);
   const hasSeveral = others.some((other) => other.name !== cause!.name && bySeverity(other, cause!) <= 0);
   const mark =

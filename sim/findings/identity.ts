@@ -50,8 +50,8 @@ const mayBeTolerated = (subject: Subject, violation: Violation, baseline: Baseli
     baseline?.find(subject, causeOf(violation), false) !== undefined);
 
 /**
- * The violations of a run that count as bugs of their own. One bug often violates several checks, as a hang also stops progress, so a
- * later violation only counts if it is worse, or has a more telling cause than its check.
+ * The violations of a run that count as separate bugs. One bug often violates several checks (a hang also stops progress), so a later
+ * violation only counts if it is more severe, or if its cause is more specific than the name of its check.
  */
 export function distinctIn({ scenario }: Subject, { violations }: Outcome): Violation[] {
   if (scenario.expect.verdict === 'failed') return violations.slice(0, 1);
@@ -71,7 +71,7 @@ export function distinctIn({ scenario }: Subject, { violations }: Outcome): Viol
 export const looksTolerated = (subject: Subject, outcome: Outcome, baseline: Baseline | undefined): boolean =>
   distinctIn(subject, outcome).every((violation) => mayBeTolerated(subject, violation, baseline));
 
-/** Without shrinking, only their incidents show that two runs may violate a guarantee for different reasons. */
+/** Whether two findings are the same bug. If they were not shrunk, different incidents suggest different bugs. */
 export function isSameFinding(left: Identified, right: Identified): boolean {
   if (left.cause === undefined || right.cause === undefined) return left.cause === right.cause;
   const isVague = left.cause.faults === undefined && firstCauseOf(left.outcome).faults !== undefined;

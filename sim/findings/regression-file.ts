@@ -16,9 +16,8 @@ const oneLineMax = 100;
 
 /**
  * Writes a scenario to a file in any folder, without its defaults, and adjusts the paths in it.
+ *
  * @param scenario as it was loaded, or a variant of it
- * @param outcome of its run. The requests that this has not sent are left out.
- * @throws the system's error if the file cannot be written
  */
 export async function saveRegression(
   path: string,
@@ -39,13 +38,13 @@ export async function saveRegression(
   await writeWhole(path, compactYaml(written));
 }
 
-/** Undefined if the scenario is invalid. */
+/** A hash of the resolved scenario, or undefined if it is invalid. */
 function meaningOf(written: DataMap, catalogue: Catalogue): string | undefined {
   const parsed = readScenario(structuredClone(written), { file: '', catalogue });
   return parsed.ok ? hashOf(parsed.scenario) : undefined;
 }
 
-/** Removes a key if the condition holds without it. Otherwise the map keeps its order. */
+/** Removes a key if `holds` is true without it. Otherwise restores the key in its original position. */
 function removeIf(map: DataMap, key: string, holds: () => boolean): boolean {
   const entries = Object.entries(map);
   delete map[key];
@@ -57,7 +56,7 @@ function removeIf(map: DataMap, key: string, holds: () => boolean): boolean {
   return false;
 }
 
-/** Defaults depend on each other and on the machines, so this tries each key. */
+/** Removes the keys that have their default value. Defaults depend on each other and on the machines, so each key is tried. */
 function removeDefaults(written: DataMap, catalogue: Catalogue): void {
   const meaning = meaningOf(written, catalogue);
   const prune = (map: DataMap, depth: number) => {
@@ -78,7 +77,7 @@ function removeUnsent(
   if (!isMap(requests)) return;
   delete (written.workload as DataMap).leftOut;
   const sent = Object.keys(kinds).filter((f) => kinds[f]!.ended > 0);
-  // A request may capture what a later one needs.
+  // Go backwards, because a request can only be removed once no later one needs what it captures.
   for (const name of Object.keys(requests).reverse()) {
     const isSent = sent.some((f) => f === name || f.startsWith(`${name}/`));
     if (!isSent) removeIf(requests, name, () => meaningOf(written, catalogue) !== undefined);

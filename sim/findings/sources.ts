@@ -4,9 +4,9 @@ import type { ReportedFinding, SourceExcerpt } from '../../reports/index.ts';
 import type { Counterexample, Finding, Pattern } from '../index.ts';
 import { shippedPath } from '../installation.ts';
 
-/** So many lines are kept before and after the one that is meant. */
+/** The number of lines shown before and after the line in question. */
 const context = 3;
-/** A longer line is from a bundle. */
+/** Longer lines are cut off, since they probably come from a bundle. */
 const lengthMax = 300;
 const callersMax = 3;
 

@@ -17,7 +17,7 @@ import type { Subject } from './subject.ts';
 
 export interface TriageOptions {
   readonly baseline?: Baseline | undefined;
-  /** Looks as hard for further findings as if all those so far had been accepted. */
+  /** Whether to search for further findings as hard as if all those found so far had been accepted. */
   readonly isThorough?: boolean;
   /** Leaves out the failures that the scenario expects. */
   readonly skipsExpected?: boolean;
@@ -36,11 +36,11 @@ export interface Examiner {
   mayGoOn(): boolean;
 }
 
-/** The most findings of one scenario that are shrunk. */
+/** At most this many findings of one scenario are shrunk. */
 const shrunkMax = 12;
-/** The most findings that are shown for a scenario that expects to fail. */
+/** At most this many findings are shown for a scenario that expects to fail. */
 const expectedMax = 3;
-/** How many further runs with the same symptom are shrunk: if they differ in their faults, and behind an accepted finding. */
+/** How many more runs with the same symptom are shrunk: normally, and when accepted findings might be hiding a new one. */
 const furtherRunsMax = { differing: 2, behindAccepted: 8 };
 
 /**
@@ -120,7 +120,7 @@ async function findingsIn(
   };
   if (faults === undefined || subject.scenario.expect.verdict === 'failed') {
     const asFound = { outcome: first, ...identify(subject, { outcome: first }, baseline) };
-    // The name of a race is only certain if it has failed by itself.
+    // The name of a race is only certain if its round also failed when it was cut out and run alone.
     const unexamined = runs.filter(
       ({ violations, cutOuts }) => violations[0]!.evidence?.type === 'serial' && !cutOuts?.[name],
     ).length;

@@ -18,11 +18,11 @@ import type { ProcessHost } from '../world/programs/process-host.ts';
 const bootUsMax = 20_000;
 /** How long a program may take until its first line, in real milliseconds. Virtual time does not pass meanwhile. */
 const startMsMax = 20_000;
-/** If this thread has to wait longer for a processor, the rest of that time does not count. */
+/** If the thread is kept off the processor for longer than this, virtual time only advances by this much. */
 const stepMsMax = 50;
 /** A program has to wait while this many of its lines have not been handled. */
 const linesWaitingMax = 1000;
-/** The lines of standard error that are kept, by process. */
+/** At most this many lines of standard error are kept for each process. */
 const errorLinesMax = 10_000;
 
 /** The child processes of one run at a time. */

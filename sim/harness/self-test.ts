@@ -1,6 +1,6 @@
 /**
- * Programs run on the internals of Node, which change from version to version. So before the first program runs on a version, a
- * small one that is known to be right must work there. If it does not, no failure of a user's program could be trusted.
+ * Programs run on Node's internals, which change from version to version. So a small program that is known to be correct is run once
+ * on each version. If it fails there, no failure of a user's program could be trusted.
  */
 import { existsSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
@@ -40,7 +40,7 @@ let trouble: Promise<string | undefined> | undefined;
 /** Like `loadProgram`. If this version of Node fails the self-test, every run of the program is unsupported. */
 export async function loadOnTestedNode(...args: Parameters<typeof loadProgram>): Promise<LoadedProgram> {
   const loaded = await loadProgram(...args);
-  // Without a place for the program and its result, there is no test.
+  // Skip the test if the program or its result cannot be written to the cache.
   trouble ??= testOnce().catch(() => undefined);
   const found = await trouble;
   if (found === undefined) return loaded;

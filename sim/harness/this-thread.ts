@@ -25,7 +25,7 @@ const { setImmediate, setInterval, clearInterval } = timers;
 const realProcess = runInThisContext('process');
 
 const memory = new SharedArrayBuffer(Heartbeat.bytes);
-/** Its `job` is -1 while nothing is watched, and otherwise changes as long as Node's event loop has turns. */
+/** Its `job` is -1 while nothing is watched. Otherwise it keeps changing for as long as Node's event loop is turning. */
 export const heartbeat = new Heartbeat(memory);
 let beats = 0;
 let watchdog: Promise<void> | undefined;
@@ -95,7 +95,7 @@ export function watchedRun<T>(pump: Pump, run: (watchedPump: Pump) => Promise<T>
       hang = error;
       inMessage(() => {
         if (hasReturned) return;
-        // The slice is closed in its place, and begins again to throw the error.
+        // The slice was terminated, so do its clean-up here, and run it again to make it throw the error.
         pump.leave();
         runSlice(slice);
       });
@@ -119,7 +119,7 @@ export function watchedRun<T>(pump: Pump, run: (watchedPump: Pump) => Promise<T>
   });
 }
 
-/** Node's list of immediates does not survive the termination of a callback. A port has no such list. */
+/** Runs a task in a message event. Terminating a `setImmediate` callback would corrupt Node's list of immediates. */
 function inMessage(task: () => void): void {
   const { port1, port2 } = new MessageChannel();
   port1.once('message', () => {
@@ -130,7 +130,7 @@ function inMessage(task: () => void): void {
 }
 
 function interrupt(place: string): void {
-  // Calls pile up during a native call, and may arrive after the thread has gone on.
+  // Interrupts queue up during a native call, and may arrive after the thread has moved on.
   if (place !== placeOf(heartbeat)) {
     looks = 0;
     return;

@@ -25,8 +25,9 @@ const httpUser = exposing<Exposed>('http');
 interface Open {
   /** What the machine has not done yet. It changes whenever the response makes progress. */
   readonly what: string;
-  /** When the request was first seen, and (below) when it last made progress. */
+  /** When the request was first seen. */
   readonly beganUs: number;
+  /** When it last made progress. */
   readonly sinceUs: number;
 }
 

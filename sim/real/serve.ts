@@ -10,7 +10,7 @@ import { answerOperators } from './operator.ts';
 export interface ServeOptions extends Pick<NodeHostOptions, 'secret' | 'tls' | 'onPeerFailed'> {
   readonly id: HostId;
   readonly protocol: Protocol;
-  /** The name of the server's role, and (below) its program. */
+  /** The name of the server's role. */
   readonly role: string;
   readonly program: AnyProgram;
   readonly options: OptionValues;

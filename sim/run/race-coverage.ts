@@ -21,8 +21,9 @@ export interface RaceCoverage {
   readonly pairs: Readonly<Record<string, boolean>>;
   /** For each write or commit of each operation, such as `book #2`: whether its program was cut off right after it. */
   readonly crashPoints: Readonly<Record<string, boolean>>;
-  /** The largest number of accesses that one operation has made, and (below) the longest that one has taken. */
+  /** The largest number of accesses that one operation has made. */
   readonly accessesMax: number;
+  /** The longest time that one operation has taken. */
   readonly longestUs: number;
 }
 

@@ -25,7 +25,7 @@ export interface ExamineOptions {
   readonly watchdogMs?: number | undefined;
   readonly signal?: AbortSignal;
   readonly shrink: Shrinking;
-  /** Ends shrinking. After it, failures are only recorded and saved. */
+  /** Shrinking stops at this deadline. After that, failures are only recorded and saved. */
   readonly deadline?: Deadline | undefined;
   /** For a scenario that only its test can run: how to repeat the failure in `file`, and what the test reports. */
   describeTest?(finding: Finding, file: string): NonNullable<Failure['test']>;
@@ -75,7 +75,7 @@ async function repeat(
 ): Promise<Finding> {
   if (outcome.isAborted || options.signal?.aborted) return { outcome };
   const recorded = outcome.record === undefined ? await runFully(loaded, outcome.seed, options) : outcome;
-  // The record did not fit into the memory.
+  // The recorded run was aborted, presumably because the record did not fit in memory.
   if (recorded.isAborted) return { outcome };
   if (recorded.fingerprint !== outcome.fingerprint) {
     return { outcome: withoutRecord(outcome), repeatedAs: recorded.fingerprint };
@@ -96,7 +96,7 @@ export function isWorthShrinking(loaded: Loaded, outcome: Outcome, { what }: Shr
   return loaded.scenario.regression === undefined && isUnexpected(loaded.scenario, outcome);
 }
 
-/** The search gets this part of the time before a deadline. The rest is for the runs that confirm its result. */
+/** The share of the remaining time that shrinking gets. The rest is for the runs that confirm its result. */
 const searchPart = 0.7;
 
 async function shrunkFailure(
@@ -126,14 +126,14 @@ async function shrunkFailure(
   return result.shrunk;
 }
 
-/** A regression test and a run that cannot be repeated get no failure file. */
+/** Writes the failure file and its page. Regression tests and runs that cannot be repeated get no failure file. */
 async function save(
   loaded: Loaded,
   finding: Finding,
   { describeTest, listener, shrink, pool, watchdogMs, signal }: ExamineOptions,
 ): ReturnType<Examiner['save']> {
   const { seed, verdict } = finding.outcome;
-  // `replay` would shrink the run, and show another one.
+  // Without this option, `replay` would shrink the run and show something other than this report.
   const asShown = shrink.what === 'nothing' && !loaded.isRealTime ? ' --no-shrink' : '';
   const unsaved = { replay: seedCommand(loaded, seed) + asShown, ...sourcesOf(finding) };
   const isRepeatable = verdict === 'failed' && finding.repeatedAs === undefined;
@@ -158,7 +158,7 @@ async function save(
     await writeWhole(page, await findingPage(loaded, { ...finding, ...saved }));
     return { ...saved, page };
   } catch (error) {
-    // A folder that cannot be written to must not cost the result.
+    // An unwritable folder must not lose the result.
     listener?.notSaved?.(seed, error);
     return unsaved;
   }

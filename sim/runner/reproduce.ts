@@ -34,9 +34,9 @@ export interface NamedRun {
   readonly hasSeed?: boolean;
 }
 
-/** A failure file stands for its shrunk run, unless only its original run still fails. Any other scenario is returned as it is. */
+/** For a failure file, returns its shrunk run, or its original run if only that still fails. Other scenarios are returned unchanged. */
 export async function failingRun(loaded: Loaded): Promise<Loaded> {
-  // A program that cannot even start is reported by whoever sweeps it.
+  // Ignore errors here: if the program cannot even start, the sweep that follows reports it.
   const run = (source: Loaded) => runFully(source, source.scenario.seeds[0]!).catch(() => undefined);
   const { original, file } = loaded;
   if (original === undefined || (await run(loaded))?.verdict === 'failed') return loaded;
@@ -59,7 +59,7 @@ export interface ReproduceOptions {
   readonly watchdogMs?: number | undefined;
 }
 
-/** A run as it goes with the program as it is now. */
+/** The result of repeating a run with the current code. */
 export interface Reproduction {
   /** The original run; or the shrunk run of the failure file, if only that one does not pass. */
   readonly outcome: Outcome;
@@ -69,11 +69,11 @@ export interface Reproduction {
   readonly finding: Finding;
   /** Whether `finding.shrunk` was made just now, so that no file contains it. */
   readonly isNewlyShrunk: boolean;
-  /** The runs of a failure file, then and now. */
+  /** For a failure file: the check that was violated then, and the verdicts of its runs now. */
   readonly recorded?: Replay['recorded'];
   /** The search through the other timings of the shrunk run, if it was needed. */
   readonly timings?: Replay['timings'];
-  /** Why that search shows nothing. */
+  /** Why the search through the timings is inconclusive. */
   readonly doubts?: readonly SweepReason[];
   /** Runs that differ from the recorded ones although nothing has changed. */
   readonly nondeterministic: readonly Nondeterminism[];
@@ -93,7 +93,7 @@ export async function reproduce(subject: NamedRun, options: ReproduceOptions): P
   const again = kept && small && focusedOn(await runOnce(small, kept.seed, options), kept.violations[0]);
   const stored = kept && again && withOutcome(kept, again);
   const check = failure?.violations[0]?.check;
-  // A warning is what was recorded, or else what a fix may leave.
+  // Warnings count as failures if the recorded failure was one. Otherwise they may be what remains after a fix.
   const warnings = failure?.violations[0]?.cause?.severity === 'warning' ? 'fail' : loaded.scenario.warnings;
   const verdictOf = (outcome: Outcome) =>
     outcome.verdict === 'failed' && hasOnlyWarnings({ ...loaded.scenario, warnings }, outcome)
@@ -163,7 +163,10 @@ export const runOnce: typeof runFully = (loaded, seed, options) =>
     throw blamed(error, loaded);
   });
 
-/** Undefined if the shrunk run no longer fails. What shrinking has learned about a run does not apply to a different one. */
+/**
+ * The stored shrunk run with its new outcome; undefined if it no longer fails. Its draws and `necessity` only apply to an identical
+ * run.
+ */
 function withOutcome({ draws, necessity, ...kept }: KeptShrunk, outcome: Outcome): Shrunk | undefined {
   const check = outcome.violations[0]?.check;
   if (check === undefined || outcome.record === undefined) return undefined;

@@ -4,7 +4,7 @@ import type { Loaded } from '../load/load.ts';
 import { type JobResult, SharedShrinkProgress } from './job-data.ts';
 import { type OneRunOptions, runFully, runOne } from './one-run.ts';
 
-/** The number of runs of a search that may hang or run out of memory. */
+/** How many candidate runs may hang or run out of memory before shrinking gives up. */
 const abortedRunsMax = 2;
 
 interface ShrinkFailureOptions extends Pick<OneRunOptions, 'pool'> {

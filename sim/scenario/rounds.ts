@@ -13,8 +13,9 @@ export interface ClientAction {
   readonly isRead: boolean;
   /** The names of its reads that can be performed by themselves. */
   readonly reads: readonly string[];
-  /** The variables that other actions must have captured, and (below) those that it captures. */
+  /** The variables that other actions must have captured first. */
   readonly needs: readonly string[];
+  /** The variables that this action captures. */
   readonly gives: readonly string[];
   /** The variables that are known to say which thing it is about. Its `needs` are among them. */
   readonly addresses: readonly string[];

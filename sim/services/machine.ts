@@ -68,8 +68,9 @@ class ServiceMachine implements Service {
   #depth = 0;
   #connections = 0;
   readonly #observers: Wiring['observers'] = [];
-  /** The idle sessions that `query` can use again, and (below) the session of `queryNow`. */
+  /** The idle sessions that `query` can use again. */
   #idle: ServiceSession[] = [];
+  /** The session that `queryNow` uses. */
   #immediate: ServiceSession | undefined;
   /** For each query that is under way, a function that rejects it. */
   readonly #aborts = new Set<(error: Error) => void>();

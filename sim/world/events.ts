@@ -51,8 +51,9 @@ export interface StatementFacts {
   readonly overlapsFromUs?: number;
   /** Set if a request still waits for the result when the run ends. `isForgotten`: the service no longer knows of the connection. */
   readonly unanswered?: { readonly sinceUs: number; readonly isForgotten: boolean };
-  /** The tables, keys, files or machines that it reads, and (below) those that it asks to change: `db/account`. */
+  /** The tables, keys, files or machines that it reads: `db/account`. */
   readonly reads: readonly string[];
+  /** The tables, keys, files or machines that it asks to change. */
   readonly writes: readonly string[];
   /** The request or the background work that has caused it. */
   readonly task: Task;

@@ -23,8 +23,9 @@ interface KeyState {
   /** The state after the current episode, as far as it is known, or `illegal`; and others that are possible. */
   state: unknown;
   alternatives: readonly unknown[];
-  /** The state before the current episode, and (below) the others that are possible. */
+  /** The state before the current episode. */
   stateBefore: unknown;
+  /** The other states that were possible at that point. */
   alternativesBefore: readonly unknown[];
   /** The operations of the current episode. `state` takes only the first into account. */
   first: Operation | undefined;

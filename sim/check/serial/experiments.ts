@@ -329,7 +329,7 @@ export class Experiments {
     this.#learn(rolesAfterShift(this.#performed(calls, fit.answers), shifted, this.#given));
   }
 
-  /** The second one, likewise. Of a long order, it takes the first operations and those just before the wrong answer. */
+  /** The second experiment of `roles.ts`. From a long order, it only takes the first writes and those leading up to the wrong answer. */
   async probe({ order, fit }: Attempt): Promise<void> {
     if (!hasWrongValue(fit)) return;
     const { calls, finalReads } = this.run;

@@ -55,8 +55,9 @@ export class Obligations {
   readonly #partial: readonly Call[];
   /** The names of the operations that were seen to write, or that may do so in memory because they make hardly any queries. */
   readonly #writing: ReadonlySet<string>;
-  /** What writes have changed before their answers, and (below) what anything else has changed. */
+  /** What writes have changed before they answered. */
   readonly #changedAtOnce: readonly string[];
+  /** What anything else has changed, such as background work. */
   readonly #changedLater: readonly string[];
 
   constructor(run: ConcurrentRun) {

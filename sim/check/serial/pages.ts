@@ -6,7 +6,7 @@ import { groupBy } from '../collections.ts';
 import type { Call } from './calls.ts';
 import { type FieldPath, isMap, keyOf } from './fields.ts';
 
-/** In a shorter list, the last elements are too much of the whole. */
+/** The smallest page size that is recognised. In a shorter list, ignoring the last elements would leave too little to compare. */
 const pageSizeMin = 5;
 
 function listsIn(

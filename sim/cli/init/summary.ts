@@ -15,7 +15,7 @@ import { programName } from '../../project/reading/project.ts';
 import { isFile, workerScript } from '../../project/reading/scripts.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 
-/** So many routes that were left out are shown with their responses. */
+/** At most this many left-out routes are shown with their responses. */
 const examplesMax = 8;
 const columnsDefault = 200;
 
@@ -136,7 +136,7 @@ function routeLines(
   ];
 }
 
-/** Only tables show that migrations have worked. */
+/** The summary line for a database. Postgres only gets a tick if it has tables, since only they show that migrations have worked. */
 function databaseLine(
   name: string,
   { service, init = [] }: LearntService['machines'][string],

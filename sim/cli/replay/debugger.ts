@@ -26,7 +26,7 @@ export function pauseInUserCode(onPause: () => void): void {
   });
 }
 
-/** The loader starts a script before its first column, so that the code around a module shifts nothing. */
+/** Scripts from skerry's loader have a negative start column, which makes up for the wrapper around the module. */
 function isOfUser({ url, startColumn }: Debugger.ScriptParsedEventDataType): boolean {
   return startColumn < 0 && url.startsWith('file:') && !isInPackage(fileURLToPath(url));
 }

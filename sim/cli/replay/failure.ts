@@ -37,7 +37,7 @@ export async function loadSubject(
     return { loaded: original, seed: failure.seed, words: shellWord(target), failure };
   }
   const loaded = await failingRun(await oneScenario(target, set, 'replayed'));
-  // A pinned seed may have become another run.
+  // The pinned seed may no longer fail, so search for one that does.
   const isSought = given.seed === undefined && expectsFailure(loaded);
   const seed =
     given.seed ?? (isSought ? await findFailingSeed(loaded) : undefined) ?? loaded.scenario.seeds[0];

@@ -18,7 +18,7 @@ type IsReached = (now: Moment) => boolean;
 export function listenForDebugger(): boolean {
   if (inspector.url() !== undefined) return false;
   inspector.open();
-  // The usual port is taken.
+  // If the usual port is taken, use any free one.
   if (inspector.url() === undefined) inspector.open(0);
   return true;
 }
@@ -47,7 +47,7 @@ interface InspectOptions {
   readonly isReached: IsReached | undefined;
 }
 
-/** Nothing limits the real time of the run. What its machines print appears at once. */
+/** Performs the run without a limit on real time, and shows what its machines print as it happens. */
 export async function inspectRun(
   { scenario, catalogue, isRealTime }: Loaded,
   seed: string,
@@ -82,7 +82,7 @@ export async function inspectRun(
   if (awaitsDebugger) inspector.close();
 }
 
-/** A thread that waits for a debugger cannot call listeners, so Ctrl-C must end the process by itself. */
+/** Runs a task without signal listeners. A thread that waits for a debugger cannot call them, so Ctrl-C would do nothing. */
 async function withDefaultSignals(task: () => Promise<void>): Promise<void> {
   const signals = (['SIGINT', 'SIGTERM'] as const).map((name) => [name, process.listeners(name)] as const);
   for (const [name] of signals) process.removeAllListeners(name);

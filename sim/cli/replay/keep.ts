@@ -56,7 +56,7 @@ many timings, so it fails until the bug is fixed.`,
 const regressionFolder = (): string =>
   existsSync('scenarios') ? joinPath('scenarios', 'regressions') : 'regressions';
 
-/** Undefined after an interrupt. */
+/** Repeats the failure, and shrinks it if necessary. Returns undefined after an interrupt. */
 async function smallestFailure(target: string, given: ParsedArgs, context: CommandContext) {
   const subject = await loadSubject(target, { seed: checkSeed(given.text('seed')) });
   const { loaded, failure } = subject;

@@ -35,7 +35,7 @@ import { whileLoading } from '../terminal/progress.ts';
 import { shrinkBudget, shrinkEventsDefault } from '../terminal/shrinking.ts';
 import { loadSubject, shrinkingVisibly, warnOfChanges } from './failure.ts';
 
-/** The point of no return of a failure that would need more events is not looked for. */
+/** The budget of events for finding the point of no return. If a failure would need more, the search is skipped. */
 const pointOfNoReturnEvents = 3_000_000;
 
 export const replay: Command = {
@@ -143,7 +143,7 @@ async function replayCommand(given: ParsedArgs, context: CommandContext): Promis
 
 const isInspected = (given: ParsedArgs): boolean => given.flag('inspect') || given.flag('pause-at');
 
-/** A test body, or a protocol that is a value, exists only in its test. Whether the bug still exists is then inconclusive. */
+/** Prints the recorded report of a failure that only its test can repeat. Returns whether the target is such a failure. */
 async function showIfOnlyInTest(target: string, { terminal }: CommandContext): Promise<boolean> {
   // `loadSubject` reports what is wrong with other files.
   const { test } = (await readFailure(target).catch(() => undefined)) ?? {};
@@ -169,7 +169,7 @@ function shrunkRunWanted(given: ParsedArgs, subject: NamedRun): ReproduceOptions
   return looksInside || isInspected(given) || isRegression(subject) ? 'stored' : 'any';
 }
 
-/** A regression test was shrunk when it was kept. */
+/** Regression tests are not shrunk again: that happened when they were kept. */
 const isRegression = ({ failure, loaded }: NamedRun): boolean =>
   failure === undefined && loaded.scenario.regression !== undefined;
 
@@ -246,7 +246,7 @@ async function showState(
   return exitCodes.ok;
 }
 
-/** The arguments that show the same run again. A newly shrunk failure is saved for that. */
+/** The arguments that show the same run again. A newly shrunk failure is saved first, so that they can refer to it. */
 async function wordsToRepeat(
   subject: NamedRun,
   { finding, isNewlyShrunk, timings }: Reproduction,
@@ -270,7 +270,7 @@ async function wordsToRepeat(
   });
 }
 
-/** Examines the run as it was found: in a shrunk run, little is left to chance. */
+/** Examines the original run, because a shrunk run leaves little to chance. */
 async function pointOfNoReturn(
   { loaded, outcome }: Reproduction,
   { terminal, signal }: CommandContext,

@@ -1,4 +1,4 @@
-/** `skerry merge`: one report of many. */
+/** `skerry merge`: combines several reports into one. */
 import { type JsonReport, type ReportedFinding, type Result, statusOf } from '../../../reports/index.ts';
 import { Baseline } from '../../findings/baseline.ts';
 import { saveFailure } from '../../findings/failure-file.ts';
@@ -52,7 +52,7 @@ async function mergeCommand(given: ParsedArgs, { terminal }: CommandContext): Pr
   }
   const wallMs = results.reduce((sum, result) => sum + result.wallMs, 0);
   await output.end({ isMerged: true, wallMs, ...absentFrom(results, baseline) });
-  // Scenarios that an interrupted command has not begun are not in its report.
+  // The report of an interrupted command lacks the scenarios that it never started.
   const isCutShort = results.some(({ stopped }) => stopped === 'interrupt');
   return worst([
     ...results.map((result) => codeOf(statusOf(result))),
@@ -106,7 +106,7 @@ function add(merger: Merger, path: string, report: JsonReport): void {
   }
 }
 
-/** The failure file that the other machine wrote is not here. */
+/** Saves the failure file again locally, since the original is on the machine that ran the shard. */
 async function keptHere(
   { sweep, scenario, origin }: Result,
   finding: ReportedFinding,
@@ -134,7 +134,7 @@ async function keptHere(
   }
 }
 
-/** The page contains the program, so that it can simulate. */
+/** Loads the program for the HTML page, which includes it in order to simulate. */
 async function programOf({ sweep, scenario }: Result): Promise<Loaded> {
   return loadFromValue(sweep.scenario, sweep.file, scenario).catch((error) => {
     if (!(error instanceof ModuleError)) throw error;

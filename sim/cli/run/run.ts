@@ -102,7 +102,7 @@ function buildPlan(given: ParsedArgs): CommandPlan {
   const shard = parseShard(given.text('shard'));
   const seeds = seedChoice(checkSeed(given.text('seed')), given.text('seeds'));
   const budgetMs = milliseconds('budget', given.text('budget'));
-  // A budget that is given for shrinking comes on top.
+  // `--budget` includes shrinking, unless shrinking has a budget of its own.
   const isTotal = budgetMs !== undefined && given.text('budget shrink') === undefined;
   return {
     shrink: parseShrinking(given),

@@ -92,7 +92,7 @@ function createTarget(loaded: Loaded, plan: CommandPlan): Target {
 function requestFor(loaded: Loaded, { asked, hasSeeds, named }: CommandPlan): SeedRequest {
   const { isRealTime, file } = loaded;
   const { regression } = loaded.scenario;
-  // A regression test has timings of its own. Further seeds are for commands that name it, or its folder.
+  // A regression test tries its own timings. The requested seeds only apply if the command names the test or its folder.
   const isNamed = named.some((path) => [resolve(file), dirname(resolve(file))].includes(resolve(path)));
   if (hasSeeds && (regression === undefined || isNamed)) return asked;
   if (regression !== undefined && loaded.scenario.seeds.length > 0)

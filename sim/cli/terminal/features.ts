@@ -32,7 +32,7 @@ export function detectTerminal(stream: Stream, environment: Environment = proces
 
 function isAscii({ LC_ALL, LC_CTYPE, LANG, TERM }: Environment): boolean {
   const locale = LC_ALL || LC_CTYPE || LANG || 'UTF-8';
-  // The console of Linux lacks most signs.
+  // The Linux console lacks most symbols.
   return !/utf-?8/i.test(locale) || TERM === 'linux';
 }
 

@@ -26,7 +26,7 @@ export function withLocations(result: Result): Result {
   };
 }
 
-/** The user's code that threw, asserted or was not deterministic; otherwise the place in the scenario that is not met. */
+/** The line of user code that threw, asserted or was not deterministic; otherwise the line of the scenario that was violated. */
 function locate({ sweep, scenario }: Result, outcome: Outcome | undefined): Location {
   const [violation] = outcome?.violations ?? [];
   const evidence = violation?.evidence;

@@ -49,7 +49,7 @@ export class ResultPrinter {
   }[];
   readonly #nameWidth: number;
   readonly #results: Result[] = [];
-  /** The results, with the line breaks in their data made harmless. */
+  /** The results, with the line breaks in their data escaped. */
   readonly #shown: Result[] = [];
   /** The path of the page, if one was asked for, and what it shows. */
   readonly #page: string | undefined;
@@ -139,7 +139,7 @@ export class ResultPrinter {
     });
   }
 
-  /** Reporters that write lines do so at the end. */
+  /** Passes each reporter's text on to its destination. File reporters that have `lines` are skipped; `end` writes those. */
   #tell(text: (reporter: Reporter, style: Style) => string): void {
     const { palette, columns, isAscii } = this.#terminal;
     const style: Style = {
@@ -164,7 +164,7 @@ function* printedLines(lines: Iterable<string>): Iterable<string> {
   for (const line of lines) yield `${printable(line)}\n`;
 }
 
-/** The records of expected failures that were not shrunk would fill the memory of a long command. */
+/** Drops the recorded runs of findings that were not shrunk, which would fill the memory during a long command. */
 const withoutLongRuns = (result: Result): Result => ({
   ...result,
   findings: result.findings.map(({ run, ...finding }) =>

@@ -1,4 +1,4 @@
-/** Shows what the machines of a protocol have printed with `console.log`: of one run, with times and machines. */
+/** Shows what the machines of a protocol printed with `console.log` in one run, with the time and machine of each line. */
 import { counted, logLines } from '../../../reports/index.ts';
 import type { Outcome } from '../../index.ts';
 import type { Loaded } from '../../load/load.ts';
@@ -7,7 +7,7 @@ import type { JobRunner } from '../../runner/worker-pool.ts';
 import { shellArguments } from '../../shell.ts';
 import type { Terminal } from './terminal.ts';
 
-/** Of a sweep with several seeds, only this many lines are shown. */
+/** For a sweep with several seeds, only the last lines are shown, up to this many. */
 const linesMax = 40;
 
 export function printedLines({ record }: Outcome): string[] {

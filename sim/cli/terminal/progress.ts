@@ -80,7 +80,7 @@ export class Tally {
 
   note({ events, verdict }: Outcome): void {
     this.#done += 1;
-    // Branches come on top of the seeds.
+    // Branches run in addition to the seeds, so the count may exceed the total.
     this.#total = Math.max(this.#total, this.#done);
     this.#events += events;
     if (verdict === 'failed') this.#failures += 1;

@@ -16,12 +16,13 @@ const freshVariables = ['value', 'to', 'from', 'uuid'];
 /** How often values are drawn in order to find some that are not avoided. */
 const drawsMax = 8;
 
-/** The bindings of such variables, and (below) those of all others. */
+/** The bindings of the variables that get a new value in every request. */
 export const fresh = (bindings: Bindings): Bindings =>
   only(
     Object.keys(bindings).filter((name) => freshVariables.includes(name)),
     bindings,
   );
+/** The bindings of all other variables. */
 export const lasting = (bindings: Bindings): Bindings =>
   only(
     Object.keys(bindings).filter((name) => !freshVariables.includes(name)),

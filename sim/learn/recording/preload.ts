@@ -1,7 +1,4 @@
-/**
- * The script that every Node process of a recorded command loads first. Its functions are copied as text, so they must be
- * self-contained.
- */
+/** The script that each Node process of a recorded command loads first. Its functions are copied as text and must be self-contained. */
 import type { Untyped } from '../routes/reader.ts';
 
 type Require = (name: string) => Untyped;

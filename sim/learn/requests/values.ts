@@ -1,7 +1,4 @@
-/**
- * Values to try for a field that is not a reference. Strings vary with `{key}` and numbers are small, so requests collide and stock
- * runs out.
- */
+/** Values to try for a field that is not a reference. Strings vary with `{key}`; numbers are small, so that stock runs out. */
 import { sample, stringMatching } from 'fast-check';
 import type { Schema } from '../../http/openapi/document.ts';
 import { escapeTemplate } from '../../http/template.ts';

@@ -41,10 +41,7 @@ function inspect(global: Untyped, value: unknown, lookUp: (post: Post, id: strin
   });
 }
 
-/**
- * The live objects and functions of a thread, except event emitters, whose class is shared with skerry. Costs a full garbage
- * collection.
- */
+/** The live objects and functions of a thread, except event emitters (skerry shares their class). Costs a full garbage collection. */
 export const objectsOf = (global: typeof globalThis): object[] =>
   inspect(
     global,

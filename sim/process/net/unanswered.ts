@@ -18,8 +18,9 @@ const endless = /^content-type: *(text\/event-stream|multipart\/x-mixed-replace)
 const droppedMax = 10;
 
 export class Unanswered {
-  /** The requests that this process has sent and waits for, and (below) those that it has received and must answer. */
+  /** The requests that this process has sent and is waiting for. */
   readonly #sent = new Map<Request, Open>();
+  /** The requests that it has received and not yet answered. */
   readonly #received = new Map<Response, Open>();
   /** The last requests whose connection the program has closed without finishing the response. */
   #dropped: readonly string[] = [];

@@ -5,8 +5,9 @@ import type { ProcessHost } from '../../world/programs/process-host.ts';
 interface CarriedOut extends Pick<Access, 'host' | 'reads' | 'writes' | 'error' | 'repeatsUs'> {
   readonly origin: AccessOrigin;
   readonly hasChanged: boolean;
-  /** For the trace: `POST /charges`, and (below) `201`. */
+  /** The access as the trace shows it: `POST /charges`. */
   readonly text: string;
+  /** Its result as the trace shows it: `201`. */
   readonly result?: string;
 }
 

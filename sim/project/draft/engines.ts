@@ -6,10 +6,7 @@ import { engineOverride } from '../engine-override.ts';
 import type { Database } from '../reading/environment.ts';
 import type { ServiceProject } from '../reading/project.ts';
 
-/**
- * A scenario may be shared, so its existing databases are never switched to the embedded engine, and `SKERRY_ENGINE` is not saved in
- * it.
- */
+/** A scenario may be shared, so its existing databases never switch to the embedded engine, and `SKERRY_ENGINE` is not saved in it. */
 export function withEngines(project: ServiceProject, document: Document): ServiceProject {
   const databases = project.databases.map((database) => {
     const wasEmbedded = document.getIn(['machines', database.name, 'engine']) === 'embedded';

@@ -16,9 +16,9 @@ export interface ServiceProject {
   readonly isLocal?: boolean;
   /** The variables that the program reads, and for which no value was found. */
   readonly unset: readonly string[];
-  /** All that its code and its examples have which looks like the name of a variable. */
+  /** Every word in its code and example files that looks like the name of an environment variable. */
   readonly variables: readonly string[];
-  /** The images in the Compose file that no machine stands for. */
+  /** The images in the Compose file that have no simulated counterpart. */
   readonly otherImages: readonly string[];
 }
 
@@ -50,7 +50,7 @@ export function readProject(start: NodeCommand): ServiceProject {
   };
 }
 
-/** A framework such as Next.js finds the project's files by itself, so they are all read. */
+/** The program's code. Without an entry file, a framework such as Next.js finds the project's files itself, so all are read. */
 function codeOf({ entry }: NodeCommand): Code {
   if (entry !== undefined) return new Code(entry);
   const files = foldersBelow(process.cwd(), 6).flatMap((folder) =>

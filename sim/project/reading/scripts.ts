@@ -41,7 +41,7 @@ const migrationScript = new RegExp(
   `^${tool}migrat(e|ions?)([:-](up|run|latest|deploy|apply))?([:-](dev|prod|local))?$|^db[:-](push|setup|init|deploy)$`,
 );
 const seedScript = new RegExp(`^${tool}seeds?([:-](run|all|db|dev|up))?([:-](dev|relational|postgres|pg))?$`);
-/** The usual command that migrates a project which has such a file, but no script for it. */
+/** For a project without a migration script: each tool's configuration file, and the command that usually goes with it. */
 const usualMigrations: readonly (readonly [stem: string, command: string])[] = [
   ['knexfile', 'knex migrate:latest'],
   ['.sequelizerc', 'sequelize db:migrate'],
@@ -81,7 +81,7 @@ export function startProgram(): NodeCommand | UsageError | undefined {
   const commands = startScripts
     .flatMap((name) => Object.keys(scripts).filter((script) => script.replace(/[-_]/, ':') === name))
     .map((name) => (name === 'start' ? 'npm start' : `npm run ${name}`));
-  // npm starts server.js unless a script says otherwise. The main file may be that of a library.
+  // npm starts server.js unless a script says otherwise. Other files must call `listen` or `serve`, since `main` may be a library.
   const usual = ['', 'src/'].flatMap((folder) =>
     ['server', 'app', 'index', 'main'].flatMap((name) =>
       ['js', 'mjs', 'ts'].map((end) => `${folder}${name}.${end}`),
@@ -105,14 +105,14 @@ export function startProgram(): NodeCommand | UsageError | undefined {
 
     refusal ??= new UsageError(`skerry cannot run "${command}": ${launches.message}`, hint, others);
   }
-  // A project that depends on packages may well have a server, so a new protocol would be a poor answer.
+  // A project with dependencies may well have a server, so fail rather than fall back to creating a new protocol.
   return (
     refusal ??
     (packages.length > 0 ? new UsageError('no script in package.json starts a service', others) : undefined)
   );
 }
 
-/** A project that consists of a single product is started by that product's command. */
+/** The command of a package. A project with a single dependency is probably just a deployment of that product. */
 function commandsOf(name: string): string[] {
   const manifest = installed(`${name}/package.json`);
   const { bin = {} } = Object(manifest && manifestIn(dirname(manifest)));
@@ -128,7 +128,7 @@ export function programOf(command: string): NodeCommand {
   throw new UsageError(`skerry cannot run "${command}": ${launches.message}`, launches.hint);
 }
 
-/** Where a file says all that the command does, its source is named: a build may be out of date. */
+/** If the command only runs one file, the scenario names that file's source instead, because a build may be out of date. */
 function serviceOf(command: string, launches: readonly NodeLaunch[]): NodeCommand {
   const { file, text, args = [], env = {}, execArgv = [] } = launches.at(-1)!;
   const entry = text !== undefined || isInPackage(file) ? undefined : (sourceOf(file, '.') ?? file);
@@ -188,7 +188,7 @@ const scriptsLike = (pattern: RegExp): string[] =>
     .filter((name) => pattern.test(name))
     .map((name) => `npm run ${name}`);
 
-/** Of several commands that run the same programs, only the first is kept. */
+/** The commands that can be simulated. If several run the same programs, only the first is kept. */
 function runnable(commands: readonly string[]): string[] {
   const keys = commands
     .map(tryLaunches)

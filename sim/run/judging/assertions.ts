@@ -37,7 +37,7 @@ export class Assertions {
 
   readonly #check = (kind: 'always' | 'sometimes', isTrue: boolean, name: string): void => {
     const host = this.#world.runningHost();
-    // The code of a program that was killed may run on for a moment.
+    // The code of a killed program may keep running for a moment. Ignore its assertions.
     if (host === undefined) return;
     const { up, files } = this.#world.machine(host);
     if (!up) return;
@@ -47,10 +47,10 @@ export class Assertions {
       if (isTrue) this.#world.reach(name);
     } else if (!isTrue) {
       const message = `${host} found "${name}" to be false`;
-      // Programs that use the same disk can be the cause.
+      // Include the machines that share this one's disk, since they may be the cause.
       const others = this.#world.machines.filter((machine) => machine.id !== host && machine.files === files);
       const hosts = [host, ...others.map(({ id }) => id)];
-      // Above the caller are this function, and two of skerry/assert.
+      // Skip three frames to reach the caller: this function, and two in skerry/assert.
       const where = new Error().stack?.match(/(?<=^\s+at ).*/gm)?.[3];
       const evidence = { type: 'assertion', ...(where !== undefined && { where }) } as const;
       const cause = { name: `assertion "${name}"`, severity: 'data' } as const;
@@ -79,7 +79,7 @@ export function uncaughtViolation(host: string, error: unknown, atUs: number): V
   };
 }
 
-/** The class of an error, the file of the user's that threw it, and its message without values. */
+/** A stable name for an error: its class, the user's file that threw it, and its message with the values masked. */
 function errorName(error: unknown): string {
   const {
     name = typeof error,
@@ -89,7 +89,7 @@ function errorName(error: unknown): string {
   } = (error ?? {}) as Record<string, unknown>;
   const frames = String(stack).match(/(?<=^\s+at .*)[^\s(]+(?=:\d+:\d+\)?$)/gm) ?? [];
   const file = frames.find((path) => !/^node:|node_modules/.test(path))?.replace(/.*[/\\]/, '');
-  // Drivers have many words for a connection that has broken.
+  // Client libraries report a broken connection in many different ways.
   const isDisconnect =
     /^(ECONN|EPIPE|ETIMEDOUT|EHOST|57P0)/.test(String(code)) ||
     /connection.*(terminated|closed)|socket (closed|hang up)/i.test(String(message));
@@ -100,7 +100,7 @@ function errorName(error: unknown): string {
   return `${name}${file === undefined ? '' : ` in ${file}`}${words && `: ${words.slice(0, 80)}`}`;
 }
 
-/** Anything can be thrown, even objects that have a cycle or no `toString`. */
+/** Formats a thrown value, which can be anything, even an object with a cycle or without `toString`. */
 export function formatThrown(value: unknown): string {
   if (typeof value !== 'object' || value === null) return String(value);
   try {
@@ -110,17 +110,17 @@ export function formatThrown(value: unknown): string {
   }
 }
 
-/** `RangeError: out of range (at read (store.ts:12:7))`. */
+/** Describes a thrown value: `RangeError: out of range (at read (store.ts:12:7))`. */
 function thrown(error: unknown): Pick<Violation, 'evidence'> & { readonly text: string } {
   if (!(error instanceof Error) && typeof (error as Error | undefined)?.message !== 'string') {
     const name = typeof error;
     return { text: `a thrown ${name}: ${formatThrown(error)}`, evidence: { type: 'error', name } };
   }
   const { name, message: given, stack, cause, errors } = error as AggregateError;
-  // If all addresses of a host refuse a connection, only the parts of the error have a message.
+  // If all addresses of a host refuse a connection, only the inner errors of the `AggregateError` have a message.
   const ownMessage =
     given === '' && Array.isArray(errors) ? errors.map((part) => part?.message).join('; ') : given;
-  // `fetch` says only that it failed.
+  // Include the cause, because the error from `fetch` says only that it failed.
   const message = cause instanceof Error ? `${ownMessage}: ${cause.message}` : ownMessage;
   const frame = stack
     ?.split('\n')

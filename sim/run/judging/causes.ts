@@ -5,7 +5,7 @@ import type { Run } from '../build.ts';
 import type { Outcome } from '../outcome.ts';
 import { explainedHang, explainedLeak } from './hangs.ts';
 
-/** The checks whose violations are errors, besides those of liveness. */
+/** Violations of these checks have the severity `error`, as do those of liveness checks. */
 const errorChecks = [
   'no-uncaught-error',
   'no-livelock',
@@ -26,11 +26,11 @@ export function withCause(violation: Violation, run: Run): Violation {
   return hang ?? { ...violation, cause: { name: check, severity, faults } };
 }
 
-/** A violation has no cause if its run was aborted, or if it comes from an older failure file. */
+/** The cause of a violation. Aborted runs and older failure files record none, so it falls back on the name of the check. */
 export const causeOf = ({ check, cause }: Pick<Violation, 'check' | 'cause'>): Cause =>
   cause ?? { name: check, severity: errorChecks.includes(check) ? 'error' : 'data' };
 
-/** The outcome with the violation that is to be examined in the first place: the one with this cause, or else one of this check. */
+/** Moves the violation to examine to the front: the one with the wanted cause, or else any of the wanted check. */
 export function focusedOn(outcome: Outcome, wanted: Pick<Violation, 'check' | 'cause'> | undefined): Outcome {
   const ofCheck = outcome.violations.filter(({ check }) => check === wanted?.check);
   const first = ofCheck.find(({ cause }) => cause?.name === wanted?.cause?.name) ?? ofCheck[0];
@@ -38,7 +38,7 @@ export function focusedOn(outcome: Outcome, wanted: Pick<Violation, 'check' | 'c
   return { ...outcome, violations: [first, ...outcome.violations.filter((other) => other !== first)] };
 }
 
-/** A harsher fault includes the milder one to which shrinking may reduce it. */
+/** The classes of a fault. A harsher fault also has the class of the milder one to which shrinking may reduce it. */
 function classesOf(fault: Fault): FaultClass[] {
   switch (fault.kind) {
     case 'kill':

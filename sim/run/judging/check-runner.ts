@@ -25,7 +25,7 @@ interface WatchedInvariant extends Pick<Invariant, 'reads'> {
   readonly fold: ReturnType<Invariant['start']>;
   /** Whether it has seen a state that it judges. */
   hasJudged: boolean;
-  /** Whether it has looked at the state of a machine, even if there was none. */
+  /** Whether it has read `state` on an observation, even if the machine exposed none. */
   readsState: boolean;
 }
 
@@ -60,7 +60,7 @@ export class CheckRunner {
     activity: undefined as Observation['activity'],
     state: undefined as unknown,
   };
-  /** The same for invariants that have not judged anything yet, to learn whether they depend on the state. */
+  /** Replaces `#observation` for invariants that have not judged anything yet, and detects whether they read the state. */
   readonly #probe = withStateFrom(this.#observation, () => {
     this.#isStateRead = true;
     const { state } = this.#observation;
@@ -260,7 +260,7 @@ export class CheckRunner {
     });
   }
 
-  /** No protocol can guarantee progress after arbitrary data was destroyed. */
+  /** Progress checks are waived under `damage: any`, because no protocol can guarantee progress after arbitrary data loss. */
   #isWaived({ kind }: Check): boolean {
     return kind === 'eventually' && this.#scenario.nemesis?.damage === 'any';
   }
@@ -268,7 +268,7 @@ export class CheckRunner {
   /** Whether each coverage point was true, by name. */
   sometimes(): Record<string, boolean> {
     const points = Object.fromEntries(this.#sometimes.map(({ name, isTrue }) => [name, isTrue]));
-    // A saved failure need not show anything.
+    // A regression test need not reach the coverage points of its invariants.
     if (this.#scenario.regression !== undefined) return points;
     for (const { name } of this.#scenario.checks) {
       const fold = this.#finally.get(name) ?? this.#always.find((candidate) => candidate.name === name)?.fold;
@@ -303,7 +303,7 @@ export class CheckRunner {
     const invariant = this.#always.find((candidate) => candidate.name === name);
     const problem = invariant?.fold.problem?.();
     if (problem !== undefined) return inconclusive(problem);
-    // A script that says so may test that nothing happens.
+    // A script with `atLeast.operations` set to 0 may be testing that nothing happens.
     if (workload.script !== undefined && atLeast.operations === 0) return passed;
     const hasSeenNothing =
       invariant?.hasJudged === false && (invariant.readsState || invariant.reads !== undefined);
@@ -326,7 +326,7 @@ export class CheckRunner {
   }
 }
 
-/** Whether a check asks for something to happen in time, which it need not while all servers restart. */
+/** Whether a check requires something to happen in time. Such checks end with the recovery phase, since servers may restart afterwards. */
 function isAboutTime({ kind, options = {}, needsLoad = false }: Check): boolean {
   if (kind === 'always') return 'within' in options;
   return kind === 'history' ? needsLoad || 'grace' in options : kind !== 'sometimes';
@@ -334,7 +334,7 @@ function isAboutTime({ kind, options = {}, needsLoad = false }: Check): boolean 
 
 const readState = Symbol('read state');
 
-/** The getter is the same for all runs: V8 keeps getters, and all that they refer to, until its next full collection. */
+/** All runs share this getter, because V8 keeps getters, and everything they refer to, until its next full collection. */
 const stateProperty = {
   enumerable: true,
   get(this: { [readState](): unknown }) {

@@ -23,8 +23,8 @@ const rowsShown = 3;
 const anyProgram = '*';
 
 /**
- * The codes of errors that may pass: the server is down or starting, the data is locked, or a program has yet to create its
- * tables and columns (PostgreSQL manual, appendix A).
+ * Error codes that may be temporary: the server is down or starting, the data is locked, or a program has yet to create its tables and
+ * columns (PostgreSQL manual, appendix A).
  */
 const transient = /^(UNAVAILABLE|WAIT|CLOSED|LOADING|BUSY|MASTERDOWN|08|40|53|55|57|42P01|42703)/;
 
@@ -39,7 +39,7 @@ interface Watched {
   readonly spec: InvariantSpec;
   evaluate: DataInvariant | undefined;
   hasHeld: boolean;
-  /** Of the last evaluation. */
+  /** The result of the last evaluation. */
   violation: Violation | undefined;
   undecidedBy: UndecidedReason | undefined;
 }
@@ -212,7 +212,7 @@ export class DataInvariants {
   }
 }
 
-/** SQLite has no booleans, but names a column without an alias after its expression, whose outermost operator this looks at. */
+/** Whether a column name looks like a condition. SQLite has no booleans, but names an unaliased column after its expression. */
 function isCondition(expression: string): boolean {
   const outer = expression.replace(/'[^']*'|"[^"]*"|\([^()']*\)|\bcase\b.*?\bend\b|->>?|<<|>>/is, ' _ ');
   return outer === expression ? /[=<>]|^(not|exists)\b/i.test(outer) : isCondition(outer);
@@ -221,7 +221,7 @@ function isCondition(expression: string): boolean {
 const isPromise = (value: unknown): value is PromiseLike<unknown> =>
   typeof (value as Partial<PromiseLike<unknown>> | null | undefined)?.then === 'function';
 
-/** How the message of a violation ends; undefined if the result is none. */
+/** The end of the violation's message, or undefined if the result shows that the invariant holds. */
 function wrongIn(result: unknown): string | undefined {
   if (result === false) return '';
   if (!Array.isArray(result) || result.length === 0) return undefined;

@@ -1,4 +1,4 @@
-/** Finds out what the requests that hang at the end of a run are waiting for, and who has it. */
+/** Finds out what the hanging requests at the end of a run are waiting for, and who holds it. */
 import type { HangEvidence, Holder, LeakEvidence, Violation } from '../../check/index.ts';
 import type { StatementFacts } from '../../world/events.ts';
 import {
@@ -10,10 +10,10 @@ import {
 } from '../../world/programs/accesses.ts';
 import type { Run } from '../build.ts';
 
-/** What was asked for more recently is merely under way. */
+/** A shorter wait does not count as a hang. */
 const overdueUs = 1_000_000;
 
-/** One wait brings others about, as a lock that is never released empties the pool. The likelier causes come first. */
+/** The kinds of waits, likeliest root cause first. One wait leads to others: a lock that is never released also empties the pool. */
 const kinds: readonly HangEvidence['waitsFor'][] = ['lock', 'reply', 'half-open', 'pool', 'program'];
 
 interface Wait {
@@ -28,7 +28,7 @@ interface Wait {
   readonly holders: readonly ServedConnection[];
 }
 
-/** Adds the statements for whose results requests still wait to the trace. The server may never have seen them, or their connection. */
+/** Adds a trace event for each statement that a request still waits for. The server may never have seen it, or its connection. */
 export function traceWaits(run: Run): void {
   if (!run.world.isTraced) return;
   for (const { waitsFor, host, origin, sinceUs, peer, connection, statement } of waitsIn(run, false)) {
@@ -47,7 +47,7 @@ export function traceWaits(run: Run): void {
   }
 }
 
-/** Undefined if the run does not follow requests, or knows of none that waits. */
+/** Adds what the request waits for to a violation. Undefined if the run does not follow requests, or knows of none that waits. */
 export function explainedHang(violation: Violation, run: Run): Violation | undefined {
   const [wait] = (run.followsRequests ? waitsIn(run, true) : []).sort(
     (left, right) =>
@@ -124,7 +124,7 @@ function holderOf({ task, number, isAbandoned }: ServedConnection, run: Run): Ho
   };
 }
 
-/** @param asksServers whether servers are asked who holds their locks. That is part of the run, so recording must not decide it. */
+/** @param asksServers whether to ask servers who holds their locks. Asking affects the run, so it must not depend on recording. */
 function waitsIn({ world }: Run, asksServers: boolean): Wait[] {
   const { dialled, open, queued } = world.accesses;
   const served = world.machines.flatMap(({ id, service }) =>

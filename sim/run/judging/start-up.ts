@@ -23,7 +23,7 @@ const crashedIn = (run: Run) =>
     ({ id }) => crashOf(id, run.checks.violations) !== undefined && entryOf(id, run) !== undefined,
   );
 
-/** Notices a program that gives up at once, and names an environment variable that it has not found. This takes no further run. */
+/** Detects a program that crashes at once and mentions an unset environment variable. This needs no extra run. */
 export function lacksVariable(run: Run): RunReason | undefined {
   const { world, faults, checks, scenario } = run;
   const isEarly = world.nowUs < configuredUs && faults.started.length === 0 && !wantsCrash(scenario);
@@ -43,10 +43,10 @@ const wantsCrash = ({ expect, regression }: Scenario): boolean =>
 const namesVariable = ({ unset = [], crash = [], stderr }: UnhealthyProgram): boolean =>
   unset.some(({ name, isMentioned }) => isMentioned && [...crash, ...stderr].join().includes(name));
 
-/** A program that has listened has started, unless it then finds something wrong with its surroundings. */
+/** A program counts as started once it has listened, unless it then failed because of its environment. */
 function hasStarted(health: UnhealthyProgram): boolean {
   const { listened, crash = [], stdout, stderr, missed } = health;
-  // A thrown error speaks for itself. A program that decides to exit may do so because of anything that came before.
+  // A thrown error states its own cause. If the program chose to exit, the reason may be anywhere in its earlier output.
   const hasGivenUp = crash.join().includes('the process exited with status');
   if (listened.length === 0 || namesVariable(health) || (hasGivenUp && missed !== undefined)) return false;
   return !/ENOTFOUND|ECONNREFUSED|ENOENT|AggregateError|AUTH|authentication|does not exist|SSL/.test(
@@ -67,7 +67,7 @@ export async function tryStart(scenario: Scenario, seed: string, runWith: RunWit
   if (hasStarted(healthOf(run.world.machine(crashed), outcome.violations))) return outcome;
   for (const attempt of [2, 3]) {
     const again = await runWith(`${seed}${attempt}`, leftAlone(crashed, outcome.virtualUs + secondUs));
-    // A copy may crash before it has had any effect.
+    // Another copy of the program may crash before it is killed. That counts too, as it cannot have had any effect yet.
     const host = crashedIn(again.run)?.id;
     if (host === undefined || entryOf(host, run) !== entryOf(crashed, run)) return outcome;
   }

@@ -32,7 +32,7 @@ function endOf(lines: readonly string[], limit: typeof limits.started): string[]
 export const crashOf = (host: string, violations: readonly Violation[]): Violation | undefined =>
   violations.find(({ check, about }) => check === 'no-uncaught-error' && about.hosts?.[0] === host);
 
-/** What the program on a machine has shown of itself. */
+/** The output, ports and missing variables of the program on a machine. */
 export function healthOf(
   { id, output, listened, unsetVariables, world }: Machine,
   violations: readonly Violation[],
@@ -62,7 +62,7 @@ export function healthOf(
 /** The status after SIGTERM, which is how faults stop a program in an orderly way. */
 const terminated = 143;
 
-/** Those that have exited with an error, and all of them if no client was ever served. */
+/** The programs that crashed or exited with an error, or all programs if no client was ever served. */
 export function unhealthyIn(run: Run): Pick<Outcome, 'unhealthy'> {
   const { world, recorder, checks } = run;
   const isUnserved = recorder.ok === 0 && (recorder.history().length > 0 || world.setUp.isUnderWay);

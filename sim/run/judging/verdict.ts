@@ -60,7 +60,7 @@ export function judge(run: Run, stop: Stop, { unsupported, nondeterminismSource 
   checks.violations.push(...data.violations);
   const undecided = [...data.undecided, ...checks.finish(finishedRun(run))];
   if (checks.violations.length > 0) return failed(checks.violations);
-  // A saved failure answers one question: whether it still happens. Only a checker that gave up leaves it open.
+  // A regression test only asks whether its failure still happens. It is only inconclusive if a checker ran out of budget.
   if (run.scenario.regression !== undefined) {
     return passedUnless(undecided.filter(({ budget }) => budget !== undefined));
   }
@@ -72,9 +72,9 @@ export function judge(run: Run, stop: Stop, { unsupported, nondeterminismSource 
 }
 
 /**
- * Whether the scenario describes this one run, like those that are saved from a page. A link may have been cut there to show that
- * nothing changes, so a fault without an effect is only mentioned. skerry labels the faults that it writes. Of those that people write, only
- * partitions qualify: any other may have missed because of a mistake, such as a misspelt kind of message.
+ * Whether the scenario describes exactly this run, as those saved from a page do. There, a user may have cut a link to show that
+ * nothing changes, so a fault without an effect is only mentioned. This applies to faults that skerry wrote (they have labels) and to
+ * partitions. Any other hand-written fault may have missed by mistake, for example through a misspelt kind of message.
  */
 const isRecording = ({ scenario: { nemesis, seeds, faults }, seed }: Run): boolean =>
   nemesis === undefined &&
@@ -83,15 +83,15 @@ const isRecording = ({ scenario: { nemesis, seeds, faults }, seed }: Run): boole
     ({ when, label, fault }) => when === undefined && (label !== undefined || fault.kind === 'partition'),
   );
 
-/** Why a run without violations shows nothing. */
+/** The reasons why a run without violations has tested nothing. */
 function vacuity({ scenario, workload, seed, driver, driving, recorder, script }: Run): RunReason[] {
   const mayFail =
     driver.controlsRun ||
-    // A scenario that says so may test that operations fail. Random operations on a single cluster must still succeed at times.
+    // With `atLeast.operations` at 0, a scenario may test that operations fail. A random workload on a quorum must still get some through.
     (scenario.atLeast.operations === 0 && (driver.isScripted || !hasQuorum(scenario.machines))) ||
-    // Whether a workload without operations shows anything is decided for the sweep.
+    // For a workload without operations, the sweep decides whether anything was tested.
     workload.operations?.length === 0 ||
-    // A few operations may all meet a fault. The final state then shows what they did.
+    // If there are only a few operations, faults may hit them all. The final state then shows what they did.
     ((driver.isSparse || driving.report().concurrentRun !== undefined) && recorder.history().length > 0) ||
     // An exploration needs successful operations in its first run only.
     seed.changes.size > 0;

@@ -1,4 +1,4 @@
-/** Adds to the statements of a trace what only the whole run shows: the names of their requests, and which lines are shared helpers. */
+/** Adds to each statement of a trace its request, and the line that sent it. Skipping shared helpers requires seeing the whole run. */
 import { addTo } from '../../check/collections.ts';
 import type { History, Operation } from '../../check/index.ts';
 import type { TraceEvent, TraceEventOf } from '../../world/events.ts';
@@ -23,7 +23,7 @@ export function attributed(trace: TraceEvent[], history: History): TraceEvent[] 
 export const labelOf = ({ value }: Operation): string | undefined =>
   (value as { readonly label?: string } | null | undefined)?.label;
 
-/** @param depth how many helpers the statements have in common */
+/** Pairs statements with their innermost line, and again with the caller if that is a helper. `depth` is the number of frames skipped. */
 function* firstOwnLines(statements: readonly Statement[], depth: number): Generator<[Statement, string]> {
   for (const [line, passing] of byCaller(statements, depth)) {
     for (const statement of passing) yield [statement, line];
@@ -31,7 +31,7 @@ function* firstOwnLines(statements: readonly Statement[], depth: number): Genera
   }
 }
 
-/** A line is a helper if what it sends depends on who calls it. One that makes an ORM send the same few statements for all is not. */
+/** A line is a shared helper if different callers make it send different SQL. If it sends the same statements for all, it is not. */
 function isHelper(passing: readonly Statement[], depth: number): boolean {
   const texts = [...byCaller(passing, depth + 1).values()].map(
     (sent) => new Set(sent.map(({ text }) => text)),

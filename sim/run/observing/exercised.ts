@@ -12,7 +12,7 @@ import type { FinishedRun } from '../../scenario/catalogue/content.ts';
 import { finishedRun, type Run } from '../build.ts';
 import type { Exercised, KindCounts } from '../outcome.ts';
 
-/** A shorter time after the last fault gives a system no chance to show that it works again. */
+/** A system needs at least this long after the last fault to show that it works again. */
 const faultFreeUsMin = 1_000_000;
 
 export function exercisedIn(run: Run): Exercised {
@@ -40,7 +40,7 @@ export function exercisedIn(run: Run): Exercised {
   };
 }
 
-/** Whether some answer could have been another one: it has data, or declines a request because of data. */
+/** Whether some answer depends on the stored data: it contains data, or declines a request because of data. */
 const showsState = (operations: History): boolean =>
   operations.some((operation) => {
     const answer = answerOf(operation);
@@ -91,7 +91,7 @@ function countKinds(
       answer.kind !== 'failed'
     )
       counts.turnedDown = (counts.turnedDown ?? 0) + 1;
-    // A fault may still be why an operation fails that was called during it.
+    // An operation that was called during a fault may fail because of it, so it only counts if it succeeded.
     if (isAfterFaults && (isSuccess || (operation.callUs ?? faultFreeUs) >= faultFreeUs))
       counts.afterFaults += 1;
     if (isAfterFaults && isSuccess) counts.succeededAfterFaults += 1;
@@ -117,7 +117,7 @@ function leavesInitialState(history: History, model: Model): boolean | undefined
   );
 }
 
-/** Whether some answer contains a word or number that only an earlier request did. Undefined if nothing is written. */
+/** Whether some answer contains a word or number that an earlier request sent, and its own did not. Undefined if nothing is written. */
 function returnsWrittenValue(history: History): boolean | undefined {
   if (!history.some(hasValue)) return undefined;
   const writtenAt = new Map<string, number>();

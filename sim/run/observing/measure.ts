@@ -56,8 +56,9 @@ function interruptionsIn({ recorder, driving }: Run): Pick<RunRecord, 'interrupt
 }
 
 /**
- * What the workload and the faults have done. To be called before the final reads, which would distort it.
- * @param operation the only function whose operations count for availability
+ * Measures what the workload and the faults have done. Call it before the final reads, which would distort the numbers.
+ *
+ * @param operation if set, only operations with this `f` count for availability
  */
 export function measure(run: Run, operation: string | undefined): Measurements {
   const { world, faults, checks } = run;

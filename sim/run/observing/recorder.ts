@@ -12,7 +12,7 @@ export class Recorder {
   ok = 0;
   /** Whether clients have been told to stop. */
   isClosed = false;
-  /** What the last error of a server said, by the function of the operation. Checkers must not see it, so it is no part of the history. */
+  /** The server's last error output for each kind of operation. Checkers must not see it, so it is not part of the history. */
   readonly errorOutputs = new Map<string, string>();
   readonly #events: HistoryEvent[] = [];
   readonly #nowUs: () => number;
@@ -41,7 +41,7 @@ export class Recorder {
     this.isClosed = true;
   }
 
-  /** Calls a function whose operations are performed although clients have been told to stop. */
+  /** Calls a function, and lets the operations that it starts through even if clients have been told to stop. */
   admitting<T>(start: () => T): T {
     const { isClosed } = this;
     this.isClosed = false;

@@ -77,7 +77,7 @@ export class Recording {
     };
   }
 
-  /** A large application reads thousands of its project's files. Looking at these after every event would take most of the time. */
+  /** Only looks at written files: a large application reads thousands, and checking them all after every event would be too slow. */
   #changedFiles({ id, files }: Machine): StateChange['files'] {
     const last = this.#files.get(id);
     const now = new Map(files.listWritten().map((name) => [name, seenNow(files, name, last?.get(name))]));
@@ -91,11 +91,11 @@ export class Recording {
 
 interface SeenFile {
   readonly file: FileState;
-  /** The last bytes, which are compared faster than their text is made. */
+  /** The last bytes of the file. Comparing them is faster than converting them to text. */
   readonly raw: Uint8Array;
 }
 
-/** What a file is now; `last` if that has not changed. */
+/** The current state of a file, or `last` if it has not changed. */
 function seenNow(files: StoredFiles, name: string, last: SeenFile | undefined): SeenFile {
   const bytes = files.size(name);
   const unsynced = files.file(name)?.unsynced.length ?? 0;

@@ -5,7 +5,7 @@
 import type { History } from '../../check/index.ts';
 import { finishedRun, type Run } from '../build.ts';
 
-/** The first pause between two looks at the run. Each is half as long again as the one before. */
+/** The pause before the first check for recovery. Each later pause is 50% longer than the one before. */
 const firstPauseUs = 40_000;
 
 /** To be called when the recovery phase begins. */
@@ -41,5 +41,5 @@ function isServedSince(fromUs: number, history: History): boolean {
   );
 }
 
-/** Fewer might all be reads. */
+/** With fewer successes, they might all be reads. */
 const successesMin = 4;

@@ -22,7 +22,7 @@ export class Extension {
     const { recoveryUs } = phases.lengths;
     const { phaseUs, settledUs } = recovery;
     if (phaseUs === undefined || !checks.judgesRecovery || recovery.hasEndedEarly) return undefined;
-    // The faults were over earlier than their effects: the system gets its full time from then on.
+    // If the effects of the faults outlasted the faults themselves, the full recovery time counts from when the effects ended.
     if (settledUs > phaseUs.from && !checks.isLive(finishedRun(this.#run))) {
       recovery.phaseUs = { from: settledUs, to: settledUs + recoveryUs };
       return recovery.phaseUs.to;

@@ -6,12 +6,12 @@ import type { World } from '../../world/world.ts';
 const postponedUs = 1_000_000;
 
 export class Phases {
-  /** Both are virtual times in microseconds. They can become earlier during the run, and later only through `isBusy`. */
+  /** These two are virtual times in microseconds. They may move earlier during the run; only `isBusy` moves them later. */
   safetyEndUs: number;
   recoveryEndUs: number;
-  /** A strategy raises it if the safety phase must not end while something that it has begun is under way. */
+  /** The earliest time to which the end of the safety phase may move. A strategy raises it to finish what it has started. */
   safetyEndUsMin = 0;
-  /** Is called once a short run has had its events, and ends the safety phase. A strategy may wait for a better moment. */
+  /** Ends the safety phase once a short run has reached its number of events. A strategy may replace it to wait for a better moment. */
   finishShortRun = (): void => this.endSafetyAt(this.#world.nowUs + 2);
   /** Whether a driver needs more time when the safety phase is due to end. Only for runs without random or timed faults. */
   isBusy: (() => boolean) | undefined;
@@ -71,7 +71,7 @@ export class Phases {
     this.#pause();
   }
 
-  /** Looks about as often as faults occur. */
+  /** Runs a task once the run has reached a number of events. It polls about as often as faults occur. */
   #afterEvents(events: number, task: () => void): void {
     const world = this.#world;
     if (world.nowUs >= this.safetyEndUs) return;

@@ -32,7 +32,7 @@ export class Recovery {
     this.settings = scenario;
   }
 
-  /** Kills the servers outside the core in half of the runs, as far as the nemesis may. Otherwise they might help it, although it must suffice. */
+  /** In half of the runs, kills the servers outside the core, if the nemesis may. The core must recover without their help. */
   isolateCore(permissions: Permissions, isCertain = false): void {
     const { serverMachines, choices } = this.#world;
     const core = this.#chooseCore();

@@ -41,7 +41,7 @@ function* stepsOf(run: Run, onRecovered: () => void): Generator<Step> {
     checks.conclude(finishedRun(run));
     onRecovered();
 
-    // Copies that must converge get the time for it, without new operations.
+    // Give replicas that must converge the time to do so, without new operations.
     const quietFromUs = world.nowUs;
     while (checks.needsQuiet && !checks.settle(finishedRun(run), world.nowUs - quietFromUs)) {
       recorder.close();
@@ -53,7 +53,7 @@ function* stepsOf(run: Run, onRecovered: () => void): Generator<Step> {
     if (finalReads !== undefined) yield finalReads;
   }
 
-  // Data that must be right in the end gets the time to settle, likewise.
+  // Give the data time to settle for the invariants that must hold at the end, again without new operations.
   for (let nextUs = invariants.settle(); nextUs !== undefined; nextUs = invariants.settle()) {
     recorder.close();
     yield waitUntil(nextUs);
@@ -61,7 +61,7 @@ function* stepsOf(run: Run, onRecovered: () => void): Generator<Step> {
 }
 
 function beginRecovery(run: Run): void {
-  // A process that has left its last request unanswered may have no further turn in which the checks could see that.
+  // Observe each server once more: a process that left its last request unanswered may never get another turn.
   if (runsProcesses(run.scenario.machines))
     for (const machine of run.world.serverMachines) run.checks.observe(machine, run.world);
   run.recovery.begin(run.phases.recoveryEndUs - run.world.nowUs);

@@ -120,8 +120,9 @@ export interface SerialSupport<Client = unknown> {
   /** The parts of answers that operations do not contain, and that are therefore never compared. */
   readonly unrecorded?: readonly string[];
   readonly actions: readonly ClientAction[];
-  /** Whether a client can take a second turn during the first, and (below) whether the system knows clients as different users. */
+  /** Whether a client can take a second turn during its first. */
   readonly overlapsItself?: boolean;
+  /** Whether the system treats clients as different users. */
   readonly hasUsers?: boolean;
   /** The program of each client. It must wait for its next turn each time before it acts. */
   program(context: WorkloadContext<Client>, nextTurn: (host: Host<never>) => Promise<Turn>): AnyProgram;

@@ -151,16 +151,18 @@ class Search {
   readonly #check: string;
   readonly #kind: string;
   readonly #cutOut: CutOut | undefined;
-  /** Whether the check judges rates, and (below) whether it belongs to the recovery phase. */
+  /** Whether the check judges rates. */
   readonly #needsLoad: boolean;
+  /** Whether the check belongs to the recovery phase. */
   readonly #isLiveness: boolean;
   /** Whether a candidate must pass without its faults, as the original run does. */
   #needsFaults = false;
   readonly #trial: Trial;
   readonly #options: ShrinkOptions;
   readonly #spending: Spending;
-  /** The settings that the seed has chosen, and (below) a function that builds the scripted scenario with some of them. */
+  /** The settings that the seed has chosen. */
   readonly #settings: readonly ChosenSetting[];
+  /** Builds the scripted scenario with some of those settings. */
   readonly #scripted: (settings: readonly ChosenSetting[]) => Scenario;
   /** The smallest failure so far. */
   #best: Scenario;

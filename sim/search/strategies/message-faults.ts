@@ -60,11 +60,9 @@ export class MessageFaults {
   readonly #nemesis: Nemesis;
   readonly #timeouts: Timeouts;
   readonly #style: Style;
-  /**
-   * The tasks that wait for a packet to arrive, or (below) for a write to be acknowledged. A task returns true when it
-   * is done.
-   */
+  /** The tasks that wait for a packet to arrive. A task returns true when it is done. */
   #onArrival: ((packet: Packet) => boolean)[] = [];
+  /** The tasks that wait for a write to be acknowledged. They also return true when they are done. */
   #onWrite: (() => boolean)[] = [];
   /** For each message that waits for `releaseAll`, the function that releases it. */
   readonly #unassigned: (() => void)[] = [];

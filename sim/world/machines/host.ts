@@ -522,8 +522,9 @@ class SimulatedRandom implements Random {
   readonly #incarnation: Incarnation;
   readonly #prefix: string;
   readonly #streams = new Map<string, RandomStream>();
-  /** The label of the last draw, and (below) its stream. */
+  /** The label of the last draw. */
   #label: string | undefined;
+  /** The stream for that label. */
   #last: RandomStream | undefined;
 
   constructor(incarnation: Incarnation, prefix: string) {

@@ -58,11 +58,13 @@ export interface SocketNotes {
 
 /** A connection that is still borrowed, or in a transaction, although its request has been answered. */
 export interface KeptConnection {
-  /** The machine of the program, and (below) that of the database. */
+  /** The machine of the program. */
   readonly host: string;
+  /** The machine of the database. */
   readonly service: string;
-  /** Such as `POST /orders`, and (below) the id of its operation. */
+  /** Such as `POST /orders`. */
   readonly request: string;
+  /** The id of the request's operation. */
   readonly operation: string;
   /** When the request was answered. */
   readonly sinceUs: number;
@@ -74,8 +76,9 @@ export interface KeptConnection {
 /** A connection to a service, as its server sees it at the end of a run. */
 export interface ServedConnection {
   readonly number: number;
-  /** The machine at the other end, and (below) the notes of that end. */
+  /** The machine at the other end. */
   readonly client: HostId;
+  /** The notes of the client's socket. */
   readonly notes: SocketNotes;
   /** Who has borrowed it from its pool, or else has used it last. */
   readonly task: Task;
@@ -108,8 +111,9 @@ export interface Dialled {
 export interface NotedSocket {
   /** The index of the machine at the other end. */
   readonly to: number;
-  /** On whose behalf this end writes, and (below) the other end, once they are connected. */
+  /** On whose behalf this end writes. */
   readonly notes: SocketNotes;
+  /** On whose behalf the other end writes, once the two are connected. */
   readonly peerNotes: SocketNotes;
   /** Whether a write would fail. */
   readonly isBroken: boolean;

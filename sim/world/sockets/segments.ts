@@ -17,8 +17,9 @@ export class Segment implements Carrier {
   readonly cause: number;
   /** How much of the send buffer the segment occupies. */
   bytes: number;
-  /** When the segment was last sent, and (below) how many segments its sender had received by then. */
+  /** When the segment was last sent. */
   sentUs = 0;
+  /** How many segments its sender had received by then. */
   acknowledges = 0;
   /** Whether its last transmission, or the ACK for that, was lost. */
   isLost = false;

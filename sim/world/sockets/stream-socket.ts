@@ -62,8 +62,9 @@ export class TcpSocket extends Tcp implements StreamSocket {
   #holds: readonly { readonly offset: number }[] = [];
   /** The event of the last write. */
   #written = -1;
-  /** The state of this end's FIN, and (below) of the other end's. */
+  /** The state of this end's FIN. */
   #end: 'none' | 'due' | 'sent' = 'none';
+  /** The state of the other end's FIN. */
   #peerEnd: 'none' | 'arrived' | 'read' = 'none';
   #error: SocketErrorCode | undefined = undefined;
   /** Whether the program has the socket, and has not closed it or learnt of its failure. */

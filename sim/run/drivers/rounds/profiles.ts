@@ -8,8 +8,9 @@ import type { Played } from './actor.ts';
 export interface Profile {
   readonly f: string;
   readonly action: ClientAction;
-  /** Whether it is meant as a read, and (below) whether it was never seen to write either. */
+  /** Whether the operation is meant as a read. */
   readonly isRead: boolean;
+  /** Whether it is a read that has never been seen to write. */
   isPure: boolean;
   /** The accesses of the execution that has done the most, with the `kindOfData` in place of each name. */
   footprint: readonly Access[];

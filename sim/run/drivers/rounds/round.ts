@@ -55,8 +55,9 @@ const spreadsUs = [0, 0, 0, 1_000, 4_000, 16_000, 64_000];
 const readsBackMax = 3;
 
 export class Round {
-  /** All of its operations, and (below) those that have overlapped. */
+  /** All operations of the round. */
   readonly played: Played[] = [];
+  /** The operations that have overlapped. */
   readonly collided: Played[] = [];
   readonly #context: RoundContext;
   readonly #actors: Actor[] = [];
