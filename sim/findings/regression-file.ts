@@ -16,8 +16,9 @@ const oneLineMax = 100;
 
 /**
  * Writes a scenario to a file in any folder, without its defaults, and adjusts the paths in it.
- *
  * @param scenario as it was loaded, or a variant of it
+ * @param outcome of its run. The requests that this has not sent are left out.
+ * @throws the system's error if the file cannot be written
  */
 export async function saveRegression(
   path: string,

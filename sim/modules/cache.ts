@@ -18,7 +18,7 @@ const folders = (): string[] => [
 /** The real paths of the folders that this thread has checked. */
 const checked = new Map<string, string | undefined>();
 
-/** The places for a file in the cache, the best first. A folder is created only when its turn comes. */
+/** The possible paths for a file in the cache, the best first. Each folder is only created when it is needed. */
 function* placesOf(name: string): Generator<string> {
   for (const path of folders()) {
     if (!checked.has(path)) checked.set(path, privateFolder(path));
@@ -65,7 +65,7 @@ function remember<T>(name: string, value: T): T {
 /**
  * Computes a value that consists of plain data, or takes it from the cache.
  * @param title what the value is
- * @param source everything from which it follows, including the functions that compute it: they may change
+ * @param source everything that the value depends on, including the code that computes it
  */
 export async function remembered<T>(
   title: string,
@@ -79,7 +79,7 @@ export async function remembered<T>(
 
 /**
  * A synchronous version of `remembered` for the loader, which cannot wait.
- * @param source everything from which the value follows, besides this build of skerry
+ * @param source everything that the value depends on, besides this build of skerry
  */
 export function rememberedSync<T>(title: string, source: string, compute: () => T): T {
   const hash = createHash('sha256').update(buildStamp()).update(source).digest('hex');

@@ -26,7 +26,7 @@ export interface CommonJsModule {
 /** How CommonJS reaches ES modules. */
 interface EsModules {
   require(source: SourceFile): unknown;
-  /** What `import()` is in a module. */
+  /** The function that implements `import()` in a module. */
   importFor(source: SourceFile): unknown;
 }
 
@@ -114,7 +114,7 @@ export function createCommonJs(environment: ModuleEnvironment, esModules: EsModu
       try {
         module.load(path);
       } finally {
-        // Catching the error would hide where it was thrown from a debugger.
+        // Use `finally` rather than `catch`, so that a debugger still stops where the error was thrown.
         if (!module.loaded) delete Module._cache[path];
       }
       return module.exports;

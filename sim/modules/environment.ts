@@ -36,8 +36,8 @@ export interface ModuleEnvironment {
 }
 
 /**
- * The error with which Node reports that a specifier means no file.
- * @param importer its path
+ * The error that Node throws when a specifier cannot be resolved.
+ * @param importer the path of the importing module
  */
 export function missError(miss: Miss, specifier: string, importer: string, isImport: boolean): Error {
   const kind = /^[./]|^file:/.test(specifier) ? 'module' : 'package';

@@ -35,7 +35,7 @@ export class EsModule implements Importable {
   #failure: { readonly error: unknown } | undefined;
   #namespace: object | undefined;
 
-  /** @param around runs the body */
+  /** @param around a wrapper that is called to run the module's body */
   constructor(
     source: SourceFile,
     linked: Linked,
@@ -170,7 +170,8 @@ export class EsModule implements Importable {
       return getter?.();
     };
     if (!this.#source.isLikeCommonJs) return read;
-    // Entities and services often import each other, and their decorators look at classes that do not exist yet.
+    // Entities and services often import each other, and their decorators read classes that do not exist yet. As in CommonJS, that gives
+    // undefined.
     return () => {
       try {
         return read();
@@ -229,7 +230,7 @@ export class ForeignModule implements Importable {
 
   namespace(): unknown {
     const exports = this.#exports;
-    // Without `esModuleInterop`, programs call what they import with `* as`.
+    // Without `esModuleInterop`, a program may call what it imports with `* as`, so the namespace must be callable.
     if (this.#isCompiled && typeof exports === 'function' && !('default' in exports)) {
       this.#namespace ??= new Proxy(exports, {
         get: (_, key) => (key === 'default' ? exports : exports[key]),

@@ -19,7 +19,6 @@ export function engineOverride(): 'installed' | 'embedded' | undefined {
 /**
  * Adds the engine from `SKERRY_ENGINE` to the values of `--set`, which take precedence. That way it ends up in failure files and
  * printed commands, which then reproduce a run without the variable.
- *
  * @throws ModuleError the variable does not name an engine
  */
 export function withEngineOverride(set: readonly string[], machines: Machines = {}): readonly string[] {

@@ -163,10 +163,7 @@ export const runOnce: typeof runFully = (loaded, seed, options) =>
     throw blamed(error, loaded);
   });
 
-/**
- * The stored shrunk run with its new outcome; undefined if it no longer fails. Its draws and `necessity` only apply to an identical
- * run.
- */
+/** The stored shrunk run with its new outcome; undefined if it no longer fails. Keeps `draws` and `necessity` if the run is identical. */
 function withOutcome({ draws, necessity, ...kept }: KeptShrunk, outcome: Outcome): Shrunk | undefined {
   const check = outcome.violations[0]?.check;
   if (check === undefined || outcome.record === undefined) return undefined;

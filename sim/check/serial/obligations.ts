@@ -57,7 +57,7 @@ export class Obligations {
   readonly #writing: ReadonlySet<string>;
   /** What writes have changed before they answered. */
   readonly #changedAtOnce: readonly string[];
-  /** What anything else has changed, such as background work. */
+  /** What has changed later, after an answer or in the background. */
   readonly #changedLater: readonly string[];
 
   constructor(run: ConcurrentRun) {

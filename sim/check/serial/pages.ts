@@ -6,7 +6,7 @@ import { groupBy } from '../collections.ts';
 import type { Call } from './calls.ts';
 import { type FieldPath, isMap, keyOf } from './fields.ts';
 
-/** The smallest page size that is recognised. In a shorter list, ignoring the last elements would leave too little to compare. */
+/** The smallest page size that is recognised. A page's last two elements may differ, which would excuse too much of a shorter list. */
 const pageSizeMin = 5;
 
 function listsIn(

@@ -23,7 +23,6 @@ export const writesIn = ({ knowledge }: TrialSession): LearntRequest[] =>
 
 /**
  * Tries a request after each of the most closely related writes. For example, an order has to be paid before it can be refunded.
- *
  * @param tried the ids of the writes that have been tried already; new ones are added
  */
 export async function afterAnotherWrite(

@@ -57,7 +57,6 @@ function interruptionsIn({ recorder, driving }: Run): Pick<RunRecord, 'interrupt
 
 /**
  * Measures what the workload and the faults have done. Call it before the final reads, which would distort the numbers.
- *
  * @param operation if set, only operations with this `f` count for availability
  */
 export function measure(run: Run, operation: string | undefined): Measurements {

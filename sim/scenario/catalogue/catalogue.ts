@@ -60,7 +60,7 @@ function unique<T extends { readonly name: string }>(entries: readonly T[]): Map
 const byName = <T extends { readonly name: string }>(entries: readonly T[]): [string, T][] =>
   entries.map((entry) => [entry.name, entry]);
 
-/** Workloads name their model and default checks. */
+/** An error message if a workload names a model or default check that the catalogue lacks. */
 function unknownNameIn({ workloads, models, checks }: Catalogue): string | undefined {
   for (const { name, model, checks: named } of workloads.values()) {
     if (model !== undefined && !models.has(model))

@@ -99,13 +99,13 @@ interface WorkloadNotation {
 export interface ConfiguredWorkload<Client = unknown> extends Workload<Client> {
   /** The operations that must succeed in some run of a sweep, even if no client gets as far as trying them. */
   readonly requiredOperations?: readonly string[];
-  /** Whether a sweep must show that something written is read again, although there is no model to tell. */
+  /** Whether a sweep must show that written data is read back, for a workload that has no model to check this. */
   readonly mustReadBack?: boolean;
-  /** Prepares one client after the other. No fault begins before that. */
+  /** Prepares a client. It is called for one client at a time, and no fault begins until all are done. */
   setUp?(context: WorkloadContext<Client>, host: Host<never>): Promise<SetUpFailure | undefined>;
   /** Looks for mistakes in the scenario that only the system's answers show. It is called once before a sweep, on the first client. */
   tryOut?(context: WorkloadContext<Client>, host: Host<never>): Promise<SetUpFailure | undefined>;
-  /** What the program calls the operation with this id, without any values: `POST /orders/{order}`. */
+  /** The route of the operation with this id, without concrete values: `POST /orders/{order}`. */
   routeOf?(context: WorkloadContext<Client>, id: string): string | undefined;
   /** Default: what `run/drivers/serial-support.ts` derives from the operations `get` and `read`. */
   readonly serial?: SerialSupport<Client>;
@@ -113,7 +113,7 @@ export interface ConfiguredWorkload<Client = unknown> extends Workload<Client> {
 
 /** What `model: self` needs from a workload. */
 export interface SerialSupport<Client = unknown> {
-  /** Applies unless the scenario gives one. */
+  /** The default, unless the scenario sets `consistency`. */
   readonly consistency: Consistency;
   /** The default checks that still apply, although there are only a few operations and none in the recovery phase. */
   readonly checks: readonly string[];
@@ -205,11 +205,11 @@ interface CheckInfo {
   /** What it guarantees, in one sentence. */
   readonly about: string;
   /**
-   * One called `within` is a bound of time; scenarios in which it cannot pass are rejected. One called `grace` says for how long the
+   * Two names are special. `within` is a time limit; scenarios too short for it to expire are rejected. `grace` says for how long the
    * run is extended while a check of the kind `eventually`, `finally` or `history` does not pass.
    */
   readonly options?: OptionTable;
-  /** What options of any other name are. */
+  /** The type of any option that `options` does not list. */
   readonly anyOption?: Option;
   /** An option that must be given, and that scenarios may write in place of the map of options: `durable: [term, vote]`. */
   readonly shorthand?: string;
@@ -217,7 +217,7 @@ interface CheckInfo {
   readonly needsQuiet?: boolean;
   /** Applies to every run, even if the scenario does not list it. */
   readonly everywhere?: boolean;
-  /** It judges rates or proportions, which say nothing about a few operations. Shrinking then removes only faults. */
+  /** Whether it judges rates or proportions, which are meaningless for a few operations. Shrinking then removes only faults. */
   readonly needsLoad?: boolean;
 }
 

@@ -1,4 +1,4 @@
-/** What can be wrong with the entries of a module. Users may write them in plain JavaScript, so nothing is certain. */
+/** Validates the entries of a module. Users may write them in plain JavaScript, so their types cannot be trusted. */
 import type { Option } from '../../../protocols/options.ts';
 import type { Protocol } from '../../../protocols/protocol.ts';
 import { validatePrefixes } from '../hosts.ts';
@@ -123,7 +123,7 @@ function validateVaries(called: string, option: Option): string | undefined {
   });
 }
 
-/** What to write, where the type alone does not say it. */
+/** Examples for error messages, for the properties whose type alone is not helpful. */
 const examples: Properties = {
   needs:
     "needs: clientKind('…') with a name from the protocol's `clients`, and clientKind imported from skerry",

@@ -15,7 +15,7 @@ export function withDefaults(parsed: Sections, written: DataMap, catalogue: Cata
   const given: Sections = {
     ...parsed,
     ...('regression' in written && !('atLeast' in written) && { atLeast: nothingRequired }),
-    // The race that a team has kept may be a harmless one.
+    // A regression test may have been kept for a harmless race, which is only a warning, so warnings fail it by default.
     ...(parsed.regression === 'serial-equivalence' && { warnings: parsed.warnings ?? 'fail' }),
   };
   const machines = given.protocol === undefined ? given.machines : shortForm(given.protocol);
@@ -31,7 +31,7 @@ export function withDefaults(parsed: Sections, written: DataMap, catalogue: Cata
   return known === undefined ? sections : withAssumptions(sections, written, known);
 }
 
-/** A protocol is expected to survive faults, so it gets random ones unless the scenario says in some other way what happens. */
+/** Whether the scenario gets a default nemesis. Protocols should survive faults, so they do unless the file says what happens. */
 function impliesNemesis(protocol: string, written: DataMap): boolean {
   const hasScript = isMap(written.workload) && 'script' in written.workload;
   const isDescribed = ['nemesis', 'faults', 'regression'].some((key) => key in written);
@@ -73,7 +73,7 @@ function tolerated(kinds: readonly NemesisKind[], { steadyClocks, synchrony }: A
   );
 }
 
-/** One or two servers have no majority that could stay up. Unless the file says otherwise, the default kinds of faults still strike them. */
+/** With one or two servers, keeping a majority up would rule out most faults. So drop that rule unless the file says otherwise. */
 export function withoutMajority(scenario: Scenario, written: DataMap): Scenario {
   const { nemesis, nodes } = scenario;
   const given = isMap(written.nemesis) ? written.nemesis : {};

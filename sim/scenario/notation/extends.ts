@@ -8,7 +8,7 @@ import { withPaths } from '../machines/section.ts';
 import { withModulePath } from '../module-path.ts';
 import { type DataMap, type Draft, isMap, type SourceData } from './source.ts';
 
-/** They describe the results of one scenario, and would be wrong for any other. */
+/** These keys describe the results of one particular scenario, and would be wrong for any other. */
 const notInherited = ['seeds', 'expect', 'regression'];
 
 /** The keys of `workload` whose values are paths of files. */
@@ -27,7 +27,7 @@ export function extend(draft: Draft, base: Draft, relocate: (path: string) => st
   const { extends: _, ...changes } = draft.source.root as DataMap;
   const inherited = structuredClone(base.source.root) as DataMap;
   for (const key of notInherited) delete inherited[key];
-  // Whoever removes the nemesis does not want the default one in its place.
+  // Removing the nemesis must not bring in the default one, which an empty list of faults prevents.
   if (changes.nemesis === null) inherited.faults ??= [];
   relocatePrograms(inherited, relocate);
   return {

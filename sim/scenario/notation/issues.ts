@@ -1,4 +1,4 @@
-/** How schemas report problems. They are made from the fields of zod's issues, whose messages depend on its locale. */
+/** Turns zod's issues into skerry's problems. It uses their fields, because zod's messages depend on its locale. */
 import { z } from 'zod';
 import { hintFor, listed, nearest } from '../nearest.ts';
 import { formatPath, type Issue, type Path, type ProblemDetails } from '../problem.ts';
@@ -9,7 +9,7 @@ import { type Notation, notText, nounOf, shown } from './units.ts';
 /** What zod passes to refinements and transformations. */
 export type Context = z.core.$RefinementCtx;
 
-/** What an issue of zod does not say about its schema. */
+/** Information about a schema that zod's issues lack. */
 interface Facts {
   /** The valid names of an enum, or keys of a map. */
   readonly known?: readonly string[];
@@ -40,7 +40,7 @@ export function report(context: Context, problem: ProblemDetails, path: (string 
   context.issues.push({ code: 'custom', message, path, params: problem, input: context.value });
 }
 
-/** The same, in place of the result of a transformation. */
+/** Like `report`, but returns a value that a transformation can use in place of its result. */
 export function reject(context: Context, problem: ProblemDetails, path?: (string | number)[]): never {
   report(context, problem, path);
   return z.NEVER;
@@ -108,7 +108,7 @@ const unexpected = (input: unknown, expected: readonly string[], path: Path): Is
   message: `${subjectOf(path)} must be ${listed(expected.map(inWords), 'or')}, not ${shown(input)}`,
 });
 
-/** Reports the problems of a variant that accepts values of this type: the first of those that know the most of its keys. */
+/** Reports the problems of the likeliest variant: among those for this type of value, the one with the fewest unknown keys. */
 function ofUnion(issue: z.core.$ZodIssueInvalidUnion, path: Path): Issue[] {
   const variant = issue.errors
     .filter((errors) => !errors.some(isOfOtherType))

@@ -93,7 +93,7 @@ function readOption(name: string, option: Option, value: unknown): Reading<numbe
     case 'share': {
       if (typeof value !== 'number' && typeof value !== 'string') return invalid(['share'], 'a percentage');
       const reading = parseOdds(value);
-      // A third would have more digits than can be written.
+      // Round to nine decimals, so that a value such as 1/3 can be written back exactly.
       if (reading.ok)
         return { ok: true, value: Math.round((reading.value[0] * 1e9) / reading.value[1]) / 1e9 };
       const { problem } = reading;

@@ -63,7 +63,7 @@ export function parseDraft(draft: Draft, options: Omit<ParseOptions, 'file'>): P
   if (isUnreadable) return { ok: false, problems };
   for (const assignment of options.set ?? []) problems.push(...assign(source, assignment));
   const { scenario, issues } = checkAll(source, options.catalogue);
-  // A value that could not be read is missing from the source. That it is missing is not another problem.
+  // A value that could not be read is missing from the source. Do not report it a second time as missing.
   const reported = new Set(problems.map(locationKey));
   for (const problem of issues.map((issue) => source.locate(issue))) {
     const hasLocation = problem.line !== undefined || problem.path !== undefined;

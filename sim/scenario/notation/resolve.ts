@@ -56,7 +56,7 @@ class Resolver {
 
   resolve(written: DataMap): Scenario | undefined {
     const system = this.#system(written);
-    // Whatever depends on a named entry would be reported as wrong, too.
+    // If an entry of `machines` is invalid, stop here: everything that depends on it would be reported as wrong, too.
     if (system === undefined && this.#sections.machines !== undefined && !('protocol' in written))
       return undefined;
     const nodes = system && this.#nodes(system, this.#sections.nodes, ['nodes']);
@@ -233,7 +233,7 @@ class Resolver {
     const found = this.#workloadInfo(type, system);
     const specific = found && this.#optionsAndSettings(found, others);
     if (found === undefined || specific === undefined) return undefined;
-    // With few clients and keys, the few operations of such a run collide.
+    // A run with `model: self` has few operations, so default to few clients and keys to make them collide.
     const isSmall = isComparedSerially(written);
     const isClientless = found.operations?.length === 0 && system && Object.keys(system.clients).length === 0;
     const spec: WorkloadSpec = {
@@ -324,7 +324,7 @@ class Resolver {
     return written.flatMap((check, index) => this.#check(check, index, info?.checkOptions, info));
   }
 
-  /** A model that no check reads would promise what nothing tests. */
+  /** Rejects a model that no check uses, since it would suggest a guarantee that nothing tests. */
   #checkModel(checks: readonly CheckSpec[] | undefined, workload: Workload | undefined): void {
     const { regression, workload: written } = this.#sections;
     if (written?.model === undefined || checks === undefined || workload === undefined) return;
@@ -344,7 +344,7 @@ class Resolver {
     });
   }
 
-  /** @param implied the options that checks without any get from the workload */
+  /** @param implied the workload's default options for checks that are listed without any */
   #check(
     check: WrittenCheck,
     index: number,
@@ -411,7 +411,7 @@ class Resolver {
     });
   }
 
-  /** The phase in which a check is judged, if its bound cannot pass in it, so that it cannot be violated. */
+  /** If a check's `within` is too long to expire in the phase that it judges, returns that phase. Such a check could never fail. */
   #excess(
     { kind }: Check,
     { within, grace = 0 }: OptionValues,
@@ -420,7 +420,7 @@ class Resolver {
     // A shrunk failure may have lost its recovery phase.
     if (typeof within !== 'number' || regression !== undefined || kind === 'history') return undefined;
     if (duration === undefined || recovery === undefined) return undefined;
-    // The run is extended as far as necessary, but a script would have no operations left by then.
+    // With `grace`, the run is extended as needed. That does not help a script, which would have no operations left by then.
     if (Number(grace) > 0 && this.#sections.workload?.script === undefined) return undefined;
     const isLate = kind === 'eventually' || kind === 'finally';
     const [phaseUs, phase] = isLate ? [recovery, 'recovery phase'] : [duration + recovery, 'run'];
@@ -515,7 +515,7 @@ class Resolver {
     }
   }
 
-  /** Kinds of faults that the budget never allows. */
+  /** Rejects kinds of faults that the budget would never allow. */
   #checkBudget(nodes: Scenario['nodes']): void {
     const { nemesis } = this.#sections;
     const servers = Object.values(nodes).reduce((sum, count) => sum + count, 0);
@@ -532,7 +532,7 @@ class Resolver {
     }
   }
 
-  /** Damage to synced data that the budget never allows. */
+  /** Rejects damage to synced data that the budget would never allow. */
   #checkDamage(): void {
     const { nemesis, faults = [] } = this.#sections;
     const hint = 'write damage: any';

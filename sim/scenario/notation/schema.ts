@@ -201,7 +201,7 @@ const workload = z
 export interface WrittenCheck {
   readonly name: string;
   readonly options: Readonly<Record<string, unknown>>;
-  /** What it has in place of options. The entries of a list are separated by commas. */
+  /** The value that is written in place of a map of options. A list is joined with commas. */
   readonly shorthand?: string;
 }
 

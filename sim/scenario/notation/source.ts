@@ -50,7 +50,7 @@ export class Source {
   readonly file: string;
   root: SourceData;
   #locations = new Map<string, SourceLocation>();
-  /** If it extends another source: that one, and the data that its own file has. */
+  /** If this source extends another: the base, and this file's own data before merging. */
   #inheritance: { readonly base: Source; readonly ownRoot: SourceData } | undefined;
   /** Values set by `--set`, the latest last. `at` is the topmost part that did not exist before. */
   readonly #overrides: { readonly at: Path; readonly set: Path }[] = [];

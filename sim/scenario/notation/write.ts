@@ -36,13 +36,13 @@ export function writeScenario(scenario: Scenario, catalogue: Catalogue): Written
   for (const path of drawableSettings(scenario, catalogue)) {
     const [first = '', second] = path.split('.');
     const [section, key] = second === undefined ? [file, first] : [file[first] as typeof file, second];
-    // Leaving a setting out is what lets seeds draw it, so all others are written even if they have their default.
+    // Seeds draw the settings that a file leaves out. So write every fixed setting, even if it has its default value.
     if (!varied.some((setting) => setting.path === path))
       section[key] ??= writeDefault(first, key, scenario, catalogue);
     else if (isOpen(scenario, path) && path !== 'nemesis.faults') delete section[key];
   }
   const nemesis = file.nemesis as typeof file;
-  // Together with `every`, a list of kinds would describe each run. So the original had none, and these are the default ones.
+  // If the original had listed kinds along with `every`, they would not be open. So these are the defaults, and are left out.
   if (isOpen(scenario, 'nemesis.faults') && !isOpen(scenario, 'nemesis.every')) delete nemesis.faults;
   if (varied.some(({ isRequested, alternatives }) => isRequested && !alternatives)) nemesis.swarm = true;
   const { incidents } = scenario.nemesis ?? {};
@@ -132,7 +132,7 @@ function writeWorkload(
   catalogue: Catalogue,
 ): Written<'workload'> {
   const writtenOptions = writeOptions(options, catalogue.workloads.get(type)?.options ?? {});
-  // In the type of a map with arbitrary keys, all values would be options.
+  // The cast is needed because the type treats the values of all unknown keys as options.
   return {
     type,
     ...(clients > 0 && { clients }),
@@ -207,7 +207,7 @@ function writeLink({
   };
 }
 
-/** @param implied the options that the workload gives to a check without any */
+/** @param implied the workload's default options for this check, which apply if it is written without any */
 function writeCheck(
   { name, options }: CheckSpec,
   table: OptionTable,

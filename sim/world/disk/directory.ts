@@ -41,7 +41,7 @@ export class Directory {
   #current = new Map<string, StoredFile>();
   #durable = new Map<string, StoredFile>();
   #unsynced: NameChange[] = [];
-  /** What a lying sync has claimed since the last honest one. */
+  /** The names that a lying sync has reported as durable since the last honest sync. */
   #claimed = noNames;
   #lost: readonly NameChange[] = [];
   /** How many syncs have started, and the number of the latest one that has succeeded. */
@@ -52,7 +52,7 @@ export class Directory {
     return this.#current.get(name);
   }
 
-  /** @param file one that has another name already, for a hard link */
+  /** @param file an existing file, to create a hard link */
   create(name: string, file = new StoredFile()): StoredFile {
     this.#current.set(name, file);
     this.#unsynced.push({ kind: 'create', name, file });

@@ -89,7 +89,7 @@ export class StoredFiles {
     return names.map((name) => name.slice(prefix.length));
   }
 
-  /** The names of all files but those that are still as they were installed, sorted. */
+  /** The sorted names of all files, except those that have not changed since they were installed. */
   listWritten(): string[] {
     return this.#directory.listWritten();
   }

@@ -6,7 +6,7 @@ export type Change =
   /** A truncation. */
   | { readonly length: number };
 
-/** Limits the memory of a file that is overwritten again and again. */
+/** Pending changes are applied once there are this many, which limits the memory of a file that is overwritten repeatedly. */
 const pendingMax = 64;
 const noBytes = new Uint8Array(0);
 

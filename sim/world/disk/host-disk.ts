@@ -129,7 +129,7 @@ export class SimulatedDisk implements Disk {
     return name;
   }
 
-  /** Reads when the operation ends. */
+  /** Performs a read. It sees the files as they are when the operation ends. */
   #read<T>(method: keyof Disk, file: string, look: () => T): Promise<T> {
     if (!this.#incarnation.alive) return neverSettles();
     return this.#begin<T>('read', method, file).wait((error) => {
@@ -138,7 +138,7 @@ export class SimulatedDisk implements Disk {
     });
   }
 
-  /** Changes what readers see at once, and reports success when the operation ends. */
+  /** Performs a write. Readers see the change at once, but success is only reported when the operation ends. */
   #write(method: keyof Disk, file: string, change: () => void): Promise<void> {
     if (!this.#incarnation.effect(method)) return neverSettles();
     const pending = this.#begin<void>('write', method, file);
@@ -150,7 +150,7 @@ export class SimulatedDisk implements Disk {
     return pending.wait(throwIfFailed);
   }
 
-  /** Makes what readers see at the start durable when the operation ends. */
+  /** Performs a sync. What readers see when it starts becomes durable when it ends. */
   #sync(method: 'sync' | 'syncNames', file: string): Promise<void> {
     if (!this.#incarnation.effect(method)) return neverSettles();
     this.#incarnation.machine.world.syncs += 1;

@@ -41,7 +41,7 @@ export class ImmediateDisk {
     return bytes;
   }
 
-  /** @throws DiskError `full`: like `write` of POSIX, it has written as much as fits */
+  /** @throws DiskError `full`, after writing as much as fits, like POSIX `write` */
   write(name: string, offset: number, bytes: Uint8Array): void {
     this.#incarnation.machine.world.fingerprint.addBytes(bytes);
     const room = this.#lengthMax(name, offset + bytes.length) - offset;

@@ -32,8 +32,8 @@ export class StoredFile {
   #originals: { readonly offset: number; readonly bytes: Uint8Array }[] = [];
 
   /**
-   * Corruption before this offset can be detected. The file has newer synced data behind it, from which a careful
-   * reader can tell that there was more before. Corruption of the newest data looks like a write that never completed.
+   * Corruption before this offset can be detected: newer synced data follows it, so a careful reader can tell that something is
+   * missing. Corruption of the newest data looks like a write that never completed.
    */
   get detectableBefore(): number {
     return Math.min(this.#lastStart, this.durable.length);

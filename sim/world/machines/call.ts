@@ -7,8 +7,8 @@ import { eventKind } from './context.ts';
 import type { Incarnation } from './incarnation.ts';
 
 /**
- * The error of a call that was refused. A handler that lets it through has not refused its own request, because it may
- * have done something before it made the call.
+ * The error of a call that was refused. If a handler rethrows it, the handler's own request does not count as refused, because the
+ * handler may have had an effect before it made the call.
  */
 export class CallRefused extends Refused {}
 
@@ -92,7 +92,7 @@ export class PendingCall implements NetworkCall {
   }
 
   timeOut(): boolean {
-    // While the machine was paused the timeout may have waited behind the reply.
+    // The call may be settled already: while the machine was paused, the timeout may have queued up behind the reply.
     if (!this.#settle()) return false;
     this.#reject(this.#timedOut('no reply in time'));
     return true;

@@ -96,7 +96,7 @@ export class MachineClock {
     this.#slewPpm = ppm;
   }
 
-  /** Stops the wall clock until `thaw` has been called as often. */
+  /** Stops the wall clock until each `freeze` has been matched by a `thaw`. */
   freeze(nowUs: number): void {
     if (this.#freezes === 0) this.#frozenUs = this.#wallUs(nowUs);
     this.#freezes += 1;

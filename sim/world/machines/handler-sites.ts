@@ -14,7 +14,7 @@ export class HandlerSites {
 
   /** The lines of a stack trace, from the caller of `Host.on` on. */
   callersOf(kind: string, handler: unknown): string[] {
-    // The message, `note` and `on` come first.
+    // Skip three lines: the error's message, `note` and `on`.
     return this.#find(kind, handler)?.stack?.split('\n').slice(3) ?? [];
   }
 

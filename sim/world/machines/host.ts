@@ -31,7 +31,7 @@ import { type Handler, type Incarnation, neverSettles } from './incarnation.ts';
 import type { ShutdownPolicy } from './shutdown.ts';
 import { orderAfterStall, type Ready } from './stall-order.ts';
 
-/** How much of a line the trace contains. */
+/** The trace keeps at most this many characters of a printed line. */
 const lineMax = 1000;
 /** Many loggers use colours whether or not they write to a terminal. */
 const colour = new RegExp(`${String.fromCharCode(0x1b)}\\[[\\d;]*m`, 'g');

@@ -44,14 +44,14 @@ export class Incarnation {
   /** Resolves when `end` is called. */
   readonly ended: Promise<void>;
   end: () => void = () => {};
-  /** The state of a program that exposes nothing itself. It asks each mount only when its part is read. */
+  /** The cached state of a program that exposes only its mounts. Each mount's view is only called when its part is read. */
   #mounts: { readonly count: number; readonly state: object } | undefined;
   #sockets: Sockets | undefined;
 
   constructor(machine: MachineContext, number: number) {
     this.machine = machine;
     this.number = number;
-    // In the beginning, all machines are switched on together; their programs follow within milliseconds.
+    // At the start of a run, all machines are switched on together, so their clocks share a zero even if programs boot a little later.
     this.bootedUs = number === 1 ? 0 : machine.clock.elapsedUs(machine.world.loop.nowUs);
     this.ended = new Promise((resolve) => {
       this.end = resolve;

@@ -40,7 +40,7 @@ interface DeferredEvent extends Ready {
   readonly payload: unknown;
 }
 
-/** Datagrams count as one connection for each sender, which is how real hosts exchange their messages. */
+/** The source of an event, for `orderAfterStall`. Datagrams from one sender count as one connection, as they would on real hosts. */
 function sourceOf(kind: number, payload: unknown): unknown {
   if (kind === eventKind.socket) return payload;
   if (kind === eventKind.deliver) return (payload as Packet).from;
@@ -85,7 +85,7 @@ export class Machine implements MachineContext {
   #held: DeferredEvent[] = [];
   /** The events that wait for the processor. */
   #queued: DeferredEvent[] = [];
-  /** How many of them belong to the current iteration of the program's event loop, and have their final order. */
+  /** How many queued events belong to the current iteration of the program's event loop, and so have their final order. */
   #inIteration = 0;
   /** Whether the last iteration has ended with I/O while timers were due. Node runs those before it looks for more I/O. */
   #areTimersNext = false;
@@ -93,7 +93,7 @@ export class Machine implements MachineContext {
   readonly #loads = new Set<() => number>();
   #busyUntilUs = 0;
 
-  /** @param sharedFiles those of several machines. They survive every kill, because the others go on using them. */
+  /** @param sharedFiles the files that several machines share. They survive every kill, because the others go on using them. */
   constructor(
     world: WorldContext,
     index: number,
@@ -319,13 +319,13 @@ export class Machine implements MachineContext {
     queued.push({ kind, payload, source: sourceOf(kind, payload) });
     if (queued.length === 1) this.world.stateChanged(this.index);
     this.world.at(endUs, () => {
-      // By now the load may have ended, or the machine may have been paused or killed. Each of these takes the queue.
+      // The load may have ended by now, or the machine may have been paused or killed. All of these replace the queue.
       if (this.#queued === queued) this.#handleQueued();
     });
     return true;
   }
 
-  /** The processor has had the time for one more event. */
+  /** Handles the next queued event, once its processor time has passed. */
   #handleQueued(): void {
     const queued = this.#queued;
     if (this.#inIteration === 0) {

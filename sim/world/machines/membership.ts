@@ -63,7 +63,7 @@ export class Membership {
     return (host: Host<never>) => {
       this.#host = host;
       this.#client = connect(host);
-      // What a killed operator was waiting for never comes.
+      // After a restart, the call that the killed operator was waiting for will never finish.
       this.#isBusy = false;
       host.expose((): OperatorView => ({ unconfirmed: this.#unconfirmed }));
       void this.#work();
@@ -83,8 +83,8 @@ export class Membership {
   }
 
   /**
-   * Begins no further change, and goes on with those that were attempted, or gives up if not everything is healed: the leader may
-   * be a server with bad links. What was attempted may still take effect.
+   * Starts no further changes. If everything is healed, the operator keeps retrying the changes that it has attempted. Otherwise it
+   * gives up, because the leader may have bad links. An attempted change may still take effect.
    */
   end(isAllHealed: boolean): void {
     this.#hasGivenUp = !isAllHealed;

@@ -3,7 +3,7 @@ import type { HostId } from '../../../protocols/host.ts';
 
 export interface ShutdownPolicy {
   readonly graceMs: number;
-  /** Asked when the process ends: whether that is a crash, which promises nothing. */
+  /** Called when the process ends. Returns whether it crashed, in which case the stop is not recorded as a shutdown. */
   isCrash(): boolean;
 }
 

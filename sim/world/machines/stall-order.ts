@@ -1,12 +1,12 @@
 /**
- * The order in which a program handles what has piled up during a stall. Node does not go by the time of arrival: it runs all timers that
- * are due, and reads each socket that is ready to its end. Which of them comes first depends on where in its loop the stall has found it.
+ * The order in which a program handles the events that piled up during a stall. Node does not go by their time of arrival: it runs all
+ * due timers, and drains each ready socket. Which comes first depends on where its event loop was when the stall began.
  */
 import type { Choices } from '../../kernel/choices.ts';
 
 /** Something that waits for a program. */
 export interface Ready {
-  /** What has the same source keeps its order: the timers, the results of the thread pool, or what one connection has brought. */
+  /** Events from the same source keep their order. A source is the timers, the thread pool, or one connection. */
   readonly source: unknown;
 }
 

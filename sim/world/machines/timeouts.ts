@@ -1,13 +1,13 @@
 /**
- * The times for which programs wait, as far as a run has shown them. What a protocol does about a silent machine or a late message
- * changes at each of them, so that is where faults are aimed.
+ * The timeouts that programs have used so far in a run. A protocol reacts differently to a silent machine or a late message on either
+ * side of a timeout, so faults aim for these durations.
  */
 import type { RandomStream } from '../../kernel/choices.ts';
 
 /** Shorter waits are batching or jitter. */
 const timeoutUsMin = 16_384;
 
-/** In sixteenths of a timeout: just below it, just above it, and above it with time for what follows. */
+/** Durations in sixteenths of a timeout: just below it, just above it, and far enough above it for the reaction to play out. */
 const nearSixteenths = [15, 17, 20, 28];
 
 /** Keeps one wait for each power of two, the latest, so that a randomized timeout counts about as much as a fixed one. */
@@ -23,7 +23,7 @@ export class Timeouts {
     return this.#byMagnitude.filter(() => true);
   }
 
-  /** A duration just below or above a timeout that is about as long as `us`, or at times much longer; `us` itself if there is none. */
+  /** A duration just below or above a timeout that is close to `us` (occasionally a much longer one), or `us` if there is none. */
   near(us: number, random: RandomStream): number {
     const maxUs = us * random.pick([3, 3, 16]);
     const close = this.all.filter((timeoutUs) => timeoutUs <= maxUs && us <= 3 * timeoutUs);

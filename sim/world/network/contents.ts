@@ -1,4 +1,4 @@
-/** The contents of messages as traces have them: JSON, and never large. */
+/** Converts the contents of messages to size-limited JSON for traces. */
 
 const textMax = 500;
 const entriesMax = 40;

@@ -85,7 +85,7 @@ function flipNumber(value: number, bits: number): number {
   // Flips a bit in the low half only, which is part of the fraction, so the number stays finite.
   const low = words[0]!;
   words[0] = low ^ (1 << (bits & 31));
-  // The smallest denormal numbers have a single bit.
+  // The smallest denormal numbers have a single bit set. Flip another one rather than turn them into zero.
   if (double[0] === 0) words[0] = low ^ (1 << ((bits + 1) & 31));
   return double[0]!;
 }

@@ -1,11 +1,11 @@
-/** Byzantine machines that contradict themselves: they send some machines other messages than the rest. */
+/** Byzantine machines that contradict themselves by sending different messages to different machines. */
 import type { RandomStream } from '../../kernel/choices.ts';
 import type { Packet } from './packet.ts';
 
 /** How many earlier values of a field may take the place of a new one. */
 const earlierMax = 8;
 
-/** Takes the place of any list: a machine denies what it did. */
+/** The empty list may replace any list, so that a machine denies what it did. */
 const noItems = Object.freeze([]);
 
 /** A field of messages, by name: `request` is the same field in all kinds of messages. */

@@ -45,10 +45,7 @@ export interface Interception {
   isDone: boolean;
 }
 
-/**
- * A fault for rare messages affects about this many packets of a kind at its full odds. After that, the odds begin to
- * halve.
- */
+/** A fault for rare messages keeps nearly its full odds for the first packets of a kind. After this many, the odds have halved. */
 const rareMax = 10;
 
 /** The odds that a fault does something to the packet with this ordinal among those of its kind on its link. */

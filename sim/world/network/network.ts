@@ -60,7 +60,7 @@ export class Network {
   readonly #streams: MessageTransport | undefined;
   /** By machine: the ports of the last incarnation that has used a socket. */
   readonly #ports = new Map<number, Ports>();
-  /** Packets that were held right in front of their machine. No other fault stands in their way. */
+  /** Packets that an interception has held and released. They have already reached their machine, so no other fault applies. */
   readonly #released = new Set<Packet>();
   /** The machines that others reach at each port of localhost. */
   readonly publishers = new Map<number, ReadonlySet<number>>();
@@ -254,7 +254,7 @@ export class Network {
   #noteMishap({ from, to, kind }: Packet, link: Link, hash: number, ordinal: number, lateUs?: number): void {
     const { choices, names, nowUs: sentUs } = this.#context;
     if (!choices.needsLabels) return;
-    // Looks at the draw without making it, so that recording does not change the run.
+    // Peek at the draw without making it, so that recording does not change the run.
     const dueUs = sentUs + link.latency.sample(choices.raw(hash ^ aspects.delay.hash, ordinal));
     this.mishaps.push({ from: names[from]!, to: names[to]!, message: kind.name, sentUs, dueUs, lateUs });
   }

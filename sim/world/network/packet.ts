@@ -80,7 +80,7 @@ export interface Packet {
 /** A kind of message. Counts its packets on each link, to number the random choices about them. */
 export class MessageKind {
   readonly name: string;
-  /** Numbers the kinds of a network from 0, as an index for handlers; -1 for replies, which have none. */
+  /** The index of this kind in the table of handlers, from 0. It is -1 for replies, which have no handler. */
   readonly number: number;
   readonly hash: number;
   readonly #machines: number;

@@ -34,7 +34,7 @@ export interface NetworkCounters {
   held: number;
   /** TCP segments that were sent again. */
   retransmitted: number;
-  /** Ends of connections that were reset or refused, or have timed out. */
+  /** Connection endpoints that were reset or refused, or have timed out. */
   resets: number;
   /** Lost because their connection was reset. */
   severed: number;

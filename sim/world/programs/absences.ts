@@ -1,6 +1,6 @@
 /**
- * What programs have asked for and the simulation lacks. That alone does no harm: many programs probe for things that they can do
- * without. But if a program fails because of an absence, the failure is not its own.
+ * Things that programs have asked for and the simulation lacks. That alone does no harm, since many programs probe for optional
+ * features. But if a program fails because of an absence, the failure is not a bug in the program.
  */
 import { guessRoute, type Task } from './accesses.ts';
 
@@ -34,11 +34,11 @@ export interface Encounter extends Absence {
   readonly host: string;
   /** What the run reports if the program fails because of it. */
   readonly refusal?: { readonly capability: string; readonly instead: string; readonly where?: string };
-  /** An error that contains one of these texts is about it. */
+  /** An error message that contains one of these strings is blamed on this absence. */
   readonly signs?: readonly string[];
   /** Recognises an error whose text cannot be known in advance. */
   explains?(text: string): boolean;
-  /** Who has run into it. Absent if that cannot make a request fail. */
+  /** The task that ran into it. Absent if it cannot make a request fail. */
   readonly task?: Task;
 }
 
@@ -51,7 +51,7 @@ interface OpenRequest {
 export class Absences {
   /** Called when a program has failed because of an absence. */
   onFailure: ((encounter: Encounter) => void) | undefined;
-  /** Whether tasks say which request has run into an absence. If not, all open requests of the machine may have. */
+  /** Whether tasks reliably identify the request that ran into an absence. If not, all open requests on the machine are suspects. */
   trustsTasks = false;
   /** False once requests have other reasons to fail, such as faults. */
   explainsRequests = (): boolean => true;
@@ -59,7 +59,7 @@ export class Absences {
   readonly inRequests = new Set<string>();
   readonly #encounters = new Map<string, Encounter>();
   readonly #open = new Set<OpenRequest>();
-  /** The pairs of a route and an absence in spite of which it has succeeded. */
+  /** Pairs of a route and an absence that the route is known to tolerate. */
   readonly #tolerated = new Set<string>();
   readonly #successfulRoutes = new Set<string>();
 
@@ -91,7 +91,7 @@ export class Absences {
       if (end === 'succeeded') this.#successfulRoutes.add(route);
       for (const encounter of request.encounters) {
         const pair = `${route} ${encounter.name}`;
-        // A call that a mock has accepted, and that only failing requests make, is a report of the error.
+        // If a route succeeds at other times, a mocked call in a failing request is probably an error report rather than the cause.
         if (end !== 'failed' || (encounter.kind === 'route' && this.#successfulRoutes.has(route)))
           this.#tolerated.add(pair);
         else if (!this.#tolerated.has(pair) && this.explainsRequests()) this.onFailure?.(encounter);
@@ -110,7 +110,7 @@ export class Absences {
     if (cause !== undefined) this.onFailure?.(cause);
   }
 
-  /** A program has decided to exit with an error. Only its last words count, because it may have got over what it said before. */
+  /** A program has chosen to exit with an error. Only its last message counts, because it may have recovered from earlier ones. */
   gaveUp(host: string, streams: readonly (readonly string[])[]): void {
     const text = streams.flatMap(lastMessageOf).join('\n');
     const cause = this.#on(host).findLast((encounter) => isMentioned(encounter, text));
@@ -131,7 +131,7 @@ export class Absences {
   }
 }
 
-/** Stack traces and the fields of errors are indented. A farewell belongs to the message before it. */
+/** The last message of an output, which starts at the last unindented line. A final "exiting" belongs to the message before it. */
 const lastMessageOf = (lines: readonly string[]): string[] =>
   lines.slice(
     lines.findLastIndex(
@@ -153,7 +153,7 @@ function messagesOf(error: unknown, depth = 0): string[] {
   return [message, cause, errors].flat().flatMap((part) => messagesOf(part, depth + 1));
 }
 
-/** Whether the lines right after a missing command have stumbled over its output, as `spawnSync(…).stdout.trim()` does. */
+/** Whether the error comes from using the output of a missing command right after the call, as in `spawnSync(…).stdout.trim()`. */
 function lacksOutput({ kind, refusal }: Encounter, error: unknown): boolean {
   const [, file, line] = /([^/]+):(\d+):\d+$/.exec(refusal?.where ?? '') ?? [];
   const { name, stack } = (error ?? {}) as Partial<Error>;

@@ -26,7 +26,7 @@ export interface SharedRunState {
   readonly nowUs: number;
   /** Whether someone looks at the trace. The run must be the same either way. */
   readonly isTraced: boolean;
-  /** Adds what a machine has carried out to the trace. No fault can wait for it, so it changes no run. */
+  /** Adds a statement that a machine has executed to the trace. Faults cannot trigger on it, so tracing does not change a run. */
   traceStatement(host: string, facts: StatementFacts): void;
 }
 
@@ -35,7 +35,7 @@ export interface ProcessHost extends Host<never> {
   readonly sockets: Sockets;
   /** See `ProgramSpec`. It is set before the program starts. */
   exposeLocalhost?: boolean;
-  /** What the names of its files begin with in accesses. */
+  /** The prefix of the names of its files in the log of accesses. */
   readonly diskName: string;
   /** Resolves when the program ends, in whatever way. */
   readonly ended: Promise<void>;

@@ -33,9 +33,9 @@ export interface Service {
   readonly hasSequences: boolean;
   /** Makes each sequence skip this many numbers. Does nothing if the server has none or refuses, as a replica does. */
   advanceSequences(count: number): Promise<void>;
-  /** Empty unless requests are followed. */
+  /** The connections that requests still held after their response was sent. Empty unless the run follows requests. */
   keptConnections(): KeptConnection[];
-  /** Likewise. */
+  /** The connections that the server has. Empty unless the run follows requests. */
   connections(): ServedConnection[];
   /** The program of the machine has ended. */
   ended(): void;

@@ -3,7 +3,7 @@
 export interface SqliteDatabase {
   /** The machines that have opened it. */
   readonly hosts: ReadonlySet<string>;
-  /** Where they see it, unless it is in memory or deleted. */
+  /** Its path on those machines. Undefined if it is in memory or has been deleted. */
   path: string | undefined;
   /**
    * Runs a query on what is committed. Undefined if the database no longer exists.
