@@ -25,7 +25,7 @@ export function badScenarios(problems: readonly Problem[]): UsageError {
 /** Why a file or folder could not be used. */
 export function fileTrouble(error: unknown): string {
   const { code, syscall, path = '' } = (error ?? {}) as Partial<NodeJS.ErrnoException>;
-  // `mkdir` says so if a file is where a folder should be.
+  // `mkdir` reports EEXIST if a file is where a folder should be.
   switch (code === 'EEXIST' && syscall === 'mkdir' ? 'ENOTDIR' : code) {
     case 'ENOENT':
       return existsSync(dirname(path)) ? 'it does not exist' : 'its folder does not exist';

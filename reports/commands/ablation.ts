@@ -25,7 +25,6 @@ export function ablationText(
   return [head, palette.faint(`${titles}`.trimEnd()), ...lines].join('\n');
 }
 
-/** The meaning of a row. */
 function meaning({ without, needed, masked }: AblationRow, failed: number): string {
   const parts: string[] = [];
   if (needed.length > 0) {

@@ -48,7 +48,7 @@ interface CheckWitness extends Witness {
   readonly returnLine: number | undefined;
 }
 
-/** This many violations are shown with their operations, the others as a sentence. */
+/** At most `shownMax` violations are shown with their operations. Further ones get a sentence each, up to `toldMax` in all. */
 const shownMax = 3;
 const toldMax = 10;
 
@@ -97,7 +97,7 @@ function origin({ format, isFormatDetected, skipped, engines, steps, readMs, jud
   return [...read, ...without, `read in ${whole(readMs)}`, ...by].join(' · ');
 }
 
-/** Omits times below a millisecond. */
+/** Rounds to whole milliseconds, and to at least one. */
 const whole = (ms: number): string => duration(Math.max(1, Math.round(ms)));
 
 function told(violation: CheckViolation, style: Style): string[] {
@@ -128,7 +128,7 @@ const barColumnsMin = 8;
 const whatMax = 44;
 const keyMax = 20;
 
-/** One row per operation, sorted by call, with a chart of its time. Every change takes one column. */
+/** One row per operation, sorted by call, with a chart of its time. Calls and returns are spaced evenly, in their order. */
 function table(witnesses: readonly CheckWitness[], { palette, columns = columnsDefault }: Style): string[] {
   const keys = new Set(witnesses.map(({ operation }) => operation.key));
   const rows = witnesses.map(({ name, line, returnLine, who, what, called, returned, operation }) => [

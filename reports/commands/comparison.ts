@@ -7,7 +7,7 @@ import { type Style, spoken, wrapped } from '../style.ts';
 const usual = ['fault', '', 'safe', 'live', 'served', 'messages', 'syncs', 'p50', 'p99'] as const;
 
 /**
- * @param rows those with the same fault follow each other
+ * @param rows rows with the same fault must be adjacent
  * @param meanings explanations of compared values, by value
  * @param showsClients whether each row is followed by one for each client
  */

@@ -65,12 +65,12 @@ interface JsonRun extends Omit<RunRecord, 'tape'> {
   readonly choices: Readonly<Record<string, Readonly<Record<string, number>>>>;
 }
 
-/** What only the runner needs of an outcome, and what the report has in another form. */
+/** The fields of an outcome that only the runner needs, or that the report has in another form. */
 type Unreported = 'record' | 'observed' | 'cutOuts' | 'violations' | 'reasons';
 
 interface JsonResult extends Omit<Outcome, Unreported> {
   readonly scenario: string;
-  /** False for the seeds because of which the scenario did not meet its `expect`. */
+  /** False for the seeds that made the scenario miss its `expect`. */
   readonly expected: boolean;
   readonly violations: readonly Omit<Outcome['violations'][number], 'evidence' | 'about'>[];
   readonly reasons: readonly (RunReason & Worded)[];

@@ -61,7 +61,7 @@ export const parseTape = (
     ]),
   );
 
-/** Without `draws`: `decisions` describe them. */
+/** The report omits `draws`, because `decisions` describes them. */
 const shrunkFrom = (
   shrunk: NonNullable<JsonFinding['shrunk']>,
   run: NonNullable<ReportedFinding['run']>,

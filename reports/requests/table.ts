@@ -1,4 +1,4 @@
-/** A counterexample with the request as its unit. The terminal and the page both show this model, each in its own way. */
+/** A counterexample organised by request. The terminal and the page both render this model, each in its own way. */
 import type {
   CounterexampleStep,
   DifferingPart,
@@ -68,7 +68,7 @@ export interface RequestRow {
 export interface ConflictMark {
   readonly note: string;
   readonly where: string | undefined;
-  /** The line that has called the function with that line. */
+  /** The line that called the function containing `where`. */
   readonly caller: string | undefined;
   readonly source: SourceExcerpt | undefined;
   /** The line that `where` names. */
@@ -104,14 +104,14 @@ const roleOf = (step: CounterexampleStep) => (step.type === 'event' ? step.role 
 
 const distinct = <T>(values: readonly T[]): T[] => [...new Set(values)];
 
-/** The lines of the user's code whose statements conflict, or else those that have answered the requests: `api.ts:12`. */
+/** The lines of the user's code whose statements conflict, or else the lines that sent the responses: `api.ts:12`. */
 export function conflictingLines(finding: Explainable): string[] {
   const { marks = [], rows = [] } = requestTable(finding) ?? {};
   const telling = marks.length > 0 ? marks : rows.filter(({ kind }) => kind === 'response');
   return distinct(telling.flatMap(({ where }) => where ?? []));
 }
 
-/** The line that has sent a statement. A caller whose code spells it out is better than a helper that only passes it on. */
+/** The line that sent a statement. Prefers a caller whose code contains the statement's text to a helper that only passes it on. */
 function lineOf(
   { where, callers = [], text }: Statement,
   sources: Explainable['sources'] = {},
@@ -127,7 +127,7 @@ function lineOf(
   return [where, ...callers].find(spellsItOut) ?? where;
 }
 
-/** Tokens, hashes and UUIDs are recognisable by their beginning. */
+/** Abbreviates tokens, hashes and UUIDs, which are recognisable by their first characters. */
 const withShortTokens = (text: string): string =>
   text.replace(
     /\b(?=(?:[a-z_-]*\d){3})[\w-]{32,}(?:\.[\w-]{20,})*/gi,
@@ -143,7 +143,7 @@ export function requestTable({ counterexample, sources = {}, guide }: Explainabl
   const statements = steps.flatMap((step) => statementOf(step) ?? []);
   if (statements.length === 0 && serial === undefined && pattern === undefined) return undefined;
 
-  // Of what was seen by looking into a machine, only the differences are worth showing.
+  // Skip final reads that looked directly into a machine. Only their differences are worth showing.
   const told = steps.filter(
     (step) =>
       step.type !== 'violation' &&
@@ -174,7 +174,7 @@ export function requestTable({ counterexample, sources = {}, guide }: Explainabl
   const marked = [...new Map(told.filter(roleOf).map((step) => [markOf(step), step]))];
   const written = marked.map(([, step]) => statementOf(step)!).filter(({ writes }) => writes.length > 0);
   const wrong = serial?.rows.find(({ place }) => place === serial.wrongPlace)?.operation;
-  // A request that keeps a lock or a connection has usually taken a wrong way out of its handler.
+  // A request that keeps a lock or a connection has usually left its handler by the wrong path, so mark its response.
   const keeper =
     evidence?.type === 'leak' ? evidence : evidence?.type === 'hang' ? evidence.holders[0] : undefined;
   const exit = told
@@ -218,7 +218,7 @@ export function requestTable({ counterexample, sources = {}, guide }: Explainabl
       isFailure: (statement.isError ?? statement.unanswered) !== undefined,
       text,
       outcome: withShortTokens(outcomeText(brief)),
-      // These mostly come from a helper, whose line says nothing.
+      // Transaction control usually comes from a helper, whose line is not informative.
       where: /^(begin|commit|rollback|start transaction)\b/i.test(statement.text)
         ? undefined
         : lineOf(statement, sources),
@@ -244,7 +244,7 @@ export function requestTable({ counterexample, sources = {}, guide }: Explainabl
   }
   const nameOf = (operation: Operation) =>
     columns[owners.indexOf(ownerOf({ type: 'operation', atUs: 0, operation })!)]?.name;
-  // Writes that rest on no read show no check, so that was made in memory.
+  // If the conflicting writes follow no read, the program must have made its check in memory.
   const isInMemory = marked.every(
     ([, step]) => roleOf(step) === 'write' && pattern !== 'missing transaction',
   );
@@ -340,7 +340,7 @@ function serialRows(
     const { operation, place } = row;
     const [serial, differs] = [row.serial!, place === wrongPlace];
     const isLabelled = serial.answer?.label !== undefined;
-    // The other bodies are those above, with other ids.
+    // Most bodies are omitted, because they only repeat those of the timeline with other ids.
     const hasBody = (differs && differences.length === 0) || (!isLabelled && operation.title === undefined);
     const answer =
       serial.type === 'ok' || isLabelled
@@ -368,7 +368,7 @@ function differenceOf({ field, observed, serial }: DifferingPart): RequestTable[
   };
 }
 
-/** Long values are cut, which must not happen where they differ. The first field stays in front, because it mostly names the row. */
+/** Moves the differing fields forward, so that they survive truncation. The first field stays first, since it usually names the row. */
 function differingFirst(value: unknown, other: unknown): unknown {
   if ([value, other].some((side) => typeof side !== 'object' || side === null || Array.isArray(side)))
     return value;

@@ -68,7 +68,7 @@ function timeline({ columns, rows }: RequestTable, style: Style): string[] {
   ]);
 }
 
-/** A path would fill a column, so only the list of marks has it. */
+/** A cell shows only the name of the file, since a full path would fill the column. The list of marks has the path. */
 const cellText = ({ mark, text, outcome, where }: RequestRow): string =>
   [mark && `<${mark}>`, text, outcome, where && `(${where.replace(/.*[\\/]/, '')})`]
     .filter(Boolean)

@@ -16,7 +16,7 @@ const proofAdvice: Partial<Record<SweepReason['type'], string>> = {
   'never-read': `Add a request that reads what the others write. ${waiver}`,
 };
 
-/** The request itself is right, since it has succeeded before. */
+/** Advice for a request that only fails after the faults. The request itself must be right, since it has succeeded before. */
 const recoveryAdvice =
   'It succeeded earlier, so give it more attempts with more seeds or a longer recovery, and make sure that the workload does not ' +
   'use up what it needs, such as a stock or a quota.';

@@ -21,7 +21,7 @@ export function violationText(violation: Violation): string {
 /** The first violation of each check in the smallest run. */
 export function violationsOf({ outcome, run }: Pick<Finding, 'outcome' | 'run'>): Violation[] {
   const { violations } = run?.outcome ?? outcome;
-  // What else a run with a race or a hang violates is a consequence, or a finding of its own.
+  // In a run with a race or a hang, any other violation is either a consequence or a separate finding.
   if (violations[0]?.cause?.kind !== undefined) return violations.slice(0, 1);
   return violations.filter(({ check }, at) => violations.findIndex((other) => other.check === check) === at);
 }

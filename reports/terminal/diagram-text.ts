@@ -93,7 +93,7 @@ export function diagramLines(diagram: Diagram, style: Style): string[] {
   return [...lines, ...legend(diagram, lanes, canvas, style)];
 }
 
-/** The contents of a row's messages. Undefined if its mark says the same, or another row does. */
+/** The text for a row's messages. Undefined if the row's mark, or another row, already says the same. */
 function arrowWords({ mark, arrows: [arrow], part }: Row, { arrows }: Diagram): string | undefined {
   if (arrow === undefined) return undefined;
   if (part === 'departure') {
@@ -200,11 +200,11 @@ function isOvertaken(
   );
 }
 
-/** Whether the diagram shows nothing else of the sender, from the moment it sent a message until that arrived. */
+/** Whether the diagram shows no other activity of the sender while its message is in flight. */
 function isSenderIdle(arrow: Arrow, marks: readonly Mark[], arrows: readonly Arrow[]): boolean {
   const { from, sent, ended } = arrow;
   const isDuring = ({ event }: { readonly event: number }) => event >= sent.event && event <= ended.event;
-  // Another arrow that is drawn above this one would seem to have caused it. What an answer answers is clear anyway.
+  // An incoming arrow drawn above this one would look like its cause. That matters less for a reply, whose cause is obvious.
   const isApproaching = (other: Arrow) =>
     other.ended.event > sent.event &&
     (arrow.answer === undefined ? other.sent : other.ended).event <= ended.event;
@@ -216,7 +216,7 @@ function isSenderIdle(arrow: Arrow, marks: readonly Mark[], arrows: readonly Arr
   );
 }
 
-/** Draws what a message caused at once in the row of the message. */
+/** Merges the immediate effect of a message into the message's own row. */
 function joined(rows: readonly Row[]): Row[] {
   const result: Row[] = [];
   for (const row of rows) {

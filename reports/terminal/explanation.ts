@@ -13,7 +13,7 @@ export function explanationText(finding: Finding, style: Style): string {
   const { counterexample, shrunk, decisions = [], pointOfNoReturn } = finding;
   if (counterexample === undefined) return '';
   const { guarantee } = counterexample;
-  // A table of requests shows all that there is to a shrunk run.
+  // A table of requests already shows everything about a shrunk run, so the decisions are not listed.
   const choices = decisionTexts(counterexample.pattern ? [] : decisions).map(
     (text) => `    ${wrapped(text, 6, 4, style.columns)}`,
   );

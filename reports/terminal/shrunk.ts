@@ -7,7 +7,7 @@ import { faultName } from '../words/faults.ts';
 /** `shrunk: 9 faults → 1, 150 operations → 3, 5 servers → 3`. */
 export const shrunkLine = (shrunk: Shrunk): string => `  shrunk: ${sizes(shrunk)}`;
 
-/** The faults of the final reads appear in a counterexample, but are not among those that shrinking counts. */
+/** The faults during the final reads appear in a counterexample, but shrinking does not count them. */
 const finalFaults = {
   none: '',
   reads: '',
@@ -69,7 +69,7 @@ export function necessityLines({ necessity, scenario }: Shrunk, style: Style): s
 
 /**
  * Why a failure was not shrunk, and what to do next.
- * @param scenario as a word of a command, as is `seed`
+ * @param scenario already quoted for a shell, as is `seed`
  */
 export function notShrunkLines(reason: NotShrunkReason, scenario: string, seed: string): string[] {
   const words = `${scenario} --seed ${seed}`;

@@ -9,9 +9,9 @@ import { sessionText, statementText } from '../words/statements.ts';
 
 /** Longer values are cut. */
 const valueMax = 120;
-/** Longer values follow below the table. */
+/** Longer values are printed below the table. */
 const cellMax = 12;
-/** An object with more fields is one value. */
+/** An object with more fields is shown as one value instead of a row for each field. */
 const partsMax = 12;
 /** What stands for null, an empty list, or a field that a machine does not have. */
 const nothing = '-';

@@ -63,7 +63,7 @@ export function testFailureText(failure: TestFailure): string {
   return printableLines([...lines, ...warnings, ...commandLines([...files, ...commands])]);
 }
 
-/** Often nothing can be removed around the body of a test. */
+/** Whether shrinking has removed anything. Around a test body, there is often nothing to remove. */
 const isSmaller = ({ before, after }: Shrunk): boolean =>
   after.faults < before.faults || after.operations < before.operations || after.nodes < before.nodes;
 

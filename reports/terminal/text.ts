@@ -43,7 +43,7 @@ const texts = { passed, found, failed, inconclusive, nondeterministic, unsupport
 
 export function resultText(result: Result, style: Style): string {
   const { coverage, explored, outcomes } = result.sweep;
-  // Other shards run the few seeds of this scenario.
+  // This shard got none of the scenario's seeds, so there is nothing to report.
   if (outcomes.length === 0 && result.origin?.asked.some(({ shard }) => shard !== undefined)) return '';
   return lines(
     texts[statusOf(result)](result, result.replay === undefined ? style : { ...style, isExplained: true }),
@@ -71,7 +71,7 @@ function passed(result: Result, style: Style): string {
     protocolsOf(result.scenario.machines).some(isMaelstromNode)
       ? indented(gradingText(result.sweep.outcomes), style)
       : unserved(result, style),
-    // A replay has no list of findings, and was asked to show this one.
+    // A replay ends without a list of findings, so its finding is shown here even if it is tolerated.
     ...(result.replay === undefined
       ? []
       : result.findings.map((finding) => findingText(result, finding, style))),
@@ -79,7 +79,7 @@ function passed(result: Result, style: Style): string {
   );
 }
 
-/** A pass says nothing about what was left out, so that is listed. */
+/** Lists what was not compared, since a pass says nothing about it. */
 function notCompared({ sweep }: Result, style: Style): string[] {
   const [first, ...others] = omissionLines(sweep.outcomes);
   const { faint } = style.palette;
@@ -98,7 +98,7 @@ function unserved({ sweep: { availability, outcomes } }: Result, style: Style): 
   return indented(`${typically}${gapText(medianGap)}`, style, style.palette.faint);
 }
 
-/** An expected failure is a success of the scenario, but not of the system, so it has a sign of its own. */
+/** An expected failure is a success for the scenario but not for the system, so it gets its own symbol. */
 function found(result: Result, style: Style): string {
   const { palette } = style;
   const [first] = result.findings;
@@ -128,7 +128,7 @@ function failed(result: Result, style: Style): string {
   const blocks = shown.map((finding, index) => {
     const { seed } = finding.outcome;
     const of = `of ${grouped(result.seedsAsked)}`;
-    // The seeds of a range or a shard are not counted from 1.
+    // Say "one of" if the seed exceeds the count, as it may in a range or a shard that does not start at 1.
     const all = result.seedsAsked === 1 ? '' : Number(seed) <= result.seedsAsked ? ` ${of}` : ` (one ${of})`;
     const head = `${index === 0 ? '' : '\n'}${sign} ${name(result, style)}  ${palette.strong(`seed ${seed}`)}${all}`;
     return lines(head, findingText(result, finding, style));
@@ -294,7 +294,7 @@ const advice = (result: Result, style: Style): string[] =>
 /** How many seeds failed by which check, if not all of them are shown. */
 function others({ sweep, findings }: Result, style: Style): string[] {
   const seeds = sweep.outcomes.filter(({ verdict }) => verdict === 'failed').map(({ seed }) => seed);
-  // The list of findings says how many seeds each has. Other seeds of a race or a hang would show the same.
+  // Skip the line for races, hangs and accepted findings. The list of findings counts their seeds, which would all look alike.
   if (seeds.length <= findings.length || findings.some(({ cause, accepted }) => cause?.kind ?? accepted))
     return [];
   const parts = [...countViolations(sweep.outcomes)].map(([check, count]) => `${spoken(check)}×${count}`);

@@ -5,7 +5,7 @@ import { indented, type Style } from '../style.ts';
 
 const programsMax = 3;
 
-/** Copies of one program usually say the same, so of those that fared alike only the first is shown. */
+/** Shows what unhealthy programs printed. Copies of a program usually say the same, so only the first with each fate is shown. */
 export function unhealthyLines(outcome: Outcome | undefined, style: Style): string[] {
   const setUp = outcome?.reasons.find((reason) => reason.type === 'set-up');
   if (setUp !== undefined)
@@ -16,7 +16,7 @@ export function unhealthyLines(outcome: Outcome | undefined, style: Style): stri
     const output = [...stdout, ...stderr].map((line) => style.palette.faint(`    │ ${printable(line)}`));
     const key = `${host.replace(/\d+$/, '')} ${fateOf(program)}`;
     const text = `${host} ${fateOf(program)}${output.length === 0 ? ', and printed nothing' : '. Its output ends with:'}`;
-    // The violation says the rest.
+    // Skip the program if the violation already says all there is to say.
     const isTold =
       ['no-uncaught-error', 'assertions', 'requests-answered'].includes(
         outcome!.violations[0]?.check ?? '',
@@ -52,7 +52,7 @@ export function startUpLines(
     const { host, listened, exitStatus } = program;
     const evidence = evidenceLines(program, envOf(program));
     const open = listened.find(({ address }) => address === undefined);
-    // Nothing is wrong with a silent program that has answered.
+    // A program that listens, has not exited and has printed nothing needs no explanation.
     if (open !== undefined && url === undefined && !exitStatus && evidence.length === 0) return [];
     const address =
       url && open && !exitStatus && (isAddressed(program) || shown.length === 1)

@@ -103,8 +103,8 @@ async function judged(job: JudgingJob, progress: Float64Array): Promise<Judged> 
 const operationsTwiceMax = 100_000;
 
 /**
- * The first answer on a key with a violation, if it explains the violations as the value that was there from the start: it is
- * easy to forget `--initial 0`.
+ * Checks whether the violations disappear if the first answer on an affected key is taken as the initial value. It is easy to forget
+ * `--initial 0`.
  */
 function initialFor(
   checker: Checker,
@@ -142,7 +142,7 @@ function complaintsOf({ problem }: Checker, history: RecordedHistory): Complaint
   }
   const lines = history.linesOf(wrong.map(([operation]) => operation));
   return wrong.map(([operation, message]) => {
-    // The mistake is more often in the answer.
+    // Point to the line of the answer, where the mistake usually is.
     const [line, returnLine] = lines.get(operation) ?? [];
     return { line: returnLine ?? line, message: `${operation.f}: ${message}` };
   });

@@ -30,16 +30,15 @@ const graceMs = 1000;
 /** A smaller history is judged in this thread, because a worker would take longer to start. */
 const bytesWithoutWorker = 1024 * 1024;
 /**
- * Limits for judging in this thread, since it cannot be interrupted meanwhile. After them, a worker starts from the
- * beginning, so a busy machine must be able to keep within the time.
+ * Limits for judging in this thread, which cannot be interrupted. If they are exceeded, a worker starts over, so the time must be
+ * generous enough for a busy machine.
  */
 const quickLimits = { steps: 20_000, budgetMs: 1000 };
 
 /**
- * After the signal, it returns what was found until then.
+ * Judges the history in a file. If the signal is aborted, it returns what has been found so far.
  * @throws HistoryFileError if the file cannot be read
- * @throws RangeError if there is no such checker or format, if an option has an invalid value, or if a user's model
- *   throws an error
+ * @throws RangeError if there is no such checker or format, if an option has an invalid value, or if a user's model throws an error
  * @throws ModuleError if a user's model cannot be loaded
  */
 export async function judgeFile({ path, signal, onStart, ...options }: JudgingOptions): Promise<Judged> {

@@ -170,8 +170,7 @@ export class EsModule implements Importable {
       return getter?.();
     };
     if (!this.#source.isLikeCommonJs) return read;
-    // Entities and services often import each other, and their decorators read classes that do not exist yet. As in CommonJS, that gives
-    // undefined.
+    // Entities and services often import each other, so their decorators may read classes that do not exist yet. Ignore that error.
     return () => {
       try {
         return read();

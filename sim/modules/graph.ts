@@ -33,7 +33,7 @@ export class ModuleGraph {
     this.#isOutside = isOutside;
   }
 
-  /** What each request of an ES module means. */
+  /** What each import of an ES module resolves to. */
   requestsOf(source: SourceFile): readonly Resolution[] {
     let found = this.#requests.get(source);
     if (found === undefined) {
@@ -43,7 +43,7 @@ export class ModuleGraph {
     return found;
   }
 
-  /** @param specifier of an import, which is a URL */
+  /** @param specifier the specifier of an import, which is parsed as a URL */
   resolve(
     specifier: string,
     { folder, isLikeCommonJs }: Pick<SourceFile, 'folder' | 'isLikeCommonJs'>,

@@ -10,12 +10,12 @@ interface Place {
   readonly column: number;
 }
 
-/** A line break after or before these would change the meaning. */
+/** A line break after a `bindsNext` token, or before a `bindsPrevious` token, would change the meaning of the code. */
 const bindsNext = /^(return|throw|yield|async|break|continue|using)$/;
 const bindsPrevious = /^(\+\+|--|=>)$/;
 
 /**
- * What the compiler has moved or added stays next to its new neighbours.
+ * Moves each token back to its place in the source. Tokens that the compiler has moved or added stay next to their new neighbours.
  * @param code must not rely on line breaks to end statements
  */
 export function inOriginalPlaces(code: string, map: string): string {

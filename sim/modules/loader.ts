@@ -11,7 +11,7 @@ type Importer = Pick<SourceFile, 'file' | 'folder' | 'isLikeCommonJs'>;
 
 export class Loader {
   readonly #environment: ModuleEnvironment;
-  /** By file, and the query of the URL with which it was imported. */
+  /** Keyed by the file plus the query string of the URL with which it was imported. */
   readonly #esModules = new Map<string, EsModule>();
   readonly #foreign = new Map<string, ForeignModule>();
   /** What `require` returns for ES modules. */
@@ -57,10 +57,10 @@ export class Loader {
     return { pending: undefined, exports: () => ({ default: exports, ...(exports as object) }) };
   }
 
-  /** What `import()` is in a module. */
+  /** The function that implements `import()` in a module. */
   importFor(importer: Importer): (specifier: unknown) => Promise<unknown> {
     const load = async (specifier: unknown) => {
-      // Nothing is loaded before the caller has run to its end.
+      // As in Node, nothing is loaded until the caller's synchronous code has finished.
       await undefined;
       const text = String(specifier);
       const module = this.#importable(this.#resolve(text, importer), text, importer);
@@ -80,7 +80,7 @@ export class Loader {
   #importable(resolution: Resolution, specifier: string, importer: Importer): Importable {
     const { graph, pathOf, outside } = this.#environment;
     if (specifier.startsWith('data:')) return this.#inline(specifier, importer);
-    // Absolute paths are those that the program knows.
+    // An absolute path is in the program's view of the file system, so it must be mapped to a real file first.
     const file = /^(file:|\/)/.test(specifier) ? this.#resolve(specifier, importer) : resolution;
     if (typeof file !== 'string') throw missError(file.miss, specifier, pathOf(importer.file), true);
     const source = graph.moduleIn(file);

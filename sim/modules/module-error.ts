@@ -11,7 +11,7 @@ export class ModuleError extends Error {
   }
 }
 
-/** A value of a scenario names something that cannot be loaded. Whoever has the text of the scenario can find its line. */
+/** A value in a scenario names something that cannot be loaded. A caller that has the scenario's text can use `issue` to find the line. */
 export class EntryError extends ModuleError {
   readonly issue: Issue;
   constructor(value: string, issue: Issue) {

@@ -117,9 +117,9 @@ export async function loadModule(path: string, options: ModuleOptions = {}): Pro
 const stockSize = 64;
 
 /**
- * A machine cannot wait for a top-level `await`, which may take real time. So instances of such a module are made between runs,
- * and a run that finds none left starts again.
- * @param substitute what that run gets
+ * A machine cannot wait for a top-level `await`, which may take real time. So instances of such a module are created between runs, and
+ * a run that finds none left is restarted.
+ * @param substitute the instance that such a run gets until it is restarted
  */
 function fromStock(create: () => Promise<Exports>, substitute: Exports): () => Exports {
   const stock: Exports[] = [];

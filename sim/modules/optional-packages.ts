@@ -9,7 +9,7 @@ import { installCommand } from './package-manager.ts';
 
 export interface OptionalPackage {
   readonly name: string;
-  /** The oldest major version that works. Installing it is the advice, because it runs on every supported version of Node. */
+  /** The oldest major version that works. This is the one that skerry suggests, because it runs on every supported version of Node. */
   readonly major: number;
 }
 
@@ -86,7 +86,7 @@ export function findOptional(
   ]);
 }
 
-/** Looks where an import would. The `exports` of a package may hide its package.json from `require`. */
+/** Searches the folders that an import would. `require` cannot be used, since a package's `exports` may hide its package.json. */
 export function installedVersion(name: string, importer = import.meta.url): string | undefined {
   const folders = createRequire(importer).resolve.paths(name) ?? [];
   const manifest = folders.map((folder) => join(folder, name, 'package.json')).find(existsSync);

@@ -46,7 +46,7 @@ export function originOf(value: object, witness: object): VariableOrigin | undef
       .filter(({ description }) => description !== 'Global')
       .reverse()
       .flatMap((scope) => propertiesOf(scope)?.result ?? []);
-    // An inner variable may have the name of a top-level one.
+    // An inner variable may shadow a top-level one, so keep only the outermost of each name.
     const outermost = variables.filter(
       (candidate) => variables.find(({ name }) => name === candidate.name) === candidate,
     );

@@ -33,7 +33,7 @@ export function mapped(table: Readonly<Record<string, Target>>, name: string, wa
   return match && chosen(table[match.key]!, way)?.replaceAll('*', () => match.star);
 }
 
-/** The key that equals a name, or else the pattern with the longest beginning, and what its `*` stands for. */
+/** The key that equals a name, or else the matching pattern with the longest prefix, and what its `*` stands for. */
 export function bestMatch(keys: readonly string[], name: string): { key: string; star: string } | undefined {
   if (keys.includes(name)) return { key: name, star: '*' };
   const patterns = keys

@@ -11,7 +11,7 @@ import { isInPackage } from '../paths.ts';
 import { exported, type Manifest, mapped, splitSpecifier, type Way } from './packages.ts';
 import { aliasesOf, readTsconfig, type Tsconfig } from './tsconfig.ts';
 
-/** Why a specifier means no file, as the code of Node's error. */
+/** Why a specifier cannot be resolved, as the code of Node's error. */
 export type Miss =
   | 'MODULE_NOT_FOUND'
   | 'ERR_PACKAGE_PATH_NOT_EXPORTED'
@@ -32,13 +32,13 @@ export const foldersFrom = (folder: string): string[] =>
 
 /** Remembers every answer, so that all runs see the same files. */
 export class Resolver {
-  /** The real files that take the place of others: by specifier, without `node:`, or by real file. To be filled before the first use. */
+  /** Files that replace other modules, keyed by specifier (without `node:`) or by real path. Must be filled before the first use. */
   readonly replacements = new Map<string, string>();
   readonly #known = { require: new Map<string, Resolution>(), import: new Map<string, Resolution>() };
   readonly #manifests = new Map<string, Manifest | undefined>();
   readonly #tsconfigs = new Map<string, Tsconfig | undefined>();
 
-  /** @param folder that of the module which asks */
+  /** @param folder the folder of the importing module */
   resolve(specifier: string, folder: string, way: Way): Resolution {
     const key = `${folder}\0${specifier}`;
     let found = this.#known[way].get(key);

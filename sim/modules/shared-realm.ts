@@ -52,7 +52,7 @@ export function inSharedRealm(
 /** The global variables that users' modules have added. */
 const added = new Set<PropertyKey>();
 
-/** `globalThis.store ??= new Map()` must not outlive an incarnation either. */
+/** A `globalThis` for one incarnation, so that state such as `globalThis.store ??= new Map()` does not survive a restart. */
 function ownGlobal(): object {
   const isShared = (target: object, key: PropertyKey) => !(key in target) && !added.has(key);
   return new Proxy(Object.create(null), {

@@ -5,7 +5,7 @@ import { runInThisContext } from 'node:vm';
 import { unguarded } from '../guards/guards.ts';
 import { isInPackage } from '../paths.ts';
 
-/** Node ignores the source maps of scripts, but remembers those of code that is given to `eval`, under the name that it states. */
+/** Node ignores the source maps of scripts, but remembers those of `eval` code, under the name in its `sourceURL`. */
 export function registerSourceMap(file: string, text: string): void {
   const url = /^\/\/# sourceMappingURL=(\S+)\s*$/m.exec(
     text.slice(text.lastIndexOf('//# sourceMappingURL=')),

@@ -37,7 +37,7 @@ export class SourceFile {
   readonly isTyped: boolean;
   /** Whether the file is TypeScript that a compiler would turn into CommonJS. Its imports then behave like `require`. */
   readonly isLikeCommonJs: boolean;
-  /** Whether its text has `import.meta`, and the variables of CommonJS. Creating them costs more than running a small module. */
+  /** Whether the text mentions `import.meta`, or the CommonJS variables. Creating these costs more than running a small module. */
   readonly mentionsMeta: boolean;
   readonly mentionsCommonJs: boolean;
   readonly #body: string;
@@ -67,7 +67,7 @@ export class SourceFile {
     );
   }
 
-  /** @param head opens two functions, in one line */
+  /** @param head a single line of code that opens two nested functions */
   compile(head: string, body = this.#body): Compiled {
     let compiled = this.#compiled.get(head);
     if (compiled === undefined) {
@@ -88,7 +88,7 @@ export class SourceFile {
     return [...this.#compiled.values()];
   }
 
-  /** Most files are CommonJS that needs no translation. V8 tells that much faster than a parser in JavaScript. */
+  /** Skips translation for plain CommonJS, which most files are. V8 recognises it much faster than a parser written in JavaScript. */
   #plain(format: Format): Translated | undefined {
     if (format === 'module' || mayImport(this.code)) return undefined;
     try {
@@ -102,7 +102,7 @@ export class SourceFile {
 
 type Format = Parameters<typeof translate>[2];
 
-/** Next to `import`, the `export =` of TypeScript has to become an export of an ES module. */
+/** In a file that also uses `import`, TypeScript's `export =` has to become an export of an ES module. */
 const withExportAssignment = (code: string, text: string): string =>
   /^export\s*=/m.test(text) && /^\s*import[\s{*]/m.test(code)
     ? `${code}\n;const __assigned = module.exports; export { __assigned as default, __assigned as 'module.exports' };`
@@ -114,7 +114,7 @@ const translated = (code: string, file: string, format: Format): Translated =>
 /** The last version of each file that this thread has compiled. Tests load the same program again and again. */
 const latest = new Map<string, { readonly settings: string; readonly source: SourceFile }>();
 
-/** Files stay as they were when they were first read, so that all runs see the same. */
+/** Caches each file when it is first read, so that all runs see the same code. */
 export class SourceFiles {
   readonly resolver = new Resolver();
   readonly #texts = new Map<string, string>();
@@ -155,7 +155,7 @@ export class SourceFiles {
   }
 
   /**
-   * A module that is not on the real disk, or not in this form.
+   * Creates a module from a text that is not on the real disk, or differs from the file there.
    * @throws SourceError
    */
   fromText(file: string, text: string): SourceFile {
@@ -184,7 +184,7 @@ export class SourceFiles {
   #formatOf(file: string): Format {
     if (/\.m[jt]s$/.test(file)) return 'module';
     if (/\.c[jt]s$/.test(file)) return 'commonjs';
-    // `require` takes a file without an ending for CommonJS, whatever its package says.
+    // `require` treats a file without an extension as CommonJS, whatever its package says.
     if (extname(file) === '') return 'either';
     const type = this.resolver.packageAround(dirname(file))?.manifest.type;
     return type === 'module' || type === 'commonjs' ? type : 'either';

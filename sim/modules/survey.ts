@@ -11,7 +11,7 @@ import { foldersFrom, isPath, type Miss } from './resolver.ts';
 import { kindOf, type SourceFile, type SourceFiles } from './sources.ts';
 import type { ModuleRequest } from './syntax.ts';
 
-/** What a program names literally. Modules with computed names are not known before it runs. */
+/** The modules that a program imports by literal names. Those with computed names are not known before it runs. */
 export interface Survey {
   /**
    * SHA-256 in hexadecimal of the program's own files and the versions of its packages. It does not depend on where
@@ -74,7 +74,7 @@ export function survey(
         if (typeof found === 'string') add(found);
       }
     } catch (error) {
-      // The program may never load the file, or catch the error.
+      // Not a problem for a file that is loaded dynamically: the program may never load it, or may catch the error.
       if (!needed.has(file)) continue;
       const message = error instanceof Error ? error.message : String(error);
       throw new ModuleError([
@@ -83,7 +83,7 @@ export function survey(
     }
   }
   const named = [...files].map((file) => [relativePath(dirname(entry), file), file] as const).sort();
-  // A checkout on Windows is the same program.
+  // Normalise line endings, so that a checkout on Windows has the same hash.
   const contents = named.map(([name, file]) => [name, sources.text(file).replaceAll('\r\n', '\n')]);
   const hash = createHash('sha256').update(JSON.stringify([contents, [...packages].sort()]));
   return {

@@ -172,7 +172,7 @@ function declare(statement: Program['body'][number], moduleInterface: Interface,
       moduleInterface.exports.push(['default', id?.name ?? names.default]);
       if (id) return remove(value.start);
       if (value.type === 'FunctionDeclaration') {
-        // The function must stay a declaration, because a declaration exists before the module runs.
+        // The function must stay a declaration, because declarations are hoisted and exist before the module runs.
         const head = `${value.async ? 'async ' : ''}function${value.generator ? '*' : ' '}${names.default}`;
         return [blank(code, start, code.indexOf('(', value.start), head)];
       }

@@ -24,7 +24,7 @@ export async function writeWhole(path: string, parts: string | Iterable<string>)
 
 const blockLength = 100_000;
 
-/** Every part that is written by itself costs a system call. */
+/** Joins small parts into larger blocks, because each write costs a system call. */
 function* inBlocks(parts: Iterable<string>): Iterable<string> {
   let block = '';
   for (const part of parts) {

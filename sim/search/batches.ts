@@ -21,7 +21,10 @@ export interface SeedPlan {
   readonly bail?: boolean;
   /** Whether a failed run neither stops the sweep nor counts as the failure that the reserve looks for. Default: if it has only warnings. */
   isTolerated?(outcome: Outcome): boolean;
-  /** With `model: self`: later seeds avoid the races that earlier ones have proven, and those run again without them. */
+  /**
+   * With `model: self`: later seeds avoid the races that earlier ones have proven, and those earlier seeds run again, avoiding them
+   * too.
+   */
   readonly goesOn?: boolean;
   /** Whether other machines run the rest of the seeds; see `judgeSweep`. */
   readonly isPart?: boolean;
@@ -30,7 +33,7 @@ export interface SeedPlan {
 /** Seeds that may run at the same time. */
 export interface Batch {
   readonly seeds: readonly string[];
-  /** How many of them come on top of the plan's `seeds`. */
+  /** How many of them are in addition to the plan's `seeds`. */
   readonly added: number;
   /** Whether an outcome of this batch ends the sweep. */
   isLast(outcome: Outcome): boolean;
@@ -113,8 +116,8 @@ function* growing(seeds: readonly string[]): Generator<readonly string[]> {
 }
 
 /**
- * With `model: self`, the first seeds prove most races, which the others can then avoid. With `bail`, the very first goes ahead
- * alone: if it fails, further workers would have spent seconds on loading the programs in vain.
+ * With `model: self`, the first seeds prove most races, which the others can then avoid. With `bail`, the very first seed runs alone:
+ * if it fails, other workers would have wasted seconds loading the programs.
  */
 function afterFirstSeeds({ seeds, bail }: SeedPlan): (readonly string[])[] {
   const count = bail ? 1 : 2;

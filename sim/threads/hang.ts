@@ -2,7 +2,7 @@
 import type { Heartbeat } from '../kernel/heartbeat.ts';
 
 export const watchdogMsDefault = 5_000;
-/** How much longer a job may take where no event is processed: while it is prepared, and while checks run. */
+/** The time limit is multiplied by this while no event is being processed: during preparation, and while checks run. */
 const outsideFactor = 12;
 
 /** Changes whenever a thread makes progress. */

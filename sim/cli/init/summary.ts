@@ -15,7 +15,7 @@ import { programName } from '../../project/reading/project.ts';
 import { isFile, workerScript } from '../../project/reading/scripts.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 
-/** At most this many left-out routes are shown with their responses. */
+/** About this many left-out routes are shown with their responses. */
 const examplesMax = 8;
 const columnsDefault = 200;
 

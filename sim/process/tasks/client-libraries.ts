@@ -32,9 +32,9 @@ const packageFile = /.*\/node_modules\/(pg-pool|pg|postgres|ioredis|@redis\/clie
 
 export class ClientLibraries {
   readonly #tasks: Tasks;
-  /** By a library's object for a statement. */
+  /** The origin of each statement, keyed by the library's object for it. */
   readonly #origins = new WeakMap<object, AccessOrigin>();
-  /** By a library's object for a connection. */
+  /** The claims that wait for the next write, keyed by the library's object for the connection. */
   readonly #batches = new WeakMap<object, Claim[]>();
 
   constructor(tasks: Tasks) {
@@ -67,7 +67,7 @@ export class ClientLibraries {
     }
   }
 
-  /** A pool calls back when a connection is free. A client submits a query when the one before has ended. */
+  /** A pool calls back when a connection becomes free, and a client submits a query when the previous one ends. Both lose the task. */
   #adaptPg(prototype: Untyped): void {
     const tasks = this.#tasks;
     const bound = (args: Untyped[]) => args.map((arg) => (typeof arg === 'function' ? tasks.bind(arg) : arg));
@@ -175,7 +175,7 @@ export class ClientLibraries {
       this.#origins.set(statement, this.#tasks.here());
   }
 
-  /** Adds a statement to the batch of its connection. The write that the library makes or schedules next takes the batch along. */
+  /** Adds a claim for a statement to its connection's list. The next write that the library makes or schedules carries that list. */
   #claim(statement: object, key: Claim['key'], batch: Claim[] | undefined): void {
     const origin = this.#origins.get(statement);
     if (origin === undefined || batch === undefined) return;

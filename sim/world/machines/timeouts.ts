@@ -4,7 +4,7 @@
  */
 import type { RandomStream } from '../../kernel/choices.ts';
 
-/** Shorter waits are batching or jitter. */
+/** Shorter waits are just buffering delays or jitter. */
 const timeoutUsMin = 16_384;
 
 /** Durations in sixteenths of a timeout: just below it, just above it, and far enough above it for the reaction to play out. */
