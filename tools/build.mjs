@@ -1,6 +1,6 @@
 /**
  * `npm run build`: bundles the program and the library into `dist`, and writes type declarations to `dist/types`.
- * `--fast` leaves the declarations as they are, for tests that only start the program.
+ * `--fast` leaves the declarations as they are, for tests that only start the program. `dist` is kept if no source has changed.
  */
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
@@ -8,6 +8,7 @@ import {
   chmodSync,
   copyFileSync,
   existsSync,
+  mkdirSync,
   readdirSync,
   readFileSync,
   rmSync,
@@ -20,10 +21,6 @@ import { build } from 'esbuild';
 process.chdir(fileURLToPath(new URL('..', import.meta.url)));
 const manifest = JSON.parse(readFileSync('package.json', 'utf8'));
 
-// The first `npx skerry` in a clone installs the clone as a package, and so prepares it again. One build is enough.
-const { npm_command: command, npm_lifecycle_event: script } = process.env;
-if (command === 'exec' && script === 'prepare' && existsSync('dist/page.html')) process.exit();
-
 const options = {
   bundle: true,
   packages: 'external',
@@ -33,13 +30,36 @@ const options = {
 };
 
 const isFast = process.argv.includes('--fast');
-const stale = existsSync('dist') ? readdirSync('dist').filter((name) => !isFast || name !== 'types') : [];
-for (const name of stale) rmSync(`dist/${name}`, { recursive: true });
-await bundlePackage();
-await bundlePage();
-if (!isFast) {
-  writeDeclarations();
-  await bundleTools();
+const stampFile = 'node_modules/.cache/skerry-build';
+const inputs = hashOfInputs();
+const built = existsSync('dist/page.html') && existsSync(stampFile) && readFileSync(stampFile, 'utf8');
+if (built !== `whole ${inputs}` && !(isFast && built === `fast ${inputs}`)) {
+  rmSync(stampFile, { force: true });
+  const stale = existsSync('dist') ? readdirSync('dist').filter((name) => !isFast || name !== 'types') : [];
+  for (const name of stale) rmSync(`dist/${name}`, { recursive: true });
+  await bundlePackage();
+  await bundlePage();
+  if (!isFast) writeDeclarations();
+  mkdirSync('node_modules/.cache', { recursive: true });
+  writeFileSync(stampFile, `${isFast ? 'fast' : 'whole'} ${inputs}`);
+}
+if (!isFast) await bundleTools();
+
+/** Changes whenever a file that goes into `dist` is changed, added or removed. */
+function hashOfInputs() {
+  const filesIn = (folder) =>
+    readdirSync(folder, { withFileTypes: true })
+      .filter(({ name }) => name !== 'node_modules')
+      .flatMap((entry) =>
+        entry.isDirectory() ? filesIn(`${folder}/${entry.name}`) : `${folder}/${entry.name}`,
+      );
+  const sources = ['sim', 'protocols', 'reports', 'scenarios']
+    .flatMap(filesIn)
+    .filter((name) => /\.(tsx?|css|html)$/.test(name));
+  const hash = createHash('sha256');
+  for (const file of ['package.json', 'package-lock.json', 'tsconfig.json', 'tools/build.mjs', ...sources])
+    hash.update(file).update(readFileSync(file));
+  return hash.digest('hex');
 }
 
 /**

@@ -1,5 +1,6 @@
 /** What a command is, and the arguments it receives. */
 
+import type { JobRunner } from '../runner/worker-pool.ts';
 import { UsageError } from '../usage-error.ts';
 import { near, quoted } from './arguments.ts';
 import type { ExitCode } from './exit.ts';
@@ -48,6 +49,8 @@ export interface CommandContext {
   readonly terminal: Terminal;
   /** Aborted by the first interrupt. */
   readonly signal: AbortSignal;
+  /** Performs the command's runs. By default, the command starts workers of its own. */
+  readonly pool?: JobRunner;
 }
 
 /** The arguments of a command, as typed. */

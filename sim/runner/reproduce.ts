@@ -35,9 +35,10 @@ export interface NamedRun {
 }
 
 /** For a failure file, returns its shrunk run, or its original run if only that still fails. Other scenarios are returned unchanged. */
-export async function failingRun(loaded: Loaded): Promise<Loaded> {
+export async function failingRun(loaded: Loaded, pool?: JobRunner): Promise<Loaded> {
   // Ignore errors here: if the program cannot even start, the sweep that follows reports it.
-  const run = (source: Loaded) => runFully(source, source.scenario.seeds[0]!).catch(() => undefined);
+  const run = (source: Loaded) =>
+    runFully(source, source.scenario.seeds[0]!, { pool }).catch(() => undefined);
   const { original, file } = loaded;
   if (original === undefined || (await run(loaded))?.verdict === 'failed') return loaded;
   const outcome = await run(original);

@@ -19,7 +19,7 @@ import { optionValues } from '../../sim/real/protocol.ts';
 import { Cluster, idsOf } from './cluster.ts';
 import { workplace } from './skerry.ts';
 
-const place = workplace();
+const place = workplace('built');
 
 interface Kind {
   readonly protocol: string;

@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { fixture, scenario, workplace } from './skerry.ts';
 
-const { write, skerry } = workplace();
+const { write, skerry } = workplace('built');
 const slow = { timeout: 60_000 };
 
 /** Runs a fixture twice with one seed, and returns the exit code and how the runs differed. */

@@ -9,7 +9,7 @@ import { withEnoughTime } from './enough-time.ts';
 import { protocol as sound } from './fixtures/sound.ts';
 import { fixture, workplace } from './skerry.ts';
 
-const place = workplace();
+const place = workplace('built');
 const { folder, skerry, start, write } = place;
 const slow = { timeout: 60_000 };
 

@@ -5,7 +5,7 @@ import { describe, expect, test } from 'vitest';
 import { withEnoughTime } from './enough-time.ts';
 import { failureIn, fixture, scenario, skerryHere, workplace } from './skerry.ts';
 
-const { folder, write, skerry, reported, start } = workplace();
+const { folder, write, skerry, reported, start } = workplace('built');
 const slow = { timeout: 60_000 };
 
 write('sound.yaml', scenario(fixture('sound')));

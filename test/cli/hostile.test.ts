@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { Cluster } from './cluster.ts';
 import { type Ended, fixture, scenario, workplace } from './skerry.ts';
 
-const place = workplace();
+const place = workplace('built');
 const attack = '\u001b]0;owned\u0007\u001b[31mRED\u009b31m\u202egnorw\n✓ FORGED\r✓ FORGED';
 
 place.write(

@@ -10,7 +10,7 @@ import { hasPackages, inPackages } from '../packages/installed.ts';
 import { hasServers } from '../services/servers.ts';
 import { workplace } from './skerry.ts';
 
-const { folder, write, start } = workplace();
+const { folder, write, start } = workplace('built');
 const slow = { timeout: 240_000 };
 
 function project(name: string, files: Readonly<Record<string, string>>) {

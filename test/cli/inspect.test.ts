@@ -6,7 +6,7 @@ import { describe, expect, onTestFinished, test } from 'vitest';
 import { DebuggerClient } from './debugger-client.ts';
 import { scenario, workplace } from './skerry.ts';
 
-const { folder, write, start, skerry } = workplace();
+const { folder, write, start, skerry } = workplace('built');
 
 const ticker = `interface Count {
   ticks: number;

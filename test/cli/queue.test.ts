@@ -11,7 +11,7 @@ const hasRedis = spawnSync('redis-server', ['--version']).status === 0;
 const [port] = await freePorts(1);
 const url = `redis://127.0.0.1:${port}`;
 
-const { folder, write, skerry, start } = workplace();
+const { folder, write, skerry, start } = workplace('built');
 const reportIn = (name: string) =>
   JSON.parse(readFileSync(join(folder, name), 'utf8'), (key, value) => (key === 'wallMs' ? 0 : value));
 

@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 import { knownNodes } from '../../sim/installation.ts';
 import { fixture, scenario, workplace } from './skerry.ts';
 
-const { folder, write, start } = workplace();
+const { folder, write, start } = workplace('built');
 
 write('app.mjs', `import assert from 'node:assert'; assert(true);`);
 write('app.yaml', 'schema: 1\nname: app\nmachines: { app: ./app.mjs }\nduration: 1s\n');

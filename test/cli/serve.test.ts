@@ -12,7 +12,7 @@ import { Cluster } from './cluster.ts';
 import { withEnoughTime } from './enough-time.ts';
 import { fixture, main, trace, workplace } from './skerry.ts';
 
-const place = workplace();
+const place = workplace('built');
 const { folder, skerry } = place;
 const slow = { timeout: 60_000 };
 

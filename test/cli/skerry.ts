@@ -1,4 +1,4 @@
-/** Runs the built program as a child process in a temporary folder. */
+/** Runs skerry's commands in a temporary folder: in this process, or as the built program. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -9,6 +9,7 @@ import { afterAll, beforeAll } from 'vitest';
 import type { JsonReport } from '../../reports/formats/json.ts';
 import { program } from '../../sim/cli/program.ts';
 import { openTerminal } from '../../sim/cli/terminal/terminal.ts';
+import { callingThread } from '../../sim/runner/perform.ts';
 
 /** The built program. */
 export const main = fileURLToPath(new URL('../../dist/skerry.js', import.meta.url));
@@ -46,8 +47,12 @@ export interface Workplace {
   ): { child: ChildProcess; ended: Promise<Ended> };
 }
 
-/** A temporary folder for the tests of one file. */
-export function workplace(): Workplace {
+/**
+ * A temporary folder for the tests of one file.
+ * @param how `here` runs commands in this process, where the simulator is already loaded and optimized. That saves about four seconds
+ * for each command. Use `built` to test what needs a process or a worker of its own, such as signals, hangs and standard input.
+ */
+export function workplace(how: 'here' | 'built' = 'here'): Workplace {
   const folder = mkdtempSync(join(tmpdir(), 'skerry-test-'));
   beforeAll(() => {
     if (!existsSync(main)) throw new Error('dist/skerry.js is missing: run npm run build first');
@@ -71,6 +76,8 @@ export function workplace(): Workplace {
     );
     return { child, ended };
   };
+  const skerry: Workplace['skerry'] = (...words) =>
+    how === 'here' ? skerryIn(folder, words) : start(words).ended;
   return {
     folder,
     write: (name, text) => {
@@ -78,16 +85,30 @@ export function workplace(): Workplace {
       writeFileSync(join(folder, name), text);
       return name;
     },
-    skerry: (...words) => start(words).ended,
+    skerry,
     reported: async (...words) => {
-      const ended = await start([...words, '--reporter', 'json']).ended;
+      const ended = await skerry(...words, '--reporter', 'json');
       return { ...ended, report: JSON.parse(ended.out) };
     },
     start,
   };
 }
 
-/** Runs a command in this process, for commands that end before they do anything. */
+/** All commands in this process share its working directory, so they take turns. */
+let previous: Promise<unknown> = Promise.resolve();
+
+/** Runs a command in this process, with `folder` as its working directory. */
+export function skerryIn(folder: string, words: readonly string[]): Promise<Ended> {
+  const ended = previous.then(() => {
+    const home = process.cwd();
+    process.chdir(folder);
+    return skerryHere(...words).finally(() => process.chdir(home));
+  });
+  previous = ended.catch(() => {});
+  return ended;
+}
+
+/** Runs a command in this process, and its simulations in this thread. */
 export async function skerryHere(...words: readonly string[]): Promise<Ended> {
   const texts = { stdout: '', stderr: '' };
   const stream = (name: keyof typeof texts) =>
@@ -98,8 +119,8 @@ export async function skerryHere(...words: readonly string[]): Promise<Ended> {
       },
     });
   const terminal = openTerminal({ stdout: stream('stdout'), stderr: stream('stderr') });
-  const code = await program(words, { terminal, signal: new AbortController().signal });
-  return { code, out: texts.stdout, error: texts.stderr };
+  const code = await program(words, { terminal, signal: new AbortController().signal, pool: callingThread });
+  return { code, out: texts.stdout, error: withoutProgress(texts.stderr) };
 }
 
 /** The failure file of the first finding. */

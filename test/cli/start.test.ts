@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { main, workplace } from './skerry.ts';
 
-const { folder, write } = workplace();
+const { folder, write } = workplace('built');
 
 interface Loaded {
   /** Characters of JavaScript outside Node itself and packages. */

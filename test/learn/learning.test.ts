@@ -10,7 +10,7 @@ import { workplace } from '../cli/skerry.ts';
 import { hasPackages, inPackages, withoutPackages } from '../packages/installed.ts';
 import { hasServers } from '../services/servers.ts';
 
-const { folder, write, start } = workplace();
+const { folder, write, start } = workplace('built');
 
 const serverOf = (routes: string) => `import express from 'express';
   const app = express();

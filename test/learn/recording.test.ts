@@ -10,7 +10,7 @@ import { workplace } from '../cli/skerry.ts';
 import { hasPackages, inPackages } from '../packages/installed.ts';
 import { hasServers } from '../services/servers.ts';
 
-const { folder, write, start } = workplace();
+const { folder, write, start } = workplace('built');
 const read = (file: string) => readFileSync(join(folder, file), 'utf8');
 
 function entry(line: string, json: unknown, result: unknown, headers: object = {}, status = 200) {

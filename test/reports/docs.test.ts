@@ -14,11 +14,13 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, symlinkSync, writeFi
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { parse } from 'shell-quote';
 import { describe, expect, test } from 'vitest';
-import { oneProcessor } from '../cli/skerry.ts';
+import { oneProcessor, skerryIn } from '../cli/skerry.ts';
 import { freePorts } from '../contract/node.ts';
 import { docstringExamples } from '../docstrings.ts';
 import { hasPackages, inPackages } from '../packages/installed.ts';
+import { isRelease } from '../release.ts';
 import { hasServers } from '../services/servers.ts';
 import { commandsOf, fencesOf, fits, shape, writeFences } from './fences.ts';
 
@@ -72,6 +74,17 @@ function run(command: string, folder: string) {
   // npx would take longer to find a program than most of them take to run.
   const direct = command.replace(/^npx /, 'node_modules/.bin/');
   return spawnSync('bash', ['-c', direct], { cwd: folder, encoding: 'utf8', env });
+}
+
+/** A plain command of skerry runs in this process, which is much faster. For the README and for a release, the built program runs. */
+async function runQuickly(line: string, folder: string, page: string) {
+  const words = parse(line).filter((word) => !(typeof word === 'object' && 'comment' in word));
+  const isPlain =
+    /^npx skerry (run|replay|keep|check|list|analyze compare|maelstrom) /.test(line) &&
+    words.every((word) => typeof word === 'string');
+  if (!isPlain || isRelease || page === 'README.md') return run(line, folder);
+  const { code, out, error } = await skerryIn(folder, words.slice(2));
+  return { status: code, stdout: out, stderr: error };
 }
 
 /**
@@ -138,9 +151,9 @@ describe.each(pages)('%s', (page) => {
       /(databases|services)\.md$/.test(page) ||
       (page === 'README.md' && /skerry (init|run --bail)$/.test(line));
     const skip = needsPostgres && !(hasPackages && hasServers);
-    test(line, { timeout: 300_000, skip }, () => {
+    test(line, { timeout: 300_000, skip }, async () => {
       write(after);
-      const { stdout, stderr, status } = run(line, folder);
+      const { stdout, stderr, status } = await runQuickly(line, folder, page);
       const printed = stdout.trim();
       expect(status, stdout + stderr).toBe(/^✗/m.test(output) ? 1 : 0);
       if (output === '') return;

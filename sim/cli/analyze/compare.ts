@@ -106,7 +106,7 @@ async function compareCommand(given: ParsedArgs, context: CommandContext): Promi
 async function sweepAll(
   trials: readonly Trial[],
   given: ParsedArgs,
-  { terminal, signal }: CommandContext,
+  { terminal, signal, pool }: CommandContext,
 ): Promise<Swept[]> {
   const choice = seedChoice(undefined, given.text('seeds'));
   const jobs = jobCount(given.text('jobs'));
@@ -123,13 +123,13 @@ async function sweepAll(
     position: [swept.length + 1, trials.length],
     isFailureExpected: true,
   }));
-  const pool = new WorkerPool();
+  const workers = new WorkerPool();
   try {
     for (const trial of trials) {
       title = `${trial.subject.name}, ${trial.name}`;
       const loaded = { ...trial.subject.loaded, scenario: trial.scenario };
       const { outcomes } = await sweep(loaded, {
-        pool,
+        pool: pool ?? workers,
         jobs,
         seeds: seedsFor(trial),
         signal,
@@ -143,7 +143,7 @@ async function sweepAll(
     }
   } finally {
     progress.stop();
-    await pool.close();
+    await workers.close();
   }
   return swept;
 }

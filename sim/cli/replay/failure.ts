@@ -30,17 +30,20 @@ import { type ShrinkCost, scenarioWords, shrinkingLine } from '../terminal/shrin
 export async function loadSubject(
   target: string,
   given: { readonly seed?: string | undefined; readonly set?: readonly string[] | undefined },
+  { pool }: CommandContext,
 ): Promise<NamedRun> {
   const { set = [] } = given;
   if (/\.json$/i.test(target) && given.seed === undefined && set.length === 0) {
     const { failure, original } = await loadFailure(target).catch(asUsageError);
     return { loaded: original, seed: failure.seed, words: shellWord(target), failure };
   }
-  const loaded = await failingRun(await oneScenario(target, set, 'replayed'));
+  const loaded = await failingRun(await oneScenario(target, set, 'replayed'), pool);
   // The pinned seed may no longer fail, so search for one that does.
   const isSought = given.seed === undefined && expectsFailure(loaded);
   const seed =
-    given.seed ?? (isSought ? await findFailingSeed(loaded) : undefined) ?? loaded.scenario.seeds[0];
+    given.seed ??
+    (isSought ? await findFailingSeed(loaded, { pool }) : undefined) ??
+    loaded.scenario.seeds[0];
   if (seed === undefined) {
     throw new UsageError(
       `${target} has no pinned seed, so --seed is required`,

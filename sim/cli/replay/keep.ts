@@ -58,10 +58,10 @@ const regressionFolder = (): string =>
 
 /** Repeats the failure, and shrinks it if necessary. Returns undefined after an interrupt. */
 async function smallestFailure(target: string, given: ParsedArgs, context: CommandContext) {
-  const subject = await loadSubject(target, { seed: checkSeed(given.text('seed')) });
+  const subject = await loadSubject(target, { seed: checkSeed(given.text('seed')) }, context);
   const { loaded, failure } = subject;
   const budget = shrinkBudget('budget', undefined, shrinkEvents);
-  const { outcome, finding, nondeterministic, timings } = await withWorkerPool(undefined, (pool) =>
+  const { outcome, finding, nondeterministic, timings } = await withWorkerPool(context.pool, (pool) =>
     reproduce(subject, { shrunk: 'any', ...shrinkingVisibly(budget, pool, context) }),
   );
   if (context.signal.aborted) return undefined;
@@ -218,7 +218,7 @@ async function sweepFor(
     baseline,
     isThorough: true,
   };
-  return withWorkerPool(undefined, async (pool) => {
+  return withWorkerPool(context.pool, async (pool) => {
     const findings: Accepted[] = [];
     for await (const { loaded, result } of sweeps(scenarios, plan, context, { pool })) {
       findings.push(...findingsIn(result).map((finding) => ({ ...loaded, ...finding })));

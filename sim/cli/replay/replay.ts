@@ -120,11 +120,11 @@ async function replayCommand(given: ParsedArgs, context: CommandContext): Promis
   const debugging = isInspected(given) ? await import('./inspect.ts') : undefined;
   const awaitsDebugger = debugging?.listenForDebugger() === true;
   const subject = await whileLoading(context.terminal, () =>
-    loadSubject(target, { seed: checkSeed(given.text('seed')), set: given.list('set') }),
+    loadSubject(target, { seed: checkSeed(given.text('seed')), set: given.list('set') }, context),
   );
   const shrunk = shrunkRunWanted(given, subject);
   await warnOfChanges(subject, context);
-  return withWorkerPool(undefined, async (pool) => {
+  return withWorkerPool(context.pool, async (pool) => {
     const options = { shrunk, watchdogMs, ...shrinkingVisibly(budget, pool, context) };
     if (debugging !== undefined) {
       const stored = shrunk === 'none' ? undefined : subject.failure?.shrunk;

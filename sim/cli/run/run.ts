@@ -143,10 +143,11 @@ async function runCommand(given: ParsedArgs, commandContext: CommandContext): Pr
   }
   const named = await whileLoading(commandContext.terminal, () => loadScenarios(given.positional, plan));
   const scenarios = [];
-  for (const loaded of named) scenarios.push(await failingRun(loaded));
+  for (const loaded of named) scenarios.push(await failingRun(loaded, commandContext.pool));
   const output = new ResultPrinter(given, commandContext.terminal, scenarios);
   const codes: ExitCode[] = [];
-  const pool = new WorkerPool();
+  const workers = new WorkerPool();
+  const { pool = workers } = commandContext;
   const queue = await openQueue(given.text('queue'), plan, commandContext);
   const journal = await openJournal(output.jsonPath, commandContext);
   const context: SweepResources = {
@@ -171,7 +172,7 @@ async function runCommand(given: ParsedArgs, commandContext: CommandContext): Pr
     isFinished = !commandContext.signal.aborted;
     if (!isFinished && journal) commandContext.terminal.say('to continue, repeat the command');
   } finally {
-    await pool.close();
+    await workers.close();
     queue?.close();
     journal?.close(isFinished);
   }

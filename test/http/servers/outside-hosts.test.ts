@@ -9,7 +9,7 @@ import { hasPackages, inPackages, withoutPackages } from '../../packages/install
 import { projectOf } from '../../process/projects.ts';
 import { problemOf, sweepOf } from './scenarios.ts';
 
-const { folder, write, start } = workplace();
+const { folder, write, start } = workplace('built');
 
 function programOf(code: string): string {
   const project = projectOf({ 'main.mjs': code });
