@@ -6,6 +6,7 @@ import { conflictingLines } from './requests/table.ts';
 import { expectedIn, isNew, type ReportedFinding, type Result } from './result.ts';
 import { spoken } from './style.ts';
 import { violationsOf, violationText } from './terminal/counterexample.ts';
+import { locationText } from './words/locations.ts';
 
 /** One bug, in all scenarios that show it. */
 export interface FailureGroup {
@@ -117,7 +118,7 @@ export function groupOf(result: Result, finding: ReportedFinding): FailureGroup 
     severity: cause!.severity,
     state: accepted ? 'accepted' : isNew(result.scenario, finding) ? 'new' : 'warning',
     ...(accepted && { reason: accepted.reason }),
-    lines: conflictingLines(finding),
+    lines: conflictingLines(finding).map(locationText),
     scenarios: [scenario],
     seeds,
     unexamined,

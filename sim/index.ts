@@ -43,10 +43,11 @@ export { alternativesOf, faultFreeSeed } from './search/strategies/fault-free.ts
 export { judgeSweep } from './search/sweep.ts';
 export type * from './search/sweep-result.ts';
 export type { Variant } from './search/variants.ts';
-export type { FaultFacts, TraceEvent, TraceEventOf } from './world/events.ts';
+export type { FaultFacts, SourceLocation, TraceEvent, TraceEventOf } from './world/events.ts';
 export { epochUs } from './world/machines/clock.ts';
 export type { OperatorView } from './world/machines/membership.ts';
 export type { LossReason } from './world/network/packet.ts';
 export type { Absence } from './world/programs/absences.ts';
+export type { DataStore } from './world/programs/accesses.ts';
 export type * from './world/spec.ts';
 export { World } from './world/world.ts';

@@ -437,6 +437,26 @@ const readsNoSentences: Rule = ({ path, tree }) => {
   return complaints;
 };
 
+/** Regular expressions that recover a fact from text: what they look like, where they are ruled out, and where the fact is. */
+const recoveries = [
+  [/^\/\\d[+*]\$\/$/, /^(sim|reports)\//, 'a machine has an entry'],
+  [/:\(?\\d\+\)?(\\\)\?)?\$|^\/\.\*:\/$/, /^(sim|reports)\//, 'a SourceLocation has a file and a line'],
+  [/\b(select|insert|update|begin)\b/i, /^(sim\/explain|reports)\//, 'a statement has a store and a syntax'],
+] as const;
+/** The first two read the stack traces of V8, and the last takes the port from an address. */
+const parsesLocations = ['sim/kernel/stack.ts', 'sim/http/workload/functions.ts', 'sim/process/node-host.ts'];
+
+const recoversNoFacts: Rule = ({ path, tree }) => {
+  const complaints: string[] = [];
+  each(tree, (node) => {
+    if (!ts.isRegularExpressionLiteral(node) || parsesLocations.includes(path)) return;
+    for (const [pattern, folders, instead] of recoveries)
+      if (folders.test(path) && pattern.test(node.text))
+        complaints.push(`${path}:${lineOf(tree, node)}: ${node.text} is not needed: ${instead}`);
+  });
+  return complaints;
+};
+
 const httpWords = /^(https?|urls?|headers|cookies?|graphql|json ?path)$/;
 
 /** What a request or a response means is decided in `sim/http`. The layers that it builds on only pass its results along. */
@@ -465,6 +485,7 @@ const rules = {
   'no computation depends on the JavaScript engine': computesTheSameEverywhere,
   'no module keeps state': keepsNothing,
   'no code extracts facts from a sentence': readsNoSentences,
+  'no code parses SQL, source locations or the names of machines again': recoversNoFacts,
 } satisfies Record<string, Rule>;
 
 type Graph = ReadonlyMap<string, readonly string[]>;
@@ -666,6 +687,15 @@ describe('each rule detects violations', () => {
   ])('a fact extracted from a sentence: %s', (text) => {
     expect(verdict(readsNoSentences, 'sim/search/x.ts', text)).toContain('for people');
     expect(verdict(readsNoSentences, 'reports/x.ts', text)).toBe('');
+  });
+
+  test.each([
+    [String.raw`host.replace(/\d+$/, '')`, 'has an entry'],
+    [String.raw`/^(.*):(\d+)$/.exec(where)`, 'has a file and a line'],
+    [`where.replace(/.*:/, '')`, 'has a file and a line'],
+    ['/^(begin|commit)/i.test(text)', 'has a store and a syntax'],
+  ])('a fact recovered from text: %s', (text, complaint) => {
+    expect(verdict(recoversNoFacts, 'reports/x.ts', text)).toContain(complaint);
   });
 
   test.each([

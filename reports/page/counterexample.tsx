@@ -4,6 +4,7 @@ import { conflictingLines, requestTable } from '../requests/table.ts';
 import { spoken } from '../style.ts';
 import { violationText } from '../terminal/counterexample.ts';
 import { faultName } from '../words/faults.ts';
+import { locationText } from '../words/locations.ts';
 import { plainViolation } from '../words/plain.ts';
 import { reasonText } from '../words/reasons.ts';
 import { Board } from './board.tsx';
@@ -92,7 +93,7 @@ function Verdict({ run, hosts }: { readonly run: PageRun; readonly hosts: readon
         <p>
           {capitalized(rest.join('; '))}
           {rest.length > 0 && '. '}
-          <code>{conflictingLines(run).join(', ')}</code>
+          <code>{conflictingLines(run).map(locationText).join(', ')}</code>
         </p>
       </>
     );

@@ -1,5 +1,6 @@
 /** A `RequestTable` for the page: the requests side by side, next to the code that has sent their statements. */
 import { type ConflictMark, listingsOf, type RequestRow, type RequestTable } from '../requests/table.ts';
+import { locationText, shortLocationText } from '../words/locations.ts';
 import { capitalized, seconds } from './text.tsx';
 
 type Props = { readonly table: RequestTable };
@@ -95,7 +96,7 @@ function Cell({
 }) {
   return (
     <div class={`cell is-${kind}${mark ? ' is-marked' : ''}${isWrong || isFailure ? ' is-wrong' : ''}`}>
-      {where !== undefined && <small title={where}>{where.replace(/.*\//, '')}</small>}
+      {where !== undefined && <small title={locationText(where)}>{shortLocationText(where)}</small>}
       {mark !== undefined && <span class="number">{mark}</span>}
       <code>{text}</code>
       {outcome && <samp>{outcome}</samp>}
@@ -109,7 +110,7 @@ function Code({ marks }: { readonly marks: readonly ConflictMark[] }) {
   const noteOf = (mark: ConflictMark) => (
     <p class="remark">
       <span class="number">{marks.indexOf(mark) + 1}</span> {mark.note}
-      {mark.source === undefined && mark.where !== undefined && ` (${mark.where})`}
+      {mark.source === undefined && mark.where !== undefined && ` (${locationText(mark.where)})`}
       {mark.caller !== undefined && <span class="faint"> (called from {mark.caller})</span>}
     </p>
   );

@@ -5,13 +5,15 @@ import type {
   Operation,
   Pattern,
   SerialEvidence,
+  SourceLocation,
   StatementRole,
   TraceEventOf,
   Violation,
 } from '../../sim/index.ts';
 import type { ReportedFinding, SourceExcerpt } from '../result.ts';
 import { answerText, invocationText, stepText } from '../words/counterexample.ts';
-import { type DataStore, remedies } from '../words/patterns.ts';
+import { locationText } from '../words/locations.ts';
+import { remedies } from '../words/patterns.ts';
 import { briefly, outcomeText, placeText, queryText } from '../words/statements.ts';
 import { valueText } from '../words/values.ts';
 
@@ -57,7 +59,7 @@ export interface RequestRow {
   readonly text: string;
   /** What follows the text: `→ UPDATE 1`. */
   readonly outcome?: string;
-  readonly where?: string | undefined;
+  readonly where?: SourceLocation | undefined;
   readonly mark?: number;
   /** Whether no serial order gives this answer, and (below) whether it is an error, a hang or a fault. */
   readonly isWrong?: boolean;
@@ -66,12 +68,10 @@ export interface RequestRow {
 
 export interface ConflictMark {
   readonly note: string;
-  readonly where: string | undefined;
-  /** The line that has called the function with that line. */
+  readonly where: SourceLocation | undefined;
+  /** The line that has called the function with that line, as text. */
   readonly caller: string | undefined;
   readonly source: SourceExcerpt | undefined;
-  /** The line that `where` names. */
-  readonly line: number;
 }
 
 export type Explainable = Pick<ReportedFinding, 'counterexample' | 'sources' | 'guide'>;
@@ -103,27 +103,28 @@ const roleOf = (step: CounterexampleStep) => (step.type === 'event' ? step.role 
 
 const distinct = <T>(values: readonly T[]): T[] => [...new Set(values)];
 
-/** The lines of the user's code whose statements conflict, or else those that have answered the requests: `api.ts:12`. */
-export function conflictingLines(finding: Explainable): string[] {
+/** The lines of the user's code whose statements conflict, or else those that have answered the requests. */
+export function conflictingLines(finding: Explainable): SourceLocation[] {
   const { marks = [], rows = [] } = requestTable(finding) ?? {};
   const telling = marks.length > 0 ? marks : rows.filter(({ kind }) => kind === 'response');
-  return distinct(telling.flatMap(({ where }) => where ?? []));
+  const lines = telling.flatMap(({ where }) => where ?? []);
+  return [...new Map(lines.map((where) => [locationText(where), where])).values()];
 }
 
 /** The line that has sent a statement. A caller whose code spells it out is better than a helper that only passes it on. */
 function lineOf(
   { where, callers = [], text }: Statement,
   sources: Explainable['sources'] = {},
-): string | undefined {
-  const spellsItOut = (place = '') => {
-    const { lines = [], firstLine = 0 } = sources[place] ?? {};
+): SourceLocation | undefined {
+  const spellsItOut = (place: SourceLocation) => {
+    const { lines = [], firstLine = 0 } = sources[locationText(place)] ?? {};
     return lines
-      .slice(Number(place.replace(/.*:/, '')) - firstLine)
+      .slice(place.line - firstLine)
       .join(' ')
       .replace(/\s+/g, ' ')
       .includes(text.slice(0, 30));
   };
-  return [where, ...callers].find(spellsItOut) ?? where;
+  return [where ?? [], callers].flat().find(spellsItOut) ?? where;
 }
 
 /** Tokens, hashes and UUIDs are recognisable by their beginning. */
@@ -153,11 +154,9 @@ export function requestTable({ counterexample, sources = {}, guide }: Explainabl
     if (statement !== undefined)
       return statement.task.operation ?? `${statement.client} ${placeText(statement)}`;
     if (step.type !== 'operation' || step.isFinalRead) return undefined;
-    const { label = `#${step.operation.call}` } = (step.operation.value ?? {}) as { readonly label?: string };
-    const hasColumn =
-      serial?.culprits.includes(step.operation.call) ||
-      statements.some(({ task }) => task.operation === label);
-    return hasColumn ? label : undefined;
+    const { call, id = `#${call}` } = step.operation;
+    const hasColumn = serial?.culprits.includes(call) || statements.some(({ task }) => task.operation === id);
+    return hasColumn ? id : undefined;
   };
   const owners = distinct(told.flatMap((step) => ownerOf(step) ?? []));
   const columns = owners.map((owner, at) =>
@@ -218,28 +217,23 @@ export function requestTable({ counterexample, sources = {}, guide }: Explainabl
       text,
       outcome: withShortTokens(outcomeText(brief)),
       // These mostly come from a helper, whose line says nothing.
-      where: /^(begin|commit|rollback|start transaction)\b/i.test(statement.text)
-        ? undefined
-        : lineOf(statement, sources),
+      where:
+        statement.syntax?.command === 'begin' || statement.syntax?.command === 'end'
+          ? undefined
+          : lineOf(statement, sources),
       ...(mark > 0 && { mark }),
     };
   });
   const marks = marked.map(([, step]): ConflictMark => {
-    const { callers = [] } = statementOf(step)!;
+    const callers = statementOf(step)!.callers?.map(locationText) ?? [];
     const where = lineOf(statementOf(step)!, sources);
-    const caller = callers[callers.indexOf(where!) + 1];
+    const place = where === undefined ? '' : locationText(where);
     const note = `${columns[owners.indexOf(ownerOf(step)!)]!.name} ${notes[roleOf(step)!]}${(pattern && consequences[pattern]?.[roleOf(step)!]) ?? ''}`;
-    return { note, where, caller, source: sources[where ?? ''], line: Number(where?.replace(/.*:/, '')) };
+    return { note, where, caller: callers[callers.indexOf(place) + 1], source: sources[place] };
   });
   if (exit !== undefined) {
     const note = `${columns[owners.indexOf(keeper!.operation!)]!.name} responds here, without having released it`;
-    marks.push({
-      note,
-      where: exit.where,
-      caller: undefined,
-      source: sources[exit.where!],
-      line: Number(exit.where!.replace(/.*:/, '')),
-    });
+    marks.push({ note, where: exit.where, caller: undefined, source: sources[locationText(exit.where!)] });
   }
   const nameOf = (operation: Operation) =>
     columns[owners.indexOf(ownerOf({ type: 'operation', atUs: 0, operation })!)]?.name;
@@ -258,7 +252,7 @@ export function requestTable({ counterexample, sources = {}, guide }: Explainabl
       advice: {
         pattern,
         about: about!,
-        fix: elsewhere?.[storeOf(isInMemory ? undefined : statementOf(marked[0]![1]))] ?? fix!,
+        fix: elsewhere?.[isInMemory ? 'memory' : statementOf(marked[0]![1])!.store] ?? fix!,
         link: guide,
       },
     }),
@@ -267,22 +261,23 @@ export function requestTable({ counterexample, sources = {}, guide }: Explainabl
 
 /** The code around the marks, file by file. `isAfterGap`: the line before is left out. */
 export function listingsOf(marks: readonly ConflictMark[], before: number, after: number) {
-  const fileOf = ({ where }: ConflictMark) => where?.replace(/:\d+$/, '');
   const listed = marks.filter(({ source }) => source !== undefined);
-  return distinct(listed.map(fileOf)).map((file) => {
-    const inFile = listed.filter((mark) => fileOf(mark) === file);
+  return distinct(listed.map(({ where }) => where!.file)).map((file) => {
+    const inFile = listed.filter(({ where }) => where!.file === file);
     const texts = new Map(
       inFile.flatMap(({ source }) =>
         source!.lines.map((text, at) => [source!.firstLine + at, text] as const),
       ),
     );
     const numbers = [...texts.keys()]
-      .filter((number) => inFile.some(({ line }) => line - before <= number && number <= line + after))
+      .filter((number) =>
+        inFile.some(({ where }) => where!.line - before <= number && number <= where!.line + after),
+      )
       .sort((left, right) => left - right);
     const lines = numbers.map((number, at) => ({
       number,
       text: texts.get(number)!,
-      marks: inFile.filter(({ line }) => line === number),
+      marks: inFile.filter(({ where }) => where!.line === number),
       isAfterGap: at > 0 && numbers[at - 1] !== number - 1,
     }));
     return { file, lines };
@@ -309,15 +304,6 @@ function responseText(operation: Operation): string {
   const answer = withShortTokens(answerText(operation));
   if (answer !== '') return `responds ${answer}`;
   return { ok: 'succeeds', fail: 'is refused', info: 'its client gets no response' }[operation.type];
-}
-
-function storeOf(statement: Statement | undefined): DataStore {
-  if (statement === undefined) return 'memory';
-  if (
-    /^(select|insert|update|delete|with|merge)\s(?!\/)|^(GET|PUT|POST|PATCH|DELETE) \//i.test(statement.text)
-  )
-    return 'sql';
-  return statement.connection === undefined ? 'file' : 'redis';
 }
 
 function serialRows(

@@ -1,6 +1,7 @@
 /** A `RequestTable` for the terminal. */
 import { moment } from '../numbers.ts';
 import { indented, type Style, wrapped } from '../style.ts';
+import { locationText, shortLocationText } from '../words/locations.ts';
 import { type ConflictMark, listingsOf, type RequestRow, type RequestTable } from './table.ts';
 
 /** The width for files and pipes. */
@@ -70,9 +71,7 @@ function timeline({ columns, rows }: RequestTable, style: Style): string[] {
 
 /** A path would fill a column, so only the list of marks has it. */
 const cellText = ({ mark, text, outcome, where }: RequestRow): string =>
-  [mark && `<${mark}>`, text, outcome, where && `(${where.replace(/.*[\\/]/, '')})`]
-    .filter(Boolean)
-    .join(' ');
+  [mark && `<${mark}>`, text, outcome, where && `(${shortLocationText(where)})`].filter(Boolean).join(' ');
 
 function comparison({ serial, differences }: RequestTable, style: Style): string[] {
   const { palette, columns } = style;
@@ -94,7 +93,7 @@ function comparison({ serial, differences }: RequestTable, style: Style): string
 function markLines(marks: readonly ConflictMark[], { palette, columns = columnsDefault }: Style): string[] {
   const notes = marks.map(({ note, where, caller }, at) => {
     const isNew = caller !== undefined && marks.findIndex((other) => other.caller === caller) === at;
-    const place = where === undefined ? '' : `: ${palette.command(where)}`;
+    const place = where === undefined ? '' : `: ${palette.command(locationText(where))}`;
     return `  ${palette.doubt(`<${at + 1}>`)} ${note}${place}${isNew ? palette.faint(`, called from ${caller}`) : ''}`;
   });
   const code = listingsOf(marks, 0, 2).flatMap(({ file, lines }, _, all) => [

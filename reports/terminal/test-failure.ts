@@ -4,6 +4,7 @@ import type { Finding, Shrunk, Sweep } from '../../sim/index.ts';
 import { printableLines } from '../printable.ts';
 import type { ReportedFinding } from '../result.ts';
 import { plainStyle } from '../style.ts';
+import { locationText } from '../words/locations.ts';
 import { reasonText } from '../words/reasons.ts';
 import { unsupportedText } from '../words/unsupported.ts';
 import { counterexampleLines, settingLines, violationText } from './counterexample.ts';
@@ -45,7 +46,7 @@ export function testFailureText(failure: TestFailure): string {
     `${name}: seed ${outcome.seed}${of} ${source === undefined ? result : 'is not deterministic'}`,
   ];
   if (source !== undefined) {
-    const where = source.where === undefined ? '' : `, in ${source.where}`;
+    const where = source.where === undefined ? '' : `, in ${locationText(source.where)}`;
     lines.push(`  ${source.host} used ${source.what}${where}: ${failure.instead ?? source.instead}`);
   } else if (unsupported !== undefined) {
     lines.push(`  ${unsupportedText(unsupported)}`, `  ${unsupported.instead}`);

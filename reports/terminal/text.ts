@@ -19,6 +19,7 @@ import { gapText, isLong } from '../words/availability.ts';
 import { coveredLines } from '../words/covered.ts';
 import { causeLines, differenceText } from '../words/difference.ts';
 import { engineLimits } from '../words/engines.ts';
+import { locationText } from '../words/locations.ts';
 import { gradingText } from '../words/maelstrom.ts';
 import { omissionLines } from '../words/omissions.ts';
 import { idleFaultText, reasonText } from '../words/reasons.ts';
@@ -212,9 +213,9 @@ function nondeterminismSources(outcomes: readonly Outcome[], style: Style): stri
   for (const outcome of outcomes) {
     if (outcome.nondeterminismSource === undefined) continue;
     const { what, instead, host, atUs, where } = outcome.nondeterminismSource;
-    const culprit = `${what} ${where}`;
+    const place = where === undefined ? '' : `, in ${locationText(where)}`;
+    const culprit = what + place;
     if (told.has(culprit)) continue;
-    const place = where === undefined ? '' : `, in ${where}`;
     const text = `seed ${outcome.seed}: ${host} used ${what} at ${moment(atUs)}${place}`;
     told.set(culprit, lines(indented(text, style, style.palette.bad), indented(instead, style)));
   }

@@ -12,9 +12,9 @@ export function unhealthyLines(outcome: Outcome | undefined, style: Style): stri
     return startUpLines(outcome!.unhealthy ?? [], setUp.failure).map((line) => `  ${line}`);
   const told = new Map<string, string[]>();
   for (const program of outcome?.unhealthy ?? []) {
-    const { host, stdout, stderr } = program;
+    const { host, entry, stdout, stderr } = program;
     const output = [...stdout, ...stderr].map((line) => style.palette.faint(`    │ ${printable(line)}`));
-    const key = `${host.replace(/\d+$/, '')} ${fateOf(program)}`;
+    const key = `${entry} ${fateOf(program)}`;
     const text = `${host} ${fateOf(program)}${output.length === 0 ? ', and printed nothing' : '. Its output ends with:'}`;
     // The violation says the rest.
     const isTold =
@@ -31,8 +31,7 @@ export function unhealthyLines(outcome: Outcome | undefined, style: Style): stri
 
 type Programs = readonly UnhealthyProgram[];
 
-const entryOf = ({ host }: UnhealthyProgram): string => host.replace(/\d+$/, '');
-const envOf = (program: UnhealthyProgram): string => `machines.${entryOf(program)}.env`;
+const envOf = (program: UnhealthyProgram): string => `machines.${program.entry}.env`;
 
 /** Explains why the programs could not start, or could not be set up. */
 export function startUpLines(
@@ -41,12 +40,12 @@ export function startUpLines(
 ): string[] {
   const url = unreached !== undefined && URL.canParse(unreached) ? new URL(unreached) : undefined;
   const isAddressed = (program: UnhealthyProgram) =>
-    [program.host, entryOf(program)].includes(url?.hostname ?? '');
+    [program.host, program.entry].includes(url?.hostname ?? '');
   const suspects = programs.filter(
     (program) => program.crash ?? (program.exitStatus || isAddressed(program)),
   );
   const shown = (suspects.length > 0 ? suspects : programs)
-    .filter((program, at, all) => all.findIndex((other) => entryOf(other) === entryOf(program)) === at)
+    .filter((program, at, all) => all.findIndex((other) => other.entry === program.entry) === at)
     .slice(0, programsMax);
   return shown.flatMap((program) => {
     const { host, listened, exitStatus } = program;
@@ -73,12 +72,12 @@ export function startUpLines(
  * @param place where these can be set
  */
 export function evidenceLines(program: UnhealthyProgram, place: string): string[] {
-  const { stdout, stderr, crash = [], missed = [] } = program;
+  const { stdout, stderr, crash = [], missed = [], hasGivenUp } = program;
   const quoted = (title: string, lines: readonly string[]) =>
     lines.length === 0 ? [] : [title, ...lines.map((line) => `  │ ${printable(line)}`)];
   return [
     ...quoted('It printed:', [...stdout, ...stderr]),
-    ...quoted('It crashed with:', crash.join().includes('the process exited with status') ? [] : crash),
+    ...quoted('It crashed with:', hasGivenUp ? [] : crash),
     ...missed.map(({ capability, instead }) =>
       printable(`It did not find ${capability}. If it needs that, ${instead}.`),
     ),

@@ -1,5 +1,5 @@
 /** What the comparison with serial runs has left out, in words. */
-import type { Omission, Outcome } from '../../sim/index.ts';
+import type { Omission, SerialResults } from '../../sim/index.ts';
 
 /** In the order of the report: first what the scenario itself decides. */
 const titles: Readonly<Record<Omission['reason'], string>> = {
@@ -31,7 +31,7 @@ const pathText = ([f = '', ...fields]: Omission['path']): string =>
   f.includes('/') && fields.length > 0 ? `${f} → ${fields.join('.')}` : [f, ...fields].join('.');
 
 /** A line for each reason that applied in some run: `times: book.createdAt, list.*.createdAt`. */
-export function omissionLines(outcomes: readonly Pick<Outcome, 'notCompared'>[]): string[] {
+export function omissionLines(outcomes: readonly SerialResults[]): string[] {
   const paths = new Map(Object.keys(titles).map((reason) => [reason, new Set<string>()]));
   for (const { notCompared = [] } of outcomes) {
     for (const { reason, path } of notCompared) paths.get(reason)!.add(pathText(path));

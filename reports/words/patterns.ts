@@ -1,14 +1,12 @@
 /** The usual mistakes behind races and hangs, and their usual fixes. `docs/guides/fixes.md` lists them all. */
-import type { HangEvidence, Pattern } from '../../sim/index.ts';
+import type { DataStore, HangEvidence, Pattern } from '../../sim/index.ts';
 import { counted } from '../numbers.ts';
-
-/** Where the data is that requests compete for. */
-export type DataStore = 'sql' | 'redis' | 'file' | 'memory';
 
 interface Remedy {
   readonly about: string;
   readonly fix: string;
-  readonly elsewhere?: Partial<Record<DataStore, string>>;
+  /** The fixes for data that is not in an SQL database. */
+  readonly elsewhere?: Partial<Record<DataStore | 'memory', string>>;
 }
 
 const inMemory =

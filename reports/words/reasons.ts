@@ -1,6 +1,7 @@
 /** Why a verdict is inconclusive or unexpected, in words. */
 import type { RunReason, SweepReason } from '../../sim/index.ts';
 import { counted, duration, grouped, moment, percent, virtual } from '../numbers.ts';
+import { locationText } from './locations.ts';
 
 export function reasonText(reason: RunReason | SweepReason): string {
   switch (reason.type) {
@@ -87,7 +88,7 @@ export const reasonsText = (reasons: readonly (RunReason | SweepReason)[]): stri
 function abortedText({ cause, text, where }: Extract<RunReason, { type: 'aborted' }>): string {
   switch (cause) {
     case 'error':
-      return where === undefined ? `skerry failed: ${text}` : `${where} threw ${text}`;
+      return where === undefined ? `skerry failed: ${text}` : `${locationText(where)} threw ${text}`;
     case 'hang':
       return 'its checks did not finish, or its protocol could not be set up';
     case 'memory':

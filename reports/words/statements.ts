@@ -1,6 +1,7 @@
 /** SQL statements and Redis commands in words. */
 import type { TraceEventOf } from '../../sim/index.ts';
 import { moment } from '../numbers.ts';
+import { locationText } from './locations.ts';
 
 const lengthMax = 240;
 
@@ -11,7 +12,7 @@ export function statementText(statement: TraceEventOf<'statement'>): string {
   const { where } = statement;
   return (
     `${queryText(statement)} ${outcomeText(statement)}`.trimEnd() +
-    (where === undefined ? '' : `  (${where})`)
+    (where === undefined ? '' : `  (${locationText(where)})`)
   );
 }
 
@@ -42,8 +43,8 @@ export function briefly(
   statement: TraceEventOf<'statement'>,
   writes: readonly { readonly text: string }[] = [],
 ): TraceEventOf<'statement'> {
-  const { text, result } = statement;
-  const isSql = /^(select|insert|update|delete|with) /i.test(text);
+  const { text, result, store, syntax } = statement;
+  const isSql = (store === 'postgres' || store === 'sqlite') && syntax?.command !== 'other';
   const short =
     text.length > briefMax
       ? text.replace(columnList, '$1 …').replace(/"(\w+)"\."(\w+)" AS "\1_\2"/g, '$2')

@@ -37,17 +37,20 @@ interface StatesEvidence {
   readonly states: readonly ShownState[];
 }
 
+/** A frame of a stack trace, whose file may be given as a URL. */
+type CodeLocation = { readonly file: string; readonly line: number; readonly column?: number };
+
 /** The evidence of `assertions`: the line that asserted, if known. */
 interface AssertionEvidence {
   readonly type: 'assertion';
-  readonly where?: string;
+  readonly where?: CodeLocation;
 }
 
 /** The evidence of `no-uncaught-error`: the class of the error, and the line that threw it, if known. */
 interface ErrorEvidence {
   readonly type: 'error';
   readonly name: string;
-  readonly where?: string;
+  readonly where?: CodeLocation;
 }
 
 /**

@@ -29,6 +29,8 @@ export interface Operation {
   readonly session?: number | string;
   /** The name of the function in the model, such as `read`, `put` or `cas`. */
   readonly f: string;
+  /** Identifies the operation in its run, such as `c1.3`. Statements in the trace refer to it by this id. */
+  readonly id?: string;
   /** The text to display instead of the function, key and value, such as `POST /bookings {"seat":"1A"}`. */
   readonly title?: string;
   /**
@@ -80,7 +82,8 @@ export interface HistoryEvent {
   readonly type: 'invoke' | 'ok' | 'fail' | 'info';
   readonly f: string;
   readonly key?: string;
-  /** On an `invoke` event, `title` and `request` have the same meaning as in `Operation`. */
+  /** On an `invoke` event, `id`, `title` and `request` have the same meaning as in `Operation`. */
+  readonly id?: string;
   readonly title?: string;
   readonly request?: Operation['request'];
   /** The argument on an `invoke` event, or the value that was read on a read's `ok` event. */
@@ -172,12 +175,13 @@ export function historyOf(events: Iterable<HistoryEvent>): Operation[] {
 type Draft = { -readonly [Field in keyof Operation]: Operation[Field] };
 
 function draftOf(
-  { process, client, session, f, title, request, key, value, atUs }: HistoryEvent,
+  { process, client, session, f, id, title, request, key, value, atUs }: HistoryEvent,
   position: number,
 ): Draft {
   const draft: Draft = { process, f, type: 'info', call: position, return: null };
   if (client !== undefined) draft.client = client;
   if (session !== undefined) draft.session = session;
+  if (id !== undefined) draft.id = id;
   if (title !== undefined) draft.title = title;
   if (request !== undefined) draft.request = request;
   if (key !== undefined) draft.key = key;

@@ -1,6 +1,7 @@
 /** Tells errors of users' modules from errors of skerry. */
 import { dirname, resolve } from 'node:path';
 import { framesOf } from '../guards/nondeterminism.ts';
+import { locationText } from '../kernel/stack.ts';
 import type { Loaded } from '../load/load.ts';
 import { WorkerError } from '../threads/workers.ts';
 import { UsageError } from '../usage-error.ts';
@@ -13,10 +14,10 @@ export function blamed(error: unknown, { module, modules, file }: Loaded): unkno
   if (!(error instanceof WorkerError) || error.phase !== 'work' || module === undefined) return error;
   const [innermost] = framesOf(error.stack ?? '');
   const files = [module, ...modules.map((path) => resolve(dirname(module), path))];
-  if (innermost === undefined || !files.some((path) => innermost.startsWith(`${path}:`))) return error;
+  if (innermost === undefined || !files.includes(innermost.file)) return error;
   const thrown = error.message.replace(/^a job of a worker threw: /, '');
   return new UsageError(
-    `${file}: its protocol threw before the run began, at ${innermost}: ${thrown}`,
+    `${file}: its protocol threw before the run began, at ${locationText(innermost)}: ${thrown}`,
     'A role should only build its program from the options. Move code that can fail into the program.',
   );
 }

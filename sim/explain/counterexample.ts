@@ -1,6 +1,5 @@
 /** Explains a failure: selects, from the record of a run, the few events that show how the violation came about. */
 import { addTo } from '../check/collections.ts';
-import { labelOf } from '../run/observing/attribution.ts';
 import type { Outcome } from '../run/outcome.ts';
 import { type Candidate, type CounterexampleStep, candidatesIn, score } from './candidates.ts';
 import { withEffectsOfFaults } from './fault-effects.ts';
@@ -75,7 +74,7 @@ export function buildCounterexample(
   ).sort((left, right) => left.step.atUs - right.step.atUs || left.seq - right.seq);
   const { guarantee } = options;
   const steps = chosen.map(({ step }) => {
-    const where = step.type === 'operation' && record.responseLines?.[labelOf(step.operation) ?? ''];
+    const where = step.type === 'operation' && record.responseLines?.[step.operation.id ?? ''];
     return where ? { ...step, where } : step;
   });
   const pattern = patternOf(violation, steps);

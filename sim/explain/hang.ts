@@ -1,6 +1,5 @@
 /** The steps that explain a hang or a leak: the request that waits, the one that holds what it waits for, and the faults. */
 import type { HangEvidence, LeakEvidence } from '../check/index.ts';
-import { labelOf } from '../run/observing/attribution.ts';
 import type { RunRecord } from '../run/outcome.ts';
 import type { TraceEventOf } from '../world/events.ts';
 import type { Candidate, StatementRole } from './candidates.ts';
@@ -47,7 +46,7 @@ export function hangSteps(
   );
   const operations = history.filter((operation) =>
     [waiter, holder].some(
-      (request) => request?.operation !== undefined && request.operation === labelOf(operation),
+      (request) => request?.operation !== undefined && request.operation === operation.id,
     ),
   );
   return [

@@ -25,6 +25,9 @@ export type Pattern =
 type Statement = TraceEventOf<'statement'>;
 type StatementsIn = (role?: StatementRole) => Statement[];
 
+/** The SQLSTATE with which Postgres asks for a transaction to be retried. */
+const serializationFailureCode = '40001';
+
 const ofWaits = {
   lock: 'lock that is never released',
   'half-open': 'half-open connection',
@@ -64,7 +67,7 @@ export function patternOf(
 }
 
 function ofRace({ differences }: SerialEvidence, statementsIn: StatementsIn): Pattern | undefined {
-  if (statementsIn().some(({ isError, result }) => isError && result?.includes(' 40001:')))
+  if (statementsIn().some(({ errorCode }) => errorCode === serializationFailureCode))
     return 'serialization failure';
   const [reads, changes, writes] = [
     statementsIn('stale read'),
@@ -83,27 +86,17 @@ function ofRace({ differences }: SerialEvidence, statementsIn: StatementsIn): Pa
     (write) => write.reads.length === 0 && reads.some(({ host }) => host !== write.host),
   );
   if (statementsIn('early write').length > 0 || (copiesElsewhere && !isDecision)) return 'stale cache';
-  if (writes.every(({ text, reads }) => /^insert\b/i.test(text) && reads.length === 0))
+  if (writes.every(({ syntax, reads }) => syntax?.command === 'insert' && reads.length === 0))
     return 'check-then-act';
   const sharesRow = writes.some((write) => changes.some((change) => mayShareRow(write, change)));
   if (!sharesRow)
-    return writes.every((write) => conditionOf(write) !== undefined) ? 'write skew' : 'check-then-act';
+    return writes.every(({ syntax }) => syntax?.condition !== undefined) ? 'write skew' : 'check-then-act';
   return isDecision ? 'check-then-act' : 'lost update';
 }
 
 /** Two statements are only taken to write different rows of a table if their conditions differ in nothing but their values. */
 function mayShareRow(left: Statement, right: Statement): boolean {
-  const [first, second] = [conditionOf(left), conditionOf(right)];
-  return (
-    intersect(left.writes, right.writes) && (first?.text !== second?.text || first?.values === second?.values)
-  );
-}
-
-function conditionOf({ text, parameters = [] }: Statement) {
-  const condition = /^(?:update|delete)\b.*\bwhere\b(.*)/i.exec(text)?.[1];
-  if (condition === undefined) return undefined;
-  return {
-    text: condition,
-    values: condition.replace(/\$(\d+)/g, (_, number) => parameters[number - 1] ?? ''),
-  };
+  const { key, parameters = [] } = left.syntax?.condition ?? {};
+  const hasOtherValues = parameters.some((at) => left.parameters?.[at - 1] !== right.parameters?.[at - 1]);
+  return intersect(left.writes, right.writes) && (key !== right.syntax?.condition?.key || !hasOtherValues);
 }

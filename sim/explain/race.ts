@@ -1,7 +1,6 @@
 /** The steps that explain a violation of `serial-equivalence`: its operations, and what the servers did during the suspects. */
 
 import type { Conflict, Operation, SerialEvidence, Violation } from '../check/index.ts';
-import { labelOf } from '../run/observing/attribution.ts';
 import type { TraceEvent, TraceEventOf } from '../world/events.ts';
 import type { Candidate, StatementRole } from './candidates.ts';
 import { lockingAmong, statementsOf, statementsOfRace } from './statements.ts';
@@ -37,16 +36,14 @@ export function raceSteps(
   const recoveryUs = trace.find(({ type }) => type === 'recovery')?.atUs ?? endUs;
   const inside = trace.filter(({ atUs }) => atUs >= fromUs && atUs <= wrongUs);
   const sent = statementsOf(
-    new Set(suspects.map(labelOf)),
+    new Set(suspects.map(({ id }) => id)),
     trace.filter((event) => event.type === 'statement').filter(({ atUs }) => atUs <= wrongUs),
   );
   const periods = joined(
     suspects.map((suspect) => {
       const { callUs = 0, returnUs, type } = suspect;
       // A request may go on after its response.
-      const last = sent.findLast(
-        ({ task }) => task.operation !== undefined && task.operation === labelOf(suspect),
-      );
+      const last = sent.findLast(({ task }) => task.operation !== undefined && task.operation === suspect.id);
       return { fromUs: callUs, toUs: Math.max(type === 'info' ? recoveryUs : returnUs!, last?.atUs ?? 0) };
     }),
   );

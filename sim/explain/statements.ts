@@ -179,11 +179,9 @@ export function lockingAmong(
   waiting: StatementEvent | undefined,
 ): StatementEvent | undefined {
   const needed = [...(waiting?.reads ?? []), ...(waiting?.writes ?? [])];
-  const transaction = holding.slice(
-    holding.findLastIndex(({ text }) => /^(begin|start transaction)\b/i.test(text)) + 1,
-  );
+  const transaction = holding.slice(holding.findLastIndex(({ syntax }) => syntax?.command === 'begin') + 1);
   const locking = [...transaction, ...holding].filter(
-    ({ text, writes }) => writes.length > 0 || /\bfor [\w ]*(update|share)\b|lock/i.test(text),
+    ({ syntax, writes }) => writes.length > 0 || syntax?.takesLock,
   );
   return (
     locking.find(({ text }) => text === waiting?.text) ??

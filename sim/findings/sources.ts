@@ -1,8 +1,9 @@
 /** Reads the lines of the user's code that a counterexample points to, so that reports can show them. */
 import { readFileSync } from 'node:fs';
 import type { ReportedFinding, SourceExcerpt } from '../../reports/index.ts';
-import type { Counterexample, Finding, Pattern } from '../index.ts';
+import type { Counterexample, Finding, Pattern, SourceLocation } from '../index.ts';
 import { shippedPath } from '../installation.ts';
+import { locationText } from '../kernel/stack.ts';
 
 /** So many lines are kept before and after the one that is meant. */
 const context = 3;
@@ -16,9 +17,9 @@ export function sourcesOf({ counterexample }: Finding): Pick<ReportedFinding, 's
       ? [step.event.where ?? [], step.event.callers?.slice(0, callersMax) ?? []].flat()
       : (step.type === 'operation' && step.where) || [],
   );
-  const excerpts = [...new Set(places)].flatMap((place) => {
+  const excerpts = places.flatMap((place) => {
     const excerpt = excerptAt(place);
-    return excerpt === undefined ? [] : [[place, excerpt]];
+    return excerpt === undefined ? [] : [[locationText(place), excerpt]];
   });
   return {
     ...(excerpts.length > 0 && { sources: Object.fromEntries(excerpts) }),
@@ -34,14 +35,12 @@ function guideTo(pattern: Pattern, { steps }: Counterexample): string {
   return isRace ? shippedPath(`docs/races/${slug}.md`) : `${shippedPath('docs/guides/fixes.md')}#${slug}`;
 }
 
-/** @param place `api.ts:12` */
-function excerptAt(place: string): SourceExcerpt | undefined {
-  const [, file = '', line] = /^(.*):(\d+)$/.exec(place) ?? [];
+function excerptAt({ file, line }: SourceLocation): SourceExcerpt | undefined {
   try {
-    const firstLine = Math.max(1, Number(line) - context);
+    const firstLine = Math.max(1, line - context);
     const lines = readFileSync(file, 'utf8')
       .split(/\r?\n/)
-      .slice(firstLine - 1, Number(line) + context);
+      .slice(firstLine - 1, line + context);
     return {
       firstLine,
       lines: lines.map((text) => (text.length > lengthMax ? `${text.slice(0, lengthMax)}…` : text)),

@@ -1,6 +1,7 @@
 /** What is known about code that was stopped because it did not end. */
 
 import type { Heartbeat } from '../kernel/heartbeat.ts';
+import type { SourceLocation } from '../kernel/stack.ts';
 import { isInPackage } from '../paths.ts';
 import { framesOf, whereIn } from './nondeterminism.ts';
 
@@ -8,9 +9,9 @@ import { framesOf, whereIn } from './nondeterminism.ts';
 export const looksMax = 400;
 
 /** The innermost line of the project in the stack of a loop, or else that of a package. */
-export function whereItLoops(stack = ''): string | undefined {
+export function whereItLoops(stack = ''): SourceLocation | undefined {
   const frames = framesOf(stack);
-  return whereIn(frames.filter((frame) => !isInPackage(frame))) ?? whereIn(frames);
+  return whereIn(frames.filter(({ file }) => !isInPackage(file))) ?? whereIn(frames);
 }
 
 /** Code in this thread was stopped. The stack is that of the loop. */

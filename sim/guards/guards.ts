@@ -153,7 +153,7 @@ function caught(what: string, instead: string): NondeterminismError | undefined 
     // For example, Node calls setImmediate through the public module when it handles an uncaught error, and
     // `assert` reads the line that has failed.
     const caller = frames.find((frame) => !isOwnFrame(frame));
-    if (/^node:internal\/(process|assert)\//.test(caller ?? '')) return undefined;
+    if (/^node:internal\/(process|assert)\//.test(caller?.file ?? '')) return undefined;
     const where = whereIn(frames);
     const report = { what, instead, ...(where !== undefined && { where }) };
     sentry.report(report);

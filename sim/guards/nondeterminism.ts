@@ -2,6 +2,7 @@
 
 import { fileURLToPath } from 'node:url';
 import { packageRoot, runsFromSource } from '../installation.ts';
+import { locationText, parseStack, type SourceLocation } from '../kernel/stack.ts';
 import { relativePath } from '../paths.ts';
 
 export interface NondeterminismReport {
@@ -9,8 +10,8 @@ export interface NondeterminismReport {
   readonly what: string;
   /** What to use instead: `use host.clock.now()`. */
   readonly instead: string;
-  /** `file:line:column` in the program, if known. */
-  readonly where?: string;
+  /** The place in the program, if known. */
+  readonly where?: SourceLocation;
 }
 
 /** Thrown in a program that uses real time, real randomness or the outside world. */
@@ -18,7 +19,7 @@ export class NondeterminismError extends Error implements NondeterminismReport {
   override readonly name = 'NondeterminismError';
   readonly what: string;
   readonly instead: string;
-  readonly where?: string;
+  readonly where?: SourceLocation;
   constructor({ what, instead, where }: NondeterminismReport) {
     super(`${what} is not allowed in a simulated program: ${instead}`);
     this.what = what;
@@ -27,40 +28,30 @@ export class NondeterminismError extends Error implements NondeterminismReport {
   }
 }
 
-/** The frames of a stack, innermost first, as `file:line:column`. */
-export function framesOf(stack: string): string[] {
-  const frames: string[] = [];
-  for (const line of stack.split('\n')) {
-    const found = /^\s+at (?:.*\()?(.+:\d+:\d+)\)?$/.exec(line);
-    if (found === null) continue;
-    const frame = found[1]!.replace(/^async /, '');
-    if (frame.includes('<anonymous>')) continue;
-    frames.push(frame.startsWith('file://') ? pathOf(frame) : frame);
-  }
-  return frames;
-}
+/** The frames of a stack, innermost first, with paths in place of file URLs. */
+export const framesOf = (stack: string): SourceLocation[] =>
+  parseStack(stack).map((frame) => ({ ...frame, file: pathOf(frame.file) }));
 
-function pathOf(frame: string): string {
-  const at = frame.search(/:\d+:\d+$/);
+function pathOf(file: string): string {
   try {
-    return fileURLToPath(frame.slice(0, at)) + frame.slice(at);
+    return file.startsWith('file://') ? fileURLToPath(file) : file;
   } catch {
-    return frame;
+    return file;
   }
 }
 
 /** The folder of the simulator's own code. A bundle contains the built-in protocols, too. */
 const simulator = fileURLToPath(new URL(runsFromSource ? 'sim/' : 'dist/', packageRoot));
 
-export const isOwnFrame = (frame: string): boolean => frame.startsWith(simulator);
-const isNodeFrame = (frame: string): boolean => frame.startsWith('node:');
+export const isOwnFrame = ({ file }: SourceLocation): boolean => file.startsWith(simulator);
+export const isNodeFrame = ({ file }: SourceLocation): boolean => file.startsWith('node:');
 
 /** The innermost frame that is neither the simulator's nor Node's; relative to the working directory if inside it. */
-export function whereIn(frames: readonly string[]): string | undefined {
+export function whereIn(frames: readonly SourceLocation[]): SourceLocation | undefined {
   const frame = frames.find((frame) => !isOwnFrame(frame) && !isNodeFrame(frame));
   if (frame === undefined) return undefined;
-  const near = relativePath(process.cwd(), frame);
-  return near.startsWith('..') || near === '' ? frame : near;
+  const near = relativePath(process.cwd(), frame.file);
+  return near.startsWith('..') || near === '' ? frame : { ...frame, file: near };
 }
 
 /** Removes the simulator from the stack of an error, so that it starts in the program or in Node, like that of a real one. */
@@ -73,7 +64,7 @@ export function hideOwnFrames(error: unknown): void {
 }
 
 /** Where an error was thrown, if its stack says so. */
-export function whereOf(error: unknown): string | undefined {
+export function whereOf(error: unknown): SourceLocation | undefined {
   const stack = error instanceof Error ? error.stack : undefined;
   return stack === undefined ? undefined : whereIn(framesOf(stack));
 }
@@ -88,10 +79,10 @@ const framesMax = 8;
 export function processFrames(stack: string): string[] {
   const found: string[] = [];
   for (const line of stack.split('\n')) {
-    const [frame] = framesOf(line);
-    if (frame === undefined || isOwnFrame(frame) || isNodeFrame(frame)) continue;
+    const where = whereIn(framesOf(line));
+    if (where === undefined) continue;
     const name = /^\s+at (?:async )?(\S.*) \(/.exec(line)?.[1];
-    const place = whereIn([frame])!;
+    const place = locationText(where);
     found.push(name === undefined ? `at ${place}` : `at ${name} (${place})`);
   }
   return found.slice(0, framesMax);

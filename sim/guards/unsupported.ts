@@ -1,15 +1,16 @@
 /** Ends a run whose program needs something that is not simulated. That is a limit of skerry, not a bug in the program. */
 
+import type { SourceLocation } from '../kernel/stack.ts';
 import { withSlashes } from '../paths.ts';
 import { unguarded } from './guards.ts';
-import { framesOf, isOwnFrame, stackHere, whereIn } from './nondeterminism.ts';
+import { framesOf, stackHere, whereIn } from './nondeterminism.ts';
 
 /** Something that a program needs and that is not simulated. `Unsupported` explains the fields. */
 export interface Refusal {
   readonly capability: string;
   readonly instead: string;
   readonly package?: string;
-  readonly where?: string;
+  readonly where?: SourceLocation;
 }
 
 /** The advice for a refusal that has no more specific one. */
@@ -43,9 +44,8 @@ export function refuse(refusal: Refusal): never {
 /** Blames the innermost caller that is neither the simulator nor Node. */
 export function refusalHere(capability: string, instead: string): Refusal {
   return unguarded(() => {
-    const frames = framesOf(stackHere()).filter((frame) => !isOwnFrame(frame));
-    const where = whereIn(frames);
-    const name = where === undefined ? undefined : packageOf(where);
+    const where = whereIn(framesOf(stackHere()));
+    const name = where === undefined ? undefined : packageOf(where.file);
     return {
       capability,
       instead,

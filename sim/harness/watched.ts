@@ -1,6 +1,7 @@
 /** Performs a single job in a worker of its own, so that a program which never returns cannot block the calling thread. */
 import { whereItLoops } from '../guards/endless-loop.ts';
 import { runsFromSource } from '../installation.ts';
+import { locationText } from '../kernel/stack.ts';
 import { type AbortedJob, WorkerError, Workers } from '../threads/workers.ts';
 
 /** `reason` says in words why there is no result. */
@@ -40,5 +41,5 @@ export function reasonOf({ cause, error }: Pick<AbortedJob, 'cause' | 'error'>):
   if (cause === 'error' || cause === 'exit')
     throw new WorkerError(cause === 'error' ? 'work' : 'crash', error);
   const where = whereItLoops(error.stack);
-  return `${cause === 'hang' ? 'it is stuck in an infinite loop' : 'it runs out of memory'}${where === undefined ? '' : ` (at ${where})`}`;
+  return `${cause === 'hang' ? 'it is stuck in an infinite loop' : 'it runs out of memory'}${where === undefined ? '' : ` (at ${locationText(where)})`}`;
 }

@@ -7,6 +7,7 @@ import { HistoryError, type Operation } from '../check/history.ts';
 import type { Violation } from '../check/verdict.ts';
 import { witnessesOf } from '../check/witnesses.ts';
 import { whereOf } from '../guards/nondeterminism.ts';
+import { locationText } from '../kernel/stack.ts';
 import type { JobContext } from '../threads/job.ts';
 import { checkerFrom, isModelFile } from './checkers.ts';
 import { HistoryFileError, readText } from './files.ts';
@@ -25,7 +26,7 @@ export async function work(job: JudgingJob, context: Pick<JobContext, 'shared'>)
       if (error instanceof RangeError || error instanceof HistoryFileError) return { refusal: error.message };
       throw error;
     }
-    return { refusal: `${where}: the model threw an error: ${(error as Error).message}` };
+    return { refusal: `${locationText(where)}: the model threw an error: ${(error as Error).message}` };
   }
 }
 

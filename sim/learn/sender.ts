@@ -63,7 +63,7 @@ export class RequestSender {
 
   async #sendOnce(request: Outgoing, jar: CookieJar): Promise<Reaction> {
     const [world, machine, watcher] = [this.#world, this.#machine, this.#watcher];
-    const { accesses, absences } = machine.world;
+    const { accesses, absences } = machine.world.programs;
     const streams = [machine.output.stderr, machine.output.stdout, watcher.uncaught];
     const [lengths, logged, { boots }] = [streams.map(({ length }) => length), accesses.log.length, machine];
     // The space tells this body from the other empty objects that the program parses.

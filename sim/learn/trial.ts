@@ -165,7 +165,8 @@ export class ServiceTrial {
             .map(({ table }) => table)
             .filter((name) => !/(?<!im|e)migration|^SequelizeMeta$/.test(name)),
         ).size;
-      for (const database of machine.world.sqlite.all) columns.push(...(await sqliteColumns(database)));
+      for (const database of machine.world.programs.sqlite.all)
+        columns.push(...(await sqliteColumns(database)));
       const mailboxes = entriesOf(scenario.machines, 'mock').map(([name]) => name);
       const sender = new RequestSender(world, machine, watcher, mailboxes);
       const probe: ServiceProbe = {
@@ -202,7 +203,7 @@ export class ServiceTrial {
         current = { machine, watcher: new ReadWatcher(machine.id), finder: new RouteFinder() };
         [found, this.#route, this.#interruption] = [{}, undefined, undefined];
         if (stage === 'learning')
-          run.world.inspectors.push(current.watcher, current.finder, {
+          run.world.programs.inspectors.push(current.watcher, current.finder, {
             refused: (port) => this.#refusedPorts.add(port),
           });
         watchOutsideCalls(run.world, this.#outside);
@@ -283,7 +284,7 @@ export class ServiceTrial {
     const { deadlineMs, knownHosts, knowledge } = this.#plan;
     if (knowledge.routes.length > 0 && unguarded(() => Date.now()) > deadlineMs)
       throw new Interrupted('time');
-    if (knownHosts && world.absences.list().some((absence) => needsMock(absence, knownHosts)))
+    if (knownHosts && world.programs.absences.list().some((absence) => needsMock(absence, knownHosts)))
       throw new Interrupted('mock');
   }
 }

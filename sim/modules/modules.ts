@@ -173,7 +173,5 @@ function loadProblem(error: unknown, name: string): Problem {
     error instanceof LoopError
       ? ['it got stuck in an infinite loop while loading', whereItLoops(error.stack)]
       : [`it threw an error while loading: ${message.split('\n')[0]}`, whereOf(error)];
-  const [, file, line, column] = /^(.+):(\d+):(\d+)$/.exec(where ?? '') ?? [];
-  if (file === undefined) return { file: name, code: 'invalid-file', message: said };
-  return { file, line: Number(line), column: Number(column), code: 'invalid-file', message: said };
+  return { file: name, ...where, code: 'invalid-file', message: said };
 }

@@ -107,14 +107,15 @@ export function buildRun(written: Scenario, seed: Seed, catalogue: Catalogue, op
   );
   const world: World = World.build(worldSpec(scenario), machines, choices, observer, membership);
   const followsRequests = needsAccesses(scenario);
-  world.accesses.isFollowing = world.isTraced || followsRequests;
-  world.absences.trustsTasks = followsRequests;
+  world.programs.accesses.isFollowing = world.observers.isTraced || followsRequests;
+  world.programs.absences.trustsTasks = followsRequests;
   checks.watchMessages(world);
   const faults = new Faults(world, new Set(scenario.without));
   // V8 creates a function in the old generation if it is assigned to a property right away, and there it would keep the whole run alive.
   const disturbedUntilUs = () => (faults.areHeld ? 0 : scenario.durationUs);
-  world.absences.explainsRequests = () => faults.started.length + world.disturbances.periods.length === 0;
-  world.disturbances.untilUs = disturbedUntilUs;
+  world.programs.absences.explainsRequests = () =>
+    faults.started.length + world.programs.disturbances.periods.length === 0;
+  world.programs.disturbances.untilUs = disturbedUntilUs;
   const nemesis = scenario.nemesis && new Nemesis(world, faults, scenario.nemesis, scenario.durationUs);
   const verdictOf = (check: string) => checks.verdictOf(check, finishedRun(run));
   const context: DriverContext = {
@@ -194,7 +195,7 @@ export function finishedRun(run: Run): FinishedRun {
     isScripted: run.driver.isScripted,
     hasFinalState: concurrentRun !== undefined,
     history: run.recorder.history(),
-    faultTimeline: { faults: [...faults, ...run.world.disturbances.periods], endUs },
+    faultTimeline: { faults: [...faults, ...run.world.programs.disturbances.periods], endUs },
     shutdowns: run.world.machines.some(({ shutdowns }) => shutdowns.length > 0) ? shutdownsOf(run) : [],
     keptConnections: run.world.machines.flatMap(({ service }) => service?.keptConnections() ?? []),
     workload,
@@ -214,7 +215,7 @@ function shutdownsOf({ world, faults }: Run): FinishedRun['shutdowns'] {
   );
   const firstUs = Math.min(
     others[0]?.line.atUs ?? Number.POSITIVE_INFINITY,
-    world.disturbances.periods[0]?.fromUs ?? Number.POSITIVE_INFINITY,
+    world.programs.disturbances.periods[0]?.fromUs ?? Number.POSITIVE_INFINITY,
   );
   return world.machines
     .flatMap(({ shutdowns }) => shutdowns)
@@ -228,7 +229,7 @@ const createRecorder = (world: () => World): Recorder =>
     () => world().nowUs,
     (host, { f, key, type, value }) => {
       world().fingerprint.addText(type);
-      world().operates(world().indexOf(host), {
+      world().observers.operates(world().indexOf(host), {
         stage: type,
         f,
         ...(key !== undefined && { key }),
@@ -250,6 +251,7 @@ function createMachines(
   const all = servers.map(
     ({ id, role, isSpare }): WorldMachine => ({
       id,
+      entry: role.prefix,
       program: role.program(options as never),
       role: role.isExemptFromFaults === true ? 'operator' : isSpare ? 'spare' : 'server',
       ...(role.sharesDisk === true && { sharesDisk: true }),

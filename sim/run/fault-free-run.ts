@@ -25,10 +25,10 @@ export const measuredScenario = (scenario: Scenario): Scenario => ({
 export function observeTimescales({ world, recorder }: Run): () => Timescales {
   const [timers, calls] = [new Timeouts(), new Timeouts()];
   let startEvents = 0;
-  world.subscribe({
+  world.observers.subscribe({
     wait: (us, isCall) => (isCall ? calls : timers).note(us),
     operation(_, stage) {
-      if (stage === 'ok') startEvents ||= world.event;
+      if (stage === 'ok') startEvents ||= world.loop.event;
     },
   });
   const look = () => {
@@ -45,7 +45,7 @@ export function observeTimescales({ world, recorder }: Run): () => Timescales {
       callTimeoutsUs: calls.all,
       operationUs: latencies.sort((left, right) => left - right)[latencies.length >> 1] ?? 0,
       startEvents,
-      operationEvents: (world.event - startEvents) / Math.max(succeeded.length, operationsMin),
+      operationEvents: (world.loop.event - startEvents) / Math.max(succeeded.length, operationsMin),
     };
   };
 }

@@ -3,6 +3,7 @@
 import type { HostId, Sketch } from '../../protocols/host.ts';
 import type { Availability, ClientGap, History, Interruption, Omission, Violation } from '../check/index.ts';
 import type { Tape } from '../kernel/choices.ts';
+import type { SourceLocation } from '../kernel/stack.ts';
 import type { ReadBackKind, Scenario } from '../scenario/scenario.ts';
 import type { DamageTotals } from '../world/disk/damage-ledger.ts';
 import type { FaultFacts, ScriptedFault, TraceEvent } from '../world/events.ts';
@@ -20,15 +21,9 @@ import type { ChosenSetting } from './settings/chosen.ts';
  * The result of running one scenario with one seed, as plain data. The same scenario, code and seed always give the same outcome,
  * apart from `wallMs`.
  */
-export interface Outcome {
+export interface Outcome extends Judgement, Measurements, Diagnostics, SerialResults {
   /** The seed that reproduces the run, such as `17`. It can include a search strategy, as in `17+events`. */
   readonly seed: string;
-  /** The run's verdict. `inconclusive` means that no violation was found, but the run did not provide enough evidence to pass. */
-  readonly verdict: 'passed' | 'failed' | 'inconclusive';
-  /** The violations that were found. Empty unless the run failed. */
-  readonly violations: readonly Violation[];
-  /** The reasons why the run is inconclusive. Empty for other verdicts. */
-  readonly reasons: readonly RunReason[];
   /** A hash of everything that happened, as 16 hexadecimal digits. */
   readonly fingerprint: string;
   /** The number of simulated events: arrivals, timers, file operations and so on. */
@@ -37,6 +32,39 @@ export interface Outcome {
   readonly virtualUs: number;
   /** The real time that the run took, in milliseconds. */
   readonly wallMs: number;
+  /** The data requested by `RunSettings.observe`. A search uses it to choose further seeds. */
+  readonly observed?: unknown;
+  /**
+   * Set if the run was aborted because it hung, ran out of memory or could not be judged. In that case, `events` is the number of
+   * the last event, and most other figures are 0.
+   */
+  readonly isAborted?: true;
+  /** The full record of the run. Present only with `record: 'full'`. */
+  readonly record?: RunRecord;
+}
+
+/** Whether a run passed, and why not. */
+export interface Judgement extends GuardReports {
+  /** The run's verdict. `inconclusive` means that no violation was found, but the run did not provide enough evidence to pass. */
+  readonly verdict: 'passed' | 'failed' | 'inconclusive';
+  /** The violations that were found. Empty unless the run failed. */
+  readonly violations: readonly Violation[];
+  /** The reasons why the run is inconclusive. Empty for other verdicts. */
+  readonly reasons: readonly RunReason[];
+  /** The first fault that had no effect. It is set if the run still passed because the scenario pins this exact seed. */
+  readonly idleFault?: IdleFault;
+}
+
+/** What the guards around a run noticed. A run ends at the first use of something that the simulator does not control. */
+export interface GuardReports {
+  /** The first use of real time, real randomness or the outside world, which makes the run inconclusive. */
+  readonly nondeterminismSource?: NondeterminismSource;
+  /** A feature that a program needed but skerry does not simulate. The run ended at that point and is inconclusive. */
+  readonly unsupported?: Unsupported;
+}
+
+/** What the workload and the faults did, up to the final reads. */
+export interface Measurements {
   /** The number of faults that took effect, by kind. */
   readonly faults: Readonly<Partial<Record<FaultKind, number>>>;
   /**
@@ -54,55 +82,42 @@ export interface Outcome {
   readonly messages: Messages;
   /** The number of times that programs synced data to disk. */
   readonly syncs?: number;
-  /** The first fault that had no effect. It is set if the run still passed because the scenario pins this exact seed. */
-  readonly idleFault?: IdleFault;
-  /** The number of serial runs that the verdict is based on, including cached ones. Applies only to `model: self`. */
-  readonly serialRuns?: number;
-  /**
-   * The data that was left out of the comparison with serial runs. Applies only to `model: self`, and is absent if a violation
-   * ended the comparison.
-   */
-  readonly notCompared?: readonly Omission[];
-  /** The collisions and crash points that were tried. Applies only to `model: self`. */
-  readonly raceCoverage?: RaceCoverage;
-  /** The parts of the run that also fail in isolation, keyed by the name of their cause. Applies only to `model: self`. */
-  readonly cutOuts?: Readonly<Record<string, CutOut>>;
-  /**
-   * Identifies what another seed must avoid in order to get past this run's violation (see `Seed.avoided`). Applies only to
-   * `model: self`.
-   */
-  readonly toAvoid?: string;
   /** The measurements that checks reported, by name. */
   readonly figures?: Readonly<Record<string, number>>;
   /** The numeric values that servers exposed at the end of the run, by name. Each is the maximum across all servers. */
   readonly exposed?: Readonly<Record<string, number>>;
   /** The number of client operations, by result. */
   readonly operations: OperationCounts;
-  /** The behaviour that the run showed to work. Absent if the run was aborted. */
-  readonly exercised?: Exercised;
   /** The availability that clients experienced. Absent if they made no calls. */
   readonly availability?: RunAvailability;
+}
+
+/** What a run shows about its programs, whatever its verdict. */
+export interface Diagnostics {
+  /** The behaviour that the run showed to work. Absent if the run was aborted. */
+  readonly exercised?: Exercised;
   /** Whether each coverage point was true in this run, by name. */
   readonly sometimes: Readonly<Record<string, boolean>>;
   /** Set if a protocol wrote to `console`. In a recorded run, the output appears in the trace as log events named `console`. */
   readonly hasPrinted?: true;
-  /** The first use of real time, real randomness or the outside world, which makes the run inconclusive. */
-  readonly nondeterminismSource?: NondeterminismSource;
-  /** A feature that a program needed but skerry does not simulate. The run ended at that point and is inconclusive. */
-  readonly unsupported?: Unsupported;
   /** What the programs had to run without, such as addons, commands or outside hosts. Absent if nothing was missing. */
   readonly absences?: readonly Absence[];
   /** The programs that died or never served a client. Absent if there are none. */
   readonly unhealthy?: readonly UnhealthyProgram[];
-  /** The data requested by `RunSettings.observe`. A search uses it to choose further seeds. */
-  readonly observed?: unknown;
-  /**
-   * Set if the run was aborted because it hung, ran out of memory or could not be judged. In that case, `events` is the number of
-   * the last event, and most other figures are 0.
-   */
-  readonly isAborted?: true;
-  /** The full record of the run. Present only with `record: 'full'`. */
-  readonly record?: RunRecord;
+}
+
+/** What the comparison with serial runs adds to an outcome. Applies only to `model: self`. */
+export interface SerialResults {
+  /** The number of serial runs that the verdict is based on, including cached ones. */
+  readonly serialRuns?: number;
+  /** The data that was left out of the comparison with serial runs. Absent if a violation ended the comparison. */
+  readonly notCompared?: readonly Omission[];
+  /** The collisions and crash points that were tried. */
+  readonly raceCoverage?: RaceCoverage;
+  /** The parts of the run that also fail in isolation, keyed by the name of their cause. */
+  readonly cutOuts?: Readonly<Record<string, CutOut>>;
+  /** Identifies what another seed must avoid in order to get past this run's violation (see `Seed.avoided`). */
+  readonly toAvoid?: string;
 }
 
 /** What one run has shown to work. */
@@ -154,8 +169,8 @@ export interface RunRecord {
   readonly history: History;
   /** The interruptions injected between an operation's data accesses, keyed by the operation's `call`. */
   readonly interruptions?: Readonly<Record<number, Interruption>>;
-  /** The source line that responded to each request, such as `api.ts:12`, keyed by operation id. */
-  readonly responseLines?: Readonly<Record<string, string>>;
+  /** The source line that responded to each request, keyed by operation id. */
+  readonly responseLines?: Readonly<Record<string, SourceLocation>>;
   /** Describes the final reads. Absent if the run had none. */
   readonly readBack?: ReadBackRecord;
   /** The settings that the seed chose instead of the scenario's values. */
@@ -263,8 +278,8 @@ export interface NondeterminismSource {
   readonly instead: string;
   readonly host: string;
   readonly atUs: number;
-  /** The place in the program, if it is known: `store.ts:12:7`. */
-  readonly where?: string;
+  /** The place in the program, if it is known. */
+  readonly where?: SourceLocation;
 }
 
 /** A capability that a program needs and skerry does not simulate. It says nothing about the program's correctness. */
@@ -277,13 +292,15 @@ export interface Unsupported {
   readonly package?: string;
   readonly host: string;
   readonly atUs: number;
-  /** The place in the program or package, if it is known: `server.js:12:7`. */
-  readonly where?: string;
+  /** The place in the program or package, if it is known. */
+  readonly where?: SourceLocation;
 }
 
 /** A program that may be the reason why a run has not passed, and what it has to say. */
 export interface UnhealthyProgram {
   readonly host: string;
+  /** Its entry under `machines`. */
+  readonly entry: string;
   /** With which it last ended by itself. Absent if it never did. */
   readonly exitStatus?: number;
   /** Where it has listened at some time. */
@@ -294,6 +311,8 @@ export interface UnhealthyProgram {
   readonly stderr: readonly string[];
   /** The lines of the error that it did not catch, if that has ended the run. */
   readonly crash?: readonly string[];
+  /** Set if it chose to exit with an error status, in which case `crash` only says that. */
+  readonly hasGivenUp?: true;
   /** The commands and outside servers that it has not found, each with how to supply it. */
   readonly missed?: readonly { readonly capability: string; readonly instead: string }[];
   /** The environment variables that it has read and not found, each with whether its output or its error names it. */

@@ -11,10 +11,10 @@ import { watchGuards } from './judging/guard-reports.ts';
 import { traceWaits } from './judging/hangs.ts';
 import { tryStart } from './judging/start-up.ts';
 import { judge } from './judging/verdict.ts';
-import { describeRun, type Measurements, measure } from './observing/measure.ts';
+import { describeRun, measure } from './observing/measure.ts';
 import { attachProbe } from './observing/probe.ts';
 import type { RunControls, RunHooks } from './options.ts';
-import type { Outcome } from './outcome.ts';
+import type { Measurements, Outcome } from './outcome.ts';
 import { settle } from './phases/settle.ts';
 import { comparedSerially } from './serial-comparison.ts';
 import { needsTimescales, type Timescales } from './settings/timescales.ts';
@@ -84,7 +84,7 @@ async function runOnce(
     const stop = await settle(run, checkedPump, safetyEnd, () => {
       measured = measure(run, options.operation);
     });
-    for (const cleanUp of run.world.cleanUps) cleanUp();
+    for (const cleanUp of run.world.programs.cleanUps) cleanUp();
     const { violations, ...judgement } = judge(run, stop, guardReports);
     const explained = violations.map((violation) => withCause(violation, run));
     traceWaits(run);

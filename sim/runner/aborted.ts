@@ -2,8 +2,9 @@
 
 import type { HostId } from '../../protocols/host.ts';
 import { whereItLoops } from '../guards/endless-loop.ts';
-import { framesOf, whereIn } from '../guards/nondeterminism.ts';
+import { framesOf, isNodeFrame, whereIn } from '../guards/nondeterminism.ts';
 import type { Outcome, RunReason, Violation } from '../index.ts';
+import { locationText } from '../kernel/stack.ts';
 import type { Loaded } from '../load/load.ts';
 import { settingsOf } from '../run/build.ts';
 import { withSettings } from '../run/settings/chosen.ts';
@@ -52,7 +53,7 @@ function hostIn({ scenario: given, catalogue }: Loaded, seed: string, index: num
 
 function buildViolation({ cause, event, error }: AbortedJob, host: HostId | undefined): Violation {
   const where = whereItLoops(error.stack);
-  const place = where === undefined ? '' : ` (at ${where})`;
+  const place = where === undefined ? '' : ` (at ${locationText(where)})`;
   const moment = host === undefined ? `event ${event}` : `event ${event} on ${host}`;
   const about = host === undefined ? {} : { hosts: [host] };
   switch (cause) {
@@ -74,7 +75,7 @@ function buildViolation({ cause, event, error }: AbortedJob, host: HostId | unde
 
 function reasonOf({ cause, error }: AbortedJob, isOwnProgram: boolean): RunReason {
   const { name, message, stack } = error;
-  const [innermost] = framesOf(stack ?? '').filter((frame) => !frame.startsWith('node:'));
+  const innermost = framesOf(stack ?? '').find((frame) => !isNodeFrame(frame));
   const where = isOwnProgram && innermost !== undefined ? whereIn([innermost]) : undefined;
   return {
     type: 'aborted',

@@ -1,6 +1,8 @@
 /** Names the machines of a run, and tells the role of a server by its name. Nothing else does either. */
 import type { HostId } from '../../protocols/host.ts';
 import type { Protocol, Role } from '../../protocols/protocol.ts';
+import { groupBy } from '../check/collections.ts';
+import type { World } from '../world/world.ts';
 import type { Scenario } from './scenario.ts';
 
 /** Clients are called c1, c2, c3 … */
@@ -115,10 +117,13 @@ export function validatePrefixes(roles: Protocol['roles']): string | undefined {
   return undefined;
 }
 
-/** The servers of the role that has most of them. Their names differ only in the number. */
-export function replicasAmong(servers: readonly HostId[]): readonly HostId[] {
-  const roleOf = (id: HostId) => id.replace(/\d+$/, '');
-  return [...new Set(servers.map(roleOf))]
-    .map((role) => servers.filter((id) => roleOf(id) === role))
-    .reduce((most, some) => (some.length > most.length ? some : most), []);
+/** The entry that a user means by the name of one of its machines. Code that has a `Machine` reads its `entry` instead. */
+export const entryNamedBy = (name: string): string => parsed(name).prefix || name;
+
+/** The servers of the role that has most of them. */
+export function replicasAmong({ servers, machines }: Pick<World, 'servers' | 'machines'>): readonly HostId[] {
+  const members = machines.filter(({ id }) => servers.includes(id));
+  return [...groupBy(members, ({ entry }) => entry).values()]
+    .reduce((most, some) => (some.length > most.length ? some : most), [])
+    .map(({ id }) => id);
 }

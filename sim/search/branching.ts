@@ -29,7 +29,7 @@ export const observeCoveragePoints: Observer = ({ world, phases }) => {
   const reach = (hash: number) => {
     if (!isOver() && !firstUs.has(hash)) firstUs.set(hash, world.nowUs);
   };
-  world.subscribe({
+  world.observers.subscribe({
     coveragePoint: (name) => reach(hashText(name)),
     event(name, index) {
       if (index < 0 || index >= events.length) return;

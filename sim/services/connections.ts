@@ -31,7 +31,7 @@ export function serviceTimeUs({ random }: ProcessHost, { serviceUs }: Dialect, l
 export function acceptClient(wiring: Wiring, socket: StreamSocket, number: number): void {
   const { host, server, world, dialect, spec } = wiring;
   const client = host.sockets.nameOf(socket.remote.address) ?? socket.remote.address;
-  const isObserved = world.isTraced || world.accesses.isFollowing;
+  const isObserved = world.observers.isTraced || world.programs.accesses.isFollowing;
   const observer = isObserved ? new ConnectionObserver(wiring, socket, client, number) : undefined;
   if (observer !== undefined) wiring.observers.push(observer);
   const peer = peerOf(socket);

@@ -2,7 +2,7 @@
 
 import type { ServiceSpec } from '../scenario/machines/spec.ts';
 import type { StatementFacts } from '../world/events.ts';
-import type { Access, AccessOrigin } from '../world/programs/accesses.ts';
+import type { Access, AccessOrigin, StatementFootprint } from '../world/programs/accesses.ts';
 
 export interface Dialect {
   readonly port: number;
@@ -80,15 +80,13 @@ export interface Client {
 
 export type Statement = Pick<StatementFacts, 'stage' | 'text' | 'parameters' | 'result' | 'isError'>;
 
-/** The tables or keys that a statement reads, and those that it asks to change. */
-export type StatementFootprint = Pick<Access, 'reads' | 'writes'>;
-
 /** Stands for all tables or keys, where it is not known which a statement touches. */
 export const anything = '*';
 
 /** What one statement does. The decoder completes it as the replies come. */
 export interface Effect {
   readonly origin: AccessOrigin;
+  /** Its names do not begin with the machine yet. */
   readonly footprint: StatementFootprint;
   /** Whether it has changed rows. Only for servers whose statements overlap. */
   hasChanged?: boolean;

@@ -39,12 +39,12 @@ export class ConnectionObserver implements StatementListener {
   #startUs: number | undefined;
 
   constructor(server: ObservedServer, socket: StreamSocket, client: string, number: number) {
-    this.isDetailed = server.world.isTraced;
+    this.isDetailed = server.world.observers.isTraced;
     this.#server = server;
     this.socket = socket;
     this.client = client;
     this.number = number;
-    this.#origins = new Origins(socket.peerNotes.writes, { task: server.world.accesses.background });
+    this.#origins = new Origins(socket.peerNotes.writes, { task: server.world.programs.accesses.background });
     this.#decoder = server.dialect.decoder(this);
   }
 
@@ -67,7 +67,7 @@ export class ConnectionObserver implements StatementListener {
   fromServer(bytes: Uint8Array): void {
     this.#decoder.fromServer(bytes);
     for (const { access, offset } of this.#done.splice(0))
-      this.#server.world.accesses.add(access, this.socket.resultAt(offset));
+      this.#server.world.programs.accesses.add(access, this.socket.resultAt(offset));
   }
 
   settled(): void {
@@ -85,6 +85,8 @@ export class ConnectionObserver implements StatementListener {
     const access: Access = {
       task: origin.task,
       host: this.client,
+      store: footprint.store,
+      syntax: footprint.syntax,
       reads: footprint.reads.map(named),
       writes: footprint.writes.map(named),
       atUs: world.nowUs,
@@ -104,19 +106,20 @@ export class ConnectionObserver implements StatementListener {
     if (access !== undefined) access.committedUs = this.#server.world.nowUs;
   }
 
-  #trace(statement: Statement, { origin, isCommit, hasChanged }: Effect, { reads, writes }: Access): void {
+  #trace(statement: Statement, { origin, isCommit, hasChanged }: Effect, access: Access): void {
+    const { store, syntax, reads, writes, error } = access;
     const { host, world, lastChange } = this.#server;
     const startUs = this.#startUs;
     const isDone = statement.stage === 'done';
     const overlaps = isDone && isCommit === undefined && startUs !== undefined && lastChange.atUs > startUs;
-    world.traceStatement(host.id, {
+    world.programs.traceStatement(host.id, {
       client: this.client,
       connection: this.number,
       ...statement,
       task: origin.task,
       callers: origin.callers?.(),
-      reads,
-      writes,
+      ...{ store, syntax, reads, writes },
+      ...(error && { errorCode: error.code }),
       ...(overlaps && { overlapsFromUs: startUs }),
     });
     if (hasChanged || isCommit) lastChange.atUs = world.nowUs;

@@ -10,13 +10,13 @@ export function keptAmong(observers: readonly ConnectionObserver[], service: str
     if (!socket.isIdle || isListening || running !== undefined) return [];
     const task = socket.peerNotes.borrower ?? (isInTransaction ? last?.effect.origin.task : undefined);
     const { name: request = '', operation = '' } = task ?? {};
-    const sinceUs = task && world.accesses.taskAnsweredUs.get(task);
+    const sinceUs = task && world.programs.accesses.taskAnsweredUs.get(task);
     if (sinceUs === undefined || world.machine(client).paused) return [];
     const lastOfTask = last?.effect.origin.task === task ? last : undefined;
     // Statements that differ only in their values are of one kind.
     const statement = lastOfTask && {
       text: shownText(lastOfTask.statement.text),
-      kind: JSON.stringify(lastOfTask.effect.footprint),
+      kind: JSON.stringify({ ...lastOfTask.effect.footprint, syntax: undefined }),
     };
     return [{ host: client, service, request, operation, sinceUs, isInTransaction, statement }];
   });
@@ -35,12 +35,17 @@ export function servedAmong(
       number,
       client,
       notes: socket.peerNotes,
-      task: borrower ?? last?.effect.origin.task ?? world.accesses.background,
+      task: borrower ?? last?.effect.origin.task ?? world.programs.accesses.background,
       isBorrowed: borrower !== undefined && !socket.isBroken,
       isAbandoned: socket.isForgotten,
       unanswered() {
         const sent = observer.unanswered();
-        return sent && { origin: sent.effect.origin, statement: sent.statement };
+        return (
+          sent && {
+            origin: sent.effect.origin,
+            statement: { syntax: sent.effect.footprint.syntax, ...sent.statement },
+          }
+        );
       },
       blockers() {
         const reached = new Set(session.processId === undefined ? [] : blockersOf(session.processId));

@@ -3,6 +3,7 @@
 import { printableLines, traceLines } from '../../reports/index.ts';
 import { framesOf, stackHere, whereIn } from '../guards/nondeterminism.ts';
 import type { Outcome } from '../index.ts';
+import { locationText } from '../kernel/stack.ts';
 import { isInPackage } from '../paths.ts';
 import { shellWord, withVariable } from '../shell.ts';
 
@@ -22,7 +23,7 @@ export interface TestLocation {
 export function callingLocation(): TestLocation {
   const frames = foreignFrames(stackHere());
   const where = whereIn(framesOf(frames[0] ?? ''));
-  return where === undefined ? { frames } : { file: where.replace(/:\d+:\d+$/, ''), frames };
+  return where === undefined ? { frames } : { file: where.file, frames };
 }
 
 /** Where vitest and jest keep their `expect`. */
@@ -32,7 +33,8 @@ type Expect = { getState?(): { currentTestName?: string } } | undefined;
 /** Identifies the running test by its full name or, if the test runner does not tell it, by the line that called skerry. */
 export function identifyTest({ file = '', id, frames = [] }: TestLocation): string {
   const expect = (runners[Symbol.for('expect-global')] ?? runners.expect) as Expect;
-  return `${file} > ${id ?? expect?.getState?.().currentTestName ?? whereIn(framesOf(frames[0] ?? ''))}`;
+  const where = whereIn(framesOf(frames[0] ?? ''));
+  return `${file} > ${id ?? expect?.getState?.().currentTestName ?? (where && locationText(where))}`;
 }
 
 /** The lines of a stack that belong neither to Node nor to a package. */

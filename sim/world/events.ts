@@ -1,10 +1,13 @@
 /** The trace of a run: a plain object for everything that happens in a world. Only reports turn it into words. */
 
 import type { DiskErrorCode, HostId } from '../../protocols/host.ts';
+import type { SourceLocation } from '../kernel/stack.ts';
 import type { LostName } from './disk/directory.ts';
 import type { LossReason, PacketRole, SocketFacts } from './network/packet.ts';
-import type { Task } from './programs/accesses.ts';
+import type { StatementFootprint, Task } from './programs/accesses.ts';
 import type { Fault, Storage, TimedFault } from './spec.ts';
+
+export type { SourceLocation };
 
 /** Where an event stands in its run. */
 interface Position {
@@ -35,7 +38,7 @@ export interface PacketFacts extends Partial<SocketFacts> {
 }
 
 /** An SQL statement or a Redis command, as the server saw it; or a file operation or an outgoing call of a request. */
-export interface StatementFacts {
+export interface StatementFacts extends StatementFootprint {
   /** The machine that has sent the statement. */
   readonly client: HostId;
   /** Numbers the connections of the service from 1. Absent for files and calls, and if the service has not accepted the connection. */
@@ -47,21 +50,20 @@ export interface StatementFacts {
   /** In short: `UPDATE 1`, `(id: 1, n: 5)`, `ERROR 40P01: deadlock detected`. */
   readonly result?: string;
   readonly isError?: true;
+  /** The code of the error that a service has sent. For Postgres, this is the SQLSTATE. */
+  readonly errorCode?: string;
   /** When the statement began, if it did not have to wait and another connection has written or committed since. */
   readonly overlapsFromUs?: number;
   /** Set if a request still waits for the result when the run ends. `isForgotten`: the service no longer knows of the connection. */
   readonly unanswered?: { readonly sinceUs: number; readonly isForgotten: boolean };
-  /** The tables, keys, files or machines that it reads, and (below) those that it asks to change: `db/account`. */
-  readonly reads: readonly string[];
-  readonly writes: readonly string[];
   /** The request or the background work that has caused it. */
   readonly task: Task;
   /** The client behind that request, and the name that the scenario gives it. */
   readonly request?: { readonly client: HostId; readonly name: string };
   /** The lines of the user's code that have led to it, innermost first. */
-  readonly callers?: readonly string[];
-  /** The first of them that is not a shared helper: `api.ts:12`. */
-  readonly where?: string;
+  readonly callers?: readonly SourceLocation[];
+  /** The first of them that is not a shared helper. */
+  readonly where?: SourceLocation;
 }
 
 /** How many unsynced writes to a file a power loss has undone. */

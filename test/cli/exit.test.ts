@@ -137,7 +137,11 @@ describe('2 and 3: no verdict', slow, () => {
       what: 'Date.now',
       host: 'n1',
       instead: expect.stringContaining('host.clock.now()'),
-      where: expect.stringMatching(/real-time\.ts:\d+:\d+$/),
+      where: {
+        file: expect.stringMatching(/real-time\.ts$/),
+        line: expect.any(Number),
+        column: expect.any(Number),
+      },
     });
     expect(code).toBe(3);
   });

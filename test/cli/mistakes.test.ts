@@ -40,7 +40,16 @@ describe('scenario files', slow, () => {
     expect(report.results).toMatchObject([
       {
         verdict: 'inconclusive',
-        reasons: [{ type: 'aborted', where: expect.stringMatching(/throwing-factory\.ts:\d+/) }],
+        reasons: [
+          {
+            type: 'aborted',
+            where: {
+              file: expect.stringMatching(/throwing-factory\.ts$/),
+              line: expect.any(Number),
+              column: expect.any(Number),
+            },
+          },
+        ],
       },
       { verdict: 'passed' },
     ]);

@@ -2,7 +2,12 @@
 
 import { expect, test } from 'vitest';
 import { briefly } from '../../reports/words/statements.ts';
-import { statementsOf, statementsOfRace, withoutRetries } from '../../sim/explain/statements.ts';
+import {
+  lockingAmong,
+  statementsOf,
+  statementsOfRace,
+  withoutRetries,
+} from '../../sim/explain/statements.ts';
 import type { TraceEventOf } from '../../sim/index.ts';
 import { attributed } from '../../sim/run/observing/attribution.ts';
 import { footprintOf, loadParser } from '../../sim/services/postgres/footprint.ts';
@@ -13,17 +18,15 @@ await loadParser();
 const period = (...lines: string[]) =>
   lines.map((line) => {
     const [connection, text] = [Number(line[0]), line.slice(2)];
-    const { reads, writes } = footprintOf(text);
     const task = { operation: connection === 0 ? undefined : line[0] };
     return {
       type: 'statement',
       connection,
       text,
       stage: 'done',
-      reads,
-      writes,
+      ...footprintOf(text),
       task,
-    } as TraceEventOf<'statement'>;
+    } as unknown as TraceEventOf<'statement'>;
   });
 
 const shown = (periods: string[][], endsWrongly: boolean) =>
@@ -70,10 +73,13 @@ test('programs that cannot start show what came before their retries', () => {
 test('a line is passed over if what it sends depends on its caller', () => {
   const linesOf = (...sent: [text: string, ...callers: string[]][]) =>
     attributed(
-      sent.map(([text, ...callers]) => ({ ...period(`1 ${text}`)[0]!, callers })),
+      sent.map(([text, ...callers]) => ({
+        ...period(`1 ${text}`)[0]!,
+        callers: callers.map((file) => ({ file, line: 1 })),
+      })),
       [],
     )
-      .map((event) => (event as TraceEventOf<'statement'>).where)
+      .map((event) => (event as TraceEventOf<'statement'>).where?.file)
       .join(' ');
   expect(linesOf(['select 1', 'helper', 'a', 'router'], ['select 2', 'helper', 'b', 'router'])).toBe('a b');
   expect(linesOf(['select 1', 'find', 'a'], ['select 1', 'find', 'b'])).toBe('find find');
@@ -84,4 +90,20 @@ test('generated SQL loses its quotes and its list of columns, but no text', () =
   const columns = ['id', 'name', 'email', 'createdAt'].map((name) => `"public"."User"."${name}"`).join(', ');
   const [statement] = period(`1 SELECT ${columns} FROM "public"."User" WHERE "name" = 'a "b"'`);
   expect(briefly(statement!).text).toBe(`SELECT … FROM User WHERE name = 'a "b"'`);
+});
+
+test('generated SQL is shortened even if it begins with a comment', () => {
+  expect(briefly(period('1 /* find */ SELECT "id" FROM "User"')[0]!).text).toBe(
+    '/* find */ SELECT id FROM User',
+  );
+});
+
+test('a lock is blamed on the open transaction, and not on a table whose name sounds like one', () => {
+  const holding = period(
+    '1 update seats set n = 0',
+    '1 /* book */ begin',
+    '1 select * from seats join blocks using (id)',
+    '1 select * from seats for no key update',
+  );
+  expect(lockingAmong(holding, period('2 delete from seats')[0])).toBe(holding[3]);
 });

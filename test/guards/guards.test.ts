@@ -63,7 +63,11 @@ test.each(sources)('%s is out of bounds in a slice, and nowhere else', (what, ta
   expect(reports).toHaveLength(1);
   expect(reports[0]!.what).toBe(what);
   expect(reports[0]!.instead.length).toBeGreaterThan(10);
-  expect(reports[0]!.where).toMatch(/^test\/guards\/guards\.test\.ts:\d+:\d+$/);
+  expect(reports[0]!.where).toEqual({
+    file: 'test/guards/guards.test.ts',
+    line: expect.any(Number),
+    column: expect.any(Number),
+  });
 });
 
 test('Node functions are guarded whether they are imported, required or used through the namespace', async () => {

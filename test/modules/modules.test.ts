@@ -4,6 +4,7 @@ import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { holdGuards } from '../../sim/guards/guards.ts';
 import { NondeterminismError } from '../../sim/guards/nondeterminism.ts';
+import { locationText } from '../../sim/kernel/stack.ts';
 import { ModuleError } from '../../sim/modules/module-error.ts';
 import { type LoadedModule, loadModule } from '../../sim/modules/modules.ts';
 import type { Problem } from '../../sim/scenario/problem.ts';
@@ -129,7 +130,7 @@ test('functions that a module has saved in variables are guarded too, but only i
     'export const sleep = promisify(setTimeout);',
   );
   const reports: string[] = [];
-  const guards = holdGuards(({ what, where }) => reports.push(`${what} at ${where}`));
+  const guards = holdGuards(({ what, where }) => reports.push(`${what} at ${locationText(where!)}`));
   const { Math: before } = globalThis;
   const original = [Math.random, Date, setTimeout];
   const { exports } = await loadModule(file);

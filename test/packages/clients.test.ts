@@ -1,5 +1,6 @@
 /** The usual clients of Postgres and Redis, unchanged, against the real servers. Each program must also end by itself. */
 import { readFileSync } from 'node:fs';
+import { basename } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { statementText } from '../../reports/words/statements.ts';
 import { assertBody, checkBody, type TestWorld } from '../../sim/main.ts';
@@ -76,10 +77,9 @@ describe.skipIf(!hasPackages || !hasServers)(`clients (${withoutPackages}; ${wit
       const statements = failure!.run!.outcome.record!.trace.filter((event) => event.type === 'statement');
       const lines = readFileSync(machines.app, 'utf8').split('\n');
       const lineOf = (sql: RegExp) => {
-        const [, file, line] = /(\w+)\.js:(\d+)$/.exec(
-          statements.find(({ text }) => sql.test(text))!.where!,
-        )!;
-        return file === name ? lines[Number(line) - 1] : file;
+        const { file: path, line } = statements.find(({ text }) => sql.test(text))!.where!;
+        const file = basename(path, '.js');
+        return file === name ? lines[line - 1] : file;
       };
       expect(lineOf(/^update/i)).toMatch(/await tx|\.update\(/);
     },

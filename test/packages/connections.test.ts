@@ -77,6 +77,6 @@ describe.skipIf(!hasPackages || !hasServers)(`a request (${withoutPackages}; ${w
       task: { name: 'GET /grows' },
       unanswered: { isForgotten: true },
     });
-    expect([hung!.connection, hung!.where]).toEqual([connection, expect.stringContaining('loans.js')]);
+    expect([hung!.connection, hung!.where?.file]).toEqual([connection, expect.stringContaining('loans.js')]);
   });
 });

@@ -32,7 +32,7 @@ async function routesOf(...command: string[]): Promise<Record<string, ServiceRou
     () => {},
   );
   const start: Driver['start'] = (run) => {
-    run.world.inspectors.push(finder);
+    run.world.programs.inspectors.push(finder);
     return usual.start(run);
   };
   const { scenario, catalogue } = loading.loaded;

@@ -49,7 +49,7 @@ describe.skipIf(!hasPackages || !hasServers)(
         step.type === 'event' ? [step.event] : [],
       );
       const has = (facts: object) => expect(statements).toContainEqual(expect.objectContaining(facts));
-      const line = expect.stringMatching(/bank\.js:\d+$/);
+      const line = { file: expect.stringMatching(/bank\.js$/), line: expect.any(Number) };
       has({ text: 'commit', result: 'COMMIT', where: line });
       has({ parameters: [expect.any(String), expect.any(String)], result: 'UPDATE 1', where: line });
       has({ host: 'cache', text: 'INCR transfers', where: line });

@@ -34,18 +34,18 @@ describe.skipIf(!hasPackages || !hasServers)(`tasks (${withoutPackages}; ${witho
       .filter((event) => event.type === 'statement')
       // Some drivers ask for the version or the types on a new connection.
       .filter(({ stage, text }) => stage === 'done' && !/version\(\)|pg_catalog/.test(text));
-    expect(world.accesses.answeredUs.size).toBeGreaterThan(5);
-    for (const operation of world.accesses.answeredUs.keys()) {
+    expect(world.programs.accesses.answeredUs.size).toBeGreaterThan(5);
+    for (const operation of world.programs.accesses.answeredUs.keys()) {
       const own = statements.filter(({ task }) => task.operation === operation);
       const named = own.flatMap(({ text, parameters }) => parameters?.[0] ?? /\d$/.exec(text)?.[0] ?? []);
       expect([own.length, ...new Set(named)]).toEqual([count, operation[1]]);
-      expect(own[0]!.where).toContain('owners.js');
+      expect(own[0]!.where?.file).toContain('owners.js');
     }
     // The others are built on these.
     if (!['pg', 'postgres', 'ioredis', 'redis'].includes(name)) return;
     expect((await run()).log).toEqual(log);
     const unfollowed = await run({
-      prepare: ({ accesses }) => Object.assign(accesses, { isFollowing: false }),
+      prepare: ({ programs }) => Object.assign(programs.accesses, { isFollowing: false }),
     });
     expect([unfollowed.outcome.fingerprint, unfollowed.log]).toEqual([outcome.fingerprint, []]);
   });

@@ -15,7 +15,7 @@ export async function followed(scenario: object, files: Record<string, string> =
   return async ({ record = false, prepare = (_: World) => {} } = {}) => {
     const hooks: RunHooks = {
       observer({ world }) {
-        world.accesses.isFollowing = true;
+        world.programs.accesses.isFollowing = true;
         prepare(world);
         return () => world;
       },
@@ -25,6 +25,6 @@ export async function followed(scenario: object, files: Record<string, string> =
       ...hooks,
     });
     const world = outcome.observed as World;
-    return { outcome, world, log: world.accesses.log, trace: outcome.record?.trace ?? [] };
+    return { outcome, world, log: world.programs.accesses.log, trace: outcome.record?.trace ?? [] };
   };
 }

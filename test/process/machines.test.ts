@@ -107,7 +107,11 @@ describe('a process that has nothing left to do', () => {
     const failing = { run: program('ends.mjs'), args: ['code'] };
     const { failure } = await checkBody('fails', { machines: { failing } }, (world) => world.sleep('1s'));
     expect(failure?.outcome.violations[0]?.evidence).toMatchObject({
-      where: expect.stringMatching(/ends\.mjs:\d+/),
+      where: {
+        file: expect.stringMatching(/ends\.mjs$/),
+        line: expect.any(Number),
+        column: expect.any(Number),
+      },
     });
   });
 });
@@ -121,7 +125,7 @@ test('a failure of the process violates a check, unless something restarts it', 
   );
   const { check, evidence } = failure!.outcome.violations[0]!;
   expect(check).toBe('no-uncaught-error');
-  expect(evidence).toMatchObject({ where: expect.stringContaining('ticker.ts:10') });
+  expect(evidence).toMatchObject({ where: { file: expect.stringMatching(/ticker\.ts$/), line: 10 } });
 });
 
 describe('an uncaught error', () => {

@@ -117,5 +117,8 @@ test('assertions of a program are checked', async () => {
 test('what is not simulated is reported with its line', async () => {
   const [outcome] = await outcomesOf('inspects.cjs', 'workload: { type: echo, clients: 1, rate: 5 }', 1);
   expect(outcome?.unsupported?.capability).toBe('inspector.open');
-  expect(outcome?.unsupported?.where).toContain('inspects.cjs:4');
+  expect(outcome?.unsupported?.where).toMatchObject({
+    file: expect.stringMatching(/inspects\.cjs$/),
+    line: 4,
+  });
 });

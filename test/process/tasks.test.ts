@@ -1,6 +1,7 @@
 /** File operations and outgoing calls belong to their requests, also on other machines. */
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
+import { shortLocationText } from '../../reports/words/locations.ts';
 import type { World } from '../../sim/world/world.ts';
 import { followed } from './followed.ts';
 
@@ -46,7 +47,7 @@ test('an operation is followed through a balancer and two programs, but not into
   const { log, world, trace, outcome } = await run({ record: true });
   const touchedBy = (operation?: string) =>
     log.filter(({ task }) => task.operation === operation).flatMap(({ reads }) => reads);
-  const operations = [...world.accesses.answeredUs.keys()];
+  const operations = [...world.programs.accesses.answeredUs.keys()];
   expect(operations.length).toBeGreaterThan(3);
   for (const id of operations) expect(touchedBy(id)).toEqual(['pay', `store/${id.slice(0, 2)}`, 'store']);
   expect(new Set(touchedBy())).toEqual(new Set(['api/started', 'api/hooks']));
@@ -56,12 +57,12 @@ test('an operation is followed through a balancer and two programs, but not into
   ]);
   const lines = trace.flatMap((event) =>
     event.type === 'statement' && event.task.operation === operations[0]
-      ? event.where?.replace(/.*\//, '')
+      ? shortLocationText(event.where!)
       : [],
   );
   expect(lines).toEqual(['api.mjs:8', 'store.mjs:5', 'api.mjs:9']);
   const unfollowed = await run({
-    prepare: ({ accesses }) => Object.assign(accesses, { isFollowing: false }),
+    prepare: ({ programs }) => Object.assign(programs.accesses, { isFollowing: false }),
   });
   expect(unfollowed.outcome.fingerprint).toBe(outcome.fingerprint);
 });
@@ -69,12 +70,12 @@ test('an operation is followed through a balancer and two programs, but not into
 test('the results of files and calls can be held, and those of calls can be lost', async () => {
   const run = await system();
   const hold = (world: World) =>
-    world.accesses.subscribe((_, { hold }) => hold && world.at(world.nowUs + 50_000, hold()));
+    world.programs.accesses.subscribe((_, { hold }) => hold && world.at(world.nowUs + 50_000, hold()));
   const { log, world } = await run({ prepare: hold });
-  const [operation, answeredUs] = [...world.accesses.answeredUs][0]!;
+  const [operation, answeredUs] = [...world.programs.accesses.answeredUs][0]!;
   expect(answeredUs - log.find(({ task }) => task.operation === operation)!.atUs).toBeGreaterThan(150_000);
-  const lose = ({ accesses }: World) =>
-    accesses.subscribe(({ writes }, result) => writes.includes('pay') && result.disconnect!());
+  const lose = ({ programs }: World) =>
+    programs.accesses.subscribe(({ writes }, result) => writes.includes('pay') && result.disconnect!());
   expect((await run({ prepare: lose })).world.machine('api').output.stdout).toContain('lost');
 });
 

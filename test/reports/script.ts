@@ -105,7 +105,7 @@ function fact(to: Draft, word: string, rest: readonly string[], value: string): 
           instead: 'use host.clock.now()',
           host: 'n2',
           atUs: 1_204_000,
-          where: 'my.ts:12:9',
+          where: { file: 'my.ts', line: 12, column: 9 },
         },
       });
       return;

@@ -26,7 +26,7 @@ const booking = (client: number): Call => {
       client: `c${client}`,
       f: 'book',
       title,
-      value: { label: `c${client}.1` },
+      id: `c${client}.1`,
       type: 'ok',
       answer: { kind: 'success', label: '201' },
       ...times,
@@ -61,7 +61,8 @@ test('says who collided, with their statements side by side and the serial order
   )) as Failed;
   const trace = statements.map(([connection, text, result, line], seq) => ({
     ...{ seq, event: seq, cause: -1, atUs: 2_000 + 1_000 * seq, type: 'statement', stage: 'done' },
-    ...{ host: 'db', client: 'api', connection, text, result, where: `api.ts:${line}` },
+    ...{ host: 'db', client: 'api', connection, text, result, where: { file: 'api.ts', line } },
+    ...{ store: 'postgres', syntax: { command: line === 13 ? 'insert' : 'select' } },
     ...{ reads: ['db/booking'], writes: line === 13 ? ['db/booking'] : [] },
     task: { name: 'POST /bookings', operation: `c${connection}.1` },
     request: { client: `c${connection}`, name: 'book' },

@@ -114,7 +114,7 @@ describe('errors of programs', () => {
   });
 
   test('the use of real time makes the run inconclusive and ends it', async () => {
-    let report: (reached: { what: string; instead: string; where?: string }) => void = () => {};
+    let report: (reached: { what: string; instead: string }) => void = () => {};
     const found = { what: 'Date.now', instead: 'use host.clock.now()' };
     const outcome = await runOf({
       server: ({ id, clock }) => void (id === 'n2' && clock.after(600, () => report(found))),

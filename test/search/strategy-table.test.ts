@@ -50,7 +50,7 @@ test('several subscribers hear of the same effects and draws', async () => {
     ...pausing,
     install({ world }) {
       for (const counts of heard) {
-        world.subscribe({ effect: () => void counts.effects++ });
+        world.observers.subscribe({ effect: () => void counts.effects++ });
         world.choices.subscribe(() => void counts.draws++);
       }
     },

@@ -82,10 +82,10 @@ describe.skipIf(!hasServers)(`accesses (${withoutServers})`, () => {
     const printed = async (prepare: (world: World) => void) =>
       (await run({ prepare })).world.machine('app').output.stdout;
     const hold = (world: World) =>
-      world.accesses.subscribe((_, result) =>
-        world.at(world.accesses.log.length * 1_000_000, result.hold!()),
+      world.programs.accesses.subscribe((_, result) =>
+        world.at(world.programs.accesses.log.length * 1_000_000, result.hold!()),
       );
-    const lose = (world: World) => world.accesses.subscribe((_, result) => result.disconnect!());
+    const lose = (world: World) => world.programs.accesses.subscribe((_, result) => result.disconnect!());
     expect(await printed(hold)).toEqual(['0 +PONG', '1 :1', '2 :2']);
     expect(new Set(await printed(lose))).toEqual(new Set(['ECONNRESET']));
   });

@@ -333,7 +333,7 @@ describe('toBeDeterministic', () => {
     const { failure } = await check(clockwatcher);
     expect(failure!.outcome.nondeterminismSource).toMatchObject({
       what: 'Date.now',
-      where: expect.stringMatching(/^test\/testing\/check\.test\.ts:\d+:\d+$/),
+      where: { file: 'test/testing/check.test.ts', line: expect.any(Number), column: expect.any(Number) },
     });
   });
 });

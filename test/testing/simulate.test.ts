@@ -278,7 +278,7 @@ describe('a failing test body', () => {
     expect(ok).toBe(false);
     expect(outcomes[0]!.nondeterminismSource).toMatchObject({
       what: 'setTimeout',
-      where: expect.stringMatching(/^test\/testing\/simulate\.test\.ts:\d+:\d+$/),
+      where: { file: 'test/testing/simulate.test.ts', line: expect.any(Number), column: expect.any(Number) },
     });
     expect(text).toContain('world.sleep');
   });

@@ -89,12 +89,12 @@ describe('TCP', () => {
     let before = 0;
     const { server, trace, world } = await connection(({ at, client, world }) =>
       at(200, () => {
-        before = world.event;
+        before = world.loop.event;
         client.socket.write(bytesOf('hello'));
       }),
     );
     expect(server).toEqual([['hello', 205]]);
-    expect(world.event - before).toBe(1);
+    expect(world.loop.event - before).toBe(1);
     expect(messagesIn(trace)).toMatchObject([
       { message: 'tcp/connect' },
       { message: 'tcp/accept' },

@@ -4,6 +4,7 @@ import type { AnyProgram } from '../../../protocols/host.ts';
 import { catalogue } from '../../../scenarios/catalogue.ts';
 import { whereOf } from '../../guards/nondeterminism.ts';
 import { isModulePath, type NamedRole, type OptionValues } from '../../index.ts';
+import { locationText } from '../../kernel/stack.ts';
 import { FolderInUse } from '../../real/folder-lock.ts';
 import { FolderTaken } from '../../real/folder-owner.ts';
 import { isFatal, ListenError, type Served, serve as start } from '../../real/serve.ts';
@@ -159,7 +160,7 @@ function programOf({ role }: NamedRole, options: OptionValues, name: string): An
     const where = whereOf(error);
     throw new UsageError(
       `${name}: its protocol rejects the options: ${error instanceof Error ? error.message : String(error)}`,
-      where && `The error was thrown at ${where}.`,
+      where && `The error was thrown at ${locationText(where)}.`,
     );
   }
 }

@@ -4,7 +4,7 @@ import { isAbsolute } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { conflictingLines } from '../../../reports/requests/table.ts';
 import { expectedIn, type Result } from '../../../reports/result.ts';
-import type { Outcome } from '../../index.ts';
+import type { Outcome, SourceLocation } from '../../index.ts';
 import { relativePath } from '../../paths.ts';
 
 type Location = NonNullable<Result['location']>;
@@ -13,7 +13,7 @@ type Location = NonNullable<Result['location']>;
 export function withLocations(result: Result): Result {
   const isExpected = expectedIn(result);
   const findings = result.findings.map((finding) => {
-    const lines = conflictingLines(finding).flatMap((place) => inProject(`${place}:1`) ?? []);
+    const lines = conflictingLines(finding).flatMap((where) => inProject(where) ?? []);
     return { ...finding, locations: lines.length > 0 ? lines : [locate(result, finding.outcome)] };
   });
   return {
@@ -32,8 +32,8 @@ function locate({ sweep, scenario }: Result, outcome: Outcome | undefined): Loca
   const evidence = violation?.evidence;
   const where =
     (outcome?.nondeterminismSource ?? outcome?.unsupported)?.where ??
-    (evidence && 'where' in evidence ? evidence.where : '');
-  const code = inProject(where ?? '');
+    (evidence && 'where' in evidence ? evidence.where : undefined);
+  const code = where && inProject(where);
   if (code !== undefined) return code;
   const patterns = [
     ...(scenario.expect.verdict === 'failed' ? [key('expect')] : []),
@@ -55,11 +55,8 @@ function locate({ sweep, scenario }: Result, outcome: Outcome | undefined): Loca
 /** Matches a key in YAML, JSON and modules alike. */
 const key = (name: string): RegExp => new RegExp(`^\\s*"?${name}"?:`);
 
-/** @param frame of a stack trace: `read (/project/store.ts:12:7)` */
-function inProject(frame: string): Location | undefined {
-  const [, path, line] = /([^(]+):(\d+):\d+\)?$/.exec(frame) ?? [];
-  if (path === undefined) return undefined;
+function inProject({ file: path, line }: SourceLocation): Location | undefined {
   const file = relativePath('.', path.startsWith('file:') ? fileURLToPath(path) : path);
   const isOwn = !isAbsolute(file) && !/^\.\.\/|node_modules\//.test(file) && existsSync(file);
-  return isOwn ? { file, line: Number(line) } : undefined;
+  return isOwn ? { file, line } : undefined;
 }

@@ -1,5 +1,6 @@
 /** What can be wrong with the requests of a scenario as a whole. */
 
+import { entryNamedBy } from '../../scenario/hosts.ts';
 import { jsonPathProblem } from '../../scenario/json-path.ts';
 import { unknownName } from '../../scenario/notation/issues.ts';
 import { needsSelfModel } from '../../scenario/notation/workload-model.ts';
@@ -187,6 +188,6 @@ function urlIssues({ url, path }: RequestTemplate, target: string, machines: rea
 /** Requests to names that are not machines, such as `localhost`, would all be refused. */
 function hostIssues(url: string, path: Issue['path'], machines: readonly string[]): Issue[] {
   const host = /^https?:\/\/([a-z][a-z\d.-]*)/i.exec(url)?.[1]?.toLowerCase();
-  if (host === undefined || machines.includes(host.replace(/\d*\.?$/, ''))) return [];
+  if (host === undefined || machines.includes(entryNamedBy(host.replace(/\.$/, '')))) return [];
   return [unknownName('machine', host, machines, path)];
 }

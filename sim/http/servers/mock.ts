@@ -119,6 +119,7 @@ class Mock {
     const access = {
       origin: below.peerNotes.writes.at(-1)?.origin ?? { task: host.run.accesses.background },
       host: host.sockets.nameOf(below.remote.address)!,
+      store: 'call' as const,
       text: `mail to ${path}: ${mail.subject}`,
       result: reply ?? 'no response',
       repeatsUs: hasChanged ? this.#noteAttempt(mail, isSilent) : undefined,

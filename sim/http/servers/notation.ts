@@ -2,6 +2,7 @@
 
 import { z } from 'zod';
 import type { Ratio } from '../../../protocols/host.ts';
+import { entryNamedBy } from '../../scenario/hosts.ts';
 import type { MachineKind } from '../../scenario/machines/kind.ts';
 import type { InfrastructureSpec, MachineSpec, Machines } from '../../scenario/machines/spec.ts';
 import { type Context, reject, report, unknownName, whenValid } from '../../scenario/notation/issues.ts';
@@ -212,14 +213,8 @@ export const mockKind: MachineKind<MockSpec> = {
     for (const [key, { webhook }] of Object.entries(routes)) {
       if (webhook === undefined) continue;
       // A webhook may go to one replica of an entry.
-      const receiver = originOf(webhook.url).name.replace(/\d+$/, '');
-      checkTarget(receiver, ['program', 'balancer'], machines, context, [
-        name,
-        'routes',
-        key,
-        'webhook',
-        'url',
-      ]);
+      const path = [name, 'routes', key, 'webhook', 'url'];
+      checkTarget(entryNamedBy(originOf(webhook.url).name), ['program', 'balancer'], machines, context, path);
     }
   },
 };

@@ -20,7 +20,7 @@ import { contextOf, fresh, lasting, Variables } from './variables.ts';
 
 /** The value of an operation that says everything about its request. */
 export type Described = Bindings & {
-  /** Identifies the operation in its run: `c1.3`. */
+  /** The `id` that the operation gets. Scripts store it here, so that later operations can refer to it. */
   readonly label?: string;
   /** A request that the scenario does not list. */
   readonly request?: Template;
@@ -184,11 +184,12 @@ export class User {
     const recorded = isWhole
       ? {
           f,
+          id: described.label,
           title: titleOf(request, outgoing, bindings, plan.target),
           request: identityOf(outgoing),
           value: { ...described, ...bindings },
         }
-      : invocation;
+      : { id: written.label, ...invocation };
     const result: { response?: Received; error?: unknown } = {};
     const exchange = async (): Promise<Reply> => {
       const retries = {

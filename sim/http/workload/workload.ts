@@ -79,10 +79,9 @@ function configure(
       const wait = () => nextTurn(host);
       return functions === undefined ? runInRounds(user, wait) : runTurns(user, functions, wait);
     },
-    traitsOf(context, { value }) {
-      const id = (value as Described).label!;
+    traitsOf(context, { id }) {
       const { isRead, isUsed, wasRepeated, uses, copies, accepted, route, idempotence, response } =
-        context.shared!(createMemory).notes.get(id)!;
+        context.shared!(createMemory).notes.get(id!)!;
       const isPlain = response !== undefined && !bringsCredentials(response);
       return {
         id,

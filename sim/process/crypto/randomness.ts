@@ -53,7 +53,7 @@ export interface RandomSources {
 
 const isHashingPassword = (): boolean => /node_modules[/\\](bcrypt|argon2)[/\\]/.test(callerHere() ?? '');
 
-const callerHere = (): string | undefined => unguarded(() => whereIn(framesOf(stackHere())));
+const callerHere = (): string | undefined => unguarded(() => whereIn(framesOf(stackHere()))?.file);
 
 /** @param name is unique in the run, so that two threads differ even when shrinking has simplified all choices */
 export function sourcesOf({ random, run }: ProcessHost, name: string): RandomSources {

@@ -38,6 +38,7 @@ export class FileAccesses implements StepObserver {
     const access = {
       origin: origin ?? tasks.here(),
       host: this.#host.id,
+      store: 'file' as const,
       text: [syscall, ...paths].join(' '),
       reads: syscall === 'write' ? [] : paths.map(named),
       writes: [...changed, ...folders].map(named),

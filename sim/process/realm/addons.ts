@@ -231,7 +231,7 @@ export class Addons {
     if (!file.endsWith(join('node_modules', 'bindings', 'bindings.js'))) return undefined;
     return (wanted: string | { readonly bindings?: string } = {}) => {
       const name = typeof wanted === 'string' ? wanted : (wanted.bindings ?? 'bindings');
-      const caller = unguarded(() => framesOf(stackHere()).find((frame) => !isOwnFrame(frame))) ?? file;
+      const caller = unguarded(() => framesOf(stackHere()).find((frame) => !isOwnFrame(frame)))?.file ?? file;
       const root = this.#project.sources.resolver.packageAround(dirname(caller))?.folder ?? '';
       return this.load(join(root, 'build', 'Release', name.replace(/(\.node)?$/, '.node')));
     };

@@ -1,11 +1,26 @@
 /** The tables that a statement uses, from its bytecode (https://sqlite.org/opcode.html). That covers views, triggers and foreign keys. */
+import type { SqlSyntax } from '../../world/programs/accesses.ts';
 import type { NativeConnection } from './native.ts';
 import type { SqlStatement } from './sql.ts';
 
 /** `*` stands for any table. */
-export type TablesUsed = Readonly<Record<'reads' | 'writes', readonly string[]>>;
+type TablesUsed = Readonly<Record<'reads' | 'writes', readonly string[]>>;
 
 export const changesSchema = ({ outline }: SqlStatement): boolean => /^(create|alter|drop) /.test(outline);
+
+const commands = new Map<string, SqlSyntax['command']>([
+  ...(['select', 'insert', 'update', 'delete', 'begin'] as const).map((word) => [word, word] as const),
+  ...['commit', 'end', 'rollback'].map((word) => [word, 'end'] as const),
+  ['replace', 'insert'],
+]);
+
+/** SQLite does not expose its syntax tree, so this goes by the tokens of the statement. */
+export function syntaxOf({ outline, outerTokens: tokens }: SqlStatement): SqlSyntax {
+  const word = tokens[0] === 'with' ? tokens.find((token) => commands.has(token)) : tokens[0];
+  const command = commands.get(word!) ?? 'other';
+  if ((command !== 'update' && command !== 'delete') || !tokens.includes('where')) return { command };
+  return { command, condition: { key: outline.slice(outline.lastIndexOf(' where ') + 1), parameters: [] } };
+}
 
 /** To be called after the statement has run. Reading the schema before that could begin a snapshot too early. */
 export function tablesUsedBy(

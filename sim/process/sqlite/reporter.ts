@@ -1,10 +1,10 @@
 /** Reports the statements of one connection to SQLite as a service would: as accesses, and in the trace. */
 
-import type { Access } from '../../world/programs/accesses.ts';
+import type { Access, StatementFootprint } from '../../world/programs/accesses.ts';
 import type { SocketProcess } from '../net/system.ts';
 import type { Untyped } from '../node-library.ts';
 import type { PrivateDatabase } from './database.ts';
-import { changesSchema, type TablesUsed, tablesUsedBy } from './footprint.ts';
+import { changesSchema, syntaxOf, tablesUsedBy } from './footprint.ts';
 import type { NativeConnection } from './native.ts';
 import type { SqlStatement } from './sql.ts';
 
@@ -21,7 +21,7 @@ export class SqliteReporter {
   readonly #system: SocketProcess;
   readonly #database: PrivateDatabase;
   readonly #native: NativeConnection;
-  readonly #tables = new Map<string, TablesUsed>();
+  readonly #footprints = new Map<string, StatementFootprint>();
   readonly #number: number;
   #totalChanges = 0n;
   /** The changes of the open transaction, and the names of its savepoints. */
@@ -40,12 +40,13 @@ export class SqliteReporter {
     if (!loop.tasks.areFollowed) return;
     const { statement, parameters } = execution;
     const { task, callers } = loop.tasks.here();
-    const { reads, writes } = this.#tablesOf(execution);
+    const footprint = this.#footprintOf(execution);
+    const { writes } = footprint;
     const changes = writes.length === 0 ? 0n : this.#newChanges();
     const error = failure && { code: String(failure.code), message: failure.message };
     const committed = this.#settle(statement, error !== undefined);
     const isCommit = committed.length > 0 || undefined;
-    const access: Access = { task, host: host.id, reads, writes, atUs: run.nowUs, isCommit, error };
+    const access: Access = { task, host: host.id, atUs: run.nowUs, isCommit, error, ...footprint };
     if (
       error === undefined &&
       (changesSchema(statement) ? this.#database.hasNewSchema(this.#native) : changes > 0)
@@ -63,20 +64,25 @@ export class SqliteReporter {
         ...(parameters.flat().length > 0 && { parameters: parameters.flat().map(valueText) }),
         result: error ? `ERROR: ${error.message}` : (rowsText(execution, result) ?? tag),
         ...(error && { isError: true }),
-        ...{ reads, writes, task, callers: callers?.() },
+        ...{ task, callers: callers?.(), ...footprint },
       });
     }
     run.accesses.add(access, {});
   }
 
-  #tablesOf({ statement, parameters }: Execution): TablesUsed {
-    if (changesSchema(statement)) this.#tables.clear();
-    if (!this.#tables.has(statement.text)) {
+  #footprintOf({ statement, parameters }: Execution): StatementFootprint {
+    if (changesSchema(statement)) this.#footprints.clear();
+    if (!this.#footprints.has(statement.text)) {
       const { reads, writes } = tablesUsedBy(this.#native, statement, parameters);
       const named = (table: string) => `${this.#system.host.diskName}/${table}`;
-      this.#tables.set(statement.text, { reads: reads.map(named), writes: writes.map(named) });
+      this.#footprints.set(statement.text, {
+        store: 'sqlite',
+        syntax: syntaxOf(statement),
+        reads: reads.map(named),
+        writes: writes.map(named),
+      });
     }
-    return this.#tables.get(statement.text)!;
+    return this.#footprints.get(statement.text)!;
   }
 
   #newChanges(): bigint {

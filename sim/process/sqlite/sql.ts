@@ -5,6 +5,8 @@ export interface SqlStatement {
   readonly text: string;
   /** Its tokens in lower case, with one space between them and without comments. */
   readonly outline: string;
+  /** Those of its tokens that are outside parentheses. */
+  readonly outerTokens: readonly string[];
 }
 
 /** A variable may end in parentheses, inside which quotes mean nothing: `$a(')`. */
@@ -13,15 +15,25 @@ const tokens =
 
 export function splitSql(sql: string): SqlStatement[] {
   const statements: SqlStatement[] = [];
-  let [start, outline] = [0, ''];
+  let [start, outline, depth] = [0, '', 0];
+  const outer: string[] = [];
   const endAt = (end: number) => {
-    if (outline !== '') statements.push({ text: sql.slice(start, end).trim(), outline: outline.trim() });
-    [start, outline] = [end + 1, ''];
+    if (outline !== '')
+      statements.push({
+        text: sql.slice(start, end).trim(),
+        outline: outline.trim(),
+        outerTokens: outer.splice(0),
+      });
+    [start, outline, depth] = [end + 1, '', 0];
   };
   const isInTrigger = () => /^create (temp\w* )?trigger /.test(outline) && !outline.endsWith('; end ');
   for (const { 0: token, index } of sql.matchAll(tokens)) {
     if (token === ';' && !isInTrigger()) endAt(index);
-    else if (!/^(--|\/\*)/.test(token)) outline += `${token.toLowerCase()} `;
+    else if (!/^(--|\/\*)/.test(token)) {
+      outline += `${token.toLowerCase()} `;
+      if (depth === 0) outer.push(token.toLowerCase());
+      depth += Number(token === '(') - Number(token === ')');
+    }
   }
   endAt(sql.length);
   return statements;

@@ -178,6 +178,7 @@ export class Supervision implements Ending {
       else this.#host.clock.after(0, next!);
       return;
     }
+    if (error !== undefined) this.#host.output.hasGivenUp = true;
     this.#host.exit(status, this.#isStopping ? undefined : this.#options.restartMs, error);
   }
 }

@@ -92,6 +92,6 @@ export function callReporter(host: ProcessHost, { socket, method, url }: http.In
         status !== undefined && status >= 500 ? { code: result, message: `${text} has failed` } : undefined,
       ...sender,
     };
-    reportAccess(host, access, below.resultAt());
+    reportAccess(host, { store: 'call', ...access }, below.resultAt());
   };
 }

@@ -6,11 +6,12 @@ import { createHook, executionAsyncResource } from 'node:async_hooks';
 import { unguarded } from '../../guards/guards.ts';
 import { framesOf, whereIn } from '../../guards/nondeterminism.ts';
 import { isInPackage } from '../../paths.ts';
+import type { SourceLocation } from '../../world/events.ts';
 
 /** Where a promise, a tick or another resource was created. Stacks are only formatted when somebody asks. */
 interface Cause {
   readonly trace: Error;
-  readonly before: Cause | string[] | undefined;
+  readonly before: Cause | SourceLocation[] | undefined;
   /** The length of the chain of causes before this one. */
   readonly depth: number;
 }
@@ -32,7 +33,7 @@ export const causesHook = createHook({
 });
 
 /** Returns a function that gives the lines of the user's own code, innermost first: those on the stack now, or else the last that have led here. */
-export function callersHere(): () => string[] {
+export function callersHere(): () => SourceLocation[] {
   const cause = causeHere(framesMax.access);
   return () => unguarded(() => linesOf(cause));
 }
@@ -49,10 +50,11 @@ function causeHere(frames: number): Cause {
     : { trace, before: unguarded(() => linesOf(before)), depth: 0 };
 }
 
-function linesOf(cause: Cause['before'] = []): string[] {
+function linesOf(cause: Cause['before'] = []): SourceLocation[] {
   if (Array.isArray(cause)) return cause;
   const lines = framesOf(cause.trace.stack ?? '')
-    .filter((frame) => !isInPackage(frame))
-    .flatMap((frame) => whereIn([frame])?.replace(/:\d+$/, '') ?? []);
-  return lines.length > 0 ? [...new Set(lines)] : linesOf(cause.before);
+    .filter(({ file }) => !isInPackage(file))
+    .flatMap(({ file, line }) => whereIn([{ file, line }]) ?? []);
+  const distinct = new Map(lines.map((where) => [`${where.file}:${where.line}`, where]));
+  return lines.length > 0 ? [...distinct.values()] : linesOf(cause.before);
 }

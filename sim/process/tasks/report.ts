@@ -2,17 +2,18 @@
 import type { Access, AccessOrigin, PendingResult } from '../../world/programs/accesses.ts';
 import type { ProcessHost } from '../../world/programs/process-host.ts';
 
-interface CarriedOut extends Pick<Access, 'host' | 'reads' | 'writes' | 'error' | 'repeatsUs'> {
+interface CarriedOut extends Pick<Access, 'host' | 'store' | 'reads' | 'writes' | 'error' | 'repeatsUs'> {
   readonly origin: AccessOrigin;
   readonly hasChanged: boolean;
-  /** For the trace: `POST /charges`, and (below) `201`. */
+  /** For the trace, such as `POST /charges`. */
   readonly text: string;
+  /** For the trace, such as `201`. */
   readonly result?: string;
 }
 
 /** The first parameter is the machine that has carried it out. */
 export function reportAccess({ id, run }: ProcessHost, done: CarriedOut, pending: PendingResult): void {
-  const { origin, host, reads, writes, error, repeatsUs, text, result } = done;
+  const { origin, host, store, reads, writes, error, repeatsUs, text, result } = done;
   const { task } = origin;
   const { accesses, nowUs } = run;
   // Of the work in the background, only changes to other machines are worth showing.
@@ -22,13 +23,12 @@ export function reportAccess({ id, run }: ProcessHost, done: CarriedOut, pending
       client: host,
       stage: 'done',
       text,
-      reads,
-      writes,
+      ...{ store, reads, writes },
       ...outcome,
       task,
       callers: origin.callers?.(),
     });
   }
   const committedUs = done.hasChanged ? nowUs : undefined;
-  accesses.add({ task, host, reads, writes, atUs: nowUs, committedUs, error, repeatsUs }, pending);
+  accesses.add({ task, host, store, reads, writes, atUs: nowUs, committedUs, error, repeatsUs }, pending);
 }

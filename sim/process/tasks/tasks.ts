@@ -5,7 +5,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { afterSlice } from '../../guards/running.ts';
 import type { AccessOrigin } from '../../world/programs/accesses.ts';
-import type { SharedRunState } from '../../world/programs/process-host.ts';
+import type { SharedRunState } from '../../world/programs/run-state.ts';
 import { callersHere, causesHook } from './causes.ts';
 
 const storage = new AsyncLocalStorage<AccessOrigin | undefined>();

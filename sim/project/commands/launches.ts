@@ -33,7 +33,7 @@ import {
   takeOption,
   withArguments,
 } from './shell.ts';
-import { fileCommand, isFileCommand, replacements } from './tools.ts';
+import { fileCommand, replacements } from './tools.ts';
 
 /** What a command inherits from those around it. */
 interface Shell {
@@ -86,7 +86,7 @@ export function launchesOf(
   const shell = { folder: realpathSync(folder), env: {}, defaults: {}, depth: 0 };
   const launches = new Interpreter(env, absences).lines(run, shell);
   // What tidies up after the last program must not receive its arguments or hide its exit status.
-  while (launches.length > 1 && isFileCommand(launches.at(-1)!.text)) launches.pop();
+  while (launches.length > 1 && launches.at(-1)!.isFileCommand) launches.pop();
   if (launches.length === 0) throw new CommandError(`"${run}" does not start a Node program`);
   return launches;
 }
@@ -156,7 +156,10 @@ class Interpreter {
     this.#prefersSources ||= build.test(line);
     if (trivial.test(name)) return [];
     if (name === 'mkdir' || (/^(rm|rimraf)$/.test(name) && !args.some((path) => builtOrPattern.test(path))))
-      return this.#command(fileCommand(name, afterOptions(args)), shell);
+      return this.#command(fileCommand(name, afterOptions(args)), shell).map((launch) => ({
+        isFileCommand: true,
+        ...launch,
+      }));
     if (build.test(line) || chore.test(line)) return this.#leaveOut(line);
     if (/^(if|for|while|until|case|test|\[+|source|\.|shift|trap)$/.test(name))
       throw new CommandError(`"${name}" needs a real shell`, 'name the Node programs that the script starts');

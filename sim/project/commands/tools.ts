@@ -144,15 +144,11 @@ const evaluating = (given: object, code: string) => [
   `const given = ${JSON.stringify(given)};${code}`,
 ];
 
-const forEachPath = "for (const path of given) require('fs')";
-
-export const isFileCommand = (code = ''): boolean => code.includes(forEachPath);
-
 /** `mkdir` or `rm`, on the simulated disk. */
 export const fileCommand = (name: string, paths: readonly string[]): string[] =>
   evaluating(
     paths,
-    `${forEachPath}.${name === 'mkdir' ? name : 'rm'}Sync(path, { recursive: true, force: true });`,
+    `for (const path of given) require('fs').${name === 'mkdir' ? name : 'rm'}Sync(path, { recursive: true, force: true });`,
   );
 
 const nodemon: Replacement = (args, folder) => {

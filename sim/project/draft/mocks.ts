@@ -20,14 +20,14 @@ export interface DraftMock {
 
 /** Adds what a run shows to `calls`. */
 export function watchOutsideCalls(world: World, calls: OutsideCalls): void {
-  world.subscribe({
+  world.observers.subscribe({
     event(name, index) {
       if (name === 'http/request' || name === mailConnectionEvent) calls.active.push(world.names[index]!);
     },
   });
-  world.cleanUps.push(() => {
-    calls.absences.push(...world.absences.list());
-    calls.inRequests.push(...world.absences.inRequests);
+  world.programs.cleanUps.push(() => {
+    calls.absences.push(...world.programs.absences.list());
+    calls.inRequests.push(...world.programs.absences.inRequests);
   });
 }
 

@@ -58,7 +58,7 @@ export class Clients {
     const { world, faults } = this.run;
     this.setUpFailure = slowSetUp;
     faults.areHeld = true;
-    world.setUp.isUnderWay = true;
+    world.programs.setUp.isUnderWay = true;
     return (host: Host<never>) => {
       this.#hosts.set(host.id, host);
       if (this.setUpFailure === undefined) return rebooted(host);
@@ -67,7 +67,7 @@ export class Clients {
         this.setUpFailure = failure;
         if (failure !== undefined) return world.loop.stop();
         faults.areHeld = false;
-        world.setUp.isUnderWay = false;
+        world.programs.setUp.isUnderWay = false;
         await begin([...this.#hosts.keys()]);
       });
     };

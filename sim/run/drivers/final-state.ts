@@ -22,6 +22,7 @@ import { withoutSelected } from '../../scenario/json-path.ts';
 import { withoutMachineFaults } from '../../scenario/machines/spec.ts';
 import { epochUs } from '../../world/machines/clock.ts';
 import { type Access, guessRoute, type Task } from '../../world/programs/accesses.ts';
+import type { SharedRunState } from '../../world/programs/run-state.ts';
 import type { World } from '../../world/world.ts';
 import { createFaultTimeline } from '../observing/availability.ts';
 import { toJson } from '../observing/exposed.ts';
@@ -50,7 +51,7 @@ export async function readFinalState(clients: Clients): Promise<ConcurrentRun> {
   const support = serialSupportOf(workload);
   const faults = [
     ...createFaultTimeline(clients.run.faults.started, world.nowUs).faults,
-    ...world.disturbances.periods,
+    ...world.programs.disturbances.periods,
   ];
   // What the network still retransmits has the same time to take effect as everything else.
   const atUs = Math.max(world.nowUs, recovery.settledUs + scenario.recoveryUs);
@@ -93,10 +94,10 @@ export async function readFinalState(clients: Clients): Promise<ConcurrentRun> {
   const firstUs = calls[0]?.operation.callUs ?? 0;
   return {
     calls,
-    background: world.accesses.log.filter(
+    background: world.programs.accesses.log.filter(
       ({ task, committedUs = -1 }) => task.operation === undefined && committedUs >= firstUs,
     ),
-    ...unaskedWork(world, firstUs),
+    ...unaskedWork(world.programs, firstUs),
     settleUs: scenario.recoveryUs,
     finalReads: [
       ...finalReads,
@@ -125,7 +126,10 @@ export async function readFinalState(clients: Clients): Promise<ConcurrentRun> {
   };
 }
 
-function unaskedWork({ accesses }: World, fromUs: number): Pick<ConcurrentRun, 'workers' | 'callbacks'> {
+function unaskedWork(
+  { accesses }: SharedRunState,
+  fromUs: number,
+): Pick<ConcurrentRun, 'workers' | 'callbacks'> {
   const [workers, callbacks] = [new Map<string, Access[]>(), new Map<Task, Access[]>()];
   for (const access of accesses.log.filter(
     ({ task, atUs }) => task.operation === undefined && atUs >= fromUs,
@@ -164,7 +168,7 @@ function callOf({ run: { workload }, context, interruptions }: Clients, operatio
 function callsOf(clients: Clients, faults: ConcurrentRun['faults']): Call[] {
   const { recorder, world } = clients.run;
   // Programs take no time, so they often answer several operations at one instant. A fraction of a microsecond keeps the order.
-  const answers = [...world.accesses.answeredUs];
+  const answers = [...world.programs.accesses.answeredUs];
   const answersUs = new Map(answers.map(([id, atUs], place) => [id, atUs + place / answers.length]));
   const calls = recorder
     .history()
@@ -173,7 +177,7 @@ function callsOf(clients: Clients, faults: ConcurrentRun['faults']): Call[] {
       (call): Call => ({
         ...call,
         answeredUs: answersUs.get(call.id!),
-        isInstant: world.accesses.instant.has(call.id!),
+        isInstant: world.programs.accesses.instant.has(call.id!),
       }),
     );
   return calls.map((call) => {
@@ -219,7 +223,7 @@ function contentsOf(world: World, machine: string): Operation | undefined {
   const textOf = (name: string) => new TextDecoder().decode(files.read(name, 0, files.size(name)));
   try {
     const contents = service?.contents() ?? {
-      ...world.sqlite.contentsOn(machine),
+      ...world.programs.sqlite.contentsOn(machine),
       ...Object.fromEntries(
         files.list('').flatMap((name) => (name.endsWith('/') ? [] : [[name, textOf(name)]])),
       ),

@@ -46,7 +46,7 @@ export class Interruptions {
   constructor(world: World, faults: Faults) {
     this.#world = world;
     this.#faults = faults;
-    world.accesses.subscribe((access, result) => {
+    world.programs.accesses.subscribe((access, result) => {
       const { operation } = access.task;
       if (operation === undefined) this.#accessedInBackground(access, result);
       else this.#accessed(operation, access, result);
@@ -102,7 +102,7 @@ export class Interruptions {
 
   /** A worker is a third party to a collision: it sees the later operation without the earlier one, which then overtakes it. */
   #accessedInBackground({ reads }: Access, result: PendingResult): void {
-    if (!this.#world.setUp.isUnderWay) for (const name of reads) this.#polled.add(name);
+    if (!this.#world.programs.setUp.isUnderWay) for (const name of reads) this.#polled.add(name);
     if (!intersect(reads, this.#unseen)) return;
     this.#releaseAll();
     this.#progressUs = this.#world.nowUs;
@@ -160,7 +160,7 @@ export class Interruptions {
     const world = this.#world;
     if (by === 'disconnect') {
       if (result.disconnect === undefined) return false;
-      world.disturbances.begin(0);
+      world.programs.disturbances.begin(0);
       result.disconnect();
       return true;
     }

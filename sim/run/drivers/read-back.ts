@@ -90,7 +90,7 @@ export class ReadBack {
       return true;
     };
     if (world.clientMachines.some(isTaken)) return;
-    const unsubscribe = world.subscribe({
+    const unsubscribe = world.observers.subscribe({
       turn(machine) {
         if (isTaken(machine)) unsubscribe();
       },
@@ -134,7 +134,7 @@ export class ReadBack {
     return (
       scenario.shortRunEvents !== undefined &&
       world.servers.length > 2 &&
-      replicasAmong(world.servers).length > 1 &&
+      replicasAmong(world).length > 1 &&
       nemesis?.isStarted === true &&
       nemesis.permissions.allows('partition', 'halves') &&
       nemesis.lastsUsMax >= cutOffUsMax
@@ -147,9 +147,9 @@ export class ReadBack {
    */
   async #readWithFailovers(client: Machine, read: () => Promise<unknown>): Promise<void> {
     const { world, faults } = this.#run;
-    const replicas = replicasAmong(world.servers);
+    const replicas = replicasAmong(world);
     let answering = '';
-    world.subscribe({
+    world.observers.subscribe({
       arrival({ from, to }) {
         if (to === client.index) answering = world.names[from]!;
       },

@@ -100,8 +100,8 @@ const driverWith = (task: (clients: Clients) => Promise<void>): Driver => ({
   controlsRun: true,
   isScripted: true,
   start(run) {
-    run.world.accesses.isFollowing = false;
-    run.world.absences.trustsTasks = false;
+    run.world.programs.accesses.isFollowing = false;
+    run.world.programs.absences.trustsTasks = false;
     const clients = new Clients(run);
     return {
       boot: clients.afterSetUp(() => task(clients).then(() => run.world.loop.stop())),
@@ -115,7 +115,7 @@ export const serialDriver = (plan: SerialPlan, answers: SerialAnswer[]): Driver 
   driverWith(async (clients) => {
     const { world, faults, workload } = clients.run;
     // Tasks are not followed, so a call in the background would be blamed on whatever request is open.
-    world.absences.explainsRequests = () => false;
+    world.programs.absences.explainsRequests = () => false;
     const { steps, finalReads, settleUs, spareWorkers: targets } = plan;
     const { traitsOf, staleUs } = serialSupportOf(workload);
     const inTurn = new InTurn(clients);

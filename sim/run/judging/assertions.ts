@@ -1,6 +1,7 @@
 /** The violations that programs report themselves: through `skerry/assert`, or by throwing. */
 import type { Violation } from '../../check/index.ts';
 import type { Pump } from '../../kernel/loop.ts';
+import { parseStack } from '../../kernel/stack.ts';
 import type { World } from '../../world/world.ts';
 
 const monitorKey = Symbol.for('skerry.assert');
@@ -44,14 +45,14 @@ export class Assertions {
     this.hasAsserted = true;
     if (kind === 'sometimes') {
       this.sometimes[name] = isTrue || this.sometimes[name] === true;
-      if (isTrue) this.#world.reach(name);
+      if (isTrue) this.#world.observers.reach(name);
     } else if (!isTrue) {
       const message = `${host} found "${name}" to be false`;
       // Programs that use the same disk can be the cause.
       const others = this.#world.machines.filter((machine) => machine.id !== host && machine.files === files);
       const hosts = [host, ...others.map(({ id }) => id)];
       // Above the caller are this function, and two of skerry/assert.
-      const where = new Error().stack?.match(/(?<=^\s+at ).*/gm)?.[3];
+      const where = parseStack(new Error().stack ?? '')[3];
       const evidence = { type: 'assertion', ...(where !== undefined && { where }) } as const;
       const cause = { name: `assertion "${name}"`, severity: 'data' } as const;
       this.#violated({
@@ -87,8 +88,8 @@ function errorName(error: unknown): string {
     stack = '',
     code = '',
   } = (error ?? {}) as Record<string, unknown>;
-  const frames = String(stack).match(/(?<=^\s+at .*)[^\s(]+(?=:\d+:\d+\)?$)/gm) ?? [];
-  const file = frames.find((path) => !/^node:|node_modules/.test(path))?.replace(/.*[/\\]/, '');
+  const frame = parseStack(String(stack)).find(({ file }) => !/^node:|node_modules/.test(file));
+  const file = frame?.file.replace(/.*[/\\]/, '');
   // Drivers have many words for a connection that has broken.
   const isDisconnect =
     /^(ECONN|EPIPE|ETIMEDOUT|EHOST|57P0)/.test(String(code)) ||
@@ -124,8 +125,8 @@ function thrown(error: unknown): Pick<Violation, 'evidence'> & { readonly text: 
   const message = cause instanceof Error ? `${ownMessage}: ${cause.message}` : ownMessage;
   const frame = stack
     ?.split('\n')
-    .find((line) => /^\s+at .*:\d+\)?$/.test(line) && !/node:|skerry[\\/]dist/.test(line));
+    .find((line) => parseStack(line).length > 0 && !/node:|skerry[\\/]dist/.test(line));
   if (frame === undefined) return { text: `${name}: ${message}`, evidence: { type: 'error', name } };
-  const where = frame.trim().replace(/^at /, '');
-  return { text: `${name}: ${message} (${where})`, evidence: { type: 'error', name, where } };
+  const evidence = { type: 'error', name, where: parseStack(frame)[0]! } as const;
+  return { text: `${name}: ${message} (${frame.trim().replace(/^at /, '')})`, evidence };
 }

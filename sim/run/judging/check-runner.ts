@@ -116,7 +116,7 @@ export class CheckRunner {
     for (const point of this.#sometimes) {
       if (point.isTrue || !point.fold.observe(observation)) continue;
       point.isTrue = true;
-      world.reach(point.name);
+      world.observers.reach(point.name);
     }
     for (const fold of this.#finally.values()) fold.observe(observation);
     return this.violations.length > before;
@@ -139,7 +139,7 @@ export class CheckRunner {
   watchMessages(world: World): void {
     const folds = this.#always.map(({ fold }) => fold).filter(({ sending }) => sending !== undefined);
     if (folds.length === 0) return;
-    world.subscribe({
+    world.observers.subscribe({
       arrival(packet) {
         if (packet.role === 'call')
           for (const fold of folds) fold.received?.(world.names[packet.to]!, packet);

@@ -3,6 +3,7 @@
 import type { Violation } from '../../check/index.ts';
 import type { Catalogue } from '../../scenario/catalogue/catalogue.ts';
 import type { Data, DataInvariant } from '../../scenario/catalogue/content.ts';
+import { entryNamedBy } from '../../scenario/hosts.ts';
 import type { Scenario } from '../../scenario/index.ts';
 import { postgresPrimaries } from '../../scenario/invariants.ts';
 import { machineKindOf } from '../../scenario/machines/section.ts';
@@ -69,8 +70,8 @@ export class DataInvariants {
   /** To be called after each turn of a machine. Returns the violation of an invariant that must always hold. */
   observe(machine: Machine): Violation | undefined {
     if (this.#all.length === 0 || machine.incarnation?.alive !== true) return undefined;
-    const hasSqliteChanged = this.#sqliteVersion !== this.#world.sqlite.version;
-    this.#sqliteVersion = this.#world.sqlite.version;
+    const hasSqliteChanged = this.#sqliteVersion !== this.#world.programs.sqlite.version;
+    this.#sqliteVersion = this.#world.programs.sqlite.version;
     if (!hasSqliteChanged && !(machine.service?.isAvailable ?? this.#recordsCalls(machine.id)))
       return undefined;
     for (const watched of this.#all) {
@@ -158,12 +159,13 @@ export class DataInvariants {
         const service = world.machines.find(({ id }) => id === name)?.service;
         if (service === undefined && !this.#meansSqlite(name))
           return refuse(`there is no service "${name}"`, true);
-        for (const host of service ? [name] : world.sqlite.all.flatMap((database) => [...database.hosts]))
-          hosts.add(host);
+        const { sqlite } = world.programs;
+        const asked = service ? [name] : sqlite.all.flatMap((database) => [...database.hosts]);
+        for (const host of asked) hosts.add(host);
         try {
-          if (service === undefined)
-            return world.sqlite.queryNow(name === anyProgram ? undefined : name, text, parameters) as Result;
-          return service.queryNow(text, parameters) as Result;
+          if (service !== undefined) return service.queryNow(text, parameters) as Result;
+          const meant = asked.filter((id) => [anyProgram, id, world.machine(id).entry].includes(name));
+          return sqlite.queryNow(name === anyProgram ? undefined : name, meant, text, parameters) as Result;
         } catch (error) {
           const { code = '', message } = error as Error & { readonly code?: string };
           return refuse(message, !transient.test(code));
@@ -200,10 +202,7 @@ export class DataInvariants {
   }
 
   #meansSqlite(name: string): boolean {
-    return (
-      name === anyProgram ||
-      [name, name.replace(/\d+$/, '')].some((entry) => this.#scenario.machines[entry]?.kind === 'program')
-    );
+    return name === anyProgram || this.#scenario.machines[entryNamedBy(name)]?.kind === 'program';
   }
 
   #recordsCalls(id: string): boolean {

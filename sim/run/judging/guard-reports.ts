@@ -1,7 +1,7 @@
-/** Receives what the guards around a run notice. A run ends at the first use of something that the simulator does not control. */
+/** Receives what the guards around a run notice. */
 import type { Encounter } from '../../world/programs/absences.ts';
 import type { World } from '../../world/world.ts';
-import type { NondeterminismSource, Unsupported } from '../outcome.ts';
+import type { GuardReports, NondeterminismSource, Unsupported } from '../outcome.ts';
 
 export interface GuardHooks {
   /** Receives a function that reports code which uses real time, real randomness or the outside world. */
@@ -14,14 +14,9 @@ export interface GuardHooks {
   readonly watchUnsupported?: (report: (refusal: Omit<Unsupported, 'host' | 'atUs'>) => void) => void;
 }
 
-export interface GuardReports {
-  nondeterminismSource?: NondeterminismSource;
-  unsupported?: Unsupported;
-}
-
 /** Returns an object that is filled in while the run goes on. */
 export function watchGuards(world: World, hooks: GuardHooks): GuardReports {
-  const reports: GuardReports = {};
+  const reports: { -readonly [Name in keyof GuardReports]: GuardReports[Name] } = {};
   const place = () => ({ host: world.runningHost() ?? 'the scenario', atUs: world.nowUs });
   hooks.watchNondeterminism?.((source) => {
     reports.nondeterminismSource ??= { ...source, ...place() };
@@ -35,7 +30,7 @@ export function watchGuards(world: World, hooks: GuardHooks): GuardReports {
     reports.unsupported ??= { ...refusal!, host, atUs: world.nowUs };
     world.loop.stop();
   };
-  world.absences.onFailure = blame;
-  hooks.watchConsole?.((text) => world.print(text));
+  world.programs.absences.onFailure = blame;
+  hooks.watchConsole?.((text) => world.observers.print(world.dispatcher.current, text));
   return reports;
 }

@@ -24,19 +24,21 @@ interface Wait {
   /** The machine that should answer. */
   readonly peer?: string | undefined;
   readonly connection?: number | undefined;
-  readonly statement?: Pick<StatementFacts, 'text' | 'parameters'> | undefined;
+  readonly statement?: Pick<StatementFacts, 'text' | 'parameters' | 'syntax'> | undefined;
   readonly holders: readonly ServedConnection[];
 }
 
 /** Adds the statements for whose results requests still wait to the trace. The server may never have seen them, or their connection. */
 export function traceWaits(run: Run): void {
-  if (!run.world.isTraced) return;
+  if (!run.world.observers.isTraced) return;
   for (const { waitsFor, host, origin, sinceUs, peer, connection, statement } of waitsIn(run, false)) {
     if (peer === undefined) continue;
-    run.world.traceStatement(peer, {
+    const spec = run.scenario.machines[run.world.machine(peer).entry];
+    run.world.programs.traceStatement(peer, {
       client: host,
       ...(connection !== undefined && { connection }),
       stage: 'wait',
+      store: spec?.kind === 'service' ? spec.service : 'call',
       ...(statement ?? { text: origin.sql ?? '(connection)' }),
       reads: [],
       writes: [],
@@ -77,9 +79,7 @@ export function explainedHang(violation: Violation, run: Run): Violation | undef
     holders,
   };
   // Copies of one program have the same bug.
-  const [program, server] = [host, peer ?? ''].map((id) =>
-    id in run.scenario.machines ? id : id.replace(/\d+$/, ''),
-  );
+  const [program, server] = [host, peer].map((id) => id && run.world.machine(id).entry);
   const name = {
     lock: holders[0]?.isAbandoned
       ? `on a lock that a lost connection to ${server} holds`
@@ -114,7 +114,7 @@ const routeOf = (task: Task, { driving }: Run): string =>
   (task.operation && driving.routeOf?.(task.operation)) ?? guessRoute(task);
 
 function holderOf({ task, number, isAbandoned }: ServedConnection, run: Run): Holder {
-  const hasAnswered = run.world.accesses.taskAnsweredUs.has(task);
+  const hasAnswered = run.world.programs.accesses.taskAnsweredUs.has(task);
   return {
     route: routeOf(task, run),
     operation: task.operation,
@@ -126,7 +126,7 @@ function holderOf({ task, number, isAbandoned }: ServedConnection, run: Run): Ho
 
 /** @param asksServers whether servers are asked who holds their locks. That is part of the run, so recording must not decide it. */
 function waitsIn({ world }: Run, asksServers: boolean): Wait[] {
-  const { dialled, open, queued } = world.accesses;
+  const { dialled, open, queued } = world.programs.accesses;
   const served = world.machines.flatMap(({ id, service }) =>
     (service?.connections() ?? []).map((connection) => ({ peer: id, connection })),
   );

@@ -1,5 +1,6 @@
 /** Why a verdict is inconclusive, as data. `reports/words/reasons.ts` turns it into sentences. */
 import type { Budget } from '../../check/verdict.ts';
+import type { SourceLocation } from '../../kernel/stack.ts';
 import type { SetUpFailure } from '../../scenario/catalogue/content.ts';
 import type { Path } from '../../scenario/problem.ts';
 import type { IdleFault } from '../../world/faults/script.ts';
@@ -38,7 +39,7 @@ export type RunReason =
       readonly type: 'aborted';
       readonly cause: 'hang' | 'memory' | 'exit' | 'error';
       readonly text: string;
-      readonly where?: string;
+      readonly where?: SourceLocation;
       readonly stack?: string;
     }
   /** The run was stopped on request (`RunOptions.untilUs`). */

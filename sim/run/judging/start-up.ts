@@ -1,11 +1,12 @@
 /** Tells a program that cannot start, which is a mistake in the scenario, from one that has a bug. */
 import type { Scenario } from '../../scenario/index.ts';
+import type { Machine } from '../../world/machines/machine.ts';
 import type { Run } from '../build.ts';
 import type { Driver } from '../driver.ts';
 import { trialDriver } from '../drivers/serial.ts';
 import type { Outcome, UnhealthyProgram } from '../outcome.ts';
 import type { RunReason } from './reason.ts';
-import { crashOf, entryOf, healthOf } from './unhealthy.ts';
+import { crashOf, healthOf, runsProgram } from './unhealthy.ts';
 
 /** A program checks its configuration within this time, even if a migration precedes it. */
 const configuredUs = 5_000_000;
@@ -20,7 +21,7 @@ const cannotStart = (entry: string): RunReason & { readonly type: 'set-up' } => 
 
 const crashedIn = (run: Run) =>
   run.world.serverMachines.find(
-    ({ id }) => crashOf(id, run.checks.violations) !== undefined && entryOf(id, run) !== undefined,
+    (machine) => crashOf(machine.id, run.checks.violations) !== undefined && runsProgram(machine, run),
   );
 
 /** Notices a program that gives up at once, and names an environment variable that it has not found. This takes no further run. */
@@ -32,9 +33,7 @@ export function lacksVariable(run: Run): RunReason | undefined {
       ? crashedIn(run)
       : undefined;
   if (machine?.boots !== 1 || machine.listened.length > 0) return undefined;
-  return namesVariable(healthOf(machine, checks.violations))
-    ? cannotStart(entryOf(machine.id, run)!)
-    : undefined;
+  return namesVariable(healthOf(machine, checks.violations)) ? cannotStart(machine.entry) : undefined;
 }
 
 const wantsCrash = ({ expect, regression }: Scenario): boolean =>
@@ -45,9 +44,8 @@ const namesVariable = ({ unset = [], crash = [], stderr }: UnhealthyProgram): bo
 
 /** A program that has listened has started, unless it then finds something wrong with its surroundings. */
 function hasStarted(health: UnhealthyProgram): boolean {
-  const { listened, crash = [], stdout, stderr, missed } = health;
+  const { listened, crash = [], stdout, stderr, missed, hasGivenUp } = health;
   // A thrown error speaks for itself. A program that decides to exit may do so because of anything that came before.
-  const hasGivenUp = crash.join().includes('the process exited with status');
   if (listened.length === 0 || namesVariable(health) || (hasGivenUp && missed !== undefined)) return false;
   return !/ENOTFOUND|ECONNREFUSED|ENOENT|AggregateError|AUTH|authentication|does not exist|SSL/.test(
     (hasGivenUp ? [...stderr, stdout.at(-1)] : crash).join(),
@@ -62,32 +60,28 @@ type RunWith = (seed: string, driver: Driver) => Promise<{ readonly run: Run; re
  */
 export async function tryStart(scenario: Scenario, seed: string, runWith: RunWith): Promise<Outcome> {
   const { run, outcome } = await runWith(seed, untilCrashLoop(trialDriver(scenario)));
-  const crashed = crashedIn(run)?.id;
+  const crashed = crashedIn(run);
   if (crashed === undefined || outcome.verdict !== 'failed' || wantsCrash(scenario)) return outcome;
-  if (hasStarted(healthOf(run.world.machine(crashed), outcome.violations))) return outcome;
+  if (hasStarted(healthOf(crashed, outcome.violations))) return outcome;
   for (const attempt of [2, 3]) {
     const again = await runWith(`${seed}${attempt}`, leftAlone(crashed, outcome.virtualUs + secondUs));
     // A copy may crash before it has had any effect.
-    const host = crashedIn(again.run)?.id;
-    if (host === undefined || entryOf(host, run) !== entryOf(crashed, run)) return outcome;
+    if (crashedIn(again.run)?.entry !== crashed.entry) return outcome;
   }
   return {
     ...outcome,
     verdict: 'inconclusive',
     violations: [],
-    reasons: [cannotStart(entryOf(crashed, run)!)],
+    reasons: [cannotStart(crashed.entry)],
   };
 }
 
-const leftAlone = (host: string, untilUs: number): Driver => ({
+const leftAlone = ({ id, entry }: Machine, untilUs: number): Driver => ({
   controlsRun: true,
   isScripted: true,
-  start(run) {
-    const { world } = run;
-    const copies = world.serverMachines.filter(
-      ({ id }) => id !== host && entryOf(id, run) === entryOf(host, run),
-    );
-    world.subscribe({
+  start({ world }) {
+    const copies = world.serverMachines.filter((other) => other.id !== id && other.entry === entry);
+    world.observers.subscribe({
       event(name, index) {
         if (name === 'boot') copies.find((copy) => copy.index === index)?.killAfter(0, 'keep');
       },
@@ -108,7 +102,7 @@ const untilCrashLoop = (driver: Driver): Driver => ({
       const machine = world.serverMachines.find(
         ({ boots, listened, output }) => boots >= bootsMax && listened.length === 0 && output.exitStatus,
       );
-      entry = machine && entryOf(machine.id, run);
+      entry = machine && runsProgram(machine, run) ? machine.entry : undefined;
       if (entry === undefined) world.at(world.nowUs + secondUs, look);
       else world.loop.stop();
     };

@@ -1,7 +1,5 @@
 /** Finds the programs whose own output may explain a run. */
 import type { Violation } from '../../check/index.ts';
-import { hostsOf } from '../../scenario/hosts.ts';
-import { entriesOf } from '../../scenario/machines/spec.ts';
 import type { Machine } from '../../world/machines/machine.ts';
 import type { Run } from '../build.ts';
 import type { Outcome, UnhealthyProgram } from '../outcome.ts';
@@ -34,7 +32,7 @@ export const crashOf = (host: string, violations: readonly Violation[]): Violati
 
 /** What the program on a machine has shown of itself. */
 export function healthOf(
-  { id, output, listened, unsetVariables, world }: Machine,
+  { id, entry, output, listened, unsetVariables, world }: Machine,
   violations: readonly Violation[],
 ): UnhealthyProgram {
   const limit = listened.length === 0 ? limits.unstarted : limits.started;
@@ -46,12 +44,14 @@ export function healthOf(
     const isMentioned = words.has(name) && name !== 'DEBUG' && (isRelevant || name.includes('_'));
     return isRelevant || isMentioned ? [{ name, isMentioned }] : [];
   });
-  const missed = world.absences.missedOn(id);
+  const missed = world.programs.absences.missedOn(id);
   return {
     host: id,
+    entry,
     ...(output.exitStatus !== undefined && { exitStatus: output.exitStatus }),
     ...{ listened: [...listened], stdout, stderr },
     ...(crash.length > 0 && { crash }),
+    ...(output.hasGivenUp && { hasGivenUp: true }),
     ...(missed.length > 0 && { missed }),
     ...(unset.length > 0 && {
       unset: unset.filter(({ isMentioned }, at) => isMentioned || at >= unset.length - variablesMax),
@@ -65,23 +65,16 @@ const terminated = 143;
 /** Those that have exited with an error, and all of them if no client was ever served. */
 export function unhealthyIn(run: Run): Pick<Outcome, 'unhealthy'> {
   const { world, recorder, checks } = run;
-  const isUnserved = recorder.ok === 0 && (recorder.history().length > 0 || world.setUp.isUnderWay);
+  const isUnserved = recorder.ok === 0 && (recorder.history().length > 0 || world.programs.setUp.isUnderWay);
   const unhealthy = world.serverMachines.flatMap((machine) => {
     const { exitStatus } = machine.output;
     const hasDied = exitStatus !== undefined && exitStatus !== 0 && exitStatus !== terminated;
     const isSuspect = isUnserved || crashOf(machine.id, checks.violations) !== undefined;
-    return hasDied || (isSuspect && entryOf(machine.id, run) !== undefined)
-      ? [healthOf(machine, checks.violations)]
-      : [];
+    return hasDied || (isSuspect && runsProgram(machine, run)) ? [healthOf(machine, checks.violations)] : [];
   });
   return unhealthy.length === 0 ? {} : { unhealthy };
 }
 
-/** The name of the entry whose program a machine runs. Undefined if it runs something else. */
-export function entryOf(
-  host: string,
-  { scenario, system }: Pick<Run, 'scenario' | 'system'>,
-): string | undefined {
-  const role = hostsOf(system, scenario).servers.find(({ id }) => id === host)?.role;
-  return entriesOf(scenario.machines, 'program').find(([name]) => system.roles[name] === role)?.[0];
-}
+/** Whether a machine runs an ordinary program, rather than a protocol, a service or a mock. */
+export const runsProgram = ({ entry }: Machine, { scenario }: Pick<Run, 'scenario'>): boolean =>
+  scenario.machines[entry]?.kind === 'program';

@@ -5,12 +5,9 @@ import type { Stop } from '../../kernel/loop.ts';
 import { hasQuorum } from '../../scenario/machines/spec.ts';
 import { finishedRun, type Run } from '../build.ts';
 import { testCheck } from '../driver.ts';
-import type { Outcome } from '../outcome.ts';
-import type { GuardReports } from './guard-reports.ts';
+import type { GuardReports, Judgement } from '../outcome.ts';
 import type { RunReason } from './reason.ts';
 import { lacksVariable } from './start-up.ts';
-
-type Judgement = Pick<Outcome, 'verdict' | 'violations' | 'reasons' | 'idleFault' | keyof GuardReports>;
 
 const failed = (violations: readonly Violation[]): Judgement => ({
   verdict: 'failed',

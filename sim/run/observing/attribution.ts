@@ -1,6 +1,7 @@
 /** Adds to the statements of a trace what only the whole run shows: the names of their requests, and which lines are shared helpers. */
-import { addTo } from '../../check/collections.ts';
-import type { History, Operation } from '../../check/index.ts';
+import { groupBy } from '../../check/collections.ts';
+import type { History } from '../../check/index.ts';
+import { locationText, type SourceLocation } from '../../kernel/stack.ts';
 import type { TraceEvent, TraceEventOf } from '../../world/events.ts';
 
 type Statement = TraceEventOf<'statement'>;
@@ -9,7 +10,7 @@ export function attributed(trace: TraceEvent[], history: History): TraceEvent[] 
   const statements = trace.filter((event) => event.type === 'statement');
   if (statements.length === 0) return trace;
   const lines = new Map(firstOwnLines(statements, 0));
-  const operations = new Map(history.map((operation) => [labelOf(operation), operation]));
+  const operations = new Map(history.map((operation) => [operation.id, operation]));
   operations.delete(undefined);
   return trace.map((event) => {
     if (event.type !== 'statement') return event;
@@ -19,32 +20,25 @@ export function attributed(trace: TraceEvent[], history: History): TraceEvent[] 
   });
 }
 
-/** The id by which tasks refer to an operation. */
-export const labelOf = ({ value }: Operation): string | undefined =>
-  (value as { readonly label?: string } | null | undefined)?.label;
-
 /** @param depth how many helpers the statements have in common */
-function* firstOwnLines(statements: readonly Statement[], depth: number): Generator<[Statement, string]> {
-  for (const [line, passing] of byCaller(statements, depth)) {
-    for (const statement of passing) yield [statement, line];
+function* firstOwnLines(
+  statements: readonly Statement[],
+  depth: number,
+): Generator<[Statement, SourceLocation]> {
+  for (const passing of byCaller(statements, depth)) {
+    for (const statement of passing) yield [statement, statement.callers![depth]!];
     if (isHelper(passing, depth)) yield* firstOwnLines(passing, depth + 1);
   }
 }
 
 /** A line is a helper if what it sends depends on who calls it. One that makes an ORM send the same few statements for all is not. */
 function isHelper(passing: readonly Statement[], depth: number): boolean {
-  const texts = [...byCaller(passing, depth + 1).values()].map(
-    (sent) => new Set(sent.map(({ text }) => text)),
-  );
+  const texts = byCaller(passing, depth + 1).map((sent) => new Set(sent.map(({ text }) => text)));
   const all = new Set(texts.flatMap((ofCaller) => [...ofCaller]));
   return texts.some(({ size }) => size < all.size);
 }
 
-function byCaller(statements: readonly Statement[], depth: number): Map<string, Statement[]> {
-  const groups = new Map<string, Statement[]>();
-  for (const statement of statements) {
-    const line = statement.callers?.[depth];
-    if (line !== undefined) addTo(groups, line, statement);
-  }
-  return groups;
+function byCaller(statements: readonly Statement[], depth: number) {
+  const called = statements.filter(({ callers = [] }) => depth < callers.length);
+  return [...groupBy(called, ({ callers }) => locationText(callers![depth]!)).values()];
 }

@@ -5,23 +5,18 @@ import { runsProcesses } from '../../scenario/machines/spec.ts';
 import type { World } from '../../world/world.ts';
 import { finishedRun, type Run } from '../build.ts';
 import { unhealthyIn } from '../judging/unhealthy.ts';
-import type { Outcome, RunRecord } from '../outcome.ts';
+import type { Judgement, Measurements, Outcome, RunRecord } from '../outcome.ts';
 import { measureRunAvailability } from './availability.ts';
 import { exercisedIn } from './exercised.ts';
 import { numbersIn } from './exposed.ts';
 
-/** The parts of an outcome that are not the verdict. */
-type Description = Omit<Outcome, 'seed' | 'verdict' | 'violations' | 'reasons' | 'wallMs'>;
-
-export type Measurements = Omit<
-  Description,
-  'fingerprint' | 'events' | 'virtualUs' | 'exercised' | 'sometimes'
->;
-
 /** To be called when the run has been judged. */
-export function describeRun(run: Run, measurements: Measurements): Description {
+export function describeRun(
+  run: Run,
+  measurements: Measurements,
+): Omit<Outcome, keyof Judgement | 'seed' | 'wallMs'> {
   const { world, scenario, recording } = run;
-  const absences = world.absences.list();
+  const absences = world.programs.absences.list();
   const { readBack } = run.driving.report();
   return {
     fingerprint: world.fingerprint.hex(),
@@ -32,7 +27,7 @@ export function describeRun(run: Run, measurements: Measurements): Description {
     ...measurements,
     ...unhealthyIn(run),
     ...(absences.length > 0 && { absences }),
-    ...(world.hasPrinted && { hasPrinted: true }),
+    ...(world.observers.hasPrinted && { hasPrinted: true }),
     ...(recording && {
       record: recording.finish(world, run.faults, {
         history: run.recorder.history(),
@@ -66,7 +61,7 @@ export function measure(run: Run, operation: string | undefined): Measurements {
   const measured = history.filter(({ f }) => operation === undefined || f === operation);
   const availability = measureRunAvailability(measured, faults.started, world.nowUs);
   const { sent, delivered, duplicated } = world.network.counters;
-  const damage = world.ledger.totals();
+  const damage = world.disks.ledger.totals();
   const halts = world.machines.reduce((sum, machine) => sum + machine.halts, 0);
   return {
     faults: faults.counts(),
@@ -81,7 +76,7 @@ export function measure(run: Run, operation: string | undefined): Measurements {
       processes: world.serverMachines.reduce((sum, { boots }) => sum + boots, 0),
     }),
     messages: { sent, delivered, lost: world.network.wire.vanished, duplicated },
-    syncs: world.syncs,
+    syncs: world.disks.syncs,
     figures: checks.figures(() => finishedRun(run)),
     exposed: exposedNumbers(world),
     operations: {

@@ -62,7 +62,7 @@ export class Recorder {
     const session = this.#sessions++;
     const record = (
       type: HistoryEvent['type'],
-      { f, key, title, request }: Invocation,
+      { f, key, id, title, request }: Invocation,
       reply: Reply = {},
     ): void => {
       const event: Writable<HistoryEvent> = {
@@ -73,6 +73,7 @@ export class Recorder {
         f,
         atUs: this.#nowUs(),
       };
+      if (id !== undefined && type === 'invoke') event.id = id;
       if (title !== undefined && type === 'invoke') event.title = title;
       if (request !== undefined && type === 'invoke') event.request = request;
       if (key !== undefined) event.key = key;

@@ -58,7 +58,7 @@ export class Recording {
       'history' | 'interruptions' | 'readBack' | 'settings' | 'phases' | 'checks' | 'core'
     >,
   ): RunRecord {
-    const { responseLines } = world.accesses;
+    const { responseLines } = world.programs.accesses;
     return {
       trace: attributed(this.trace, known.history),
       ...known,

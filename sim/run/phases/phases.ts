@@ -75,7 +75,7 @@ export class Phases {
   #afterEvents(events: number, task: () => void): void {
     const world = this.#world;
     if (world.nowUs >= this.safetyEndUs) return;
-    if (world.event >= events) task();
+    if (world.loop.event >= events) task();
     else world.at(world.nowUs + this.#nemesis!.typicalGapUs, () => this.#afterEvents(events, task));
   }
 

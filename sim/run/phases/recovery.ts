@@ -69,7 +69,7 @@ export class Recovery {
       this.#faults.heal(core);
     }
     this.settledUs = world.network.retransmitsAtUs(core.map(({ index }) => index)) ?? 0;
-    world.traceWorld('recovery', () => ({ core: core.map(({ id }) => id) }));
+    world.observers.traceWorld('recovery', () => ({ core: core.map(({ id }) => id) }));
   }
 
   endEarly(): void {

@@ -9,6 +9,8 @@ export interface Invocation {
   readonly key?: string;
   /** The argument, such as the value to write. */
   readonly value?: unknown;
+  /** Identifies the operation in its run, such as `c1.3`. */
+  readonly id?: string | undefined;
   /** The text that reports show instead of the function, key and value, such as `POST /bookings {"seat":"1A"}`. */
   readonly title?: string;
   /** Identifies the request that is actually sent. A server's log may contain some of the same fields. */

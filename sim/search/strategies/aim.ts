@@ -14,7 +14,7 @@ import { killOf } from './events/kill-moments.ts';
 export function watchTimeouts({ world, scenario }: Pick<Stage, 'world' | 'scenario'>): Timeouts {
   const timeouts = new Timeouts();
   // Only the timers of a single protocol are worth aiming at. Those of ordinary programs mostly belong to their libraries.
-  if (hasQuorum(scenario.machines)) world.subscribe({ wait: (us) => timeouts.note(us) });
+  if (hasQuorum(scenario.machines)) world.observers.subscribe({ wait: (us) => timeouts.note(us) });
   return timeouts;
 }
 
@@ -44,7 +44,7 @@ const eventsPerBoot = 2000;
  */
 export function restartInstantly(machine: Machine, label: string, nemesis: Nemesis, world: World): void {
   const { permissions } = nemesis;
-  const isWornOut = machine.boots > bootsAtFirst + world.event / eventsPerBoot;
+  const isWornOut = machine.boots > bootsAtFirst + world.loop.event / eventsPerBoot;
   if (isWornOut || !permissions.allows('kill') || !permissions.mayStrike(machine)) return;
   const kind = { kind: 'kill', weight: 1 } as const;
   const kill = nemesis.drawFault({ label, kind }) as FaultOf<'kill'>;
@@ -58,7 +58,7 @@ export function restartInstantly(machine: Machine, label: string, nemesis: Nemes
 export function onAcknowledgedWrite(world: World, task: () => void): void {
   const isWriting = new Map<number, boolean>();
   let hasWrites = false;
-  world.subscribe({
+  world.observers.subscribe({
     operation(client, stage, hasValue) {
       if (stage === 'invoke') isWriting.set(client, hasValue);
       hasWrites ||= stage === 'invoke' && hasValue;
@@ -76,7 +76,7 @@ export function restartAfterSending(
 ): void {
   const random = world.choices.stream('restarts after sending');
   let count = 0;
-  world.subscribe({
+  world.observers.subscribe({
     departure({ from }) {
       const machine = world.machines[from]!;
       if (!isTarget(machine) || !random.chance([1, every])) return;

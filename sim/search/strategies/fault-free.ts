@@ -67,7 +67,7 @@ function offerCrashes({ world, scenario, nemesis, seed }: Stage): void {
   if (!(permissions?.allows('kill') ?? hasCrashes)) return;
   // An exploration tries the highest value of a draw.
   const highest = permissions ? crashes.indexOf(permissions.storage('lose-unsynced')) : crashes.length - 1;
-  world.subscribe({
+  world.observers.subscribe({
     effect(machine) {
       if (world.nowUs >= scenario.durationUs || !world.serverMachines.includes(machine)) return;
       if (permissions?.mayStrike(machine) === false) return;
@@ -133,11 +133,11 @@ class Postponements implements EventOrder {
 
   constructor(world: World) {
     this.#world = world;
-    world.subscribe({ turn: ({ index }) => this.#release(index) });
+    world.observers.subscribe({ turn: ({ index }) => this.#release(index) });
   }
 
   packetLatencyUs(latency: Sampler, drawn: number, packet: Packet, hash: number, ordinal: number): number {
-    const { nowUs, event } = this.#world;
+    const { nowUs, event } = this.#world.loop;
     const deadlineUs = nowUs + latency.sample(longest);
     this.#transits.set(packet, { hash, ordinal, cause: event, deadlineUs, taken: 0 });
     return latency.sample(drawn);
@@ -152,7 +152,10 @@ class Postponements implements EventOrder {
     transit.taken += 1;
     if (!world.network.path.draws.hits(packet, hash, aspects.postponed, ordinal, [1, 2], suffix))
       return false;
-    this.#waiting.set(packet, world.deliverAfter(deadlineUs - world.nowUs, lastTie, packet, cause));
+    this.#waiting.set(
+      packet,
+      world.dispatcher.deliverAfter(deadlineUs - world.nowUs, lastTie, packet, cause),
+    );
     return true;
   }
 
@@ -161,7 +164,8 @@ class Postponements implements EventOrder {
     for (const [packet, arrival] of this.#waiting) {
       if (packet.to !== host) continue;
       this.#waiting.delete(packet);
-      if (world.cancelDelivery(arrival)) world.deliverAfter(0, 0, packet, this.#transits.get(packet)!.cause);
+      if (world.dispatcher.cancelDelivery(arrival))
+        world.dispatcher.deliverAfter(0, 0, packet, this.#transits.get(packet)!.cause);
     }
   }
 }

@@ -33,7 +33,7 @@ export const majorities: Strategy = {
   install(stage) {
     const { world, nemesis, settings } = stage;
     if (nemesis === undefined) return;
-    const replicas = replicasAmong(world.servers);
+    const replicas = replicasAmong(world);
     const subject = { nemesis: nemesis.spec, varied: settings.map(({ path }) => ({ path })) };
     const splits = majorities.appliesTo(subject);
     if (replicas.length < 3 || !splits) return nemesis.start();
@@ -120,7 +120,7 @@ class Rounds {
     onAcknowledgedWrite(world, () => {
       if (--this.#left.writes === 0) world.at(world.nowUs + 2, this.#left.end);
     });
-    world.subscribe({ departure: (packet) => this.#departs(packet) });
+    world.observers.subscribe({ departure: (packet) => this.#departs(packet) });
     world.at(1, () => this.#round());
   }
 

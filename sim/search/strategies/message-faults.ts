@@ -75,7 +75,7 @@ export class MessageFaults {
     this.#nemesis = nemesis;
     this.#style = style;
     this.#timeouts = watchTimeouts(stage);
-    stage.world.subscribe({
+    stage.world.observers.subscribe({
       arrival: (packet) => {
         if (this.#onArrival.length > 0) this.#onArrival = this.#onArrival.filter((hears) => !hears(packet));
       },
@@ -91,7 +91,7 @@ export class MessageFaults {
     const random = world.choices.stream('rare kinds');
     const sent = new Map<MessageKind, number>();
     const [atFirst, inTheEnd] = [random.pick([2, 4]), random.pick([4, 12, 40])];
-    world.subscribe({
+    world.observers.subscribe({
       departure: (packet) => {
         const count = sent.get(packet.kind) ?? 0;
         sent.set(packet.kind, count + 1);
@@ -105,7 +105,7 @@ export class MessageFaults {
     const { world, faults } = this.#stage;
     const nemesis = this.#nemesis;
     const { fates, spans } = this.#style;
-    const isSpent = this.#count >= hitsAtFirst + world.event / eventsPerHit;
+    const isSpent = this.#count >= hitsAtFirst + world.loop.event / eventsPerHit;
     if (fates.length === 0 || isSpent || world.nowUs >= nemesis.untilUs) return;
     this.#count += 1;
     const label = `message ${this.#count}`;
@@ -180,7 +180,7 @@ export class MessageFaults {
     const machine = world.machines[isSender ? packet.from : packet.to]!;
     const { boots } = machine;
     let left = 1 + random.below(2);
-    const unsubscribe = world.subscribe({
+    const unsubscribe = world.observers.subscribe({
       departure: ({ from }) => {
         if (from === machine.index && --left === 0)
           restartInstantly(machine, `${label} restart`, this.#nemesis, world);

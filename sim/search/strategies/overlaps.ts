@@ -25,7 +25,7 @@ export const overlaps: Strategy = {
   install(stage) {
     const { world, scenario, nemesis } = stage;
     if (nemesis === undefined) return;
-    const replicas = replicasAmong(world.servers);
+    const replicas = replicasAmong(world);
     if (!overlaps.appliesTo(scenario) || replicas.length < 3) return nemesis.start();
     keepBridging(stage, nemesis, replicas);
     // Other faults mostly keep both quorums from working, or use up the budget for the restarts.
@@ -63,7 +63,7 @@ function keepBridging(stage: Stage, nemesis: Nemesis, replicas: readonly HostId[
   // A request of one side waits until the machine in the middle has answered the other side, and has been restarted.
   const late = new MessageFaults(stage, nemesis, { fates: ['held'], spans: ['restart'], isolates: false });
   const odds = [1, random.pick([3, 6])] as const;
-  world.subscribe({
+  world.observers.subscribe({
     departure(packet) {
       if (middle.includes(world.names[packet.to]!) && !isReply(packet) && random.chance(odds))
         late.hit(packet);

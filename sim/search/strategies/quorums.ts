@@ -26,7 +26,7 @@ export const quorums: Strategy = {
     const { world, nemesis } = stage;
     if (nemesis === undefined) return;
     const random = world.choices.stream('quorums');
-    const replicas = new Set(replicasAmong(world.servers).map((id) => world.indexOf(id)));
+    const replicas = new Set(replicasAmong(world).map((id) => world.indexOf(id)));
     const spare = Math.floor((replicas.size - 1) / 2);
     startThinned(nemesis, world, spare === 0 ? 4 : random.pick([0, 1, 2]));
     const allowed = allowedFates(nemesis);
@@ -61,7 +61,7 @@ function onBroadcast(
 ): void {
   let packets: Packet[] = [];
   let sentUs = -1;
-  world.subscribe({
+  world.observers.subscribe({
     departure(packet) {
       const { role, kind, from, to } = packet;
       if ((role !== 'send' && role !== 'call') || !replicas.has(to)) return;

@@ -25,7 +25,7 @@ export function starveMessages(stage: Stage, nemesis: Nemesis): void {
   if (ways.length === 0) return;
   const timeouts = watchTimeouts(stage);
   const kinds = new Set<MessageKind>();
-  world.subscribe({ arrival: ({ kind }) => void kinds.add(kind) });
+  world.observers.subscribe({ arrival: ({ kind }) => void kinds.add(kind) });
   const schedule = (count: number) => {
     const label = `starvation ${count}`;
     const random = world.choices.stream(`${label} how`);

@@ -1,7 +1,9 @@
 /** What SQL reads and writes, according to the parser of Postgres. Views, triggers and cascades do not show in the text. */
-import type { FuncCall, InsertStmt, RangeVar, TransactionStmt, WithClause } from 'libpg-query';
+import { createHash } from 'node:crypto';
+import type { FuncCall, InsertStmt, RangeVar, TransactionStmt, UpdateStmt, WithClause } from 'libpg-query';
 import { unguarded } from '../../guards/guards.ts';
-import { anything, type StatementFootprint } from '../dialect.ts';
+import type { SqlSyntax, StatementFootprint } from '../../world/programs/accesses.ts';
+import { anything } from '../dialect.ts';
 import { isBuiltIn } from './functions.ts';
 
 export interface SqlFootprint extends StatementFootprint {
@@ -15,7 +17,7 @@ export interface SqlStep {
   readonly control?: TransactionStmt | undefined;
 }
 
-const unknown: SqlFootprint = { reads: [anything], writes: [anything], steps: [] };
+const unknown: SqlFootprint = { store: 'postgres', reads: [anything], writes: [anything], steps: [] };
 /** Programs that put values into their SQL have no end of texts. */
 const knownMax = 5000;
 const known = new Map<string, SqlFootprint>();
@@ -38,7 +40,7 @@ export function footprintOf(sql: string): SqlFootprint {
 
 function analyse(sql: string): SqlFootprint {
   const { parseSync } = parser!;
-  const found: Found = { reads: [], writes: [] };
+  const found: Found = { reads: [], writes: [], takesLock: false };
   try {
     const { stmts = [] } = sql.trim() === '' ? {} : parseSync(sql);
     const steps = stmts.map(({ stmt = {} }) => {
@@ -47,13 +49,39 @@ function analyse(sql: string): SqlFootprint {
       const { TransactionStmt: control } = stmt as { TransactionStmt?: TransactionStmt };
       return { mayWrite: found.writes.length > before, control };
     });
-    return { reads: [...new Set(found.reads)], writes: [...new Set(found.writes)], steps };
+    const [reads, writes] = [[...new Set(found.reads)], [...new Set(found.writes)]];
+    return { store: 'postgres', syntax: syntaxOf(found, stmts[0]?.stmt), reads, writes, steps };
   } catch {
     return unknown;
   }
 }
 
-type Found = Record<keyof StatementFootprint, string[]>;
+interface Found extends Record<'reads' | 'writes', string[]> {
+  takesLock: boolean;
+  /** The node of the first INSERT, UPDATE, DELETE or MERGE. */
+  write?: object;
+}
+
+/** By the type of a node, or by the kind of a `TransactionStmt`. */
+const commands: Readonly<Record<string, SqlSyntax['command']>> = {
+  ...{ SelectStmt: 'select', InsertStmt: 'insert', UpdateStmt: 'update', DeleteStmt: 'delete' },
+  ...{ MergeStmt: 'merge', TRANS_STMT_BEGIN: 'begin', TRANS_STMT_START: 'begin' },
+  ...{ TRANS_STMT_COMMIT: 'end', TRANS_STMT_ROLLBACK: 'end', TRANS_STMT_ROLLBACK_TO: 'end' },
+};
+
+function syntaxOf({ write, takesLock }: Found, first: object = {}): SqlSyntax {
+  const [type = '', node = {}] = Object.entries(write ?? first)[0] ?? [];
+  const { kind, whereClause }: TransactionStmt & UpdateStmt = node;
+  const syntax = { command: commands[kind ?? type] ?? 'other', ...(takesLock && { takesLock }) };
+  if (write === undefined || whereClause === undefined) return syntax;
+  const parameters: number[] = [];
+  const tree = JSON.stringify(whereClause, (name, value) => {
+    if (name === 'ParamRef') parameters.push(value.number);
+    // Positions in the text depend on comments and spaces.
+    return /location$|_(start|end)$/.test(name) ? undefined : value;
+  });
+  return { ...syntax, condition: { key: createHash('sha256').update(tree).digest('base64url'), parameters } };
+}
 
 const statementTypes = (names: string) => new Set(names.split(' ').map((name) => `${name}Stmt`));
 const writing = statementTypes('Insert Update Delete Merge');
@@ -67,6 +95,7 @@ function visit(node: unknown, found: Found, aliases: readonly unknown[]): void {
   if (typeof node !== 'object' || node === null) return;
   const inScope = visitWith((node as InsertStmt).withClause, found, aliases);
   for (const [type, child] of Object.entries(node)) {
+    found.takesLock ||= asksForLock(type, child);
     // FOR UPDATE OF names aliases.
     if (type === 'withClause' || type === 'lockingClause') continue;
     if (type === 'RangeVar') {
@@ -75,6 +104,7 @@ function visit(node: unknown, found: Found, aliases: readonly unknown[]): void {
         found.reads.push(table.relname!);
     } else if (writing.has(type)) {
       const { relation, onConflictClause } = child as InsertStmt;
+      found.write ??= node;
       found.writes.push(relation!.relname!);
       if (type !== 'InsertStmt' || onConflictClause !== undefined) found.reads.push(relation!.relname!);
     } else if (isOpaque(type, child)) {
@@ -97,9 +127,16 @@ function visitWith(clause: WithClause | undefined, found: Found, aliases: readon
   return all;
 }
 
-function isOpaque(type: string, { funcname = [] }: FuncCall): boolean {
-  if (type === 'FuncCall')
-    return !isBuiltIn(funcname.map((part) => ('String' in part ? part.String.sval : '')).join('.'));
+const nameOf = ({ funcname = [] }: FuncCall): string =>
+  funcname.map((part) => ('String' in part ? part.String.sval : '')).join('.');
+
+const asksForLock = (type: string, node: FuncCall): boolean =>
+  type === 'FuncCall'
+    ? /advisory_(xact_)?lock/.test(nameOf(node))
+    : type === 'lockingClause' || type === 'LockStmt';
+
+function isOpaque(type: string, node: FuncCall): boolean {
+  if (type === 'FuncCall') return !isBuiltIn(nameOf(node));
   // `selectStmt` is a field of INSERT, not a type.
   return type === 'intoClause' || (type.endsWith('Stmt') && type !== 'selectStmt' && !reading.has(type));
 }

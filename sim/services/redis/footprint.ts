@@ -1,5 +1,6 @@
 /** What a command reads and writes, according to the command table of Redis. */
-import { anything, QueryError, type StatementFootprint } from '../dialect.ts';
+import type { StatementFootprint } from '../../world/programs/accesses.ts';
+import { anything, QueryError } from '../dialect.ts';
 import type { Value } from './wire.ts';
 
 const setOf = (names: string) => new Set(names.split(/\s+/));
@@ -32,12 +33,12 @@ const optionsOf = ({ name, args }: RedisCommand): string[] =>
 export function footprintOf(command: RedisCommand): StatementFootprint {
   const { name, args } = command;
   const { exists, getKeyIndexes, hasFlag } = table!;
-  if (!exists(name)) return { reads: [anything], writes: [anything] };
+  if (!exists(name)) return { store: 'redis', reads: [anything], writes: [anything] };
   const isWrite = hasFlag(name, 'write') || scripts.has(name);
   const keys = [...new Set(getKeyIndexes(name, args).flatMap((at) => args[at] ?? []))];
   if (keys.length === 0 && (isWrite || hasFlag(name, 'readonly'))) keys.push(anything);
   const isBlind = blind.has(name) && !optionsOf(command).some((option) => conditions.has(option));
-  return { reads: isBlind ? [] : keys, writes: isWrite ? keys : [] };
+  return { store: 'redis', reads: isBlind ? [] : keys, writes: isWrite ? keys : [] };
 }
 
 /** Whether a command that may write has done so, as far as its reply tells. */

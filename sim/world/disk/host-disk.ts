@@ -153,7 +153,7 @@ export class SimulatedDisk implements Disk {
   /** Makes what readers see at the start durable when the operation ends. */
   #sync(method: 'sync' | 'syncNames', file: string): Promise<void> {
     if (!this.#incarnation.effect(method)) return neverSettles();
-    this.#incarnation.machine.world.syncs += 1;
+    this.#incarnation.machine.world.disks.syncs += 1;
     const files = this.#files;
     const end = method === 'sync' ? files.beginSync(file) : files.beginSyncNames();
     const lies =
@@ -178,7 +178,7 @@ export class SimulatedDisk implements Disk {
   /** Draws how long an operation takes, with the faults that are in force. */
   durationUs(operation: DiskOperation): number {
     const { diskFaults, world, index } = this.#incarnation.machine;
-    const latency = world.disk[operation];
+    const latency = world.disks.latencies[operation];
     const drawn = this.#delaysOf(operation).below(2 ** 32);
     let delayUs = world.order?.diskLatencyUs?.(latency, drawn, index) ?? latency.sample(drawn);
     for (const fault of diskFaults) delayUs = fault.delay?.(delayUs) ?? delayUs;

@@ -65,7 +65,7 @@ export class ImmediateDisk {
    * @throws DiskError `io`
    */
   sync(name: string): void {
-    this.#incarnation.machine.world.syncs += 1;
+    this.#incarnation.machine.world.disks.syncs += 1;
     const { files } = this;
     const isDirty = files.isDirty(name) || !files.namesAreDurable;
     const ends = [files.beginSync(name), files.beginSyncNames()];
@@ -80,7 +80,7 @@ export class ImmediateDisk {
   failure(operation: DiskOperation, method: string, name: string): DiskError | undefined {
     const { machine } = this.#incarnation;
     if (!this.#faults.some((fault) => fault.fails?.(operation))) return undefined;
-    machine.world.trace('disk error', machine.index, () => ({ operation: method, file: name }));
+    machine.world.observers.trace('disk error', machine.index, () => ({ operation: method, file: name }));
     return new DiskError('io', `${method}('${name}'): input/output error`);
   }
 

@@ -54,7 +54,8 @@ export class Faults implements SharedFaultState {
    * disk error, or may be unable to boot because their data is damaged.
    */
   get down(): ReadonlySet<Machine> {
-    const { machines, ledger } = this.#world;
+    const { machines } = this.#world;
+    const { ledger } = this.#world.disks;
     const down = new Set<Machine>();
     for (const started of this.#inForce.keys()) for (const machine of started.down) down.add(machine);
     for (const machine of machines) if (machine.isHalted || ledger.damaged.has(machine.id)) down.add(machine);
@@ -88,7 +89,7 @@ export class Faults implements SharedFaultState {
     this.started.push(started);
     this.#inForce.set(started, injection);
     for (const host of started.hosts) this.#world.fingerprint.add(this.#world.indexOf(host));
-    this.#world.traceWorld('fault', () => factsOf(started));
+    this.#world.observers.traceWorld('fault', () => factsOf(started));
     if (forUs !== undefined) this.#world.at(this.#world.nowUs + forUs, () => this.end(started));
     return started;
   }
@@ -100,7 +101,7 @@ export class Faults implements SharedFaultState {
     this.#inForce.delete(started);
     started.endedUs = this.#world.nowUs;
     injection.undo();
-    this.#world.traceWorld('heal', () => factsOf(started));
+    this.#world.observers.traceWorld('heal', () => factsOf(started));
   }
 
   /** Ends a fault that was started without a length, and notes that in its line. Does nothing if it is no longer in force. */

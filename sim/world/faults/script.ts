@@ -99,7 +99,7 @@ export class FaultScript {
       this.#startAt(line, world.nowUs + afterUs);
     };
     if ('event' in when) {
-      world.subscribe({
+      world.observers.subscribe({
         event(name, index) {
           if (name === when.event && isWatched(index)) triggered();
         },
@@ -109,7 +109,7 @@ export class FaultScript {
     const wanted = Object.entries(when.state);
     /** The machines that exposed the state in their last turn. */
     const matching = new Set<Machine>();
-    world.subscribe({
+    world.observers.subscribe({
       turn(machine) {
         if (!isWatched(machine.index)) return;
         const state = machine.state() as Record<string, unknown> | undefined;

@@ -64,7 +64,7 @@ export class PendingCall implements NetworkCall {
     const timeoutUs = machine.clock.virtualUs(timeoutMs);
     this.timeoutAtUs = machine.world.loop.nowUs + timeoutUs;
     this.#timeout = machine.schedule(timeoutUs, eventKind.callTimeout, this);
-    machine.world.waits(machine.index, timeoutMs, true);
+    machine.world.observers.waits(machine.index, timeoutMs, true);
     if (signal === undefined) return;
     const abort = () => {
       if (this.#settle()) this.#reject(new TimedOut(`${this.#kind} to ${this.#to} was aborted`));

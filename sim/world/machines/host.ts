@@ -23,7 +23,8 @@ import type { RandomStream } from '../../kernel/choices.ts';
 import type { EventHandle } from '../../kernel/event-queue.ts';
 import { SimulatedDisk } from '../disk/host-disk.ts';
 import type { MessageKind, MessageKinds, NetworkCall, Packet, PacketRole } from '../network/packet.ts';
-import type { OutputStream, ProcessHost, SharedRunState } from '../programs/process-host.ts';
+import type { OutputStream, ProcessHost } from '../programs/process-host.ts';
+import type { SharedRunState } from '../programs/run-state.ts';
 import type { Sockets } from '../sockets/api.ts';
 import { CallRefused, PendingCall } from './call.ts';
 import { eventKind, type MachineContext } from './context.ts';
@@ -64,7 +65,7 @@ class SimulatedHost<W extends Wire> implements Host<W>, Omit<ProcessHost, keyof 
   }
 
   get run(): SharedRunState {
-    return this.#incarnation.machine.world;
+    return this.#incarnation.machine.world.programs;
   }
 
   get ended(): Promise<void> {
@@ -166,14 +167,14 @@ class SimulatedHost<W extends Wire> implements Host<W>, Omit<ProcessHost, keyof 
     const incarnation = this.#incarnation;
     if (!incarnation.alive) return;
     const { world, index } = incarnation.machine;
-    world.trace('log', index, () => ({ name: this.#prefix + event, fields: { ...detail } }));
+    world.observers.trace('log', index, () => ({ name: this.#prefix + event, fields: { ...detail } }));
   }
 
   exit(status: number, restartMs?: number, error?: Error): void {
     const { alive, machine } = this.#incarnation;
     if (!alive) return;
     machine.exit(status, restartMs);
-    if (error !== undefined) machine.world.uncaught(machine.index, error);
+    if (error !== undefined) machine.world.dispatcher.uncaught(machine.index, error);
   }
 
   onUncaught(handler: (error: unknown, isRejection: boolean) => boolean): void {
@@ -186,7 +187,7 @@ class SimulatedHost<W extends Wire> implements Host<W>, Omit<ProcessHost, keyof 
 
   uncaught(error: unknown): void {
     const { alive, machine } = this.#incarnation;
-    if (alive) machine.world.uncaught(machine.index, error);
+    if (alive) machine.world.dispatcher.uncaught(machine.index, error);
   }
 
   onTurn(handler: () => void): void {
@@ -225,12 +226,12 @@ class SimulatedHost<W extends Wire> implements Host<W>, Omit<ProcessHost, keyof 
   }
 }
 
-/** Runs a program with a new host. Its errors go to `WorldContext.uncaught`. */
+/** Runs a program with a new host. Its errors go to `Dispatcher.uncaught`. */
 export function startProgram(incarnation: Incarnation, program: AnyProgram): void {
   const { machine } = incarnation;
   const fail = (error: unknown) => {
     // What the code of a dead incarnation throws is not an error of the program: its host no longer does anything.
-    if (incarnation.alive) machine.world.uncaught(machine.index, error);
+    if (incarnation.alive) machine.world.dispatcher.uncaught(machine.index, error);
   };
   try {
     const running = program(new SimulatedHost(incarnation, ''));
@@ -280,7 +281,7 @@ function refuseMalformed(incarnation: Incarnation, packet: Packet, reason: strin
   if (packet.role === 'call') sendFailure(incarnation, packet, 'refusal', reason);
   const isDamaged = packet.flip !== 0;
   const isForged = world.network.path.wereByzantine.has(packet.from);
-  if (!isDamaged && !isForged) world.uncaught(index, new TypeError(reason));
+  if (!isDamaged && !isForged) world.dispatcher.uncaught(index, new TypeError(reason));
 }
 
 function isPromise(value: unknown): value is PromiseLike<unknown> {
@@ -313,7 +314,7 @@ function failed(incarnation: Incarnation, packet: Packet, error: unknown): void 
     return;
   }
   const isExpected = isCall && (isTimedOut(error) || isRefused(error));
-  if (!isExpected) incarnation.machine.world.uncaught(incarnation.machine.index, error);
+  if (!isExpected) incarnation.machine.world.dispatcher.uncaught(incarnation.machine.index, error);
   if (isCall) sendFailure(incarnation, packet, 'reset', 'its handler failed');
 }
 
@@ -508,7 +509,7 @@ class SimulatedClock implements Clock {
     const timer = new SimulatedTimer(incarnation, task, dueUs);
     if (!incarnation.alive) return timer;
     timer.handle = machine.schedule(machine.clock.virtualUs(ms), eventKind.timer, timer);
-    machine.world.waits(machine.index, ms, false);
+    machine.world.observers.waits(machine.index, ms, false);
     return timer;
   }
 }

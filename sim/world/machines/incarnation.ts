@@ -63,7 +63,7 @@ export class Incarnation {
    * because the incarnation is dead or is killed at this moment.
    */
   effect(kind: unknown, request?: Packet): boolean {
-    if (this.alive) this.machine.world.beforeEffect(this.machine.index, kind, request);
+    if (this.alive) this.machine.world.observers.beforeEffect(this.machine.index, kind, request);
     if (!this.alive) return false;
     if (this.effectsUntilKill < 0) return true;
     if (this.effectsUntilKill === 0) {
@@ -92,11 +92,11 @@ export class Incarnation {
   /** Runs the handler of one of the program's sockets. */
   run(handler: () => void): void {
     const { world, index } = this.machine;
-    world.traceSocket(index);
+    world.observers.traceSocket(index);
     try {
       handler();
     } catch (error) {
-      if (this.alive) world.uncaught(index, error);
+      if (this.alive) world.dispatcher.uncaught(index, error);
     }
   }
 

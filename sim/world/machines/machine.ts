@@ -51,6 +51,8 @@ function sourceOf(kind: number, payload: unknown): unknown {
 export class Machine implements MachineContext {
   readonly index: number;
   readonly id: HostId;
+  /** The name that it shares with its replicas: `api` for `api2`. For a server of a protocol, this is the prefix of its role. */
+  readonly entry: string;
   readonly world: WorldContext;
   readonly clock = new MachineClock();
   readonly files: StoredFiles;
@@ -98,14 +100,16 @@ export class Machine implements MachineContext {
     world: WorldContext,
     index: number,
     id: HostId,
+    entry: string,
     program: AnyProgram,
     sharedFiles: StoredFiles | undefined,
   ) {
     this.world = world;
-    this.files = sharedFiles ?? new StoredFiles(world.diskTraits);
+    this.files = sharedFiles ?? new StoredFiles(world.disks.traits);
     this.sharesDisk = sharedFiles !== undefined;
     this.index = index;
     this.id = id;
+    this.entry = entry;
     this.#program = program;
     this.#tieLabel = `${id} tie`;
     this.#tieHash = hashText(this.#tieLabel);
@@ -152,7 +156,7 @@ export class Machine implements MachineContext {
     const incarnation = new Incarnation(this, this.boots);
     this.incarnation = incarnation;
     this.world.network.stackOf(this.index).boot();
-    this.world.trace('boot', this.index, () => ({ incarnation: incarnation.number }));
+    this.world.observers.trace('boot', this.index, () => ({ incarnation: incarnation.number }));
     startProgram(incarnation, this.#program);
   }
 
@@ -171,7 +175,7 @@ export class Machine implements MachineContext {
     this.#end();
     const writesLost: LostWrites[] = [];
     const lost = storage === 'keep' ? 0 : this.#losePower(storage, writesLost);
-    this.world.trace('kill', this.index, () => {
+    this.world.observers.trace('kill', this.index, () => {
       const namesLost = lost === 0 ? [] : this.files.namesLost;
       return {
         incarnation: this.boots,
@@ -181,7 +185,7 @@ export class Machine implements MachineContext {
         ...(writesLost.length > 0 && { writesLost }),
       };
     });
-    this.world.stateChanged(this.index);
+    this.world.observers.stateChanged(this.index);
     return lost;
   }
 
@@ -218,8 +222,8 @@ export class Machine implements MachineContext {
   #endedBecause(code: DiskErrorCode | number, restartUs: number | undefined): void {
     this.#end();
     if (restartUs !== undefined) this.#restart = this.schedule(restartUs, eventKind.boot, undefined);
-    this.world.trace('halt', this.index, () => ({ incarnation: this.boots, code }));
-    this.world.stateChanged(this.index);
+    this.world.observers.trace('halt', this.index, () => ({ incarnation: this.boots, code }));
+    this.world.observers.stateChanged(this.index);
   }
 
   /**
@@ -235,7 +239,7 @@ export class Machine implements MachineContext {
         try {
           await task();
         } catch (error) {
-          if (incarnation.alive) this.world.uncaught(this.index, error);
+          if (incarnation.alive) this.world.dispatcher.uncaught(this.index, error);
         }
       }
       if (incarnation.alive) this.kill('keep');
@@ -270,8 +274,8 @@ export class Machine implements MachineContext {
     this.mayDefer = true;
     this.#held = this.#takeQueued();
     this.eventsHeld += this.#held.length;
-    this.world.trace('pause', this.index, () => ({}));
-    this.world.stateChanged(this.index);
+    this.world.observers.trace('pause', this.index, () => ({}));
+    this.world.observers.stateChanged(this.index);
   }
 
   resume(): void {
@@ -280,9 +284,9 @@ export class Machine implements MachineContext {
     this.#updateMayDefer();
     const held = this.#held;
     this.#held = [];
-    this.world.trace('resume', this.index, () => ({ events: held.length }));
+    this.world.observers.trace('resume', this.index, () => ({ events: held.length }));
     this.#scheduleNow(orderAfterStall(this, held));
-    this.world.stateChanged(this.index);
+    this.world.observers.stateChanged(this.index);
   }
 
   /**
@@ -317,7 +321,7 @@ export class Machine implements MachineContext {
     this.eventsDelayed += 1;
     const queued = this.#queued;
     queued.push({ kind, payload, source: sourceOf(kind, payload) });
-    if (queued.length === 1) this.world.stateChanged(this.index);
+    if (queued.length === 1) this.world.observers.stateChanged(this.index);
     this.world.at(endUs, () => {
       // By now the load may have ended, or the machine may have been paused or killed. Each of these takes the queue.
       if (this.#queued === queued) this.#handleQueued();
@@ -337,7 +341,7 @@ export class Machine implements MachineContext {
     this.#inIteration -= 1;
     this.#areTimersNext =
       this.#inIteration === 0 && source !== 'timers' && queued.some((event) => event.source === 'timers');
-    this.world.handleDeferred(this.index, kind, payload);
+    this.world.dispatcher.handleDeferred(this.index, kind, payload);
   }
 
   /** Handles a packet that has arrived. Returns false if no code of the program ran. */
@@ -367,10 +371,10 @@ export class Machine implements MachineContext {
   /** @param writesLost is filled with the files that lose writes */
   #losePower(storage: Exclude<Storage, 'keep'>, writesLost: LostWrites[]): number {
     if (this.service !== undefined) return this.service.losePower(storage);
-    const { choices, ledger } = this.world;
+    const { choices, disks } = this.world;
     const draw = (limit: number, label: string) => choices.below(limit, `${this.id} ${label}`);
     return this.files.losePower(draw, storage, (loss, file) => {
-      ledger.lost(this.id, loss);
+      disks.ledger.lost(this.id, loss);
       if (loss.unsyncedChanges > 0) writesLost.push({ file, count: loss.unsyncedChanges });
     });
   }
@@ -381,7 +385,7 @@ export class Machine implements MachineContext {
     // The incarnation must be dead before observers see its state. Then a view that sends a message has no effect, and
     // cannot cause this method to be called again.
     incarnation.alive = false;
-    this.world.aboutToEnd(this.index);
+    this.world.observers.aboutToEnd(this.index);
     incarnation.end();
     for (const task of incarnation.stopping?.afterwards ?? []) this.world.at(this.world.loop.nowUs, task);
     this.service?.ended();

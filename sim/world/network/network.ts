@@ -128,10 +128,10 @@ export class Network {
     this.counters.sent += 1;
     this.wire.enterOutbox(packet);
     if (from === to) {
-      this.#context.deliverAfter(loopbackUs, 0, packet);
+      this.#context.dispatcher.deliverAfter(loopbackUs, 0, packet);
       return;
     }
-    this.#context.departs(packet);
+    this.#context.observers.departs(packet);
     const { path } = this;
     const ordinal = packet.kind.nextOrdinal(from, to);
     const hash = path.draws.hashOf(packet);
@@ -189,7 +189,7 @@ export class Network {
       const hash = draws.hashOf(packet);
       // With equal ties the event queue is first in, first out.
       const tie = order === 'in-order' ? 0 : draws.raw(packet, hash, aspects.release, index, suffix);
-      this.#context.deliverAfter(Math.floor(index / releasedAtOnceMax), tie, packet, cause);
+      this.#context.dispatcher.deliverAfter(Math.floor(index / releasedAtOnceMax), tie, packet, cause);
     }
   }
 
@@ -198,17 +198,22 @@ export class Network {
     if (waiting === undefined) return;
     this.#released.add(waiting.packet);
     this.wire.enterOutbox(waiting.packet);
-    this.#context.deliverAfter(0, 0, waiting.packet, waiting.cause);
+    this.#context.dispatcher.deliverAfter(0, 0, waiting.packet, waiting.cause);
   }
 
   /** Delivers some of the packets that wait for a bandwidth limit earlier. */
   releaseDelayed(limit: BandwidthLimit, isReleased: (packet: Packet) => boolean): void {
     const { nowUs } = this.#context;
     for (const { delayed, byUs } of limit.release(nowUs, isReleased)) {
-      if (!this.#context.cancelDelivery(delayed.delivery)) continue;
+      if (!this.#context.dispatcher.cancelDelivery(delayed.delivery)) continue;
       delayed.deliveredUs -= byUs;
       const delayUs = delayed.deliveredUs - nowUs;
-      delayed.delivery = this.#context.deliverAfter(delayUs, delayed.tie, delayed.packet, delayed.cause);
+      delayed.delivery = this.#context.dispatcher.deliverAfter(
+        delayUs,
+        delayed.tie,
+        delayed.packet,
+        delayed.cause,
+      );
     }
   }
 
@@ -302,7 +307,7 @@ export class Network {
     packet.hasCopy = true;
     this.counters.duplicated += 1;
     this.wire.enterOutbox(packet);
-    this.#context.trace('duplicated', packet.from, () => this.wire.describe(packet));
+    this.#context.observers.trace('duplicated', packet.from, () => this.wire.describe(packet));
     this.wire.deliver(packet, delayUs, tie, passage);
   }
 
@@ -315,8 +320,8 @@ export class Network {
     else if (fault.delayUs === undefined) this.#setAside(packet, fault);
     else if (fault.fate === 'duplicated') this.#duplicate(packet, fault.delayUs, 0, undefined);
     else {
-      this.#context.trace('held', packet.from, () => this.wire.describe(packet));
-      this.#context.deliverAfter(fault.delayUs, 0, packet, this.#context.cause);
+      this.#context.observers.trace('held', packet.from, () => this.wire.describe(packet));
+      this.#context.dispatcher.deliverAfter(fault.delayUs, 0, packet, this.#context.loop.cause);
     }
     return fault.fate !== 'duplicated';
   }
@@ -328,16 +333,18 @@ export class Network {
       packet.hasCopy = true;
       this.counters.duplicated += 1;
     } else this.wire.leaveOutbox(packet);
-    fault.waiting = { packet, cause: this.#context.cause };
-    this.#context.trace(isCopy ? 'duplicated' : 'held', packet.from, () => this.wire.describe(packet));
+    fault.waiting = { packet, cause: this.#context.loop.cause };
+    this.#context.observers.trace(isCopy ? 'duplicated' : 'held', packet.from, () =>
+      this.wire.describe(packet),
+    );
   }
 
   #hold(packet: Packet, hold: Hold): void {
     this.wire.leaveOutbox(packet);
     this.counters.held += 1;
     hold.affected += 1;
-    hold.held.push({ packet, cause: this.#context.cause });
-    this.#context.trace('held', packet.from, () => this.wire.describe(packet));
+    hold.held.push({ packet, cause: this.#context.loop.cause });
+    this.#context.observers.trace('held', packet.from, () => this.wire.describe(packet));
   }
 
   #kind(name: string): MessageKind {

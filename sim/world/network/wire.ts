@@ -3,8 +3,11 @@ import type { HostId } from '../../../protocols/host.ts';
 import type { Choices } from '../../kernel/choices.ts';
 import type { EventHandle } from '../../kernel/event-queue.ts';
 import type { Fingerprint } from '../../kernel/fingerprint.ts';
+import type { Loop } from '../../kernel/loop.ts';
 import type { EventOrder } from '../event-order.ts';
-import type { HostEventFields, HostEventType, PacketFacts } from '../events.ts';
+import type { PacketFacts } from '../events.ts';
+import type { Observers } from '../observers.ts';
+import type { NamedMachine } from '../sockets/addresses.ts';
 import type { NetworkSpec } from '../spec.ts';
 import { contentsOf } from './contents.ts';
 import { withFlippedBit } from './corruption.ts';
@@ -43,16 +46,19 @@ export interface NetworkCounters {
 /** What the network needs of its world. */
 export interface NetworkContext {
   readonly names: readonly HostId[];
+  readonly machines: readonly NamedMachine[];
   readonly choices: Choices;
   readonly fingerprint: Fingerprint;
   readonly hasRandomTies: boolean;
   readonly nowUs: number;
-  /** The number of the current event, and of the event that scheduled it. */
-  readonly event: number;
-  readonly cause: number;
+  readonly loop: Loop;
   readonly order: EventOrder | undefined;
-  /** When packets were sent, and were due. Undefined unless the run is traced. */
-  readonly journeys?: WeakMap<object, Pick<PacketFacts, 'sentUs' | 'dueUs'>> | undefined;
+  readonly dispatcher: PacketDispatcher;
+  readonly observers: Observers;
+}
+
+/** Schedules the work of the network, and passes what arrives on to the machines. */
+export interface PacketDispatcher {
   /**
    * Schedules the arrival of a packet.
    *
@@ -60,8 +66,6 @@ export interface NetworkContext {
    * @param cause the event that sent the packet; default: the current one
    */
   deliverAfter(delayUs: number, tie: number, packet: Packet, cause?: number): EventHandle;
-  /** Called when a datagram is sent to another machine. */
-  departs(packet: Packet): void;
   /** Cancels what `deliverAfter` or `inStackAfter` has scheduled. Returns false if it is too late. */
   cancelDelivery(delivery: EventHandle): boolean;
   /** Schedules a task of a machine's network stack. It does not wait for the program. */
@@ -75,7 +79,6 @@ export interface NetworkContext {
   arrived(packet: Packet): void;
   /** Like `arrived`, for a message, which is then passed to the program. Returns false if none of the program's code ran. */
   receive(packet: Packet): boolean;
-  trace<T extends HostEventType>(type: T, machine: number, fields: () => HostEventFields<T>): void;
 }
 
 /** How much a machine may have in transit before its messages are dropped. */
@@ -167,16 +170,16 @@ export class Wire {
    * Schedules the arrival of a packet that is being sent.
    *
    * @param passage how it gets through queues, if there are any; `delayUs` includes the time
-   * @param cause see `NetworkContext.deliverAfter`
+   * @param cause see `PacketDispatcher.deliverAfter`
    */
   deliver(
     packet: Packet,
     delayUs: number,
     tie: number,
     passage: QueuePassage | undefined,
-    cause = this.#context.event,
+    cause = this.#context.loop.event,
   ): void {
-    const delivery = this.#context.deliverAfter(delayUs, tie, packet, cause);
+    const delivery = this.#context.dispatcher.deliverAfter(delayUs, tie, packet, cause);
     if (passage === undefined || passage.waits.length === 0) return;
     const { nowUs } = this.#context;
     const waits = passage.waits.map((wait) => ({ ...wait }));
@@ -211,7 +214,7 @@ export class Wire {
 
   #report(packet: Packet, why: LossReason): void {
     this.counters[counterOf[why]] += 1;
-    this.#context.trace('lost', packet.from, () => ({ ...this.describe(packet), why }));
+    this.#context.observers.trace('lost', packet.from, () => ({ ...this.describe(packet), why }));
   }
 
   describe(packet: Packet): PacketFacts {
@@ -221,7 +224,7 @@ export class Wire {
       from: this.#names[packet.from]!,
       to: this.#names[packet.to]!,
       ...(packet.carrier?.describe(packet) ?? { body: contentsOf(packet.body) }),
-      ...this.#context.journeys?.get(packet),
+      ...this.#context.observers.journeys?.get(packet),
     };
   }
 

@@ -2,6 +2,7 @@
  * What programs have asked for and the simulation lacks. That alone does no harm: many programs probe for things that they can do
  * without. But if a program fails because of an absence, the failure is not its own.
  */
+import { parseStack, type SourceLocation } from '../../kernel/stack.ts';
 import { guessRoute, type Task } from './accesses.ts';
 
 /** Something that a program has had to do without. */
@@ -33,7 +34,11 @@ export interface Absence {
 export interface Encounter extends Absence {
   readonly host: string;
   /** What the run reports if the program fails because of it. */
-  readonly refusal?: { readonly capability: string; readonly instead: string; readonly where?: string };
+  readonly refusal?: {
+    readonly capability: string;
+    readonly instead: string;
+    readonly where?: SourceLocation;
+  };
   /** An error that contains one of these texts is about it. */
   readonly signs?: readonly string[];
   /** Recognises an error whose text cannot be known in advance. */
@@ -155,9 +160,9 @@ function messagesOf(error: unknown, depth = 0): string[] {
 
 /** Whether the lines right after a missing command have stumbled over its output, as `spawnSync(…).stdout.trim()` does. */
 function lacksOutput({ kind, refusal }: Encounter, error: unknown): boolean {
-  const [, file, line] = /([^/]+):(\d+):\d+$/.exec(refusal?.where ?? '') ?? [];
   const { name, stack } = (error ?? {}) as Partial<Error>;
-  const [, frame = ''] = String(stack).split('\n');
-  const isNear = [0, 1, 2].some((distance) => frame.includes(`${file}:${Number(line) + distance}:`));
-  return kind === 'command' && name === 'TypeError' && isNear;
+  const [thrown] = parseStack(String(stack).split('\n')[1] ?? '');
+  if (kind !== 'command' || name !== 'TypeError' || !thrown || !refusal?.where) return false;
+  const { file, line } = refusal.where;
+  return thrown.file.endsWith(file.split('/').at(-1)!) && [0, 1, 2].includes(thrown.line - line);
 }

@@ -1,5 +1,6 @@
 /** What programs do outside their own memory, and on whose behalf. Processes and services report it; drivers and checks read it. */
 import type { HostId } from '../../../protocols/host.ts';
+import type { SourceLocation } from '../../kernel/stack.ts';
 
 /** A request that a program serves, or work that it has begun by itself. */
 export interface Task {
@@ -16,8 +17,8 @@ export const guessRoute = ({ name }: Task): string =>
 /** Who has asked for something. */
 export interface AccessOrigin {
   readonly task: Task;
-  /** The lines of the user's code that have led to it, innermost first: `api.ts:12`. Only in recorded runs. */
-  readonly callers?: () => string[];
+  /** The lines of the user's code that have led to it, innermost first. Only in recorded runs. */
+  readonly callers?: () => SourceLocation[];
   /** The statement that it is about, if that is known before it is sent. */
   readonly sql?: string | undefined;
   /** The statements that a database driver has collected for its next write. */
@@ -83,7 +84,12 @@ export interface ServedConnection {
   /** Whether the other machine no longer knows of it. */
   readonly isAbandoned: boolean;
   /** The first statement whose result the client lacks. */
-  unanswered(): { readonly origin: AccessOrigin; readonly statement: { readonly text: string } } | undefined;
+  unanswered():
+    | {
+        readonly origin: AccessOrigin;
+        readonly statement: { readonly text: string; readonly syntax?: SqlSyntax | undefined };
+      }
+    | undefined;
   /** Asks the server which connections hold the locks that it waits for, directly or behind others. */
   blockers(): ServedConnection[];
 }
@@ -123,15 +129,35 @@ export interface NotedSocket {
   resultAt(offset?: number): PendingResult;
 }
 
-/** An SQL statement, a Redis command, a file operation or an outgoing call that has been carried out. */
-export interface Access {
-  readonly task: Task;
-  /** The machine of the program. */
-  readonly host: HostId;
+/** What a statement is sent to. `call` is another program or a mock. */
+export type DataStore = 'postgres' | 'sqlite' | 'redis' | 'file' | 'call';
+
+/** What the parser of a database has found in the text of an SQL statement. */
+export interface SqlSyntax {
+  /** The first part that writes, even inside a `WITH` clause, or else the first part. `end` is a commit or a rollback. */
+  readonly command: 'select' | 'insert' | 'update' | 'delete' | 'merge' | 'begin' | 'end' | 'other';
+  /** Whether it asks for a lock, as `FOR UPDATE`, `LOCK TABLE` and `pg_advisory_lock` do. */
+  readonly takesLock?: boolean;
+  /** The `WHERE` clause of an update or a delete. Equal clauses have the same `key`, and `parameters` are the numbers of those it uses. */
+  readonly condition?: { readonly key: string; readonly parameters: readonly number[] };
+}
+
+/** What a statement asks for. The log of accesses and the trace both have this. */
+export interface StatementFootprint {
+  readonly store: DataStore;
+  /** Absent unless it is SQL that could be parsed. */
+  readonly syntax?: SqlSyntax | undefined;
   /** The tables, keys, files or machines that it reads. Names begin with the machine that holds them: `db/account`, or `shared/data/a` on a shared disk. `db/*` is anything there. */
   readonly reads: readonly string[];
   /** Those that it asks to change, whether or not it did. */
   readonly writes: readonly string[];
+}
+
+/** An SQL statement, a Redis command, a file operation or an outgoing call that has been carried out. */
+export interface Access extends StatementFootprint {
+  readonly task: Task;
+  /** The machine of the program. */
+  readonly host: HostId;
   /** When it was carried out, in virtual microseconds. The program learns of that later. */
   readonly atUs: number;
   /**
@@ -170,7 +196,7 @@ export class Accesses {
   /** The operations that were answered at the instant of their arrival. */
   readonly instant = new Set<string>();
   /** The line of the user's code that has ended the response to each operation. Only in recorded runs. */
-  readonly responseLines: Record<string, string> = {};
+  readonly responseLines: Record<string, SourceLocation> = {};
   /** The task of all that no request has caused. */
   readonly background: Task = { name: 'background' };
   readonly dialled: Dialled[] = [];

@@ -1,34 +1,10 @@
 /** What a simulated operating system process needs besides a `Host`: it ends by itself, and has sockets and an output. */
 
 import type { Host } from '../../../protocols/host.ts';
-import type { StatementFacts } from '../events.ts';
 import type { ShutdownPolicy } from '../machines/shutdown.ts';
 import type { Ready } from '../machines/stall-order.ts';
 import type { Sockets } from '../sockets/api.ts';
-import type { Absences } from './absences.ts';
-import type { Accesses } from './accesses.ts';
-import type { Disturbances } from './disturbances.ts';
-import type { ProgramInspector } from './inspector.ts';
-import type { SetUp } from './set-up.ts';
-import type { SqliteDatabases } from './sqlite-databases.ts';
-
-/** What the machines of a run share. */
-export interface SharedRunState {
-  /** Called when the run is over, to free what the garbage collector cannot. */
-  readonly cleanUps: (() => void)[];
-  readonly setUp: SetUp;
-  readonly disturbances: Disturbances;
-  readonly accesses: Accesses;
-  readonly absences: Absences;
-  readonly sqlite: SqliteDatabases;
-  readonly inspectors: ProgramInspector[];
-  /** Virtual time since the start of the run. */
-  readonly nowUs: number;
-  /** Whether someone looks at the trace. The run must be the same either way. */
-  readonly isTraced: boolean;
-  /** Adds what a machine has carried out to the trace. No fault can wait for it, so it changes no run. */
-  traceStatement(host: string, facts: StatementFacts): void;
-}
+import type { SharedRunState } from './run-state.ts';
 
 export interface ProcessHost extends Host<never> {
   readonly run: SharedRunState;
@@ -84,6 +60,8 @@ export interface ProgramOutput extends Readonly<Record<OutputStream, string[]>> 
    * if no program has ended.
    */
   exitStatus?: number;
+  /** Set if a program has failed the run by choosing to exit with an error status. */
+  hasGivenUp?: true;
 }
 
 /** Where a program has listened. */

@@ -43,13 +43,18 @@ export class SqliteDatabases {
   /**
    * The rows from all databases that have the tables of a query.
    * @param name a machine or its entry; undefined for all machines
+   * @param hosts the machines that `name` stands for
    * @throws Error with the code `UNAVAILABLE` if a later attempt may succeed
    */
-  queryNow(name: string | undefined, text: string, parameters: readonly unknown[] = []): object[] {
-    const isMeant = (host: string) => [undefined, host, host.replace(/\d+$/, '')].includes(name);
+  queryNow(
+    name: string | undefined,
+    hosts: readonly string[],
+    text: string,
+    parameters: readonly unknown[] = [],
+  ): object[] {
     let reason = `${name === undefined ? 'there is no Postgres service, and no program has opened an' : `${name} has opened no`} SQLite database`;
     let rows: object[] | undefined;
-    for (const database of this.all.filter(({ hosts }) => [...hosts].some(isMeant))) {
+    for (const database of this.all.filter((opened) => hosts.some((host) => opened.hosts.has(host)))) {
       try {
         const found = database.queryNow(text, parameters);
         if (found !== undefined) rows = [...(rows ?? []), ...found];

@@ -88,13 +88,16 @@ export function routeOf(index: number, count: number, localAddress: string, addr
   return { machine, source, destination };
 }
 
+export interface NamedMachine {
+  readonly id: HostId;
+  readonly entry: string;
+}
+
 /** The addresses that a name resolves to, as `Sockets.addressesOf` describes. */
-export function addressesOf(name: string, machines: readonly HostId[]): string[] {
+export function addressesOf(name: string, machines: readonly NamedMachine[]): string[] {
   const plain = name.toLowerCase().replace(/\.$/, '');
   if (plain === 'localhost' || plain.endsWith('.localhost')) return ['127.0.0.1', '::1'];
-  const exact = machines.findIndex((id) => id.toLowerCase() === plain);
+  const exact = machines.findIndex(({ id }) => id.toLowerCase() === plain);
   if (exact >= 0) return [addressOf(exact)];
-  return machines.flatMap((id, index) =>
-    id.toLowerCase().replace(/\d+$/, '') === plain ? [addressOf(index)] : [],
-  );
+  return machines.flatMap(({ entry }, index) => (entry.toLowerCase() === plain ? [addressOf(index)] : []));
 }

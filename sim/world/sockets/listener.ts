@@ -66,6 +66,6 @@ export class TcpListener implements ListeningSocket, BoundSocket, Waiter {
       return;
     }
     this.#queue.push(socket);
-    this.#path.context.wake(socket.isLocal ? localUs : 0, this.#stack.index, this);
+    this.#path.context.dispatcher.wake(socket.isLocal ? localUs : 0, this.#stack.index, this);
   }
 }

@@ -26,7 +26,7 @@ class MessageConnection extends Tcp implements CallConnection {
   }
 
   transmit(packet: Packet): void {
-    const cause = this.path.context.event;
+    const cause = this.path.context.loop.event;
     if (this.maySend && this.#unsent.length === 0) this.send(packet, 0, cause);
     else {
       this.path.wire.enterOutbox(packet);
@@ -98,7 +98,7 @@ class MessageConnection extends Tcp implements CallConnection {
     const packet = this.#unread.shift();
     if (packet === undefined) return this.#failCalls();
     if (this.#unread.length > 0 || this.#isOver) this.#wakeForNext();
-    return this.path.context.receive(packet);
+    return this.path.context.dispatcher.receive(packet);
   }
 
   #wakeForNext(): void {

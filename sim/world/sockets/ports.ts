@@ -76,10 +76,8 @@ export class Ports implements Sockets {
   }
 
   addressesOf(name: string): string[] {
-    return addressesOf(
-      this.#context.aliases.get(name.toLowerCase()) ?? name,
-      this.#context.path.context.names,
-    );
+    const { aliases, path } = this.#context;
+    return addressesOf(aliases.get(name.toLowerCase()) ?? name, path.context.machines);
   }
 
   nameOf(address: string): string | undefined {

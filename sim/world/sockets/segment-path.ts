@@ -78,7 +78,7 @@ export class SegmentPath {
       packet.carrier!.arrive(packet);
       return nowUs;
     }
-    context.journeys?.delete(packet);
+    context.observers.journeys?.delete(packet);
     wire.counters.sent += 1;
     wire.enterOutbox(packet);
     if (wire.cutsAtSend(packet)) return 0;

@@ -67,11 +67,11 @@ export class Alarm {
     const { nowUs } = this.#context;
     this.cancel();
     this.dueUs = Math.max(nowUs, atUs);
-    this.#handle = this.#context.inStackAfter(this.dueUs - nowUs, this.#stack.index, this.#fire);
+    this.#handle = this.#context.dispatcher.inStackAfter(this.dueUs - nowUs, this.#stack.index, this.#fire);
   }
 
   cancel(): void {
-    if (this.dueUs !== undefined) this.#context.cancelDelivery(this.#handle);
+    if (this.dueUs !== undefined) this.#context.dispatcher.cancelDelivery(this.#handle);
     this.dueUs = undefined;
   }
 }

@@ -151,8 +151,8 @@ export class TcpSocket extends Tcp implements StreamSocket {
       context.fingerprint.add(hashOf(bytes));
       this.#unsent.add(new Uint8Array(bytes));
       if (afterMs > 0) this.earliestUs = context.nowUs + Math.round(afterMs * 1000);
-      else if (this.#written === context.event) this.#fillLastSegment();
-      this.#written = context.event;
+      else if (this.#written === context.loop.event) this.#fillLastSegment();
+      this.#written = context.loop.event;
       this.flush();
     }
     if (this.roomBytes > 0) return true;
@@ -231,7 +231,7 @@ export class TcpSocket extends Tcp implements StreamSocket {
 
   #finish(): void {
     if (this.#end === 'none') this.#end = 'due';
-    if (this.#unsent.length === 0) this.#written = this.path.context.event;
+    if (this.#unsent.length === 0) this.#written = this.path.context.loop.event;
     this.flush();
   }
 
@@ -254,7 +254,8 @@ export class TcpSocket extends Tcp implements StreamSocket {
     const { last } = unacknowledged;
     const { context, wire } = this.path;
     // A packet that waits in a queue, or may have been replaced by a corrupt copy, can no longer grow.
-    if (last?.cause !== context.event || !this.maySend || wire.path.hasQueues || !wire.hasChecksums) return;
+    if (last?.cause !== context.loop.event || !this.maySend || wire.path.hasQueues || !wire.hasChecksums)
+      return;
     const freeBytes = (segmentBytes - (last.bytes % segmentBytes)) % segmentBytes;
     const count = Math.min(freeBytes, this.#unsent.length, this.#windowBytes);
     if (count === 0 || this.#below(4) === 3) return;

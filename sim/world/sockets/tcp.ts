@@ -175,7 +175,7 @@ export abstract class Tcp implements SegmentSender, Waiter {
     if (other.state !== 'accepting' || this.#sent > 0) return;
     if (!this.path.passes(this.#ack)) this.path.retransmitters.add(other);
     else {
-      this.path.context.inStackAfter(this.path.latencyUs(this.#ack), this.to, () => {
+      this.path.context.dispatcher.inStackAfter(this.path.latencyUs(this.#ack), this.to, () => {
         if (other.state === 'accepting' && !other.isGone) other.#open();
       });
     }
@@ -197,7 +197,7 @@ export abstract class Tcp implements SegmentSender, Waiter {
   #signal(type: 'connect' | 'accept', arrive: () => void): void {
     const packet = packetOf(this.path.kinds[type], this.from, this.to, {
       arrive: (arrived) => {
-        if (!this.isLocal) this.path.context.arrived(arrived);
+        if (!this.isLocal) this.path.context.dispatcher.arrived(arrived);
         arrive();
       },
       miss: () => {
@@ -205,7 +205,7 @@ export abstract class Tcp implements SegmentSender, Waiter {
       },
       describe: (described) => this.describe(described),
     });
-    this.path.transmit(packet, this.path.context.event);
+    this.path.transmit(packet, this.path.context.loop.event);
   }
 
   /** The other machine sends RST to this end. Nobody notices if it is lost. */
@@ -213,7 +213,7 @@ export abstract class Tcp implements SegmentSender, Waiter {
     const { path, peer } = this;
     const packet = packetOf(path.kinds.reset, this.to, this.from, {
       arrive: (arrived) => {
-        if (!this.isLocal) path.context.arrived(arrived);
+        if (!this.isLocal) path.context.dispatcher.arrived(arrived);
         if (!this.isGone) this.#fail(this.state === 'connecting' ? 'refused' : 'reset');
       },
       miss: () => {
@@ -222,7 +222,7 @@ export abstract class Tcp implements SegmentSender, Waiter {
       describe: (described) => this.describe(described),
     });
     // The RST takes the same route as the data before it, so it arrives after that data.
-    path.transmit(packet, path.context.event, peer === undefined ? 0 : peer.#lastArrivalUs + 1);
+    path.transmit(packet, path.context.loop.event, peer === undefined ? 0 : peer.#lastArrivalUs + 1);
   }
 
   protected flush(): void {
@@ -314,7 +314,7 @@ export abstract class Tcp implements SegmentSender, Waiter {
 
   #take(sequence: number, packet: Packet): void {
     if (sequence < this.#received || this.#early?.has(sequence)) return;
-    if (!this.isLocal && this.isTraced(packet)) this.path.context.arrived(packet);
+    if (!this.isLocal && this.isTraced(packet)) this.path.context.dispatcher.arrived(packet);
     if (sequence > this.#received) {
       this.#early ??= new Map();
       this.#early.set(sequence, packet);
@@ -342,7 +342,7 @@ export abstract class Tcp implements SegmentSender, Waiter {
     if (!isAwaited || this.isLocal) peer.#acknowledged(received, windowEnd, segment);
     else {
       const arrive = () => peer.#acknowledged(received, windowEnd, segment);
-      path.context.inStackAfter(path.latencyUs(this.#ack), this.to, arrive);
+      path.context.dispatcher.inStackAfter(path.latencyUs(this.#ack), this.to, arrive);
     }
     return true;
   }
@@ -387,7 +387,7 @@ export abstract class Tcp implements SegmentSender, Waiter {
     if (!this.isLocal) {
       const [from, to] = [context.names[this.from]!, context.names[this.to]!];
       wire.counters.resets += 1;
-      context.trace('reset', this.from, () => ({ from, to }));
+      context.observers.trace('reset', this.from, () => ({ from, to }));
     }
     this.abort(false);
     this.failed(failure);
@@ -414,7 +414,7 @@ export abstract class Tcp implements SegmentSender, Waiter {
   protected wake(cause?: number): void {
     if (this.#isWoken) return;
     this.#isWoken = true;
-    this.path.context.wake(this.isLocal ? localUs : 0, this.from, this, cause);
+    this.path.context.dispatcher.wake(this.isLocal ? localUs : 0, this.from, this, cause);
   }
 
   run(): boolean {

@@ -144,7 +144,7 @@ export class UdpSocket implements DatagramSocket, BoundSocket, Waiter {
     const { kind, path } = this.#routes;
     const carrier = {
       arrive: (packet: Packet) => {
-        path.context.arrived(packet);
+        path.context.dispatcher.arrived(packet);
         this.#arrive(machine, { bytes: packet.body as Uint8Array, from }, to);
       },
       miss() {},
@@ -180,7 +180,7 @@ export class UdpSocket implements DatagramSocket, BoundSocket, Waiter {
     const { index } = this.#stack;
     const answer = packetOf(path.kinds.ack, machine, index, undefined);
     if (!path.passes(answer)) return;
-    path.context.inStackAfter(machine === index ? localUs : path.latencyUs(answer), index, () => {
+    path.context.dispatcher.inStackAfter(machine === index ? localUs : path.latencyUs(answer), index, () => {
       if (!this.isOpen) return;
       this.#queue.push('refused');
       this.#wake(false);
@@ -188,6 +188,6 @@ export class UdpSocket implements DatagramSocket, BoundSocket, Waiter {
   }
 
   #wake(isLocal: boolean): void {
-    this.#routes.path.context.wake(isLocal ? localUs : 0, this.#stack.index, this);
+    this.#routes.path.context.dispatcher.wake(isLocal ? localUs : 0, this.#stack.index, this);
   }
 }

@@ -138,7 +138,7 @@ export class Rounds implements RoundContext {
     const { clients, plan } = this;
     const { world } = clients.run;
     const round = new Round(this);
-    const logged = world.accesses.log.length;
+    const logged = world.programs.accesses.log.length;
     this.#deadlineUs = world.nowUs + roundUsMax;
     await act(round);
     if (round.isSuspicious) await this.#readBack(round);
@@ -149,7 +149,7 @@ export class Rounds implements RoundContext {
     if (goesOn) await clients.sleep(gapsUs.background);
     this.#spent += goesOn && !plan.isFixed ? backgroundCost : 1;
     const isUnanswered = round.played.some(
-      ({ id, result }) => result === 'unknown' && !world.accesses.answeredUs.has(id!),
+      ({ id, result }) => result === 'unknown' && !world.programs.accesses.answeredUs.has(id!),
     );
     this.#isStuck ||=
       world.nowUs >= this.#deadlineUs ||
@@ -174,7 +174,7 @@ export class Rounds implements RoundContext {
     const isEventual = scenario.workload.consistency === 'eventual';
     if (played.some(({ isBackground, isRead }) => isBackground || (isEventual && !isRead))) return true;
     const changed = changedBy(
-      world.accesses.log.slice(logged).filter(({ task }) => task.operation === undefined),
+      world.programs.accesses.log.slice(logged).filter(({ task }) => task.operation === undefined),
     );
     return (
       changed.length > 0 &&

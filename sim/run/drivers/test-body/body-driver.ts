@@ -408,7 +408,7 @@ class SimulatedTestWorld implements TestWorld {
     const { world } = this.#context;
     if (this.#conditions === undefined) {
       this.#conditions = [];
-      world.subscribe({ turn: (machine) => this.#evaluate(machine) });
+      world.observers.subscribe({ turn: (machine) => this.#evaluate(machine) });
     }
     return new Promise((resolve, reject) => {
       const wake = (isLate: boolean) => void alarm(this.#incarnation, 0).then(() => resolve(isLate));

@@ -56,7 +56,7 @@ export class EventKinds {
 
   constructor(world: World) {
     this.#world = world;
-    world.subscribe({
+    world.observers.subscribe({
       arrival: (packet) => {
         const machine = world.machines[packet.to]!;
         this.#lives.get(machine)?.early.arrived(packet, world.nowUs);

@@ -72,7 +72,7 @@ function crashWithUnsyncedData(world: World, events: EventKinds, crash: Crash): 
   };
   /** By index: the machines that have written nothing since they booted. */
   const booted = new Set<number>();
-  world.subscribe({
+  world.observers.subscribe({
     event(name, machine) {
       if (name === 'boot') booted.add(machine);
     },

@@ -1,0 +1,44 @@
+/** What the ordinary programs and the services of a run share. */
+import type { StatementFacts } from '../events.ts';
+import type { Observers } from '../observers.ts';
+import { Absences } from './absences.ts';
+import { Accesses } from './accesses.ts';
+import { Disturbances } from './disturbances.ts';
+import type { ProgramInspector } from './inspector.ts';
+import { SetUp } from './set-up.ts';
+import { SqliteDatabases } from './sqlite-databases.ts';
+
+interface ProgramWorld {
+  readonly nowUs: number;
+  readonly observers: Observers;
+  indexOf(host: string): number;
+}
+
+export class SharedRunState {
+  /** Called when the run is over, to free what the garbage collector cannot. */
+  readonly cleanUps: (() => void)[] = [];
+  readonly setUp = new SetUp();
+  readonly disturbances = new Disturbances(() => this.nowUs);
+  readonly accesses = new Accesses();
+  readonly absences = new Absences();
+  readonly sqlite = new SqliteDatabases();
+  readonly inspectors: ProgramInspector[] = [];
+  /** Whether someone looks at the trace. The run must be the same either way. */
+  readonly isTraced: boolean;
+  readonly #world: ProgramWorld;
+
+  constructor(world: ProgramWorld) {
+    this.#world = world;
+    this.isTraced = world.observers.isTraced;
+  }
+
+  /** Virtual time since the start of the run. */
+  get nowUs(): number {
+    return this.#world.nowUs;
+  }
+
+  /** Adds what a machine has carried out to the trace. No fault can wait for it, so it changes no run. */
+  traceStatement(host: string, facts: StatementFacts): void {
+    this.#world.observers.record('statement', this.#world.indexOf(host), () => facts);
+  }
+}

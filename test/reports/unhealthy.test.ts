@@ -1,0 +1,21 @@
+/** What the report says about programs that could not start. */
+
+import { expect, test } from 'vitest';
+import { startUpLines } from '../../reports/terminal/unhealthy.ts';
+import type { UnhealthyProgram } from '../../sim/index.ts';
+
+const textOf = (facts: Partial<UnhealthyProgram>) =>
+  startUpLines([
+    { host: 'api', entry: 'api', exitStatus: 1, listened: [], stdout: [], stderr: [], ...facts },
+  ]).join();
+
+test('the advice names the entry of a machine, even if that ends in a digit', () => {
+  const unset = [{ name: 'REGION', isMentioned: true }];
+  expect(textOf({ host: 's31', entry: 's3', unset })).toContain('machines.s3.env');
+});
+
+test('an error is quoted unless the program chose to exit, whatever its message says', () => {
+  const crash = ['ffmpeg: the process exited with status 1'];
+  expect(textOf({ crash })).toContain('It crashed with');
+  expect(textOf({ crash, hasGivenUp: true })).not.toContain('It crashed with');
+});

@@ -1,0 +1,45 @@
+/** What Postgres and SQLite report about the syntax of a statement. */
+
+import { expect, test } from 'vitest';
+import { syntaxOf } from '../../sim/process/sqlite/footprint.ts';
+import { splitSql } from '../../sim/process/sqlite/sql.ts';
+import { footprintOf, loadParser } from '../../sim/services/postgres/footprint.ts';
+
+await loadParser();
+
+const inPostgres = (sql: string) => footprintOf(sql).syntax!;
+const inSqlite = (sql: string) => syntaxOf(splitSql(sql)[0]!);
+
+test.each([
+  ['/* update */ SELECT 1', 'select'],
+  ["-- select\ninsert into a values ('(')", 'insert'],
+  ["with b as (select ')') update a set n = 1", 'update'],
+  ['insert into a values (1) on conflict (id) do update set n = 1 where n = 0', 'insert'],
+  ['/* tx */ Begin', 'begin'],
+  ['end', 'end'],
+  ['rollback to savepoint a', 'end'],
+  ['create table a as select 1', 'other'],
+])('the command of %j is %s', (sql, command) => {
+  expect([inPostgres(sql), inSqlite(sql)]).toEqual([{ command }, { command }]);
+});
+
+test.each([
+  ['Postgres', inPostgres],
+  ['SQLite', inSqlite],
+])('in %s, conditions are equal whatever their comments and their case', (_, parse) => {
+  const { condition } = parse('update a set n = $1 where id in ($2, 3)');
+  expect(parse('/* x */ DELETE FROM a WHERE id /* y */ IN ($2,3)').condition).toEqual(condition);
+  expect(parse('delete from a where n in ($2, 3)').condition).not.toEqual(condition);
+  expect(parse('update a set n = (select n from b where id = 1)').condition).toBeUndefined();
+});
+
+test.each([
+  ['select * from a for share', true],
+  ['with b as (select * from a for update skip locked) select * from b', true],
+  ['lock a', true],
+  ['select pg_catalog.pg_advisory_xact_lock(1)', true],
+  ['select pg_advisory_unlock(1)', undefined],
+  ["select * from blocks where reason = 'for update'", undefined],
+])('%s takes a lock: %s', (sql, takesLock) => {
+  expect(inPostgres(sql).takesLock).toBe(takesLock);
+});
