@@ -12,15 +12,17 @@ import { editorJsonSchema, faultPages, scenarioJsonSchema } from '../sim/scenari
 import { families, familyPage } from './family-pages.ts';
 
 const schema = scenarioJsonSchema(catalogue);
-const reportSchema = createGenerator({
+const closedSchema = createGenerator({
   path: 'reports/formats/json.ts',
   tsconfig: 'tsconfig.json',
   type: 'JsonReport',
   topRef: false,
   skipTypeCheck: true,
-  // Later versions add fields.
-  additionalProperties: true,
 }).createSchema('JsonReport');
+// Later versions add fields. With the generator's own option for that, `Omit` and `Pick` would lose the types of inherited fields.
+const reportSchema = JSON.parse(JSON.stringify(closedSchema), (key, value) =>
+  key === 'additionalProperties' && value === false ? undefined : value,
+);
 
 const write = (file: string, value: unknown) => writeFileSync(file, `${JSON.stringify(value, null, 2)}\n`);
 write('schema.json', editorJsonSchema(catalogue));

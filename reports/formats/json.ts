@@ -9,6 +9,7 @@ import type {
   Shrunk,
   Sweep,
   SweepReason,
+  Violation,
 } from '../../sim/index.ts';
 import { type FailureGroup, groupFailures } from '../groups.ts';
 import {
@@ -46,7 +47,7 @@ export interface JsonFinding
     Pick<ReportedFinding, 'cause' | 'seeds' | 'unexamined' | 'accepted' | 'sources' | 'guide'> {
   readonly scenario: string;
   readonly seed: string;
-  readonly violations: Outcome['violations'];
+  readonly violations: readonly Violation[];
   /** The command that repeats the run. */
   readonly replay: string;
   /** The smallest known run that violates the same check. Absent for expected failures that were not shrunk. */
@@ -72,7 +73,7 @@ interface JsonResult extends Omit<Outcome, Unreported> {
   readonly scenario: string;
   /** False for the seeds because of which the scenario did not meet its `expect`. */
   readonly expected: boolean;
-  readonly violations: readonly Omit<Outcome['violations'][number], 'evidence' | 'about'>[];
+  readonly violations: readonly Omit<Violation, 'evidence' | 'about'>[];
   readonly reasons: readonly (RunReason & Worded)[];
 }
 
