@@ -18,6 +18,7 @@ const programs = [
   'test/pages/',
   'test/project/migrations.test.ts',
   'test/cli/',
+  'test/learn/',
   'test/testing/pools.test.ts',
   'test/testing/endless.test.ts',
   'test/protocols/real-hosts.test.ts',

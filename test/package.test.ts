@@ -6,6 +6,7 @@ import { delimiter, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { nodeOfVersion } from './node-versions.ts';
+import { isRelease } from './release.ts';
 import { commandsOf, fencesOf, fits, shape, writeFences } from './reports/fences.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
@@ -292,26 +293,30 @@ describe('next to the newest versions of its peers, on Node 24', () => {
   });
 });
 
-describe('next to old versions of its peers', () => {
-  const project = new Project(join(work, 'old'));
-  const versions = { vitest: '3', 'fast-check': '4.0', bullmq: '4', ioredis: '4', [stryker]: '8' };
-  beforeAll(() => project.install(versions), installMs);
+if (isRelease)
+  describe('next to old versions of its peers', () => {
+    const project = new Project(join(work, 'old'));
+    const versions = { vitest: '3', 'fast-check': '4.0', bullmq: '4', ioredis: '4', [stryker]: '8' };
+    beforeAll(() => project.install(versions), installMs);
 
-  followGuide(project, /\bnpx vitest\b/);
+    followGuide(project, /\bnpx vitest\b/);
 
-  test('commands that cannot use a version say what to install', async () => {
-    await expectAdvice(project, mutate, '(8.', `npm install --save-dev ${stryker}@9`);
-    await expectAdvice(project, queue, '(4.', 'npm install --save-dev bullmq@6 ioredis@5');
+    test('commands that cannot use a version say what to install', async () => {
+      await expectAdvice(project, mutate, '(8.', `npm install --save-dev ${stryker}@9`);
+      await expectAdvice(project, queue, '(4.', 'npm install --save-dev bullmq@6 ioredis@5');
+    });
   });
-});
 
 // All other tests run with these versions, and test/reports/docs.test.ts runs the examples with them.
-test("npm accepts it next to the versions in skerry's own package.json", { timeout: installMs }, async () => {
-  const project = new Project(join(work, 'own'));
-  const names = Object.keys(manifest.peerDependencies);
-  await project.install(
-    Object.fromEntries(names.map((name) => [name, manifest.devDependencies[name]])),
-    '--package-lock-only',
-  );
-  expect(await project.output('npm ls --package-lock-only skerry')).toContain(`skerry@${manifest.version}`);
-});
+if (isRelease)
+  test("npm accepts it next to the versions in skerry's own package.json", {
+    timeout: installMs,
+  }, async () => {
+    const project = new Project(join(work, 'own'));
+    const names = Object.keys(manifest.peerDependencies);
+    await project.install(
+      Object.fromEntries(names.map((name) => [name, manifest.devDependencies[name]])),
+      '--package-lock-only',
+    );
+    expect(await project.output('npm ls --package-lock-only skerry')).toContain(`skerry@${manifest.version}`);
+  });

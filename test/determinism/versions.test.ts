@@ -7,12 +7,13 @@ import { promisify } from 'node:util';
 import { describe, expect, test } from 'vitest';
 import { seedsBetween } from '../../sim/search/seeds.ts';
 import { nodeOfVersion } from '../node-versions.ts';
+import { isRelease } from '../release.ts';
 import { essence, loadedNamed, outcomeOf, root, scenarioNames, shortened } from './runs.ts';
 
 const execute = promisify(execFile);
 const program = join(root, 'dist/skerry.js');
-const seeds = '1..3';
-/** One scenario of each family: `.ci/run` tests protocols and checkers on one version of Node only. */
+const lastSeed = isRelease ? 3 : 1;
+/** One scenario of each family: all other tests of protocols and checkers run on one version of Node only. */
 const names = [
   ...scenarioNames,
   'caching/swarm',
@@ -39,21 +40,22 @@ interface Elsewhere {
 /** `scenario seed fingerprint` for every run in another process. */
 async function fingerprintsOf({ node = process.execPath, cwd = root, env = {} }: Elsewhere) {
   if (!existsSync(program)) throw new Error('there is no compiled command; run npm run build');
-  const shorter = ['--set', 'duration=3s'];
+  // A sweep that expects a failure would stop at it.
+  const shorter = ['--set', 'duration=3s', '--set', 'expect=passed'];
   const args = [
     program,
     'run',
     ...scenarios,
     ...shorter,
     '--seeds',
-    seeds,
+    String(lastSeed),
     '--jobs',
     '1',
     '--reporter',
     'json',
     '--no-shrink',
   ];
-  // An expected failure that these few seeds do not show makes the exit code 1.
+  // A known bug that these seeds show makes the exit code 1.
   const { stdout } = await execute(node, args, {
     cwd,
     env: { ...process.env, ...env },
@@ -80,7 +82,7 @@ test('the compiled command gives the same runs as the sources, whatever its fold
   const here: string[] = [];
   for (const name of names) {
     const scenario = shortened((await loadedNamed(name)).scenario);
-    for (const seed of seedsBetween(1, 3, scenario)) {
+    for (const seed of seedsBetween(1, lastSeed, scenario)) {
       const { verdict, fingerprint } = essence(await outcomeOf(scenario, seed));
       here.push(`${name} ${seed} ${verdict} ${fingerprint}`);
     }
@@ -89,7 +91,9 @@ test('the compiled command gives the same runs as the sources, whatever its fold
   expect(found.filter((line) => here.includes(line)).sort()).toEqual(here.sort());
 });
 
-const others = [20, 22, 24, 26].filter((version) => !process.versions.node.startsWith(`${version}.`));
+const others = (isRelease ? [20, 22, 24, 26] : []).filter(
+  (version) => !process.versions.node.startsWith(`${version}.`),
+);
 
 describe.each(others)('Node %i', (version) => {
   test('gives the same runs', { timeout: 600_000 }, async () => {
