@@ -28,6 +28,7 @@ export interface Naming {
 
 export function createNaming({ name, protocol }: Pick<Part, 'name' | 'protocol'>): Naming {
   const prefixes = new Set(Object.values(protocol.roles).map(({ prefix }) => prefix));
+  // No prefix ends in a digit, so what is left without the number is exactly the prefix.
   const isServer = (id: HostId) => prefixes.has(id.replace(/\d+$/, ''));
   return {
     inner(id) {

@@ -228,6 +228,7 @@ const layers: readonly Layer[] = [
     name: 'sim/http',
     at: ['sim/http/'],
     mayImport: [
+      'sim/kernel/stack.ts',
       'sim/check',
       'sim/scenario',
       ...interfaces,
@@ -468,8 +469,8 @@ const recoveries = [
   [/:\(?\\d\+\)?(\\\)\?)?\$|^\/\.\*:\/$/, /^(sim|reports)\//, 'a SourceLocation has a file and a line'],
   [/\b(select|insert|update|begin)\b/i, /^(sim\/explain|reports)\//, 'a statement has a store and a syntax'],
 ] as const;
-/** The first two read the stack traces of V8, and the last takes the port from an address. */
-const parsesLocations = ['sim/kernel/stack.ts', 'sim/http/workload/functions.ts', 'sim/process/node-host.ts'];
+/** The first reads the stack traces of V8, and the second takes the port from an address that a program has given. */
+const parsesLocations = ['sim/kernel/stack.ts', 'sim/process/node-host.ts'];
 
 const recoversNoFacts: Rule = ({ path, tree }) => {
   const complaints: string[] = [];

@@ -49,7 +49,11 @@ export function briefly(
     text.length > briefMax
       ? text.replace(columnList, '$1 …').replace(/"(\w+)"\."(\w+)" AS "\1_\2"/g, '$2')
       : text;
-  const unquoted = short.replace(/'[^']*'|(?:"public"\.)?"(\w+)"/g, (whole, word) => word ?? whole);
+  // Comments and strings stay as they are.
+  const unquoted = short.replace(
+    /\/\*.*?\*\/|'[^']*'|(?:"public"\.)?"(\w+)"/gs,
+    (whole, word) => word ?? whole,
+  );
   const isLong = result !== undefined && result.length > briefMax && statement.isError !== true;
   return {
     ...statement,

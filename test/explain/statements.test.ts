@@ -98,6 +98,11 @@ test('generated SQL is shortened even if it begins with a comment', () => {
   );
 });
 
+test('an apostrophe in a comment does not begin a string', () => {
+  const [statement] = period(`1 /* don't */ SELECT "id" FROM "User" WHERE "name" = 'a "b"'`);
+  expect(briefly(statement!).text).toBe(`/* don't */ SELECT id FROM User WHERE name = 'a "b"'`);
+});
+
 test('a lock is blamed on the open transaction, and not on a table whose name sounds like one', () => {
   const holding = period(
     '1 update seats set n = 0',

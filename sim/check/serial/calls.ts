@@ -93,6 +93,8 @@ export interface ConcurrentRun {
   readonly callbacks?: readonly Pick<Call, 'route' | 'footprint'>[];
   /** The accesses that belong to no request at all, for each machine that has made some. */
   readonly workers?: readonly Footprint[];
+  /** The entry of each machine, such as `api` for `api2`. Findings name data by it. Default: the machine itself. */
+  readonly entries?: ReadonlyMap<string, string>;
   /** How long work in the background may take. Default: any time. */
   readonly settleUs?: number;
   /** The part of an output that is compared. Default: all of it. */

@@ -17,7 +17,9 @@ export interface Diagnosis {
   readonly culprits: readonly Call[];
 }
 
-export type Surroundings = Pick<ConcurrentRun, 'calls' | 'workers' | 'callbacks' | 'faults'>;
+export type Surroundings = Pick<ConcurrentRun, 'calls' | 'workers' | 'callbacks' | 'faults' | 'entries'>;
+
+type Entries = Surroundings['entries'];
 
 type Access = Footprint[number];
 
@@ -26,9 +28,9 @@ const deadlockCode = '40P01';
 
 const listed = (names: readonly string[]): string => [...new Set(names)].sort().join(' and ');
 
-/** Without the ids in keys, and without the numbers by which the copies of a program differ. */
-const dataNames = (names: readonly string[]): string =>
-  listed(names.map((name) => kindOfData(name).replace(/^([^/]*?)\d+\//, '$1/')));
+/** Without the ids in keys, and with the entry in place of the machine, so that all copies of a program give the same name. */
+const dataNames = (names: readonly string[], entries: Entries): string =>
+  listed(names.map((name) => kindOfData(name).replace(/^[^/]+(?=\/)/, (host) => entries?.get(host) ?? host)));
 
 /** `cache/seat-#` for a request that has sent the `f` of `cache/seat-f`. The first word stays, so a role `user` does not rename that table. */
 function withoutValuesOf({ operation: { client, key, value } }: Call, name: string): string {
@@ -50,17 +52,17 @@ export function diagnose(
   group: readonly Call[],
   wrong: Call,
   mismatches: readonly Mismatch[],
-  { calls, workers = [], callbacks = [], faults }: Surroundings,
+  { calls, workers = [], callbacks = [], faults, entries }: Surroundings,
 ): Diagnosis {
-  const diagnosis = group.length === 0 ? undefined : blameWithin(group, wrong);
+  const diagnosis = group.length === 0 ? undefined : blameWithin(group, wrong, entries);
   const isClear =
     diagnosis?.cause.kind !== 'race condition' || diagnosis.conflicts.some(({ role }) => role !== 'write');
   if (diagnosis !== undefined && (isClear || !wrong.isRead)) return diagnosis;
   const cause = { name: `wrong answer to ${routeOf(wrong)}`, severity: 'data' } as const;
   return (
     blameFailedWrite(calls, wrong) ??
-    blameCallbacks(callbacks, wrong, faults.length > 0) ??
-    blameBackgroundWork(workers, wrong, mismatches) ??
+    blameCallbacks(callbacks, wrong, faults.length > 0, entries) ??
+    blameBackgroundWork(workers, wrong, mismatches, entries) ??
     diagnosis ?? { cause, conflicts: [], culprits: [] }
   );
 }
@@ -93,6 +95,7 @@ function blameCallbacks(
   callbacks: NonNullable<Surroundings['callbacks']>,
   wrong: Call,
   wereDisturbed: boolean,
+  entries: Entries,
 ): Diagnosis | undefined {
   const calls = callbacks
     .filter(({ footprint }) => intersect(readBy(wrong.footprint), changedBy(footprint)))
@@ -101,7 +104,7 @@ function blameCallbacks(
   const [race] = calls.flatMap((call) =>
     calls.flatMap((rival) => (rival !== call && staleReadOf(call, rival, false)) || []),
   );
-  if (!wereDisturbed) return race && { ...raceOf([race.call, race.rival], undefined), culprits: [] };
+  if (!wereDisturbed) return race && { ...raceOf([race.call, race.rival], undefined, entries), culprits: [] };
   const cause = {
     name: `repeated or late ${routeOf(calls.at(-1)!)}`,
     severity: 'data',
@@ -120,24 +123,25 @@ function blameBackgroundWork(
   workers: readonly Footprint[],
   wrong: Call,
   mismatches: readonly Mismatch[],
+  entries: Entries,
 ): Diagnosis | undefined {
   const shown = workers.flat().filter(({ writes }) => intersect(writes, readBy(wrong.footprint)));
   const retries = shown.filter(({ repeatsUs }) => repeatsUs !== undefined).length;
   const exceedsRetries = mismatches.some(
     ({ kind, observed, serial }) => kind === 'length' && Number(observed) - Number(serial) > retries,
   );
-  const retry = blameRetriedCall(shown, wrong);
-  return retry !== undefined && !exceedsRetries ? retry : (blameWorkers(workers, wrong) ?? retry);
+  const retry = blameRetriedCall(shown, wrong, entries);
+  return retry !== undefined && !exceedsRetries ? retry : (blameWorkers(workers, wrong, entries) ?? retry);
 }
 
 /** Undefined unless one of the accesses that the wrong answer shows repeats a call that had taken effect without a response. */
-function blameRetriedCall(shown: Footprint, wrong: Call): Diagnosis | undefined {
+function blameRetriedCall(shown: Footprint, wrong: Call, entries: Entries): Diagnosis | undefined {
   const retry = shown.find(({ repeatsUs }) => repeatsUs !== undefined);
   if (retry === undefined) return undefined;
   const attempts = shown.filter((access) => access === retry || access.atUs === retry.repeatsUs);
   return {
     cause: {
-      name: `retried background call to ${dataNames(retry.writes)}`,
+      name: `retried background call to ${dataNames(retry.writes, entries)}`,
       severity: 'data',
       kind: 'unsafe retry',
     },
@@ -147,7 +151,7 @@ function blameRetriedCall(shown: Footprint, wrong: Call): Diagnosis | undefined 
 }
 
 /** Undefined unless two programs have got in each other's way in the background, and the wrong answer shows what they have changed. */
-function blameWorkers(workers: readonly Footprint[], wrong: Call): Diagnosis | undefined {
+function blameWorkers(workers: readonly Footprint[], wrong: Call, entries: Entries): Diagnosis | undefined {
   if (!intersect(readBy(wrong.footprint), changedBy(workers.flat()))) return undefined;
   const jobs = workers.map((footprint) =>
     jobsIn(footprint).map((job): Call => ({ ...wrong, id: undefined, footprint: job })),
@@ -163,7 +167,7 @@ function blameWorkers(workers: readonly Footprint[], wrong: Call): Diagnosis | u
     )
     .sort(byLastAccess);
   if (first === undefined) return undefined;
-  const name = `race condition between background workers on ${dataNames(first.names)}`;
+  const name = `race condition between background workers on ${dataNames(first.names, entries)}`;
   return {
     cause: { name, severity: 'data', kind: 'race condition' },
     conflicts: first.conflicts,
@@ -181,7 +185,7 @@ function jobsIn(footprint: Footprint): Footprint[] {
     .filter((job) => changedBy(job).length > 0);
 }
 
-function blameWithin(group: readonly Call[], wrong: Call): Diagnosis {
+function blameWithin(group: readonly Call[], wrong: Call, entries: Entries): Diagnosis {
   const isError = wrong.operation.answer?.kind === 'error';
   const cutOff = group.find(
     (call) => wasCrashed(call) || (isUnknown(call) && !call.isRead && call !== wrong),
@@ -192,7 +196,7 @@ function blameWithin(group: readonly Call[], wrong: Call): Diagnosis {
   );
   if (isDeadlock && isError) return deadlockOf(group);
   if (disturbed === undefined || (isError && group.length > 1))
-    return raceOf(group, isError ? wrong : undefined);
+    return raceOf(group, isError ? wrong : undefined, entries);
   return disturbanceOf(disturbed);
 }
 
@@ -204,7 +208,7 @@ function deadlockOf(group: readonly Call[]): Diagnosis {
 }
 
 /** @param broken the operation that has ended in a server error, if that is what is wrong */
-function raceOf(group: readonly Call[], broken: Call | undefined): Diagnosis {
+function raceOf(group: readonly Call[], broken: Call | undefined, entries: Entries): Diagnosis {
   const causeOf = (subject: string): Cause => ({
     name: `race condition in ${subject}${broken ? ', with a server error' : ''}`,
     severity: broken ? 'error' : 'data',
@@ -217,9 +221,8 @@ function raceOf(group: readonly Call[], broken: Call | undefined): Diagnosis {
   const found = early[0] ?? all.find(({ call }) => call === broken) ?? all.toSorted(byLastAccess).at(-1);
   if (found !== undefined) {
     const { call, rival, names, conflicts } = found;
-    const cause = causeOf(
-      `${routeOf(call)} on ${dataNames(names.map((name) => withoutValuesOf(call, name)))}`,
-    );
+    const general = names.map((name) => withoutValuesOf(call, name));
+    const cause = causeOf(`${routeOf(call)} on ${dataNames(general, entries)}`);
     return { cause, conflicts, culprits: [call, rival] };
   }
   // Next to two writes, a read is a bystander.

@@ -31,11 +31,11 @@ function documentIn({ url, body = '', json }: Request): string {
 
 export const isGraphQl = (request: Request): boolean => codeOf(documentIn(request)) !== undefined;
 
-/** Whether a request changes nothing: it has a safe method (RFC 9110, §9.2.1), or is a GraphQL query. */
-export function isReadRequest(request: Request & { readonly method: string }, isTemplate: boolean): boolean {
+/** Whether the template of a request changes nothing: it has a safe method (RFC 9110, §9.2.1), or is a GraphQL query. */
+export function isReadRequest(request: Request & { readonly method: string }): boolean {
   if (['GET', 'HEAD', 'OPTIONS'].includes(request.method)) return true;
   const document = documentIn(request);
-  const code = isTemplate && solePlaceholder(document) !== undefined ? undefined : codeOf(document);
+  const code = solePlaceholder(document) === undefined ? codeOf(document) : undefined;
   return code !== undefined && !/(^|\})\s*(mutation|subscription)\b/.test(code);
 }
 

@@ -116,7 +116,7 @@ function templateOf(
     capture,
     retries,
     ...(status !== undefined && { status }),
-    isRead: step.read ?? isReadRequest({ method, url, body, json }, true),
+    isRead: step.read ?? isReadRequest({ method, url, body, json }),
     accepted: acceptedIn(step),
     variables: [...new Set(variablesIn([url, headers, body, json, form]))],
   };

@@ -1,6 +1,7 @@
 /** Workloads that users write as plain functions with `fetch`. */
 
 import type { History } from '../../check/index.ts';
+import { parseStack } from '../../kernel/stack.ts';
 import type { ScriptedInvocation, SetUpFailure } from '../../scenario/catalogue/content.ts';
 import type { Gate, Turn } from '../../scenario/rounds.ts';
 import { encodeBody } from '../client/body.ts';
@@ -104,7 +105,8 @@ export async function prepare(
   try {
     identity.values.returned = await functions[name]?.(client);
   } catch (error) {
-    const where = /([^\s/(]+:\d+):\d+\)?$/m.exec((error as Error | undefined)?.stack ?? '')?.[1];
+    const [frame] = parseStack((error as Error | undefined)?.stack ?? '');
+    const where = frame && `${frame.file.split('/').at(-1)}:${frame.line}`;
     return {
       path,
       message: `${name} threw ${error}${where === undefined ? '' : ` at ${where}`}`,
@@ -168,7 +170,7 @@ const nameOf = ({ method, url }: Outgoing): string =>
 export function repeatedReads(history: History, memory: Memory): ScriptedInvocation[] {
   const reads = history.flatMap(({ client = '', f, value }) => {
     const { label: _, cookiesFrom: __, ...rest } = value as Described;
-    return rest.request !== undefined && isReadRequest(rest.request, true)
+    return rest.request !== undefined && isReadRequest(rest.request)
       ? [{ client, f, value: { ...credentialsOf(memory.identityOf(client), []), ...rest } }]
       : [];
   });

@@ -52,7 +52,7 @@ export const unlisted = (name: string, request: Template, variables: readonly st
   path: ['workload', 'run'],
   capture: {},
   retries: 0,
-  isRead: isReadRequest(request, true),
+  isRead: isReadRequest(request),
   variables,
 });
 

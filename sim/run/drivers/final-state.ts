@@ -98,6 +98,7 @@ export async function readFinalState(clients: Clients): Promise<ConcurrentRun> {
       ({ task, committedUs = -1 }) => task.operation === undefined && committedUs >= firstUs,
     ),
     ...unaskedWork(world.programs, firstUs),
+    entries: new Map(world.machines.map(({ id, entry }) => [id, entry])),
     settleUs: scenario.recoveryUs,
     finalReads: [
       ...finalReads,

@@ -20,3 +20,15 @@ test.each([
   const mismatch = { kind: 'length', path: ['calls'], observed: 4, serial: 4 - surplus } as const;
   expect(diagnose([], wrong, [mismatch], { calls: [], workers, faults: [] }).cause.kind).toBe(kind);
 });
+
+test.each([
+  ['api2/jobs', 'api/jobs'],
+  ['s3/jobs', 's3/jobs'],
+])('a finding about %s names the entry of the machine: %s', (name, shown) => {
+  const workers = [0, 1].map((atUs) => [read(name, atUs), write(name, atUs + 10)]);
+  const wrong = { operation: { f: 'jobs' }, isRead: true, footprint: [read(name, 300)] } as unknown as Call;
+  const entries = new Map(Object.entries({ api1: 'api', api2: 'api', s3: 's3' }));
+  expect(diagnose([], wrong, [], { calls: [], workers, faults: [], entries }).cause.name).toBe(
+    `race condition between background workers on ${shown}`,
+  );
+});
