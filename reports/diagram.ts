@@ -22,7 +22,6 @@ export interface Diagram {
   readonly arrows: readonly Arrow[];
   /** The spans, sorted by their start. */
   readonly spans: readonly ConditionSpan[];
-  readonly fromUs: number;
   readonly untilUs: number;
 }
 
@@ -119,9 +118,7 @@ export function diagramOfSteps(
     .sort(byPoint);
   const arrows = arrowsOf(steps, marks, flow);
   const lanes = lanesOf(marks, arrows, record);
-  const begins = [...marks, ...arrows.map(({ sent }) => sent)].map(({ atUs }) => atUs);
-  const fromUs = Math.min(untilUs, ...begins);
-  return { lanes, marks, arrows, spans: spansOf(flow.trace, marks, lanes, untilUs), fromUs, untilUs };
+  return { lanes, marks, arrows, spans: spansOf(flow.trace, marks, lanes, untilUs), untilUs };
 }
 
 const byPoint = (left: Point, right: Point): number => left.event - right.event || left.atUs - right.atUs;

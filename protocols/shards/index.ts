@@ -3,13 +3,7 @@ import { inBackground } from '../background.ts';
 import { coordinationServer } from '../coordination/index.ts';
 import type { Host, HostId } from '../host.ts';
 import type { Protocol } from '../protocol.ts';
-import {
-  createService,
-  paperRules,
-  type Rules as RaftRules,
-  type RaftWire,
-  raftServer,
-} from '../raft/index.ts';
+import { createService, paperRules, type RaftWire, raftServer } from '../raft/index.ts';
 import { ShardClient } from './client.ts';
 import { Group } from './group.ts';
 import { firstOwner, firstPlacement, firstShards, mapGroup, nameOf } from './layout.ts';
@@ -20,12 +14,7 @@ import { type ShardOptions, shardOptions } from './options.ts';
 import { type ShardRules, soundRules } from './rules.ts';
 
 /** The program of a server. It can join any group, and the one that keeps the shard map. */
-async function server(
-  host: Host,
-  options: ShardOptions,
-  rules: ShardRules,
-  raftRules: RaftRules,
-): Promise<void> {
+async function server(host: Host, options: ShardOptions, rules: ShardRules): Promise<void> {
   const { groups } = firstPlacement(host.peers, options);
   const foundersOf = (name: string) => () => rules.founders(groups[name]!, host.id);
   const starting: unknown[] = [];
@@ -35,21 +24,20 @@ async function server(
       () => new Group(owned, options.sessionsMax, rules),
       foundersOf(nameOf(group)),
     );
-    starting.push(raftServer(options, raftRules, service)(host.mount<RaftWire>(nameOf(group))));
+    starting.push(raftServer(options, paperRules, service)(host.mount<RaftWire>(nameOf(group))));
   }
   // Its first server may be this one, which is no peer if it was added later.
   const map = new ShardMap(host, [...new Set([host.id, ...host.peers])], options);
   const led = (isLeader: () => boolean) =>
     inBackground(host.clock, moveShards(map, isLeader, options.requestTimeout));
-  const program = coordinationServer({ ...options, ...storeOptions }, raftRules, foundersOf(mapGroup), led);
+  const program = coordinationServer({ ...options, ...storeOptions }, paperRules, foundersOf(mapGroup), led);
   starting.push(program(host.mount<RaftWire>(mapGroup)));
   await Promise.all(starting);
 }
 
-/** The store with some of its rules or of Raft's replaced, for tests and known-bad protocols. */
-export function shardsWith(replaced: Partial<ShardRules>, replacedOfRaft: Partial<RaftRules> = {}) {
+/** The store with some of its rules replaced, for tests and known-bad protocols. */
+export function shardsWith(replaced: Partial<ShardRules>) {
   const rules = { ...soundRules, ...replaced };
-  const raftRules = { ...paperRules, ...replacedOfRaft };
   const connect = (host: Host, servers: readonly HostId[], options: ShardOptions) =>
     new ShardClient(host, servers, options, rules);
   return {
@@ -70,7 +58,7 @@ export function shardsWith(replaced: Partial<ShardRules>, replacedOfRaft: Partia
       node: {
         prefix: 'n',
         count: 3,
-        program: (options: ShardOptions) => (host: Host) => server(host, options, rules, raftRules),
+        program: (options: ShardOptions) => (host: Host) => server(host, options, rules),
       },
     },
     clients: { kv: connect, shards: connect, members: storeMembersClient },

@@ -1,5 +1,5 @@
 /** Answers questions about a recorded run: what happened on which machine, and what every machine exposed at any event. */
-import { addTo } from '../../sim/check/collections.ts';
+import { addTo, getOrCreate } from '../../sim/check/collections.ts';
 import type { FileState, TraceEvent } from '../../sim/index.ts';
 import type { PageRun } from './data.ts';
 import { type Stretch, stretchesOf, TraceIndex } from './trace.ts';
@@ -126,9 +126,5 @@ const models = new WeakMap<Recorded, RunModel>();
 
 /** The model of a run, made once. */
 export function buildModel(run: Recorded): RunModel {
-  const known = models.get(run);
-  if (known !== undefined) return known;
-  const model = new RunModel(run);
-  models.set(run, model);
-  return model;
+  return getOrCreate(models, run, () => new RunModel(run));
 }

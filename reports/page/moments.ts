@@ -1,4 +1,5 @@
 /** Arranges a small diagram in rows: everything that happened in one event of the loop is one moment. */
+import { getOrCreate } from '../../sim/check/collections.ts';
 import type { CounterexampleStep, RunRecord } from '../../sim/index.ts';
 import { type Arrow, diagramOfSteps, hostsMax, type Mark } from '../diagram.ts';
 import type { RunModel } from './model.ts';
@@ -28,11 +29,8 @@ export function buildBoard(model: RunModel, steps: readonly CounterexampleStep[]
   const { run, index } = model;
   const { marks, arrows, lanes: involved } = diagramOfSteps(run, steps);
   const moments = new Map<number, { atUs: number; marks: DiagramMark[]; steps: CounterexampleStep[] }>();
-  const at = (event: number, atUs: number) => {
-    const moment = moments.get(event) ?? { atUs, marks: [], steps: [] };
-    moments.set(event, moment);
-    return moment;
-  };
+  const at = (event: number, atUs: number) =>
+    getOrCreate(moments, event, () => ({ atUs, marks: [], steps: [] }));
   for (const mark of marks) {
     const moment = at(mark.event, mark.atUs);
     moment.marks.push(...signsOf(mark));

@@ -1,6 +1,6 @@
 /** Finds what a diagram draws in a whole trace: messages with their sending, and whatever lasts. */
 import { countWhile } from '../../sim/check/collections.ts';
-import type { FaultFacts, Operation, TraceEvent, TraceEventOf } from '../../sim/index.ts';
+import type { Operation, TraceEvent, TraceEventOf } from '../../sim/index.ts';
 import type { Arrow } from '../diagram.ts';
 
 export interface DiagramMark {
@@ -51,8 +51,6 @@ export interface Stretch {
   readonly toSeq: number;
   /** For a partition: which group the machine is in, from 0. */
   readonly side?: number;
-  /** The fault, unless it is a partition. */
-  readonly fault?: FaultFacts['fault'];
 }
 
 type PacketEvent = TraceEventOf<'deliver' | 'lost' | 'duplicated'>;
@@ -225,6 +223,6 @@ function faultStretches({ fault, hosts, seq: fromSeq }: TraceEventOf<'fault'>): 
       });
     }
     default:
-      return hosts.map((host) => ({ host, kind: 'fault', fromSeq, fault }));
+      return hosts.map((host) => ({ host, kind: 'fault', fromSeq }));
   }
 }

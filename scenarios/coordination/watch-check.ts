@@ -1,4 +1,5 @@
 /** Whether watches deliver every change exactly once and in order, judged by what clients saw alone. */
+import { countWhile } from '../../sim/check/collections.ts';
 import {
   failed,
   type History,
@@ -84,7 +85,8 @@ function problemOf(
     delivered.set(id, value);
     last = revision;
   }
-  for (let at = firstAfter(known, from); at < known.length && known[at]!.revision <= to; at++) {
+  const first = countWhile(known, ({ revision }) => revision <= from);
+  for (let at = first; at < known.length && known[at]!.revision <= to; at++) {
     const { revision, key, value, source } = known[at]!;
     const id = `${revision} ${key}`;
     const change = `revision ${revision}, which set "${key}" to ${JSON.stringify(value)}`;
@@ -94,15 +96,4 @@ function problemOf(
       return [`${client}'s watch delivered another value for ${change}`, source];
   }
   return undefined;
-}
-
-/** The index of the first change after a revision. */
-function firstAfter(known: readonly Known[], revision: number): number {
-  let [low, high] = [0, known.length];
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (known[middle]!.revision <= revision) low = middle + 1;
-    else high = middle;
-  }
-  return low;
 }

@@ -1,7 +1,8 @@
 import { integer } from '../../protocols/options.ts';
 import { traffic, workClients } from '../../protocols/traffic/main.ts';
 import { trafficWith } from '../../protocols/traffic/service.ts';
-import { failed, inconclusive, type Operation, passed, shownByOperations } from '../../sim/check/index.ts';
+import { groupBy } from '../../sim/check/collections.ts';
+import { failed, inconclusive, passed, shownByOperations } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/index.ts';
 import { variant } from '../general/variant.ts';
 import { createWorkload, nothing, repeatedly } from '../general/workload.ts';
@@ -47,14 +48,8 @@ export const limitKept: Check = {
   },
   judge({ history }, { rate, burst }) {
     const intervalUs = 1_000_000 / Number(rate);
-    const bySession = new Map<unknown, Operation[]>();
-    for (const operation of history) {
-      if (operation.type !== 'ok') continue;
-      const session = operation.session ?? operation.process;
-      const made = bySession.get(session);
-      if (made === undefined) bySession.set(session, [operation]);
-      else made.push(operation);
-    }
+    const succeeded = history.filter(({ type }) => type === 'ok');
+    const bySession = groupBy(succeeded, ({ session, process }) => session ?? process);
     if (bySession.size === 0) return inconclusive('no request succeeded');
     for (const made of bySession.values()) {
       made.sort((left, right) => (left.callUs ?? 0) - (right.callUs ?? 0));

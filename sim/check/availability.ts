@@ -3,7 +3,7 @@
  * succeeded, with and without faults. Computed from operations and the times of faults alone, so it applies to histories
  * of any system.
  */
-import { groupBy } from './collections.ts';
+import { getOrCreate, groupBy } from './collections.ts';
 import type { History, Operation } from './history.ts';
 import { formatCaller } from './wording.ts';
 
@@ -147,12 +147,10 @@ export class Measurement {
    * waiting already, and ends with the next success or the last attempt.
    */
   gaps(during: During, client?: string): readonly PeriodUs[] {
-    let gaps = this.#gaps.get(client);
-    if (gaps === undefined) {
+    const gaps = getOrCreate(this.#gaps, client, () => {
       const lives = livesOf(this.attempts('all', client), this.#stopsUs(client));
-      gaps = lives.length === 1 ? gapsOf(lives[0]!) : lives.flatMap(gapsOf);
-      this.#gaps.set(client, gaps);
-    }
+      return lives.length === 1 ? gapsOf(lives[0]!) : lives.flatMap(gapsOf);
+    });
     return during === 'all' ? gaps : gaps.filter((gap) => this.#isDisturbed(gap) === (during === 'faults'));
   }
 

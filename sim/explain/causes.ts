@@ -1,4 +1,5 @@
 /** Causality between the events of a trace. */
+import { addTo } from '../check/collections.ts';
 import type { TraceEvent } from '../world/events.ts';
 
 /**
@@ -13,9 +14,7 @@ export function causalPast(trace: readonly TraceEvent[], of: readonly number[]):
     causeOf.set(event, cause);
     if (host === undefined || hostOf.has(event)) continue;
     hostOf.set(event, host);
-    const list = eventsOn.get(host) ?? [];
-    eventsOn.set(host, list);
-    list.push(event);
+    addTo(eventsOn, host, event);
   }
   const past = new Set<number>();
   /** How many events of each machine are in the causal past. These are always the machine's first events. */

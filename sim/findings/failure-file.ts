@@ -67,7 +67,10 @@ export interface KeptShrunk extends Omit<Shrunk, 'outcome'> {
 export class FailureFileError extends Error {
   override readonly name = 'FailureFileError';
   readonly file: string;
-  /** `other`: the file was written by another program or command. `damaged`: edited, cut off, or not JSON. */
+  /**
+   * `other`: the file was written by another program or command. `damaged`: edited, cut off, or not JSON.
+   * `only-in-test`: it is valid, but only its test can run it.
+   */
   readonly code:
     | 'not-found'
     | 'unreadable'
@@ -84,15 +87,6 @@ export class FailureFileError extends Error {
     this.file = file;
     this.code = code;
     this.reason = reason;
-  }
-}
-
-/** The failure file is valid, but only its test can run it. */
-export class OnlyInTestError extends FailureFileError {
-  readonly test: NonNullable<Failure['test']>;
-  constructor(file: string, test: NonNullable<Failure['test']>) {
-    super(file, 'only-in-test', `this failure can only be replayed by its test: ${test.command}`);
-    this.test = test;
   }
 }
 

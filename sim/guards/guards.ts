@@ -205,7 +205,7 @@ function prepareSwaps(): Swap[] {
   const prepared: Swap[] = [];
   for (const [path, forbidden] of Object.entries(globals)) {
     const place = placeOf(path);
-    const current = place && describe(place.owner, place.key);
+    const current = place && findDescriptor(place.owner, place.key);
     if (place === undefined || current === undefined) continue;
     prepared.push({ ...place, guarded: forbiddenProperty(current, path, forbidden) });
   }
@@ -262,10 +262,10 @@ function placeOf(path: string): { owner: Owner; key: string } | undefined {
   return owner === undefined ? undefined : { owner: owner as Owner, key };
 }
 
-/** The descriptor of an own or inherited property. */
-function describe(owner: object, key: string): PropertyDescriptor | undefined {
-  for (let object: object | null = owner; object !== null; object = Object.getPrototypeOf(object)) {
-    const descriptor = Object.getOwnPropertyDescriptor(object, key);
+/** The descriptor of an own or inherited property. The search ends before the prototype `end`. */
+export function findDescriptor(owner: object, key: string, end?: object): PropertyDescriptor | undefined {
+  for (let link = owner; link !== null && link !== end; link = Object.getPrototypeOf(link)) {
+    const descriptor = Object.getOwnPropertyDescriptor(link, key);
     if (descriptor !== undefined) return descriptor;
   }
   return undefined;

@@ -1,5 +1,6 @@
 /** Gives every incarnation of a machine an instance of the user's module, as if it ran in a process of its own. */
 import type { Host } from '../../protocols/host.ts';
+import { getOrCreate } from '../check/collections.ts';
 import type { Protocol, Workload } from '../index.ts';
 import type { LoadedModule } from '../modules/modules.ts';
 import { validateModule } from '../scenario/catalogue/validation.ts';
@@ -13,13 +14,7 @@ type Exports = LoadedModule['exports'];
 export function perIncarnation({ exports, instance }: Pick<LoadedModule, 'exports' | 'instance'>): Exports {
   if (instance === undefined) return exports;
   const instances = new WeakMap<object, Exports>();
-  const exportsFor = (host: object): Exports => {
-    const known = instances.get(host);
-    if (known !== undefined) return known;
-    const fresh = instance();
-    instances.set(host, fresh);
-    return fresh;
-  };
+  const exportsFor = (host: object): Exports => getOrCreate(instances, host, instance);
   const protocolAt = (original: Protocol, find: (exports: Exports) => Protocol): Protocol => ({
     ...original,
     roles: Object.fromEntries(

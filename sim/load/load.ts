@@ -2,7 +2,7 @@
 
 import { existsSync } from 'node:fs';
 import { basename, dirname, isAbsolute, join, resolve } from 'node:path';
-import { type Failure, FailureFileError, OnlyInTestError, readFailure } from '../findings/failure-file.ts';
+import { type Failure, FailureFileError, readFailure } from '../findings/failure-file.ts';
 import { expandOpenApi } from '../http/openapi/expand.ts';
 import {
   asRegression,
@@ -165,7 +165,10 @@ export async function loadFromValue(
 export async function loadFailure(file: string): Promise<{ failure: Failure; original: Loaded }> {
   const failure = await readFailure(file);
   const { scenario, seed, violations, test } = failure;
-  if (test !== undefined) throw new OnlyInTestError(file, test);
+  if (test !== undefined) {
+    const reason = `this failure can only be replayed by its test: ${test.command}`;
+    throw new FailureFileError(file, 'only-in-test', reason);
+  }
   if (sha256(JSON.stringify(scenario.value)) !== scenario.hash) {
     const reason = 'the scenario in it was edited or damaged: it does not match its hash';
     throw new FailureFileError(file, 'damaged', reason);

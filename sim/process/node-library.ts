@@ -206,13 +206,20 @@ export class NodeLibrary {
   }
 
   #defineLazyProperties(target: object, id: string, keys: readonly string[], enumerable = true): void {
-    for (const key of keys) {
-      const set = (value: unknown) => {
-        Object.defineProperty(target, key, { value, writable: true, configurable: true, enumerable });
-        return value;
-      };
-      const get = () => set(this.require(id)[key]);
-      Object.defineProperty(target, key, { get, set, configurable: true, enumerable });
-    }
+    for (const key of keys) defineLazy(target, key, () => this.require(id)[key], enumerable);
   }
+}
+
+/** An ordinary property whose value is made when it is first read. */
+export function defineLazy(owner: object, key: string, create: () => unknown, enumerable = true): void {
+  const set = (value: unknown) => {
+    Reflect.defineProperty(owner, key, { value, writable: true, configurable: true, enumerable });
+    return value;
+  };
+  let made: { readonly value: unknown } | undefined;
+  const get = () => {
+    made ??= { value: set(create()) };
+    return made.value;
+  };
+  Reflect.defineProperty(owner, key, { get, set, configurable: true, enumerable });
 }

@@ -16,11 +16,9 @@ const lockName = `${prefix}${process.pid}-${randomUUID().slice(0, 8)}`;
 /** Another process uses the folder. */
 export class FolderInUse extends Error {
   override readonly name = 'FolderInUse';
-  readonly folder: string;
   readonly pid: number;
   constructor(folder: string, pid: number) {
     super(`${folder} is in use by process ${pid}`);
-    this.folder = folder;
     this.pid = pid;
   }
 }

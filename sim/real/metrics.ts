@@ -7,6 +7,7 @@ import { createServer } from 'node:http';
 import { type Host, isRefused, type ReplyOf, type RequestOf, type Wire } from '../../protocols/host.ts';
 import type { NodeHostCounters } from '../../protocols/node-host.ts';
 import { headText, metricText, sampleText } from '../../reports/formats/exposition.ts';
+import { getOrCreate } from '../check/collections.ts';
 import { numbersIn, textsIn } from '../run/observing/exposed.ts';
 
 type Outcome = 'ok' | 'refused' | 'failed';
@@ -123,9 +124,7 @@ export class ServerMetrics {
   }
 
   #requestsOf(kind: string): Requests {
-    const known = this.#requests.get(kind) ?? new Requests();
-    this.#requests.set(kind, known);
-    return known;
+    return getOrCreate(this.#requests, kind, () => new Requests());
   }
 }
 

@@ -1,4 +1,5 @@
 /** Numbers that describe single runs, and how they are distributed over the seeds of a sweep. */
+import { getOrCreate } from '../check/collections.ts';
 import type { ServiceByPeriod, ServiceLevel } from '../check/index.ts';
 import type { Outcome } from '../run/outcome.ts';
 import { Histogram } from './distribution.ts';
@@ -10,9 +11,7 @@ export function metricsOf(outcomes: readonly Outcome[]): Record<string, Percenti
   for (const outcome of outcomes) {
     if (outcome.isAborted) continue;
     for (const [name, value] of metricsIn(outcome)) {
-      const distribution = distributions.get(name) ?? new Histogram();
-      distributions.set(name, distribution);
-      distribution.add(value);
+      getOrCreate(distributions, name, () => new Histogram()).add(value);
     }
   }
   return Object.fromEntries(
@@ -65,9 +64,7 @@ export function combinedAvailability(outcomes: readonly Outcome[]): SweepAvailab
     withinUs ??= availability.withinUs;
     overall.add(availability.overall);
     for (const { client, ...service } of availability.clients) {
-      const periods = byClient.get(client) ?? new CombinedPeriods();
-      byClient.set(client, periods);
-      periods.add(service);
+      getOrCreate(byClient, client, () => new CombinedPeriods()).add(service);
     }
     const { fromUs, toUs } = availability.longestGap;
     gaps.push({ place, lengthUs: toUs - fromUs });

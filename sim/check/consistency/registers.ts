@@ -41,8 +41,6 @@ export interface Registers {
   readonly thinAir: readonly { readonly read: Operation; readonly why: string }[];
   /** Reads that were left out because several writes had that value. */
   readonly ambiguous: readonly Operation[];
-  /** The initial value of every key. */
-  readonly initial: unknown;
 }
 
 type Draft = { -readonly [Field in keyof RegisterAccess]: RegisterAccess[Field] };
@@ -98,7 +96,7 @@ export function buildRegisters(history: History, sessionOf: SessionOf, initial: 
     if (session.length > 0) sessions.push(session);
   }
   for (const { access, source } of reads) access.writer = writes.get(source);
-  return { accesses, sessions, keys: [...keys.keys()], thinAir, ambiguous, initial };
+  return { accesses, sessions, keys: [...keys.keys()], thinAir, ambiguous };
 }
 
 interface Stored {

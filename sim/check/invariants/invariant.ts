@@ -1,4 +1,6 @@
 /** Invariants about the state that machines expose, watched during a run. */
+
+import { getOrCreate } from '../collections.ts';
 import type { History } from '../history.ts';
 import type { Verdict, Violation } from '../verdict.ts';
 import type { Selector } from './selector.ts';
@@ -388,13 +390,7 @@ export function hasAny(items: Iterable<unknown> | undefined): boolean {
 /** One memory for each machine, created when the machine is first seen. */
 export function perMachine<Memory>(fresh: () => Memory): (host: string) => Memory {
   const memories = new Map<string, Memory>();
-  return (host) => {
-    const known = memories.get(host);
-    if (known !== undefined) return known;
-    const memory = fresh();
-    memories.set(host, memory);
-    return memory;
-  };
+  return (host) => getOrCreate(memories, host, fresh);
 }
 
 /**

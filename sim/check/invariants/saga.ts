@@ -1,5 +1,6 @@
 /** Sagas (Garcia-Molina & Salem, SIGMOD 1987, §2): T1 … Tn, or T1 … Tj followed by Cj … C1. */
 
+import { getOrCreate } from '../collections.ts';
 import { show, showUs } from '../plain.ts';
 import { failed, inconclusive, passed, shownByStates, type Violation } from '../verdict.ts';
 import {
@@ -78,11 +79,7 @@ class Progress {
   }
 
   #add({ saga, step, kind }: SagaEffect, host: string, atUs: number): string | undefined {
-    let steps = this.sagas.get(saga);
-    if (steps === undefined) {
-      steps = new Map();
-      this.sagas.set(saga, steps);
-    }
+    const steps = getOrCreate(this.sagas, saga, () => new Map());
     const before = steps.get(step);
     if (kind === 'done') {
       steps.set(step, { isDone: true, isCompensated: false, host, atUs });

@@ -6,7 +6,7 @@
  *     poll    [["poll"]]                  →  [["poll", {"orders/0": [[11, 6], [12, 7]]}]]
  *     assign  ["orders/0"]
  */
-import { countWhile } from '../collections.ts';
+import { countWhile, getOrCreate } from '../collections.ts';
 import type { EventAnomaly } from '../evidence.ts';
 import { assertWellFormed, type History, HistoryError, type Operation } from '../history.ts';
 import { canonical, idOf, show } from '../plain.ts';
@@ -59,11 +59,7 @@ class Partition {
 export function eventLog(history: History, { complete = false }: EventLogOptions = {}): EventLogVerdict {
   assertWellFormed(history);
   const partitions = new Map<string, Partition>();
-  const partitionOf = (name: string): Partition => {
-    const known = partitions.get(name) ?? new Partition();
-    partitions.set(name, known);
-    return known;
-  };
+  const partitionOf = (name: string): Partition => getOrCreate(partitions, name, () => new Partition());
   for (const [at, operation] of history.entries()) recordSends(operation, at, partitionOf);
   const violations: Violation[] = [];
   for (const operation of history) {
@@ -126,8 +122,7 @@ function polled(operation: Operation): Sighting[][] {
   for (const [step, received] of stepsOf(operation.output)) {
     if (step !== 'poll' || typeof received !== 'object' || received === null) continue;
     for (const [partition, events] of Object.entries(received)) {
-      const list = byPartition.get(partition) ?? [];
-      byPartition.set(partition, list);
+      const list = getOrCreate(byPartition, partition, () => []);
       for (const [offset, event] of stepsOf(events)) {
         if (typeof offset === 'number') list.push({ partition, offset, event, operation });
       }
@@ -192,8 +187,11 @@ function disorderIn(history: History, partitions: ReadonlyMap<string, Partition>
   const violations: Violation[] = [];
   for (const operation of history) {
     const { f, type, process, session = process } = operation;
-    const places = sessions.get(session) ?? { sent: new Map(), polled: new Map(), isSubscribed: false };
-    sessions.set(session, places);
+    const places = getOrCreate(sessions, session, () => ({
+      sent: new Map(),
+      polled: new Map(),
+      isSubscribed: false,
+    }));
     if (f === 'assign' || f === 'subscribe') places.isSubscribed = f === 'subscribe';
     const continues = (f === 'poll' || f === 'txn') && type === 'ok' && !places.isSubscribed;
     if (f !== 'send' && !continues) places.polled.clear();

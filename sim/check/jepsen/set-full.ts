@@ -3,6 +3,8 @@
  * once its add was acknowledged or a read returned it. Known elements must not be lost; if the set is to be
  * linearizable, no later read may miss them, not even for a while.
  */
+
+import { getOrCreate } from '../collections.ts';
 import type { ElementEvidence } from '../evidence.ts';
 import { assertWellFormed, endOf, type History, HistoryError, type Operation } from '../history.ts';
 import { canonical, counted, idOf, show } from '../plain.ts';
@@ -66,11 +68,7 @@ export function setFull(history: History, options: SetFullOptions = {}): SetFull
     const names = new Set<string>();
     for (const value of listOf(operation, at)) {
       const name = canonical(value);
-      let element = elements.get(name);
-      if (element === undefined) {
-        element = { value };
-        elements.set(name, element);
-      }
+      const element = getOrCreate(elements, name, () => ({ value }));
       if (names.has(name)) duplicates.push({ element, read: operation });
       names.add(name);
     }

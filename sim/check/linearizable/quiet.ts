@@ -9,7 +9,7 @@
  * An operation of unknown outcome takes effect just before an operation that would be impossible otherwise, or never.
  * So a key that is accepted has a linearization, but one that is not accepted may have one, too.
  */
-import { groupBy } from '../collections.ts';
+import { getOrCreate, groupBy } from '../collections.ts';
 import { assertWellFormedOperation, type History, type Operation } from '../history.ts';
 import { illegal, type Model, understanding } from '../models/index.ts';
 import { same } from '../plain.ts';
@@ -70,11 +70,7 @@ export function quietKeys(history: History, model: Model): Quiet | undefined {
     assertWellFormedOperation(operation, at);
     assertKnown(operation, at);
     const key = model.key(operation);
-    let keyState = keyStates.get(key);
-    if (keyState === undefined) {
-      keyState = createKeyState(model.initial);
-      keyStates.set(key, keyState);
-    }
+    const keyState = getOrCreate(keyStates, key, () => createKeyState(model.initial));
     keyState.size++;
     if (keyState.isHard || operation.type === 'fail') continue;
     if (operation.type === 'info') {

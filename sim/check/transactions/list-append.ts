@@ -6,6 +6,7 @@
  * A read that ends with what its own transaction had appended shows a version that may never be installed. It counts
  * as a read of the part before that.
  */
+import { getOrCreate } from '../collections.ts';
 import type { Operation } from '../history.ts';
 import { same, show } from '../plain.ts';
 import type { Anomalies } from './anomalies.ts';
@@ -68,11 +69,7 @@ function readsIn(versions: Versions, anomalies: Anomalies): ListRead[][] {
     progress.clear();
     for (const [f, key, value] of microOperations(operation)) {
       const keyId = versions.keyId(key);
-      let state = progress.get(keyId);
-      if (state === undefined) {
-        state = { writes: [] };
-        progress.set(keyId, state);
-      }
+      const state = getOrCreate(progress, keyId, () => ({ writes: [] }));
       if (f !== 'r') {
         state.writes.push(versions.find(keyId, value)!);
         continue;

@@ -1,6 +1,6 @@
 /** Which version of a register comes before which, as far as the history reveals it. */
 
-import { groupBy } from '../collections.ts';
+import { getOrCreate, groupBy } from '../collections.ts';
 import type { Operation } from '../history.ts';
 import { endOf } from '../history.ts';
 import { show } from '../plain.ts';
@@ -191,8 +191,7 @@ function inSessions(
   const lastOf = new Map<number, Map<number, Touch>>();
   for (const touch of byCall) {
     const { process, type } = operationOf(touch);
-    const ofProcess = lastOf.get(process) ?? new Map<number, Touch>();
-    lastOf.set(process, ofProcess);
+    const ofProcess = getOrCreate(lastOf, process, () => new Map<number, Touch>());
     const last = ofProcess.get(touch.keyId);
     if (last !== undefined) follow(last, touch);
     if (type === 'ok') ofProcess.set(touch.keyId, touch);

@@ -9,13 +9,14 @@ import { operationLine } from '../../check/formats/write.ts';
 import { HistoryFileError } from '../../histories/files.ts';
 import type { Judged } from '../../histories/judged.ts';
 import { judgeFile } from '../../histories/judging.ts';
-import { writeWhole } from '../../modules/whole-file.ts';
-import { fileTrouble, UsageError } from '../../usage-error.ts';
+import { UsageError } from '../../usage-error.ts';
 import { milliseconds, pageDefault, reporting, sentence, shellWord } from '../arguments.ts';
 import type { Command, CommandContext, ParsedArgs } from '../command.ts';
 import { codeOfVerdict, type ExitCode } from '../exit.ts';
+import type { ProgressLine } from '../terminal/progress.ts';
+import { writeInto } from '../write.ts';
 import { checkerOptions, givenOptions, sameSettings } from './options.ts';
-import { CheckProgress } from './progress.ts';
+import { showProgress } from './progress.ts';
 import { buildReport, checkerGiven, refuse } from './report.ts';
 
 const reporterNames = ['default', 'json', 'html'];
@@ -86,7 +87,7 @@ async function checkCommand(given: ParsedArgs, context: CommandContext): Promise
   const options = checker === undefined ? {} : givenOptions(given, checker);
   const output = reporting(given.list('reporter'), reporterNames);
   const startMs = performance.now();
-  let progress: CheckProgress | undefined;
+  let progress: ProgressLine | undefined;
   const judged = await judgeFile({
     path,
     ...(model !== undefined && { checker: model }),
@@ -97,7 +98,7 @@ async function checkCommand(given: ParsedArgs, context: CommandContext): Promise
     ...parseBudget(given.text('budget')),
     signal: context.signal,
     onStart: (current) => {
-      progress = new CheckProgress(context.terminal, path, current);
+      progress = showProgress(context.terminal, path, current);
     },
   })
     .catch((error) => {
@@ -200,10 +201,4 @@ async function writeCore(
   }
   const lines = first.witnesses.map(({ operation }) => operationLine(operation));
   await writeInto(path, `${lines.join('\n')}\n`, 'the core');
-}
-
-async function writeInto(path: string, text: string, what: string): Promise<void> {
-  await writeWhole(path, text).catch((error) => {
-    throw new UsageError(`${what} could not be written to ${path}: ${fileTrouble(error)}`);
-  });
 }

@@ -2,7 +2,7 @@
 
 import { existsSync } from 'node:fs';
 import { notShrunkLines } from '../../../reports/index.ts';
-import { FailureFileError, OnlyInTestError } from '../../findings/failure-file.ts';
+import { FailureFileError } from '../../findings/failure-file.ts';
 import { version } from '../../installation.ts';
 import { expectsFailure, loadFailure, loadScenario } from '../../load/load.ts';
 import { ModuleError } from '../../modules/module-error.ts';
@@ -57,7 +57,7 @@ export async function loadSubject(
 function asUsageError(error: unknown): never {
   if (error instanceof ModuleError) throw badScenarios(error.problems);
   if (!(error instanceof FailureFileError)) throw error;
-  if (error instanceof OnlyInTestError) throw new UsageError(error.message);
+  if (error.code === 'only-in-test') throw new UsageError(error.message);
   throw new UsageError(
     error.message,
     'skerry run writes failure files to .skerry/failures. To replay a scenario: skerry replay <scenario> --seed S.',

@@ -12,7 +12,6 @@ import { identify } from '../../findings/identity.ts';
 import { sourcesOf } from '../../findings/sources.ts';
 import { buildFinding, judgeSweep, operationLine } from '../../index.ts';
 import type { Loaded } from '../../load/load.ts';
-import { writeWhole } from '../../modules/whole-file.ts';
 import { findPointOfNoReturn } from '../../runner/point-of-no-return.ts';
 import { withReplies } from '../../runner/recorded-services.ts';
 import {
@@ -33,6 +32,7 @@ import { outputOptions, ResultPrinter } from '../terminal/output.ts';
 import { printedLines } from '../terminal/printed.ts';
 import { whileLoading } from '../terminal/progress.ts';
 import { shrinkBudget, shrinkEventsDefault } from '../terminal/shrinking.ts';
+import { writeInto } from '../write.ts';
 import { loadSubject, shrinkingVisibly, warnOfChanges } from './failure.ts';
 
 /** The budget of events for finding the point of no return. If a failure would need more, the search is skipped. */
@@ -305,10 +305,7 @@ async function lookInside(
     throw new UsageError(`--log ${missing}: there is no such machine in this run`, hint);
   }
   const write = async (what: string, path: string | undefined, text: () => string[]) => {
-    if (path === undefined) return;
-    await writeWhole(path, text()).catch((error) => {
-      throw new UsageError(`the ${what} could not be written to ${path}: ${fileTrouble(error)}`);
-    });
+    if (path !== undefined) await writeInto(path, text(), `the ${what}`);
   };
   await write('history', given.text('history'), () =>
     history.map((operation) => `${operationLine(operation)}\n`),

@@ -14,11 +14,10 @@ import {
 } from '../../../reports/index.ts';
 import { version } from '../../installation.ts';
 import type { Loaded } from '../../load/load.ts';
-import { writeWhole } from '../../modules/whole-file.ts';
 import type { LoadedResult } from '../../pages/page.ts';
-import { fileTrouble, UsageError } from '../../usage-error.ts';
 import { pageDefault, reporting } from '../arguments.ts';
 import type { OptionSpec, ParsedArgs } from '../command.ts';
+import { writeInto } from '../write.ts';
 import { withLocations } from './location.ts';
 import type { Terminal } from './terminal.ts';
 
@@ -116,9 +115,10 @@ export class ResultPrinter {
     const shown = { ...report, results: this.#shown };
     this.#tell((reporter, style) => reporter.end(reporter.isForPrograms ? report : shown, style));
     for (const { path, parts, reporter } of this.#files) {
-      await this.#write(
+      await writeInto(
         path,
         reporter.lines ? printedLines(reporter.lines(report)) : `${parts.join('\n')}\n`,
+        'the report',
       );
     }
     await this.writePage(page);
@@ -129,14 +129,8 @@ export class ResultPrinter {
   async writePage(page: () => Promise<string>): Promise<void> {
     if (this.#page === undefined) return;
     if (this.#page === pageDefault) await mkdir('.skerry', { recursive: true });
-    await this.#write(this.#page, await page());
+    await writeInto(this.#page, await page(), 'the report');
     this.#terminal.say(`page: ${this.#page}`);
-  }
-
-  async #write(path: string, text: string | Iterable<string>): Promise<void> {
-    await writeWhole(path, text).catch((error) => {
-      throw new UsageError(`the report could not be written to ${path}: ${fileTrouble(error)}`);
-    });
   }
 
   /** Passes each reporter's text on to its destination. File reporters that have `lines` are skipped; `end` writes those. */

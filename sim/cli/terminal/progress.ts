@@ -1,5 +1,5 @@
 /** The progress of a sweep on standard error: one line that is rewritten, or a line every ten seconds without a terminal. */
-import { compact, counted, duration, grouped } from '../../../reports/index.ts';
+import { compact, counted, duration, grouped } from '../../../reports/numbers.ts';
 import type { Outcome } from '../../index.ts';
 import type { Terminal } from './terminal.ts';
 
@@ -32,7 +32,7 @@ export function progressLine(standing: Standing, columns: number, withBar: boole
   const seeds = `${grouped(done)} of ${counted(total, 'seed')}`;
   const rate = `${compact(elapsedMs > 0 ? (events * 1000) / elapsedMs : 0)} events/s`;
   const failed = isFailureExpected ? `${grouped(failures)} found` : counted(failures, 'failure');
-  const start = withBar ? [bar(done, total)] : [];
+  const start = withBar ? [bar(done / total)] : [];
   const end = left === undefined ? [] : [`${duration(left)} left`];
   const layouts = [
     [...start, name, seeds, rate, failed, ...end],
@@ -53,8 +53,8 @@ export function timeLeftMs({ done, total, elapsedMs, limitMs }: Standing): numbe
   return limitMs === undefined ? whole : Math.max(0, Math.min(whole, limitMs - elapsedMs));
 }
 
-function bar(done: number, total: number): string {
-  const full = Math.floor((done / total) * barWidth);
+export function bar(share: number): string {
+  const full = Math.floor(share * barWidth);
   return '━'.repeat(full) + '╌'.repeat(barWidth - full);
 }
 
@@ -93,17 +93,19 @@ export class Tally {
   }
 }
 
-/** Shows the progress of one sweep until it is stopped. */
-export class Progress {
+/** Shows a line until it is stopped. While `lineOf` returns undefined, it shows nothing. */
+export class ProgressLine {
   readonly #terminal: Terminal;
   readonly #timer: NodeJS.Timeout;
 
-  constructor(terminal: Terminal, standing: () => Standing) {
+  constructor(terminal: Terminal, lineOf: () => string | undefined) {
     this.#terminal = terminal;
-    const { isLive, sayColumns, sayPalette } = terminal;
+    const { isLive, sayPalette } = terminal;
     const show = (): void => {
-      if (isLive) terminal.rewrite(sayPalette.faint(progressLine(standing(), sayColumns - 1, true)));
-      else terminal.say(progressLine(standing(), sayColumns, false));
+      const line = lineOf();
+      if (line === undefined) return;
+      if (isLive) terminal.rewrite(sayPalette.faint(line));
+      else terminal.say(line);
     };
     if (isLive) show();
     this.#timer = setInterval(show, isLive ? redrawMs : lineMs);
@@ -114,6 +116,14 @@ export class Progress {
   stop(): void {
     clearInterval(this.#timer);
     this.#terminal.rewrite('');
+  }
+}
+
+/** Shows the progress of one sweep until it is stopped. */
+export class Progress extends ProgressLine {
+  constructor(terminal: Terminal, standing: () => Standing) {
+    const { isLive, sayColumns } = terminal;
+    super(terminal, () => progressLine(standing(), isLive ? sayColumns - 1 : sayColumns, isLive));
   }
 }
 

@@ -1,7 +1,7 @@
 /** Applies the allow list: what a process gets for a built-in module, and for a global variable of Node. */
-import { originalOf, unguarded } from '../../guards/guards.ts';
+import { findDescriptor, originalOf, unguarded } from '../../guards/guards.ts';
 import { insteadDefault, unsupported } from '../../guards/unsupported.ts';
-import { nodeInternals } from '../node-library.ts';
+import { defineLazy, nodeInternals } from '../node-library.ts';
 import { type AllowListEntry, globals, handMade, languageGlobals, modules, namesIn } from './allow-list.ts';
 import { type Global, mainGlobal } from './intrinsics.ts';
 import { watch } from './shared-objects.ts';
@@ -55,7 +55,7 @@ export function completeModule(name: string, simulated: object | undefined): obj
 /** Gives the `process` of a thread a refusal for each function of the real one that it lacks. */
 export function refuseMissing(process: object): void {
   for (const name of ownNames().process) {
-    if (!(name in process)) defineLazy(process, name, () => refusal(`process.${name}`, {}), true);
+    if (!(name in process)) defineLazy(process, name, () => refusal(`process.${name}`, {}));
   }
 }
 
@@ -78,7 +78,7 @@ function planFor(name: string, entry: AllowListEntry, real: object, sample: obje
   const keys = entry.isAvoided ? namesIn(entry.refused) : membersOf(real);
   return keys.flatMap((key): Step[] => {
     const theirs = Object.getOwnPropertyDescriptor(real, key) ?? { enumerable: true };
-    const ours = ownDescriptor(sample, key, real);
+    const ours = findDescriptor(sample, key, real);
     const isOwn =
       ours !== undefined &&
       (ours.get ? ours.get !== theirs.get : originalOf(ours.value) !== originalOf(theirs.value));
@@ -117,19 +117,6 @@ function quietly<T>(read: () => T): T {
   }
 }
 
-/** The descriptor of a member. Inherited members count, too, unless they are inherited from Node's module. */
-function ownDescriptor(module: object, key: string, real: object): PropertyDescriptor | undefined {
-  for (
-    let link: object | null = module;
-    link !== null && link !== real;
-    link = Reflect.getPrototypeOf(link)
-  ) {
-    const found = Object.getOwnPropertyDescriptor(link, key);
-    if (found !== undefined) return found;
-  }
-  return undefined;
-}
-
 function shared(owner: object, key: string): unknown {
   return unguarded(() => {
     const value = originalOf(Reflect.get(owner, key));
@@ -163,20 +150,6 @@ function refusalFor(capability: string, entry: AllowListEntry, real: unknown): u
   });
   refusals.add(members);
   return members;
-}
-
-/** An ordinary property whose value is made when it is first read. */
-function defineLazy(owner: object, key: string, create: () => unknown, enumerable = false): void {
-  const set = (value: unknown) => {
-    Reflect.defineProperty(owner, key, { value, writable: true, configurable: true, enumerable });
-    return value;
-  };
-  let made: { readonly value: unknown } | undefined;
-  const get = () => {
-    made ??= { value: set(create()) };
-    return made.value;
-  };
-  Reflect.defineProperty(owner, key, { get, set, configurable: true, enumerable });
 }
 
 const pureGlobals = new Set(namesIn(globals.pure));

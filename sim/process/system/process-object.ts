@@ -7,7 +7,7 @@ import { parseEnv } from 'node:util';
 import { insteadDefault, unsupported } from '../../guards/unsupported.ts';
 import type { EventLoop } from '../loop/event-loop.ts';
 import { statusOf } from '../net/system.ts';
-import { derive, type NodeLibrary, nodeInternals, type Untyped } from '../node-library.ts';
+import { defineLazy, derive, type NodeLibrary, nodeInternals, type Untyped } from '../node-library.ts';
 import { createEnvironment, type ProcessEnvironment } from './environment.ts';
 import { bootMs, createCredentials, homeFolder, memoryBytes } from './os.ts';
 import { createReport } from './report.ts';
@@ -44,20 +44,6 @@ export interface ProcessParts extends Pick<ProcessOptions, 'execArgv' | 'directo
 export function createEmptyProcess(): Untyped {
   const { process: Process } = { process: class extends EventEmitter {} };
   return Object.defineProperty(new Process(), Symbol.toStringTag, { value: 'process', writable: true });
-}
-
-/** Defines a property whose value is computed when it is first read, and that can be replaced like any other. */
-export function defineLazy(object: object, name: string, create: () => unknown): void {
-  const settle = (value: unknown) => {
-    Object.defineProperty(object, name, { value, writable: true, enumerable: true, configurable: true });
-    return value;
-  };
-  Object.defineProperty(object, name, {
-    get: () => settle(create()),
-    set: settle,
-    enumerable: true,
-    configurable: true,
-  });
 }
 
 export function completeProcess(process: Untyped, parts: ProcessParts): void {

@@ -2,8 +2,7 @@
 import { Console } from 'node:console';
 import { Readable, Writable } from 'node:stream';
 import { StringDecoder } from 'node:string_decoder';
-import type { NodeLibrary } from '../node-library.ts';
-import { defineLazy } from './process-object.ts';
+import { defineLazy, type NodeLibrary } from '../node-library.ts';
 import type { Outputs, Thread } from './thread.ts';
 
 /** How much a process may print to one stream. All of it is kept in memory. */

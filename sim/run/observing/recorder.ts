@@ -2,8 +2,7 @@
 import { type Host, type HostId, isRefused } from '../../../protocols/host.ts';
 import { type History, type HistoryEvent, historyOf } from '../../check/index.ts';
 import type { Invocation, Reply, Session } from '../../scenario/catalogue/session.ts';
-
-const neverSettles = () => new Promise<never>(() => {});
+import { neverSettles } from '../../world/machines/incarnation.ts';
 
 type Writable<T> = { -readonly [Field in keyof T]: T[Field] };
 

@@ -1,5 +1,6 @@
 /** Performs tasks from the queue; see `sender.ts`. */
 import type { Job as Entry, Queue } from 'bullmq';
+import { getOrCreate } from '../../check/collections.ts';
 import { version } from '../../installation.ts';
 import { type Loaded, loadFromValue } from '../../load/load.ts';
 import { ModuleError } from '../../modules/module-error.ts';
@@ -68,11 +69,9 @@ export async function workForQueue(
     const pool = idle.pop()!;
     const answer = await resultsOf(task, program, pool).finally(() => idle.push(pool));
     if (!(await isNeeded())) return;
-    let queue = answers.get(task.sweep);
-    if (queue === undefined) {
-      queue = silenced(new bullmq.Queue<BatchAnswer>(answerQueue(task.sweep), { connection }));
-      answers.set(task.sweep, queue);
-    }
+    const queue = getOrCreate(answers, task.sweep, () =>
+      silenced(new bullmq.Queue<BatchAnswer>(answerQueue(task.sweep), { connection })),
+    );
     await queue.add('answer', answer, { removeOnComplete: true });
   };
 

@@ -6,7 +6,7 @@
  * A put of unknown outcome took effect if its value was taken. Otherwise it may be ignored, since a value can be left
  * out together with its take.
  */
-import { groupBy } from '../../collections.ts';
+import { getOrCreate, groupBy } from '../../collections.ts';
 import { endOf, type Operation } from '../../history.ts';
 import { canonical } from '../../plain.ts';
 import { calledAt, named } from '../../wording.ts';
@@ -100,8 +100,7 @@ function possible(
     else if (!isPut && isEmpty(operation)) empty.push(operation);
     else {
       const value = canonical(isPut ? operation.value : operation.output);
-      const ofValue = byValue.get(value) ?? { puts: [], takes: [] };
-      byValue.set(value, ofValue);
+      const ofValue = getOrCreate(byValue, value, () => ({ puts: [], takes: [] }));
       ofValue[isPut ? 'puts' : 'takes'].push(operation);
     }
   }

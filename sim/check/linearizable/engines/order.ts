@@ -47,12 +47,9 @@ function byPacking(keys: Float64Array, low: number): Int32Array {
   return order;
 }
 
-/**
- * The first index from `from` on whose number is at least `limit`, in an ascending array; its length if there is
- * none.
- */
-export function firstAtLeast(sorted: Float64Array, limit: number, from = 0): number {
-  let low = from;
+/** The first index whose number is at least `limit`, in an ascending array; its length if there is none. */
+export function firstAtLeast(sorted: Float64Array, limit: number): number {
+  let low = 0;
   let high = sorted.length;
   while (low < high) {
     const middle = (low + high) >>> 1;
