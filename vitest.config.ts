@@ -97,6 +97,7 @@ export default defineConfig({
     pool: 'forks',
     // Files share the modules of a process: no module keeps state, and loading them again takes a third of the time.
     isolate: false,
+    server: { deps: { external: [/\/dist\/[^/]+\.js$/] } },
     // Otherwise every run compiles a thousand files again.
     experimental: { fsModuleCache: true },
     // The default leaves one processor idle, which is half of a machine of two.

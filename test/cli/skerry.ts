@@ -9,7 +9,7 @@ import { afterAll, beforeAll } from 'vitest';
 import type { JsonReport } from '../../reports/formats/json.ts';
 import { program } from '../../sim/cli/program.ts';
 import { openTerminal } from '../../sim/cli/terminal/terminal.ts';
-import { callingThread } from '../../sim/runner/perform.ts';
+import type { WorkerPool } from '../../sim/runner/worker-pool.ts';
 
 /** The built program. */
 export const main = fileURLToPath(new URL('../../dist/skerry.js', import.meta.url));
@@ -49,7 +49,7 @@ export interface Workplace {
 
 /**
  * A temporary folder for the tests of one file.
- * @param how `here` runs commands in this process, where the simulator is already loaded and optimized. That saves about four seconds
+ * @param how `here` runs commands in this process, with workers that are already loaded and optimized. That saves about three seconds
  * for each command. Use `built` to test what needs a process or a worker of its own, such as signals, hangs and standard input.
  */
 export function workplace(how: 'here' | 'built' = 'here'): Workplace {
@@ -108,7 +108,17 @@ export function skerryIn(folder: string, words: readonly string[]): Promise<Ende
   return ended;
 }
 
-/** Runs a command in this process, and its simulations in this thread. */
+let sharedPool: Promise<WorkerPool> | undefined;
+
+/** Workers of the built package, which outlive each command. Its code is also faster than the sources as vitest runs them. */
+function builtPool(): Promise<WorkerPool> {
+  sharedPool ??= import(new URL('../../dist/main.js', import.meta.url).href).then(
+    (built) => new built.WorkerPool(),
+  );
+  return sharedPool;
+}
+
+/** Runs a command in this process. */
 export async function skerryHere(...words: readonly string[]): Promise<Ended> {
   const texts = { stdout: '', stderr: '' };
   const stream = (name: keyof typeof texts) =>
@@ -119,7 +129,11 @@ export async function skerryHere(...words: readonly string[]): Promise<Ended> {
       },
     });
   const terminal = openTerminal({ stdout: stream('stdout'), stderr: stream('stderr') });
-  const code = await program(words, { terminal, signal: new AbortController().signal, pool: callingThread });
+  const code = await program(words, {
+    terminal,
+    signal: new AbortController().signal,
+    pool: await builtPool(),
+  });
   return { code, out: texts.stdout, error: withoutProgress(texts.stderr) };
 }
 

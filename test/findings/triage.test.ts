@@ -1,8 +1,8 @@
 /** Which failures of a sweep are examined. */
 import { beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { Baseline } from '../../sim/findings/baseline.ts';
-import { triage } from '../../sim/findings/triage.ts';
-import type { FaultClass, Outcome } from '../../sim/index.ts';
+import { type Examiner, triage } from '../../sim/findings/triage.ts';
+import type { FaultClass, Outcome, Shrunk } from '../../sim/index.ts';
 import { incidentPath } from '../../sim/run/settings/incidents.ts';
 import { Deadline } from '../../sim/runner/deadline.ts';
 import { examinerOf } from '../../sim/runner/examine.ts';
@@ -114,7 +114,16 @@ describe('with an accepted finding', () => {
   const baseline = accepting(['crash', 'power loss']);
 
   test('eight more runs are shrunk, and the rest is counted as unexamined', async () => {
-    const { shrunk, findings } = await examine(baseline, outcomes, 'unexpected', 500);
+    const shrunk: string[] = [];
+    const examiner: Examiner = {
+      ...examinerOf(loaded, { pool: callingThread, shrink: { what: 'unexpected', budget: {} } }),
+      // Pretends that every run is already as small as it can be.
+      async examine(outcome) {
+        shrunk.push(outcome.seed);
+        return { outcome, shrunk: { outcome, isCutShort: false } as Shrunk };
+      },
+    };
+    const findings = await triage(loaded, outcomes, examiner, { baseline });
     expect(shrunk).toHaveLength(9);
     expect(findings).toMatchObject([{ accepted: { reason: 'old' }, seeds: 12, unexamined: 3 }]);
   });

@@ -1,6 +1,7 @@
 /** Each case of the gallery fails as its scenario expects, and its fix passes under the same faults. */
 import { describe, expect, test } from 'vitest';
 import { type CheckOptions, check } from '../../sim/main.ts';
+import { isRelease } from '../release.ts';
 import { hasServers, withoutServers } from '../services/servers.ts';
 import { hasPackages, hasPrisma, inPackages, withoutPackages, withoutPrisma } from './installed.ts';
 
@@ -30,7 +31,7 @@ describe.skipIf(!hasPackages || !hasServers)(`the gallery (${withoutPackages}; $
     expect(failing).toMatchObject({ verdict: 'failed', text: '' });
     expect(failing.outcomes.flatMap(({ violations }) => violations)[0]?.message).toContain(violated);
     // The fence must stop a holder in some seed, and does in about half of them.
-    const seeds = broken.startsWith('lock') ? 8 : 4;
+    const seeds = broken.startsWith('lock') ? 8 : isRelease ? 4 : 1;
     expect(await run(fixed, { seeds })).toMatchObject({ verdict: 'passed', text: '' });
   });
 });

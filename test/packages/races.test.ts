@@ -6,6 +6,7 @@ import type { Outcome, ScenarioValue } from '../../sim/main.ts';
 import { runFully } from '../../sim/runner/one-run.ts';
 import { callingThread } from '../../sim/runner/perform.ts';
 import { loadInput } from '../../sim/testing/input.ts';
+import { isRelease } from '../release.ts';
 import { fencesOf, wording } from '../reports/fences.ts';
 import { hasServers, withoutServers } from '../services/servers.ts';
 import { hasPackages, hasPrisma, inPackages, withoutPackages, withoutPrisma } from './installed.ts';
@@ -99,13 +100,17 @@ describe.runIf(hasPackages && hasServers)(`races (${withoutPackages}; ${withoutS
     await expectDamage('pg/tempting', races);
   });
 
-  test.for(libraries)('with %s, the bugs do damage and the fixes pass', async (library, { skip }) => {
-    skip(library === 'prisma' && !hasPrisma, withoutPrisma);
-    await expectDamage(`${library}/broken`, databaseCases);
-    const fixed = await run(raceScenario(`${library}/fixed`, databaseCases));
-    expect([fixed.verdict, ...fixed.violations.map(({ message }) => message)]).toEqual(['passed']);
-    expect(rightIn(fixed, databaseCases)).toEqual(databaseCases.map(({ name }) => name));
-  });
+  // `clients.test.ts` tries each library in CI.
+  test.for(isRelease ? libraries : ['pg'])(
+    'with %s, the bugs do damage and the fixes pass',
+    async (library, { skip }) => {
+      skip(library === 'prisma' && !hasPrisma, withoutPrisma);
+      await expectDamage(`${library}/broken`, databaseCases);
+      const fixed = await run(raceScenario(`${library}/fixed`, databaseCases));
+      expect([fixed.verdict, ...fixed.violations.map(({ message }) => message)]).toEqual(['passed']);
+      expect(rightIn(fixed, databaseCases)).toEqual(databaseCases.map(({ name }) => name));
+    },
+  );
 
   test.each([
     ['counting inside the insert exceeds a capacity limit', 'pg/tempting', ['200', '200']],

@@ -1,6 +1,7 @@
 /** Programs that use real Postgres and Redis through pg and ioredis. */
 import { describe, expect, test } from 'vitest';
 import { assertBody, type BodyOptions, check, type TestWorld } from '../../sim/main.ts';
+import { isRelease } from '../release.ts';
 import { hasServers, withoutServers } from '../services/servers.ts';
 import { hasPackages, inPackages, withoutPackages } from './installed.ts';
 
@@ -27,7 +28,7 @@ describe.skipIf(!hasPackages || !hasServers)(
     test('repeat exactly under crashes, with one worker and with two', { timeout: 3_600_000 }, async () => {
       const fingerprintsWith = async (jobs: number) => {
         const { outcomes } = await check(file('locked.yaml'), {
-          seeds: process.env.SKERRY_LONG === '1' ? 300 : 8,
+          seeds: process.env.SKERRY_LONG === '1' ? 300 : isRelease ? 8 : 2,
           jobs,
           twice: false,
         });

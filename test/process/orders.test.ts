@@ -2,6 +2,7 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { assertBody } from '../../sim/testing/body.ts';
+import { isRelease } from '../release.ts';
 import { projectOf } from './projects.ts';
 
 /** What a program prints with different seeds. */
@@ -50,7 +51,8 @@ async function lease(stall: string, isPaused: boolean): Promise<string[]> {
   const folder = projectOf(files);
   const machines = { app: join(folder, 'app.cjs'), user: join(folder, 'client.cjs') };
   const seen = new Set<string>();
-  await assertBody('a lease', { machines, seeds: 30 }, async (world) => {
+  // Only a pause leaves the order to the seed, and a blocking callback is slow to simulate.
+  await assertBody('a lease', { machines, seeds: isPaused || isRelease ? 30 : 3 }, async (world) => {
     await world.sleep('250ms');
     const pause = isPaused ? world.pause('app') : undefined;
     await world.sleep('500ms');

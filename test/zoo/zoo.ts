@@ -6,6 +6,7 @@ import type { Loaded } from '../../sim/load/load.ts';
 import { sweep } from '../../sim/runner/sweep.ts';
 import { WorkerPool } from '../../sim/runner/worker-pool.ts';
 import { loadedNamed, root } from '../determinism/runs.ts';
+import { isRelease } from '../release.ts';
 
 /** Whether to run all seeds (`npm run test:long`) or a small sample. */
 export const isLong = process.env.SKERRY_LONG === '1';
@@ -28,6 +29,12 @@ const namesIn = (folder: string): string[] =>
     .map((name) => `${folder}/${name.slice(0, -'.yaml'.length)}`);
 
 export const knownBad: readonly Loaded[] = await loadedIn('zoo');
+
+/** All known bugs for a release, and otherwise the first of each family: `zoo/raft-…`. */
+export const knownBadToFind: readonly Loaded[] = knownBad.filter(
+  ({ name }, at) => isRelease || name.split('-')[0] !== knownBad[at - 1]?.name.split('-')[0],
+);
+
 /** The folders of protocol families have scenarios that correct protocols pass. */
 const others = ['demo', 'faults', 'lessons', 'presets', 'packages', 'programs', 'regressions', 'zoo'];
 const correctFolders = readdirSync(`${root}scenarios`, { withFileTypes: true })

@@ -4,6 +4,9 @@ import { describe, expect, test } from 'vitest';
 import { compress, decompress } from '../../../protocols/replication/compression.ts';
 import { primarySecondary, statusClients } from '../../../protocols/replication/main.ts';
 import { assertBody, check } from '../../../sim/main.ts';
+import { isRelease } from '../../release.ts';
+
+const seeds = isRelease ? 2 : 1;
 
 const message = {
   entries: Array.from({ length: 200 }, (_, at) => ({ name: `set/cart/item ${at}`, count: at })),
@@ -45,7 +48,7 @@ test('on a narrow link, updates arrive in time only if they are compressed', asy
     (
       await check(
         { extends: 'replication/narrow-link', options: { compress: isOn } },
-        { seeds: 2, shrink: false },
+        { seeds, shrink: false, twice: isRelease },
       )
     ).verdict;
   expect([await verdictWith(true), await verdictWith(false)]).toEqual(['passed', 'failed']);
@@ -66,7 +69,7 @@ test.each(['deltas', 'states'])(
         workload: { rate: 40 },
         checks: [{ agrees: 'content per received' }, 'replicas-agree'],
       },
-      { seeds: 2 },
+      { seeds },
     );
     expect(verdict).toBe('passed');
   },
