@@ -4,16 +4,17 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node';
 import { SkippedReporter } from './test/skipped-reporter.ts';
 
 const isLong = process.env.SKERRY_LONG === '1';
+const isRelease = process.env.SKERRY_RELEASE === '1';
 
 /**
- * Tests that start the built program or other slow processes, and long searches, the slowest first. They take longer than all others
- * together. They run with `SKERRY_PROGRAMS=1`, or if the command names them. Naming their folder is not enough, also in `.ci/run`.
+ * Tests that start the built program, real servers or other slow processes, and long searches, in the order in which they start. They
+ * run with `SKERRY_PROGRAMS=1`, or if the command names them. The first one searches the whole heap, which is still small then.
  */
 const programs = [
+  'test/packages/routes.test.ts',
   'test/reports/docs.test.ts',
   'test/package.test.ts',
   'test/packages/',
-  'test/site.test.ts',
   'test/determinism/versions.test.ts',
   'test/pages/',
   'test/project/migrations.test.ts',
@@ -58,20 +59,46 @@ const programs = [
   'test/platforms/engines.test.ts',
   'test/reports/commands.test.ts',
   'test/search/aimed.test.ts',
+  'test/process/conformance.test.ts',
+  'test/process/net.test.ts',
+  'test/process/network.test.ts',
+  'test/process/child-processes.test.ts',
+  'test/http/findings.test.ts',
+  'test/http/cases.test.ts',
+  'test/http/servers/outside-hosts.test.ts',
+  'test/http/servers/shutdown.test.ts',
+  'test/runner/coverage.test.ts',
+  'test/runner/run-memory.test.ts',
+  'test/search/evidence.test.ts',
+  'test/contract/node.test.ts',
+  'test/zoo/correct.test.ts',
+  'test/zoo/known-bad.test.ts',
+  'test/zoo/shrunk.test.ts',
+  'test/zoo/saved-failures.test.ts',
 ];
-/** Sweeps over the built-in scenarios. They run with `SKERRY_LONG=1`, or with a few seeds if the command names them. */
-const sweeps = ['correct', 'faults', 'known-bad', 'pins', 'saved-failures', 'shrunk', 'swarm', 'syncs'].map(
-  (name) => `test/zoo/${name}.test.ts`,
-);
+/** These only run for a release, with `SKERRY_LONG=1`, or if the command names them. */
+const forReleases = [
+  'test/site.test.ts',
+  'test/cli/starter.test.ts',
+  ...['faults', 'pins', 'swarm', 'syncs'].map((name) => `test/zoo/${name}.test.ts`),
+];
+/** `npm run check` runs these, which only read the source code. */
+const houseRules = ['test/house.test.ts', 'test/house/'];
 const onlyPrograms = process.env.SKERRY_PROGRAMS === '1';
 const named = process.argv.slice(2).filter((word) => word.startsWith('test/'));
-const isNamed = (path: string) => named.some((word) => word.startsWith(path.replace(/(\/|\.test\.ts)$/, '')));
+/** Naming a folder above them is not enough, except for `test/zoo`. */
+const isNamed = (path: string) =>
+  named.some(
+    (word) =>
+      word.startsWith(path.replace(/(\/|\.test\.ts)$/, '')) ||
+      (/^test\/zoo\/?$/.test(word) && path.startsWith(word)),
+  );
 const patternsOf = (paths: readonly string[]) => paths.map((path) => path.replace(/\/$/, '/**/*.test.ts'));
 
 /** In a fresh checkout, vitest would start with the largest files, and one processor would be idle in the end. */
 class SlowestFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
-    const slowest = ['test/zoo/', ...programs, ''];
+    const slowest = [...programs, ''];
     const rank = ({ moduleId }: TestSpecification) =>
       slowest.findIndex((path) => moduleId.includes(`/${path}`));
     return (await super.sort(files)).sort((left, right) => rank(left) - rank(right));
@@ -81,7 +108,13 @@ class SlowestFirst extends BaseSequencer {
 const leftOut =
   onlyPrograms || isLong || named.length > 0
     ? undefined
-    : 'tests of the built program (npm run test:programs), sweeps over the built-in scenarios (npm run test:long)';
+    : 'slow tests (npm run test:programs), the architecture (npm run check), further seeds and versions (.ci/release)';
+
+const others = [
+  ...(onlyPrograms || isRelease ? [] : programs),
+  ...(isRelease ? [] : forReleases),
+  ...houseRules,
+].filter((path) => !(isLong && path.startsWith('test/zoo/')));
 
 export default defineConfig({
   test: {
@@ -89,8 +122,7 @@ export default defineConfig({
     exclude: [
       'test/**/fixtures/**',
       '**/node_modules/**',
-      ...patternsOf(programs.filter((path) => !onlyPrograms && !isNamed(path))),
-      ...(isLong || named.some((word) => word.startsWith('test/zoo')) ? [] : sweeps),
+      ...patternsOf(others.filter((path) => !isNamed(path))),
     ],
     setupFiles: ['test/fixed-seed.ts', ...(isLong ? [] : ['test/one-processor.cjs'])],
     // Not threads: a simulation drains the microtask queue of a main thread, and replaces globals while it does.

@@ -68,6 +68,7 @@ const layers: readonly Layer[] = [
     isPortable: false,
   },
   { name: 'protocols', at: ['protocols/'], mayImport: ['fflate/browser'], isPortable: true },
+  { name: 'sim/source-location', at: ['sim/source-location.ts'], mayImport: [], isPortable: true },
   { name: 'sim/kernel', at: ['sim/kernel/'], mayImport: ['seedrandom/lib/alea.js'], isPortable: true },
   {
     name: 'sim/check',
@@ -228,7 +229,6 @@ const layers: readonly Layer[] = [
     name: 'sim/http',
     at: ['sim/http/'],
     mayImport: [
-      'sim/kernel/stack.ts',
       'sim/check',
       'sim/scenario',
       ...interfaces,
@@ -334,6 +334,7 @@ const importsWhatItMay: Rule = (source) => {
       (allowed === '*' && layer.never?.includes(other?.name ?? '') !== true);
     const isAllowed =
       (other !== undefined && layer === other) ||
+      (other?.name === 'sim/source-location' && path.startsWith('sim/')) ||
       layer.mayImport.some(fits) ||
       (isType && (layer.mayImportTypes ?? []).some(fits));
     if (isAllowed) return [];
@@ -470,7 +471,7 @@ const recoveries = [
   [/\b(select|insert|update|begin)\b/i, /^(sim\/explain|reports)\//, 'a statement has a store and a syntax'],
 ] as const;
 /** The first reads the stack traces of V8, and the second takes the port from an address that a program has given. */
-const parsesLocations = ['sim/kernel/stack.ts', 'sim/process/node-host.ts'];
+const parsesLocations = ['sim/source-location.ts', 'sim/process/node-host.ts'];
 
 const recoversNoFacts: Rule = ({ path, tree }) => {
   const complaints: string[] = [];

@@ -6,7 +6,7 @@ import { delimiter, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { nodeOfVersion } from './node-versions.ts';
-import { isRelease } from './release.ts';
+import { isRelease, releaseTest } from './release.ts';
 import { commandsOf, fencesOf, fits, shape, writeFences } from './reports/fences.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
@@ -244,23 +244,30 @@ describe('in an empty project', () => {
   });
 });
 
-describe('next to the newest versions of its peers, on Node 24', () => {
+describe(isRelease ? 'next to the newest versions of its peers, on Node 24' : 'next to jest', () => {
   const project = new Project(join(work, 'newest'));
   beforeAll(async () => {
+    if (!isRelease) {
+      await project.install({ jest: 'latest' });
+      await project.output('npx skerry init ledger');
+      return;
+    }
     project.node = await nodeOfVersion(24);
     const names = [...Object.keys(manifest.peerDependencies), 'jest'];
     await project.install(Object.fromEntries(names.map((name) => [name, 'latest'])));
     expect(await project.output('node --version')).toMatch(/^v24\./);
   }, installMs);
 
-  followGuide(project, /\b(npx vitest|npx jest|node --test)\b/);
+  if (isRelease) followGuide(project, /\b(npx vitest|npx jest|node --test)\b/);
 
-  test('mutation testing gets mutants from Stryker', async () => {
+  releaseTest('mutation testing gets mutants from Stryker', async () => {
     const { stdout } = await project.run(`${mutate} --reporter json`);
     expect(stdout).toMatch(/"kind": ?"negated"/);
   });
 
-  test('a queue gets as far as connecting to Redis', () => expectAdvice(project, queue, 'ECONNREFUSED'));
+  releaseTest('a queue gets as far as connecting to Redis', () =>
+    expectAdvice(project, queue, 'ECONNREFUSED'),
+  );
 
   test('in jest, which has its own globals, runs are the same, and guards and failures work', async () => {
     const source = `

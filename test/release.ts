@@ -1,2 +1,19 @@
-/** CI tries every feature once. `.ci/release` runs the tests that import this module again, with more seeds, cases and versions. */
+/**
+ * CI tries every feature once, so that it stays within twenty minutes. `.ci/release` runs the files that import this module again, with
+ * further seeds, variants and versions.
+ */
+import { type TestFunction, type TestOptions, test } from 'vitest';
+
 export const isRelease = process.env.SKERRY_RELEASE === '1' || process.env.SKERRY_LONG === '1';
+
+/** All cases for a release, and otherwise the first `count`. */
+export const sample = <T>(cases: readonly T[], count = 1): readonly T[] =>
+  isRelease ? cases : cases.slice(0, count);
+
+interface Declare {
+  (title: string, body: TestFunction, timeoutMs?: number): void;
+  (title: string, options: TestOptions, body: TestFunction): void;
+}
+
+/** Declares a slow test of a feature that a cheaper test already tries. It only exists for a release. */
+export const releaseTest = (isRelease ? test : () => {}) as Declare;

@@ -14,9 +14,9 @@ concurrency:
 
 jobs:
   everything:
-    name: All tests on Linux
+    name: Every feature on Linux
     runs-on: ubuntu-latest
-    timeout-minutes: 90
+    timeout-minutes: 45
     # The script expects root on Debian, and the tests of `init --record` create namespaces and mounts.
     container:
       image: node:20-bookworm

@@ -1,7 +1,7 @@
 /** The steps that a counterexample could have, each with a score: events, operations, packets, and the start of the recovery phase. */
 import type { Conflict, Operation, Subject, Violation } from '../check/index.ts';
 import type { Tape } from '../kernel/choices.ts';
-import type { SourceLocation } from '../kernel/stack.ts';
+import type { SourceLocation } from '../source-location.ts';
 import type { TraceEvent, TraceEventOf } from '../world/events.ts';
 import type { FaultKind, TimedFault } from '../world/spec.ts';
 import type { Scene } from './scene.ts';

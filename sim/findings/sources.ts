@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import type { ReportedFinding, SourceExcerpt } from '../../reports/index.ts';
 import type { Counterexample, Finding, Pattern, SourceLocation } from '../index.ts';
 import { shippedPath } from '../installation.ts';
-import { locationText } from '../kernel/stack.ts';
+import { locationText } from '../source-location.ts';
 
 /** The number of lines shown before and after the line in question. */
 const context = 3;

@@ -2,8 +2,8 @@
 
 import { fileURLToPath } from 'node:url';
 import { packageRoot, runsFromSource } from '../installation.ts';
-import { locationText, parseStack, type SourceLocation } from '../kernel/stack.ts';
 import { relativePath } from '../paths.ts';
+import { locationText, parseStack, type SourceLocation } from '../source-location.ts';
 
 export interface NondeterminismReport {
   /** What was used: `Date.now`, `Math.random`, `fs.readFileSync` … */

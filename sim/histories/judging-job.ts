@@ -7,7 +7,7 @@ import { HistoryError, type Operation } from '../check/history.ts';
 import type { Violation } from '../check/verdict.ts';
 import { witnessesOf } from '../check/witnesses.ts';
 import { whereOf } from '../guards/nondeterminism.ts';
-import { locationText } from '../kernel/stack.ts';
+import { locationText } from '../source-location.ts';
 import type { JobContext } from '../threads/job.ts';
 import { checkerFrom, isModelFile } from './checkers.ts';
 import { HistoryFileError, readText } from './files.ts';

@@ -3,8 +3,8 @@
 import type { HostId, Sketch } from '../../protocols/host.ts';
 import type { Availability, ClientGap, History, Interruption, Omission, Violation } from '../check/index.ts';
 import type { Tape } from '../kernel/choices.ts';
-import type { SourceLocation } from '../kernel/stack.ts';
 import type { ReadBackKind, Scenario } from '../scenario/scenario.ts';
+import type { SourceLocation } from '../source-location.ts';
 import type { DamageTotals } from '../world/disk/damage-ledger.ts';
 import type { FaultFacts, ScriptedFault, TraceEvent } from '../world/events.ts';
 import type { IdleFault } from '../world/faults/script.ts';

@@ -4,13 +4,13 @@ import type { HostId } from '../../protocols/host.ts';
 import { whereItLoops } from '../guards/endless-loop.ts';
 import { framesOf, isNodeFrame, whereIn } from '../guards/nondeterminism.ts';
 import type { Outcome, RunReason, Violation } from '../index.ts';
-import { locationText } from '../kernel/stack.ts';
 import type { Loaded } from '../load/load.ts';
 import { settingsOf } from '../run/build.ts';
 import { withSettings } from '../run/settings/chosen.ts';
 import { hostsOf } from '../scenario/hosts.ts';
 import { systemOf } from '../scenario/machines/system.ts';
 import { parseSeed } from '../search/seed.ts';
+import { locationText } from '../source-location.ts';
 import type { AbortedJob } from '../threads/workers.ts';
 
 /**

@@ -1,8 +1,8 @@
 /** Tells errors of users' modules from errors of skerry. */
 import { dirname, resolve } from 'node:path';
 import { framesOf } from '../guards/nondeterminism.ts';
-import { locationText } from '../kernel/stack.ts';
 import type { Loaded } from '../load/load.ts';
+import { locationText } from '../source-location.ts';
 import { WorkerError } from '../threads/workers.ts';
 import { UsageError } from '../usage-error.ts';
 

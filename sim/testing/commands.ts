@@ -3,9 +3,9 @@
 import { printableLines, traceLines } from '../../reports/index.ts';
 import { framesOf, stackHere, whereIn } from '../guards/nondeterminism.ts';
 import type { Outcome } from '../index.ts';
-import { locationText } from '../kernel/stack.ts';
 import { isInPackage } from '../paths.ts';
 import { shellWord, withVariable } from '../shell.ts';
+import { locationText } from '../source-location.ts';
 
 /** The location of a test. */
 export interface TestLocation {

@@ -1,7 +1,7 @@
 /** The trace of a run: a plain object for everything that happens in a world. Only reports turn it into words. */
 
 import type { DiskErrorCode, HostId } from '../../protocols/host.ts';
-import type { SourceLocation } from '../kernel/stack.ts';
+import type { SourceLocation } from '../source-location.ts';
 import type { LostName } from './disk/directory.ts';
 import type { LossReason, PacketRole, SocketFacts } from './network/packet.ts';
 import type { StatementFootprint, Task } from './programs/accesses.ts';

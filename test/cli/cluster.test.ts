@@ -16,6 +16,7 @@ import {
 } from '../../sim/index.ts';
 import { drive } from '../../sim/real/drive.ts';
 import { optionValues } from '../../sim/real/protocol.ts';
+import { sample } from '../release.ts';
 import { Cluster, idsOf } from './cluster.ts';
 import { workplace } from './skerry.ts';
 
@@ -113,7 +114,7 @@ function tokensGrow(history: History): string | undefined {
 }
 
 describe('five processes, one of which is killed and comes back', { timeout: 120_000 }, () => {
-  test.each(kinds)('$protocol', async (kind) => {
+  test.each(sample(kinds))('$protocol', async (kind) => {
     const { protocol: name, operations, options = [], victim, judge, agreed } = kind;
     const protocol = catalogue.protocols.get(name)!;
     const workload = catalogue.workloads.get(kind.workload)!;

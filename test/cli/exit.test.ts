@@ -2,6 +2,7 @@
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
+import { releaseTest } from '../release.ts';
 import { withEnoughTime } from './enough-time.ts';
 import { failureIn, fixture, scenario, skerryHere, workplace } from './skerry.ts';
 
@@ -59,7 +60,7 @@ describe('0: as expected', slow, () => {
     expect((await skerry('--version')).out).toMatch(/^\d+\.\d+\.\d+\n$/);
   });
 
-  test('the files that init writes work and are not overwritten', async () => {
+  releaseTest('the files that init writes work and are not overwritten', async () => {
     expect((await skerry('init', 'first/ledger')).code).toBe(0);
     expect(await skerry('run', 'first/ledger.yaml', '--seeds', '10')).toMatchObject({ code: 0, error: '' });
     const again = await skerry('init', 'first/ledger');
@@ -112,14 +113,17 @@ describe('1: a violation', slow, () => {
     expect(code).toBe(1);
   });
 
-  test('--bail ends scenarios that share a budget at the first failure, and leaves them out', async () => {
-    const words = ['long.yaml', 'throwing-handler.yaml', '--seeds', '100000', '--budget', '50s', '--bail'];
-    const { code, report } = await reported('run', ...words);
-    expect(report.sweeps).toMatchObject([
-      { scenario: expect.stringContaining('throwing-handler'), stopped: 'bail' },
-    ]);
-    expect(code).toBe(1);
-  });
+  releaseTest(
+    '--bail ends scenarios that share a budget at the first failure, and leaves them out',
+    async () => {
+      const words = ['long.yaml', 'throwing-handler.yaml', '--seeds', '100000', '--budget', '50s', '--bail'];
+      const { code, report } = await reported('run', ...words);
+      expect(report.sweeps).toMatchObject([
+        { scenario: expect.stringContaining('throwing-handler'), stopped: 'bail' },
+      ]);
+      expect(code).toBe(1);
+    },
+  );
 });
 
 describe('2 and 3: no verdict', slow, () => {
@@ -194,7 +198,7 @@ describe('130: interrupted', slow, () => {
     expect((await ended).code).toBe(130);
   });
 
-  test('--budget adds branches to the seeds', async () => {
+  releaseTest('--budget adds branches to the seeds', async () => {
     const words = ['election/swarm', '--seeds', '80', '--set', 'duration=2s', '--budget', '10m'];
     const { report } = await reported('run', ...words);
     expect(report.results.filter(({ seed }) => seed.includes('~'))).toHaveLength(2);

@@ -1,6 +1,7 @@
 /** The Gossip Glomers, with their official commands but for a shorter time: a solution passes, and its typical mistake does not. */
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
+import { sample } from '../release.ts';
 import { workplace } from './skerry.ts';
 
 const { skerry, write } = workplace();
@@ -26,44 +27,54 @@ const kafka = '-w kafka --concurrency 2n --time-limit 1 --rate 1000';
 const txn = '-w txn-rw-register --concurrency 2n --availability total';
 const busy = '--time-limit 2 --rate 300';
 
-test.each([
-  ['1', 'echo', '-w echo --node-count 1 --time-limit 10', 'echoed'],
-  [
-    '2',
-    'ids',
-    `-w unique-ids --time-limit 2 --rate 1000 --node-count 3 --availability total ${partition}`,
-    'unique-ids',
-  ],
-  ['3a', 'keeps messages', '-w broadcast --node-count 1 --time-limit 20 --rate 10', 'elements-kept'],
-  ['3b', 'passes messages on', '-w broadcast --node-count 5 --time-limit 5 --rate 10', 'elements-kept'],
-  [
-    '3c',
-    'repeats messages',
-    `-w broadcast --node-count 5 --time-limit 10 --rate 10 ${partition}`,
-    'elements-kept',
-  ],
-  ['4', 'counter', `-w g-counter --node-count 3 --rate 100 --time-limit 2 ${partition}`, 'counters-agree'],
-  ['5a', 'own log', `${kafka} --node-count 1`, 'messages-delivered'],
-  ['5b and 5c', 'shared log', `${kafka} --node-count 2`, 'event-log'],
-  [
-    '6a',
-    'registers',
-    `${txn} ${busy} --node-count 1 --consistency-models read-uncommitted`,
-    'transactions-isolated',
-  ],
-  [
-    '6b',
-    'available registers',
-    `${txn} --node-count 2 --consistency-models read-uncommitted --time-limit 10 --rate 20 ${partition}`,
-    'available',
-  ],
-  [
-    '6c',
-    'committed registers',
-    `${txn} ${busy} --node-count 2 --consistency-models read-committed ${partition}`,
-    'transactions-isolated',
-  ],
-])('challenge %s', async (_, solution, flags, check) => {
+test.each(
+  sample(
+    [
+      ['1', 'echo', '-w echo --node-count 1 --time-limit 10', 'echoed'],
+      [
+        '2',
+        'ids',
+        `-w unique-ids --time-limit 2 --rate 1000 --node-count 3 --availability total ${partition}`,
+        'unique-ids',
+      ],
+      ['3a', 'keeps messages', '-w broadcast --node-count 1 --time-limit 20 --rate 10', 'elements-kept'],
+      ['3b', 'passes messages on', '-w broadcast --node-count 5 --time-limit 5 --rate 10', 'elements-kept'],
+      [
+        '3c',
+        'repeats messages',
+        `-w broadcast --node-count 5 --time-limit 10 --rate 10 ${partition}`,
+        'elements-kept',
+      ],
+      [
+        '4',
+        'counter',
+        `-w g-counter --node-count 3 --rate 100 --time-limit 2 ${partition}`,
+        'counters-agree',
+      ],
+      ['5a', 'own log', `${kafka} --node-count 1`, 'messages-delivered'],
+      ['5b and 5c', 'shared log', `${kafka} --node-count 2`, 'event-log'],
+      [
+        '6a',
+        'registers',
+        `${txn} ${busy} --node-count 1 --consistency-models read-uncommitted`,
+        'transactions-isolated',
+      ],
+      [
+        '6b',
+        'available registers',
+        `${txn} --node-count 2 --consistency-models read-uncommitted --time-limit 10 --rate 20 ${partition}`,
+        'available',
+      ],
+      [
+        '6c',
+        'committed registers',
+        `${txn} ${busy} --node-count 2 --consistency-models read-committed ${partition}`,
+        'transactions-isolated',
+      ],
+    ],
+    3,
+  ),
+)('challenge %s', async (_, solution, flags, check) => {
   expect(await run(solution, false, flags, '--seeds', '2')).toMatchObject({ code: 0 });
   // Some mistakes show in half of the runs.
   const seeds = ['counter', 'available registers', 'repeats messages'].includes(solution) ? '16' : '3';

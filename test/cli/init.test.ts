@@ -7,6 +7,7 @@ import { Code } from '../../sim/project/reading/code.ts';
 import { findDatabases } from '../../sim/project/reading/databases.ts';
 import { environmentOf } from '../../sim/project/reading/environment.ts';
 import { hasPackages, inPackages } from '../packages/installed.ts';
+import { isRelease } from '../release.ts';
 import { hasServers } from '../services/servers.ts';
 import { workplace } from './skerry.ts';
 
@@ -87,19 +88,20 @@ describe('skerry init', slow, () => {
     });
   });
 
-  test.skipIf(!hasServers)(
-    'gets past a workspace, an invalid document, another kind of token and a request that is unsupported',
-    async () => {
-      const { path, skerry } = project('workspace', {
-        'package.json': '{ "workspaces": ["api"] }',
-        'compose.yaml': 'services: { store: { image: postgres } }',
-        'node_modules/knex/bin/cli.js': `require('node:fs').readFileSync('knexfile.js'); process.exit(process.env.MODE ? 0 : 1);`,
-        'api/package.json':
-          '{ "scripts": { "start": "MODE=x node main.js" }, "dependencies": { "koa": "*" } }',
-        'node_modules/.bin/knex': 'exec node "$basedir/../knex/bin/cli.js" "$@"',
-        'api/knexfile.js': '',
-        'api/openapi.yaml': `{ openapi: 3.0.0, info: { title: t, version: '1' }, paths: { /a: { fetch: 1 }, ${['/users', '/auth/signup', '/thumbnails', '/notes'].map((route) => `${route}: { post: {} }`)} } }`,
-        'api/main.js': `
+  if (isRelease)
+    test.skipIf(!hasServers)(
+      'gets past a workspace, an invalid document, another kind of token and a request that is unsupported',
+      async () => {
+        const { path, skerry } = project('workspace', {
+          'package.json': '{ "workspaces": ["api"] }',
+          'compose.yaml': 'services: { store: { image: postgres } }',
+          'node_modules/knex/bin/cli.js': `require('node:fs').readFileSync('knexfile.js'); process.exit(process.env.MODE ? 0 : 1);`,
+          'api/package.json':
+            '{ "scripts": { "start": "MODE=x node main.js" }, "dependencies": { "koa": "*" } }',
+          'node_modules/.bin/knex': 'exec node "$basedir/../knex/bin/cli.js" "$@"',
+          'api/knexfile.js': '',
+          'api/openapi.yaml': `{ openapi: 3.0.0, info: { title: t, version: '1' }, paths: { /a: { fetch: 1 }, ${['/users', '/auth/signup', '/thumbnails', '/notes'].map((route) => `${route}: { post: {} }`)} } }`,
+          'api/main.js': `
         const routes = {};
         const app = { post: (path, handler) => (routes[path] = handler) };
         app.post('/users', (req) => req.body?.password ?? 403);
@@ -107,15 +109,15 @@ describe('skerry init', slow, () => {
         app.post('/thumbnails', () => require('node:child_process').execSync('convert'));
         app.post('/notes', (req) => (req.headers.authorization === 'JWT t' ? 201 : 401));
         require('node:http').createServer((req, res) => res.writeHead(routes[req.url]?.(req) ?? 404).end('{"token":"t"}')).listen(80);`,
-      });
-      const { out, error } = await skerry('init');
-      expect(out, error).toContain('? store: Postgres has no tables after knex migrate:latest');
-      expect(out).toContain('POST /thumbnails → it needs the command convert');
-      expect(readFileSync(path('api/skerry.yaml'), 'utf8')).toContain("authorization: 'JWT {token}'");
-      expect(out).toContain('Next: skerry run api/skerry.yaml --bail');
-      expect(readFileSync(path('api/skerry.yaml'), 'utf8')).toContain('- knex migrate:latest');
-    },
-  );
+        });
+        const { out, error } = await skerry('init');
+        expect(out, error).toContain('? store: Postgres has no tables after knex migrate:latest');
+        expect(out).toContain('POST /thumbnails → it needs the command convert');
+        expect(readFileSync(path('api/skerry.yaml'), 'utf8')).toContain("authorization: 'JWT {token}'");
+        expect(out).toContain('Next: skerry run api/skerry.yaml --bail');
+        expect(readFileSync(path('api/skerry.yaml'), 'utf8')).toContain('- knex migrate:latest');
+      },
+    );
 
   test('shows why a program does not start', async () => {
     const { skerry } = project('broken', { 'main.js': `throw new Error('no licence');` });
@@ -147,17 +149,18 @@ describe('skerry init', slow, () => {
     expect(code).toBe(2);
   });
 
-  test.skipIf(!hasServers)('gives up on a migration with an endless loop', async () => {
-    const { skerry } = project('endless-migration', {
-      'package.json': '{ "scripts": { "start": "node main.js", "migrate": "node migrate.js" } }',
-      'compose.yaml': 'services: { db: { image: postgres } }',
-      'main.js': '',
-      'migrate.js': endless,
+  if (isRelease)
+    test.skipIf(!hasServers)('gives up on a migration with an endless loop', async () => {
+      const { skerry } = project('endless-migration', {
+        'package.json': '{ "scripts": { "start": "node main.js", "migrate": "node migrate.js" } }',
+        'compose.yaml': 'services: { db: { image: postgres } }',
+        'main.js': '',
+        'migrate.js': endless,
+      });
+      expect((await skerry('init')).error).toMatch(
+        /"init" has failed: it is stuck in an infinite loop \(at migrate.js:\d/,
+      );
     });
-    expect((await skerry('init')).error).toMatch(
-      /"init" has failed: it is stuck in an infinite loop \(at migrate.js:\d/,
-    );
-  });
 
   test('starts the only dependency of a project without a start script', async () => {
     const { skerry } = project('product', {

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { freePorts } from '../contract/node.ts';
+import { releaseTest } from '../release.ts';
 import { readOnlyStore, scenario, workplace } from './skerry.ts';
 
 const hasRedis = spawnSync('redis-server', ['--version']).status === 0;
@@ -106,7 +107,7 @@ describe.skipIf(!hasRedis)('a queue (skipped without redis-server)', { timeout: 
       expect(there).toHaveLength(here!.length);
     });
 
-  test('a worker with another program refuses to work', async () => {
+  releaseTest('a worker with another program refuses to work', async () => {
     write('here/store.mjs', readOnlyStore('null'));
     write('there/store.mjs', readOnlyStore('7'));
     write('here/store.yaml', scenario('./store.mjs', { nodes: '1' }));

@@ -2,9 +2,10 @@
 import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, beforeEach, describe, expect, test } from 'vitest';
-import { failureIn, scenario, workplace } from './skerry.ts';
+import { releaseTest } from '../release.ts';
+import { failureIn, scenario, skerryIn, workplace } from './skerry.ts';
 
-const { folder, write, skerry, reported, start } = workplace();
+const { folder, write, skerry, reported } = workplace();
 const slow = { timeout: 120_000 };
 
 /**
@@ -104,7 +105,7 @@ describe('the life of a bug', slow, () => {
 
   test('its file replays in any directory, and says where its program is missing', async () => {
     mkdirSync(join(folder, 'sub'));
-    const { code, out, error } = await start(['replay', join('..', failure)], {}, 'sub').ended;
+    const { code, out, error } = await skerryIn(join(folder, 'sub'), ['replay', join('..', failure)]);
     expect({ code, sign: out[0], error }).toEqual({ code: 1, sign: '✗', error: '' });
     rmSync(join(folder, 'store.mjs'));
     expect((await skerry('replay', failure)).error).toContain('the directory from which store.yaml was run');
@@ -113,7 +114,7 @@ describe('the life of a bug', slow, () => {
   test('its file runs the program of its own project, even from one with the same names', async () => {
     write('twin/store.mjs', store(true));
     write('twin/store.yaml', read('store.yaml'));
-    expect(await start(['replay', join('..', failure)], {}, 'twin').ended).toMatchObject({ code: 1 });
+    expect(await skerryIn(join(folder, 'twin'), ['replay', join('..', failure)])).toMatchObject({ code: 1 });
   });
 
   test('a copy of the project runs its own program, even if the scenario was named by an absolute path', async () => {
@@ -127,17 +128,19 @@ describe('the life of a bug', slow, () => {
       '--reporter',
       'json',
     ];
-    const file = failureIn(JSON.parse((await start(words, {}, 'first').ended).out));
+    const file = failureIn(JSON.parse((await skerryIn(join(folder, 'first'), words)).out));
     cpSync(join(folder, 'first'), join(folder, 'second'), { recursive: true });
     write('first/store.mjs', store(true));
-    expect(await start(['replay', file, '--no-shrink'], {}, 'second').ended).toMatchObject({ code: 1 });
+    expect(await skerryIn(join(folder, 'second'), ['replay', file, '--no-shrink'])).toMatchObject({
+      code: 1,
+    });
   });
 
   test('merge reports it even if it cannot save it', async () => {
     // A file in place of the folder stops root, too.
     write('blocked/.skerry', '');
     await skerry('run', 'store.yaml', '--seed', '1', '--reporter', 'json:blocked/part.json');
-    const { code, error } = await start(['merge', 'part.json'], {}, 'blocked').ended;
+    const { code, error } = await skerryIn(join(folder, 'blocked'), ['merge', 'part.json']);
     expect({ code, error }).toEqual({ code: 1, error: expect.stringContaining('.skerry/failures') });
   });
 
@@ -191,17 +194,20 @@ describe('the life of a bug', slow, () => {
 });
 
 describe('a failure file as a scenario', slow, () => {
-  test('passes once the bug is fixed, even if the scenario has checks that need its recovery phase', async () => {
-    await skerry('init', 'started/ledger');
-    const program = join(folder, 'started/ledger.ts');
-    const correct = readFileSync(program, 'utf8');
-    writeFileSync(program, correct.replace(/.*await host\.disk\.sync\('map\.next'\).*\n/, ''));
-    const found = await reported('run', 'started/ledger.yaml', '--seeds', '200', '--bail');
-    write('started/lost.json', readFileSync(join(folder, failureIn(found.report)), 'utf8'));
-    expect(await skerry('run', 'started/lost.json')).toMatchObject({ code: 1 });
-    writeFileSync(program, correct);
-    expect(await skerry('run', 'started/lost.json')).toMatchObject({ code: 0 });
-  });
+  releaseTest(
+    'passes once the bug is fixed, even if the scenario has checks that need its recovery phase',
+    async () => {
+      await skerry('init', 'started/ledger');
+      const program = join(folder, 'started/ledger.ts');
+      const correct = readFileSync(program, 'utf8');
+      writeFileSync(program, correct.replace(/.*await host\.disk\.sync\('map\.next'\).*\n/, ''));
+      const found = await reported('run', 'started/ledger.yaml', '--seeds', '200', '--bail');
+      write('started/lost.json', readFileSync(join(folder, failureIn(found.report)), 'utf8'));
+      expect(await skerry('run', 'started/lost.json')).toMatchObject({ code: 1 });
+      writeFileSync(program, correct);
+      expect(await skerry('run', 'started/lost.json')).toMatchObject({ code: 0 });
+    },
+  );
 
   test('rejects --set; other JSON files in the folder are ignored', async () => {
     const refused = await skerry('run', failure, '--set', 'nodes=2');

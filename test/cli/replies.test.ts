@@ -5,7 +5,7 @@ import { describe, expect, test } from 'vitest';
 import { hasServers, withoutServers } from '../services/servers.ts';
 import { failureIn, workplace } from './skerry.ts';
 
-const here = workplace();
+const here = workplace('built');
 
 const scenario = `schema: 1
 name: a key outlives its expiry

@@ -3,6 +3,7 @@ import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { knownNodes } from '../../sim/installation.ts';
+import { releaseTest } from '../release.ts';
 import { fixture, scenario, workplace } from './skerry.ts';
 
 const { folder, write, start } = workplace('built');
@@ -29,7 +30,7 @@ test('a Node that fails the self-test is unsupported, which is said once, with t
   expect((await run('app.yaml', 'failing')).code).toBe(0);
 });
 
-test('a Node that has passed is not tested again', async () => {
+releaseTest('a Node that has passed is not tested again', async () => {
   expect((await run('app.yaml', 'passing')).code).toBe(0);
   expect(readdirSync(join(folder, 'passing/skerry'))).not.toEqual([]);
   expect((await run('app.yaml', 'passing', true)).code).toBe(0);

@@ -15,6 +15,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
+import { releaseTest, sample } from '../release.ts';
 import { hasServers, withoutServers } from '../services/servers.ts';
 import { main } from './skerry.ts';
 
@@ -77,7 +78,7 @@ function processesIn(folder: string): string[] {
 const segments = () => readFileSync('/proc/sysvipc/shm', 'utf8');
 
 describe.skipIf(!hasServers)(`real servers (${withoutServers})`, () => {
-  test.for(['SIGINT', 'SIGKILL'] as const)(
+  test.for(sample(['SIGINT', 'SIGKILL'] as const))(
     'leave no process, file or shared memory after %s',
     async (signal) => {
       const { start, servers, folders } = project();
@@ -92,7 +93,7 @@ describe.skipIf(!hasServers)(`real servers (${withoutServers})`, () => {
     },
   );
 
-  test('run for an ordinary user without a home', async () => {
+  releaseTest('run for an ordinary user without a home', async () => {
     const { start, folders } = project();
     const idOf = (option: string) => Number(execFileSync('id', [option, 'nobody']));
     const account = isRoot ? { uid: idOf('-u'), gid: idOf('-g') } : {};

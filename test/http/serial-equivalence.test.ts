@@ -5,6 +5,7 @@ import { describe, expect, test } from 'vitest';
 import { buildCounterexample, type SerialEvidence } from '../../sim/index.ts';
 import { check, type ScenarioError, type ScenarioValue } from '../../sim/main.ts';
 import { projectOf } from '../process/projects.ts';
+import { releaseTest, sample } from '../release.ts';
 
 const path = (name: string) => fileURLToPath(new URL(name, import.meta.url));
 const [shop, visitor, generated] = ['shop', 'visitor', 'generated'].map((name) =>
@@ -25,7 +26,7 @@ async function found(scenario: ScenarioValue, shrink = false) {
   return violation!.evidence as SerialEvidence;
 }
 
-describe.each(['double-charge', 'lost-update', 'webhook-order'])('%s', (name) => {
+describe.each(sample(['double-charge', 'lost-update', 'webhook-order']))('%s', (name) => {
   const scenario = (twin: string) => ({ extends: path(`../../scenarios/programs/${name}/${twin}.yaml`) });
 
   test('is found with the default checks', async () => {
@@ -68,7 +69,7 @@ test('a GraphQL query may see a part of a write, and reads the final state', asy
 });
 
 describe('a service with logins, sequences that skip, tokens and reads of two statements', () => {
-  test('passes, also if it counts its reads', async () => {
+  releaseTest('passes, also if it counts its reads', async () => {
     expect(await verdictOf(withBugs(shop, ''), 3)).toBe('passed');
     expect(await verdictOf(withBugs(shop, 'views'), 3)).toBe('passed');
   });
@@ -88,7 +89,7 @@ describe('a service with logins, sequences that skip, tokens and reads of two st
     });
   });
 
-  test('must not let a retry with the same idempotency key take effect twice', async () => {
+  releaseTest('must not let a retry with the same idempotency key take effect twice', async () => {
     const retrying = { requests: { book: { retries: 2 } } };
     expect(await verdictOf(withBugs(shop, '', retrying), 3)).toBe('passed');
     const { rows } = await found(withBugs(shop, 'no-idempotency', retrying));
@@ -134,10 +135,12 @@ describe('a service with logins, sequences that skip, tokens and reads of two st
   });
 });
 
-describe.each([
-  ['a function', visitor],
-  ['an OpenAPI document', generated],
-])('the requests of %s', (_, base) => {
+describe.each(
+  sample([
+    ['a function', visitor],
+    ['an OpenAPI document', generated],
+  ]),
+)('the requests of %s', (_, base) => {
   test('pass if the service is correct, and find its race otherwise', async () => {
     expect(await verdictOf(withBugs(base, ''), 3)).toBe('passed');
     expect((await found(withBugs(base, 'unlocked'))).rows).not.toEqual([]);

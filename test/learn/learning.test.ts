@@ -8,6 +8,7 @@ import { UserEdits } from '../../sim/learn/scenario/edits.ts';
 import { seededAccounts } from '../../sim/learn/sign-in/seeded-accounts.ts';
 import { workplace } from '../cli/skerry.ts';
 import { hasPackages, inPackages, withoutPackages } from '../packages/installed.ts';
+import { releaseTest } from '../release.ts';
 import { hasServers } from '../services/servers.ts';
 
 const { folder, write, start } = workplace('built');
@@ -153,7 +154,7 @@ describe.skipIf(!hasPackages)(`skerry init (${withoutPackages})`, { timeout: 240
     expect(workload.requests['post-invitation-accept'].headers.cookie).toBe('connect.sid={guest_cookie}');
   });
 
-  test('signs in with better-auth', async () => {
+  releaseTest('signs in with better-auth', async () => {
     const { out, error, workload } = await service(
       'better-auth',
       `import { betterAuth } from 'better-auth';
@@ -170,7 +171,7 @@ describe.skipIf(!hasPackages)(`skerry init (${withoutPackages})`, { timeout: 240
     expect(workload.requests).toHaveProperty('post-notes');
   });
 
-  test('signs in with the credentials of Auth.js', async () => {
+  releaseTest('signs in with the credentials of Auth.js', async () => {
     const { out, error, workload } = await service(
       'auth-js',
       `import { Auth } from '@auth/core';
@@ -215,37 +216,43 @@ describe.skipIf(!hasPackages)(`skerry init (${withoutPackages})`, { timeout: 240
     expect(out, error).toContain('6 of 6 routes and 4 of 4 writes work');
   });
 
-  test('says first that it cannot sign in, goes on from the login that the user adds, and has the run repeat what is left out', async () => {
-    const routes = `let count = 0;
+  releaseTest(
+    'says first that it cannot sign in, goes on from the login that the user adds, and has the run repeat what is left out',
+    async () => {
+      const routes = `let count = 0;
       app.post('/door', express.json(), ({ body }, res) => body.word === 'friend' ? res.json({ pass: 'p' }) : res.sendStatus(400));
       app.post('/likes', (req, res) => req.get('authorization') === 'p' ? res.json({ count: ++count }) : res.sendStatus(401));`;
-    const { init, run, text } = service('door', routes);
-    expect(await init()).toMatchObject({ code: 2, out: expect.stringMatching(/^✗ could not sign in/) });
-    const login = `  setup: [{ request: POST /door, json: { word: friend }, capture: { pass: $.pass } }] # mine\n  headers: { authorization: '{pass}' }\n`;
-    write('door/skerry.yaml', text().replace('  requests:', `${login}$&`));
-    write('door/server.js', serverOf(`${routes} app.post('/new', (_, res) => res.sendStatus(500));`));
-    const { code, out, workload } = await init();
-    expect(code, out).toBe(0);
-    expect(Object.keys(workload.requests)).toEqual(['post-likes']);
-    expect(text()).toContain('# mine');
-    expect((await run()).out).toContain('left out because the service failed: POST /new');
-  });
+      const { init, run, text } = service('door', routes);
+      expect(await init()).toMatchObject({ code: 2, out: expect.stringMatching(/^✗ could not sign in/) });
+      const login = `  setup: [{ request: POST /door, json: { word: friend }, capture: { pass: $.pass } }] # mine\n  headers: { authorization: '{pass}' }\n`;
+      write('door/skerry.yaml', text().replace('  requests:', `${login}$&`));
+      write('door/server.js', serverOf(`${routes} app.post('/new', (_, res) => res.sendStatus(500));`));
+      const { code, out, workload } = await init();
+      expect(code, out).toBe(0);
+      expect(Object.keys(workload.requests)).toEqual(['post-likes']);
+      expect(text()).toContain('# mine');
+      expect((await run()).out).toContain('left out because the service failed: POST /new');
+    },
+  );
 
-  test('reuses the names that clients choose, fills nested forms, and gets past a route that hangs', async () => {
-    const { out, workload } = await service(
-      'store',
-      `const values = new Map();
+  releaseTest(
+    'reuses the names that clients choose, fills nested forms, and gets past a route that hangs',
+    async () => {
+      const { out, workload } = await service(
+        'store',
+        `const values = new Map();
       app.use(express.urlencoded({ extended: true }));
       app.put('/kv/:key', ({ params, body }, res) => body?.entry?.text ? values.set(params.key, body.entry) && res.end() : res.sendStatus(400));
       app.get('/kv/:name', ({ params }, res) => values.has(params.name) ? res.json(values.get(params.name)) : res.sendStatus(404));
       app.post('/spin', () => { for (;;); });`,
-    ).init();
-    expect(out).toContain('POST /spin → it is stuck in an infinite loop');
-    expect(workload.requests, out).toEqual({
-      'put-kv': { request: 'PUT /kv/key-a', form: { 'entry[text]': 'text-{key}' } },
-      'get-kv': 'GET /kv/key-a',
-    });
-  });
+      ).init();
+      expect(out).toContain('POST /spin → it is stuck in an infinite loop');
+      expect(workload.requests, out).toEqual({
+        'put-kv': { request: 'PUT /kv/key-a', form: { 'entry[text]': 'text-{key}' } },
+        'get-kv': 'GET /kv/key-a',
+      });
+    },
+  );
 
   test('stops when its time is up', async () => {
     const { code, out } = await service('hurry', `app.post('/likes', (_, res) => res.json({}));`).init(

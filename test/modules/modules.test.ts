@@ -4,10 +4,10 @@ import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { holdGuards } from '../../sim/guards/guards.ts';
 import { NondeterminismError } from '../../sim/guards/nondeterminism.ts';
-import { locationText } from '../../sim/kernel/stack.ts';
 import { ModuleError } from '../../sim/modules/module-error.ts';
 import { type LoadedModule, loadModule } from '../../sim/modules/modules.ts';
 import type { Problem } from '../../sim/scenario/problem.ts';
+import { locationText } from '../../sim/source-location.ts';
 
 let folder: string;
 beforeAll(async () => {

@@ -1,6 +1,7 @@
 /** Anomalies that real servers show under load also occur in simulations, and their fixes hold. The same program runs against both. */
 import { describe, expect, test } from 'vitest';
 import { assertBody } from '../../sim/main.ts';
+import { sample } from '../release.ts';
 import { hasServers, withoutServers } from '../services/servers.ts';
 import { hasPackages, inPackages, withoutPackages } from './installed.ts';
 
@@ -42,7 +43,7 @@ async function occurrences(service: Service, name: string, variant: 'broken' | '
 }
 
 describe.skipIf(!hasPackages || !hasServers)(`anomalies (${withoutPackages}; ${withoutServers})`, () => {
-  test.for(cases)('%s: %s, but not with the fix', async ([service, name]) => {
+  test.for(sample(cases, 3))('%s: %s, but not with the fix', async ([service, name]) => {
     expect(await occurrences(service, name, 'broken')).toBeGreaterThan(0);
     expect(await occurrences(service, name, 'fixed')).toBe(0);
   });

@@ -1,7 +1,7 @@
 /** Each case of the gallery fails as its scenario expects, and its fix passes under the same faults. */
 import { describe, expect, test } from 'vitest';
 import { type CheckOptions, check } from '../../sim/main.ts';
-import { isRelease } from '../release.ts';
+import { isRelease, sample } from '../release.ts';
 import { hasServers, withoutServers } from '../services/servers.ts';
 import { hasPackages, hasPrisma, inPackages, withoutPackages, withoutPrisma } from './installed.ts';
 
@@ -25,7 +25,7 @@ const run = (name: string, options: CheckOptions) =>
   check(inPackages(`gallery/${name}.yaml`), { jobs: 0, shrink: false, twice: false, ...options });
 
 describe.skipIf(!hasPackages || !hasServers)(`the gallery (${withoutPackages}; ${withoutServers})`, () => {
-  test.for(cases)('%s fails, and %s passes', async ([broken, fixed, violated], { skip }) => {
+  test.for(sample(cases, 2))('%s fails, and %s passes', async ([broken, fixed, violated], { skip }) => {
     skip(broken.startsWith('prisma') && !hasPrisma, withoutPrisma);
     const failing = await run(broken, { bail: true });
     expect(failing).toMatchObject({ verdict: 'failed', text: '' });

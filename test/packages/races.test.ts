@@ -6,7 +6,7 @@ import type { Outcome, ScenarioValue } from '../../sim/main.ts';
 import { runFully } from '../../sim/runner/one-run.ts';
 import { callingThread } from '../../sim/runner/perform.ts';
 import { loadInput } from '../../sim/testing/input.ts';
-import { isRelease } from '../release.ts';
+import { isRelease, releaseTest, sample } from '../release.ts';
 import { fencesOf, wording } from '../reports/fences.ts';
 import { hasServers, withoutServers } from '../services/servers.ts';
 import { hasPackages, hasPrisma, inPackages, withoutPackages, withoutPrisma } from './installed.ts';
@@ -87,7 +87,7 @@ async function expectDamage(module: string, races: readonly RaceCase[]): Promise
 }
 
 describe.runIf(hasPackages && hasServers)(`races (${withoutPackages}; ${withoutServers})`, () => {
-  test.each(cases)('$name is reported as $pattern, in the words of its page', async (race) => {
+  test.each(sample(cases, 2))('$name is reported as $pattern, in the words of its page', async (race) => {
     const outcome = await run(raceScenario(race === cacheCase ? 'ioredis/broken' : 'pg/broken', [race]));
     expect(buildCounterexample(outcome)?.pattern).toBe(race.pattern);
     expect(wordingWithCodes(pageOf(race.pattern))).toContain(
@@ -95,7 +95,7 @@ describe.runIf(hasPackages && hasServers)(`races (${withoutPackages}; ${withoutS
     );
   });
 
-  test('the changes that only look like fixes still do damage', async () => {
+  releaseTest('the changes that only look like fixes still do damage', async () => {
     const races = databaseCases.filter(({ name }) => sourceOf('pg/tempting').includes(`function ${name}(`));
     await expectDamage('pg/tempting', races);
   });
@@ -121,7 +121,7 @@ describe.runIf(hasPackages && hasServers)(`races (${withoutPackages}; ${withoutS
     expect(enrolments.map(({ answer }) => answer?.label).sort()).toEqual(statuses);
   });
 
-  test('writing through the cache fails without versions, and passes with them', async () => {
+  releaseTest('writing through the cache fails without versions, and passes with them', async () => {
     const tempting = await run(raceScenario('ioredis/tempting', [cacheCase]));
     expect(buildCounterexample(tempting)?.pattern).toBe('stale cache');
     const { verdict, operations } = await run(raceScenario('ioredis/fixed', [cacheCase]));

@@ -3,13 +3,14 @@
 import { describe, expect, test } from 'vitest';
 import { check, type ScenarioValue } from '../../sim/main.ts';
 import { projectOf } from '../process/projects.ts';
+import { releaseTest } from '../release.ts';
 import { hasServers, withoutServers } from '../services/servers.ts';
 import { hasPackages, inPackages, withoutPackages } from './installed.ts';
 
 const scenario = (name: string): ScenarioValue => ({ extends: inPackages(`seats/${name}.yaml`) });
 
 describe.runIf(hasPackages)(`model: self (${withoutPackages})`, { timeout: 300_000 }, () => {
-  test('raises no alarm on json-server', async () => {
+  releaseTest('raises no alarm on json-server', async () => {
     expect((await check(scenario('json-server'), { seeds: 2 })).verdict).toBe('passed');
   });
 
@@ -20,7 +21,7 @@ describe.runIf(hasPackages)(`model: self (${withoutPackages})`, { timeout: 300_0
       expect(text).toContain('api.js:14');
     });
 
-    test('accepts serialization failures, and the ids that they skip', async () => {
+    releaseTest('accepts serialization failures, and the ids that they skip', async () => {
       expect((await check(scenario('serializable'), { seeds: 3 })).verdict).toBe('passed');
     });
 

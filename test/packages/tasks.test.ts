@@ -1,6 +1,7 @@
 /** Statements belong to the request that has asked for them, through pools, queues and pipelines. */
 import { describe, expect, test } from 'vitest';
 import { followed } from '../process/followed.ts';
+import { sample } from '../release.ts';
 import { hasServers, withoutServers } from '../services/servers.ts';
 import { hasPackages, hasPrisma, inPackages, withoutPackages, withoutPrisma } from './installed.ts';
 
@@ -8,17 +9,22 @@ const init = inPackages('transfers/schema.sql');
 const postgres = { service: 'postgres', init, user: 'app', password: 'secret', database: 'bank' };
 
 describe.skipIf(!hasPackages || !hasServers)(`tasks (${withoutPackages}; ${withoutServers})`, () => {
-  test.for([
-    ['pg', 3],
-    ['postgres', 5],
-    ['postgres-3.4', 2],
-    ['knex', 4],
-    ['drizzle', 4],
-    ['typeorm', 4],
-    ['prisma', 4],
-    ['ioredis', 5],
-    ['redis', 5],
-  ] as const)('are followed through %s', async ([name, count], { skip }) => {
+  test.for(
+    sample(
+      [
+        ['pg', 3],
+        ['postgres', 5],
+        ['postgres-3.4', 2],
+        ['knex', 4],
+        ['drizzle', 4],
+        ['typeorm', 4],
+        ['prisma', 4],
+        ['ioredis', 5],
+        ['redis', 5],
+      ] as const,
+      3,
+    ),
+  )('are followed through %s', async ([name, count], { skip }) => {
     skip(name === 'prisma' && !hasPrisma, withoutPrisma);
     const run = await followed({
       machines: {

@@ -24,6 +24,7 @@ import { bundleSimulator, pageText } from '../../sim/pages/page-simulator.ts';
 import { systemName } from '../../sim/scenario/machines/spec.ts';
 import { fixture, scenario as scenarioText } from '../cli/skerry.ts';
 import { loadedNamed } from '../determinism/runs.ts';
+import { sample } from '../release.ts';
 import { failingRun } from '../zoo/pins.ts';
 import { accessibilityProblems, browserPath, fingerprintOn, pages } from './browser.ts';
 
@@ -199,10 +200,12 @@ describe.skipIf(browserPath === undefined)('in a browser (skipped without Chromi
     await page.locator('[aria-selected=true]').waitFor();
   });
 
-  test.each([
-    [1280, false],
-    [390, true],
-  ])('no view has accessibility problems (%i pixels wide, dark: %s)', async (width, isDark) => {
+  test.each(
+    sample([
+      [1280, false],
+      [390, true],
+    ]),
+  )('no view has accessibility problems (%i pixels wide, dark: %s)', async (width, isDark) => {
     for (const view of ['counterexample', 'events', 'operations', 'time', 'cluster', 'scenario']) {
       const { page } = await open(address, { at: `1/${view}`, width, isDark, isStill: true });
       if (view === 'cluster') await fingerprintOn(page);

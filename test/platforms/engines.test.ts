@@ -12,6 +12,7 @@ import { containerCommands } from '../../sim/services/container.ts';
 import { commandsToInstall } from '../../sim/services/embedded/engine.ts';
 import { check } from '../../sim/testing/check.ts';
 import { hasPackages, inPackages, withoutPackages } from '../packages/installed.ts';
+import { isRelease } from '../release.ts';
 
 const pathOf = (path: string) => fileURLToPath(new URL(path, import.meta.url));
 const service = {
@@ -66,22 +67,23 @@ test("init never gives the weaker engine to a team's existing scenario", () => {
   expect(scenarioIn(folder)).not.toContain('embedded');
 });
 
-test.skipIf(!hasPackages)(`the README's race condition is found on macOS (${withoutPackages})`, () => {
-  const folder = projectWith(service);
-  symlinkSync(inPackages('node_modules'), join(folder, 'node_modules'));
-  expect(skerryOn('darwin', folder, 'init').status).toBe(0);
-  const { status, stdout } = skerryOn('darwin', folder, 'run', '--bail', '--no-shrink', '--jobs', '1');
-  expect(status).toBe(1);
-  expect(stdout).toContain('insert into booking');
-  expect(stdout).not.toContain('implicit commit');
-  vi.stubEnv('SKERRY_ENGINE', 'installed');
-  expect(skerryOn('darwin', folder, 'run').status).toBe(64);
+if (isRelease)
+  test.skipIf(!hasPackages)(`the README's race condition is found on macOS (${withoutPackages})`, () => {
+    const folder = projectWith(service);
+    symlinkSync(inPackages('node_modules'), join(folder, 'node_modules'));
+    expect(skerryOn('darwin', folder, 'init').status).toBe(0);
+    const { status, stdout } = skerryOn('darwin', folder, 'run', '--bail', '--no-shrink', '--jobs', '1');
+    expect(status).toBe(1);
+    expect(stdout).toContain('insert into booking');
+    expect(stdout).not.toContain('implicit commit');
+    vi.stubEnv('SKERRY_ENGINE', 'installed');
+    expect(skerryOn('darwin', folder, 'run').status).toBe(64);
 
-  const file = /\.skerry\/failures\/\S+\.json/.exec(stdout)![0];
-  const { stderr } = skerryOn('darwin', folder, 'replay', file, '--no-shrink');
-  expect(stderr).toContain('SKERRY_ENGINE does not apply to failure files');
-  expect(stderr).not.toContain('has changed');
-});
+    const file = /\.skerry\/failures\/\S+\.json/.exec(stdout)![0];
+    const { stderr } = skerryOn('darwin', folder, 'replay', file, '--no-shrink');
+    expect(stderr).toContain('SKERRY_ENGINE does not apply to failure files');
+    expect(stderr).not.toContain('has changed');
+  });
 
 test('SKERRY_ENGINE overrides the scenario, and --set overrides both', () => {
   const machines: Machines = {

@@ -7,6 +7,7 @@
  * - Of a command that simulates, only the outline must match: which seed fails, and how, changes with every random draw.
  * - All TypeScript must compile, and `ts` fences that call `simulate` must pass with one seed.
  *
+ * Every page runs in full for a release. Otherwise only the README does, and the scenarios of the other pages are only validated.
  * `UPDATE_DOCS=1` writes what the commands print into the pages, to be read in review.
  */
 import { spawnSync } from 'node:child_process';
@@ -76,15 +77,12 @@ function run(command: string, folder: string) {
   return spawnSync('bash', ['-c', direct], { cwd: folder, encoding: 'utf8', env });
 }
 
-/** A plain command of skerry runs in this process, which is much faster. For the README and for a release, the built program runs. */
-async function runQuickly(line: string, folder: string, page: string) {
-  const words = parse(line).filter((word) => !(typeof word === 'object' && 'comment' in word));
-  const isPlain =
-    /^npx skerry (run|replay|keep|check|list|analyze compare|maelstrom) /.test(line) &&
-    words.every((word) => typeof word === 'string');
-  if (!isPlain || isRelease || page === 'README.md') return run(line, folder);
-  const { code, out, error } = await skerryIn(folder, words.slice(2));
-  return { status: code, stdout: out, stderr: error };
+/** The arguments of a `skerry run` that only needs files of its page, without what follows for the shell. */
+function argumentsOfRun(line: string): string[] | undefined {
+  if (!line.startsWith('npx skerry run') || /run \S*(\.json|regressions)/.test(line)) return undefined;
+  const words = parse(line);
+  const end = words.findIndex((word) => typeof word !== 'string');
+  return words.slice(2, end < 0 ? undefined : end) as string[];
 }
 
 /**
@@ -151,9 +149,20 @@ describe.each(pages)('%s', (page) => {
       /(databases|services)\.md$/.test(page) ||
       (page === 'README.md' && /skerry (init|run --bail)$/.test(line));
     const skip = needsPostgres && !(hasPackages && hasServers);
-    test(line, { timeout: 300_000, skip }, async () => {
+    // Later fences may change the files that init writes, so it always runs.
+    if (!isRelease && !update && page !== 'README.md' && !line.startsWith('npx skerry init')) {
+      const words = argumentsOfRun(line);
+      if (words === undefined) continue;
+      test(`${line} is valid`, { skip }, async () => {
+        write(after);
+        const { code, out, error } = await skerryIn(folder, [...words, '--dry-run']);
+        expect(code, out + error).toBe(0);
+      });
+      continue;
+    }
+    test(line, { timeout: 300_000, skip }, () => {
       write(after);
-      const { stdout, stderr, status } = await runQuickly(line, folder, page);
+      const { stdout, stderr, status } = run(line, folder);
       const printed = stdout.trim();
       expect(status, stdout + stderr).toBe(/^✗/m.test(output) ? 1 : 0);
       if (output === '') return;

@@ -23,6 +23,7 @@ import { minimal } from '../../sim/search/shrink/minimal.ts';
 import { nodes } from '../../sim/search/shrink/reductions.ts';
 import { toScript } from '../../sim/search/shrink/script.ts';
 import { loadedNamed, outcomeOf } from '../determinism/runs.ts';
+import { releaseTest } from '../release.ts';
 import { failingRun } from '../zoo/pins.ts';
 
 describe('delta debugging', () => {
@@ -236,7 +237,7 @@ describe('a shrunk failure', () => {
       return { file: formatScenario(found.scenario, catalogue), text, violations, ...small };
     }
 
-    test('if the budget of events ends the search', async () => {
+    releaseTest('if the budget of events ends the search', async () => {
       const [fast, slow] = [await shrunkBy(0.001, 1e6), await shrunkBy(500, 1e6)];
       expect(fast).toMatchObject({ isCutShort: true, ranOutOfTime: false });
       expect(slow.text).toBe(fast.text);

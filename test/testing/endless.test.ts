@@ -1,6 +1,7 @@
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
 import { checkBody } from '../../sim/testing/body.ts';
+import { releaseTest } from '../release.ts';
 
 test.each<[string, () => unknown]>([
   [
@@ -23,9 +24,13 @@ test.each<[string, () => unknown]>([
   expect(await checkBody('the next', { protocol: 'raft', seeds: 1 }, () => {})).toMatchObject({ ok: true });
 });
 
-test('an endless loop at the top level of a module ends with its place', { timeout: 600_000 }, async () => {
-  const protocol = fileURLToPath(new URL('fixtures/loops-while-loading.ts', import.meta.url));
-  await expect(checkBody('loading', { protocol }, () => {})).rejects.toThrow(
-    /loops-while-loading\.ts:2.*it got stuck in an infinite loop while loading/,
-  );
-});
+releaseTest(
+  'an endless loop at the top level of a module ends with its place',
+  { timeout: 600_000 },
+  async () => {
+    const protocol = fileURLToPath(new URL('fixtures/loops-while-loading.ts', import.meta.url));
+    await expect(checkBody('loading', { protocol }, () => {})).rejects.toThrow(
+      /loops-while-loading\.ts:2.*it got stuck in an infinite loop while loading/,
+    );
+  },
+);

@@ -8,11 +8,12 @@ import type { Loaded } from '../../sim/load/load.ts';
 import { shortForm, systemName } from '../../sim/scenario/machines/spec.ts';
 import { toScript } from '../../sim/search/shrink/script.ts';
 import { loadedNamed, outcomeOf, shortened } from '../determinism/runs.ts';
+import { sample } from '../release.ts';
 import { failingRun } from './pins.ts';
 import { isLong, knownBad } from './zoo.ts';
 
 /** One bug of each family, and of liveness where there is one, because a correct system fails that, too, if it is given too little. */
-const sample = [
+const ofEachFamily = [
   'cache-tells-once',
   'coordination-counts-uptime',
   'database-ignores-deadlocks',
@@ -51,7 +52,7 @@ async function shrunkFailure(loaded: Loaded) {
   return verdictWith;
 }
 
-test.each(isLong ? knownBad.map(({ name }) => name) : sample)('%s', async (name) => {
+test.each(isLong ? knownBad.map(({ name }) => name) : sample(ofEachFamily, 3))('%s', async (name) => {
   const bad = await loadedNamed(name);
   const correct = await loadedNamed(/^extends: (\S+)/m.exec(readFileSync(bad.file, 'utf8'))![1]!);
   const verdictWith = await shrunkFailure(bad);

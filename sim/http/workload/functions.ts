@@ -1,9 +1,9 @@
 /** Workloads that users write as plain functions with `fetch`. */
 
 import type { History } from '../../check/index.ts';
-import { parseStack } from '../../kernel/stack.ts';
 import type { ScriptedInvocation, SetUpFailure } from '../../scenario/catalogue/content.ts';
 import type { Gate, Turn } from '../../scenario/rounds.ts';
+import { parseStack } from '../../source-location.ts';
 import { encodeBody } from '../client/body.ts';
 import type { Outgoing, Received } from '../messages.ts';
 import { isReadRequest } from '../requests/graphql.ts';

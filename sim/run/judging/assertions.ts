@@ -1,7 +1,7 @@
 /** The violations that programs report themselves: through `skerry/assert`, or by throwing. */
 import type { Violation } from '../../check/index.ts';
 import type { Pump } from '../../kernel/loop.ts';
-import { parseStack } from '../../kernel/stack.ts';
+import { parseStack } from '../../source-location.ts';
 import type { World } from '../../world/world.ts';
 
 const monitorKey = Symbol.for('skerry.assert');

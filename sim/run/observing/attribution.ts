@@ -1,7 +1,7 @@
 /** Adds to each statement of a trace its request, and the line that sent it. Skipping shared helpers requires seeing the whole run. */
 import { groupBy } from '../../check/collections.ts';
 import type { History } from '../../check/index.ts';
-import { locationText, type SourceLocation } from '../../kernel/stack.ts';
+import { locationText, type SourceLocation } from '../../source-location.ts';
 import type { TraceEvent, TraceEventOf } from '../../world/events.ts';
 
 type Statement = TraceEventOf<'statement'>;

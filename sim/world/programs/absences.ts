@@ -2,7 +2,7 @@
  * Things that programs have asked for and the simulation lacks. That alone does no harm, since many programs probe for optional
  * features. But if a program fails because of an absence, the failure is not a bug in the program.
  */
-import { parseStack, type SourceLocation } from '../../kernel/stack.ts';
+import { parseStack, type SourceLocation } from '../../source-location.ts';
 import { guessRoute, type Task } from './accesses.ts';
 
 /** Something that a program has had to do without. */

@@ -1,6 +1,6 @@
 /** What programs do outside their own memory, and on whose behalf. Processes and services report it; drivers and checks read it. */
 import type { HostId } from '../../../protocols/host.ts';
-import type { SourceLocation } from '../../kernel/stack.ts';
+import type { SourceLocation } from '../../source-location.ts';
 import { withoutIds } from './path-ids.ts';
 
 /** A request that a program serves, or work that it has begun by itself. */

@@ -3,6 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { formatScenario, parseScenario } from '../../../sim/index.ts';
 import { assertBody, type TestWorld } from '../../../sim/main.ts';
 import { loadInput } from '../../../sim/testing/input.ts';
+import { sample } from '../../release.ts';
 import { fixture, problemOf, sweepOf, violationOf } from './scenarios.ts';
 
 const shop = fixture('shop.js');
@@ -69,17 +70,19 @@ test('delivers webhooks twice and out of order, and until they are accepted', ()
     expect(received().at(-1)).toBe(11);
   }));
 
-describe.each([
-  ['no-key', { requests: { order: 'POST http://shop:8080/orders/{value}' } }],
-  [
-    'last-wins',
-    {
-      consistency: 'eventual',
-      requests: { change: 'PUT http://payments/plan/{value}' },
-      observe: ['GET http://shop:8080/plan'],
-    },
-  ],
-])('a shop that is its own model, with the bug %s', (bug, workload) => {
+describe.each(
+  sample<[string, object]>([
+    ['no-key', { requests: { order: 'POST http://shop:8080/orders/{value}' } }],
+    [
+      'last-wins',
+      {
+        consistency: 'eventual',
+        requests: { change: 'PUT http://payments/plan/{value}' },
+        observe: ['GET http://shop:8080/plan'],
+      },
+    ],
+  ]),
+)('a shop that is its own model, with the bug %s', (bug, workload) => {
   const scenario = (BUG: string) => ({
     machines: { shop: { run: shop, env: { BUG } }, payments: { routes } },
     duration: '3s',

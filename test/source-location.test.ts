@@ -1,7 +1,7 @@
 /** Reading source locations from stack traces. */
 
 import { expect, test } from 'vitest';
-import { parseStack } from '../../sim/kernel/stack.ts';
+import { parseStack } from '../sim/source-location.ts';
 
 test.each([
   ['read (/app/store.ts:12:7)', '/app/store.ts'],

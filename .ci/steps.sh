@@ -1,0 +1,67 @@
+# Shared by `run` and `release`, which source it from the root of the repository.
+exec </dev/null
+export CI=true TZ=UTC NO_COLOR=1 npm_config_audit=false npm_config_fund=false npm_config_update_notifier=false
+
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+passed=0
+failed=0
+
+# count <word>: the number before this word in the summary that vitest wrote to the log; 0 if there is none.
+count() {
+  local found
+  found=$(sed -nE "s/^ +Tests .*[ |]([0-9]+) $1.*/\1/p" "$work/log" | tail -n 1)
+  echo "${found:-0}"
+}
+
+# step <minutes> <title> <command…>: later steps run even if this one fails, so that one run shows every failure.
+step() {
+  local minutes=$1 title=$2 began=$SECONDS
+  shift 2
+  printf '\n== %s (%d min so far)\n' "$title" $((SECONDS / 60))
+  if timeout --kill-after=30s "${minutes}m" "$@" 2>&1 | tee "$work/log"; then
+    passed=$((passed + 1))
+    printf '== ok: %s, %d s\n' "$title" $((SECONDS - began))
+  else
+    failed=$((failed + 1))
+    printf '== FAILED: %s, %d s\n' "$title" $((SECONDS - began))
+    { printf '\n== %s\n' "$title" && tail -n 60 "$work/log"; } >>"$work/failures"
+  fi
+  passed=$((passed + $(count passed)))
+  failed=$((failed + $(count failed)))
+}
+
+# on_node <version> <title> <arguments of vitest…>
+on_node() {
+  step 20 "$2, on Node $1" npx -y -p "node@$1" node node_modules/vitest/vitest.mjs run "${@:3}"
+}
+
+# readme_on_node <version>: unless that is the Node of this machine, on which all other tests run.
+readme_on_node() {
+  [[ $(node --version) != v$1.* ]] || return 0
+  on_node "$1" 'the service in the README' test/reports/docs.test.ts -t 'README.md npx skerry (init|run --bail)$'
+  # If the README changes, the pattern may match nothing, which vitest takes for a pass.
+  [ "$(count passed)" -eq 2 ] || failed=$((failed + 1))
+}
+
+# In CI, a skipped test is a failure, so this installs all that any test needs. The three downloads run side by side.
+install_all() {
+  local package missing='' debian published
+  for package in chromium redis-server postgresql gcc libc6-dev iproute2; do
+    dpkg -s $package >/dev/null 2>&1 || missing+=" $package"
+  done
+  { [ -z "$missing" ] || { apt-get update -qq && DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends $missing; }; } >/dev/null &
+  debian=$!
+  { npm ci --ignore-scripts --loglevel error --prefix scenarios/packages && npm run generate --prefix scenarios/packages; } &
+  published=$!
+  npm ci && wait $debian && wait $published
+}
+export -f install_all
+
+# Repeats the failures, because some services only show the end of a log.
+finish() {
+  [ "$failed" -eq 0 ] || cat "$work/failures" || true
+  printf '\n== done in %d min %d s\n' $((SECONDS / 60)) $((SECONDS % 60))
+  printf '%d passed, %d failed\n' "$passed" "$failed"
+  [ "$failed" -eq 0 ]
+}
