@@ -71,6 +71,7 @@ const programs = [
   'test/runner/run-memory.test.ts',
   'test/search/evidence.test.ts',
   'test/contract/node.test.ts',
+  'test/protocols/*/*sockets.test.ts',
   'test/zoo/correct.test.ts',
   'test/zoo/known-bad.test.ts',
   'test/zoo/shrunk.test.ts',
@@ -90,7 +91,7 @@ const named = process.argv.slice(2).filter((word) => word.startsWith('test/'));
 const isNamed = (path: string) =>
   named.some(
     (word) =>
-      word.startsWith(path.replace(/(\/|\.test\.ts)$/, '')) ||
+      word.startsWith(path.replace(/(\/\*.*|\/|\.test\.ts)$/, '')) ||
       (/^test\/zoo\/?$/.test(word) && path.startsWith(word)),
   );
 const patternsOf = (paths: readonly string[]) => paths.map((path) => path.replace(/\/$/, '/**/*.test.ts'));

@@ -49,7 +49,7 @@ test('availability counts refusals', async () => {
 });
 
 test('transactions have limits', async () => {
-  const flags = { nodes: 'a', 'max-txn-length': '2', 'max-writes-per-key': '3', 'key-count': '2' };
+  const flags = { 'node-count': '1', 'max-txn-length': '2', 'max-writes-per-key': '3', 'key-count': '2' };
   const { verdict, record } = await outcomeOf('txn-list-append', flags, 'full');
   expect(verdict).toBe('passed');
   const transactions = record!.history.map(({ value }) => value as [string, number, unknown][]);

@@ -15,7 +15,7 @@ test('locking creates the folder and a lock file, and unlocking removes the lock
   const unlock = await lockFolder(nested);
   const again = await lockFolder(nested).catch((error) => error);
   expect(again).toBeInstanceOf(FolderInUse);
-  expect(again).toMatchObject({ folder: nested, pid: process.pid });
+  expect(again).toMatchObject({ message: expect.stringContaining(nested), pid: process.pid });
   await unlock();
   expect(readdirSync(nested)).toEqual([]);
   await (await lockFolder(nested))();

@@ -5,10 +5,11 @@ import { endOf } from '../../../sim/check/history.ts';
 import { isolated, type MicroOperation, type Operation } from '../../../sim/check/index.ts';
 import type { IsolationLevel } from '../../../sim/check/transactions/levels.ts';
 import type { TransactionWorkload } from '../../../sim/check/transactions/transaction.ts';
+import { isRelease } from '../../release.ts';
 import { names } from './notation.ts';
 import { type Isolation, recorded, type Shape } from './stores.ts';
 
-const seeds = process.env.SKERRY_LONG === '1' ? 3000 : process.env.CI ? 60 : 20;
+const seeds = process.env.SKERRY_LONG === '1' ? 3000 : isRelease ? 60 : 20;
 
 const shape = (workload: TransactionWorkload, isolation: Isolation): Shape => ({
   workload,
