@@ -6,7 +6,6 @@ import { jsonReporter } from './formats/json.ts';
 import { junitReporter } from './formats/junit.ts';
 import { perfettoReporter } from './formats/perfetto.ts';
 import { prometheusReporter } from './formats/prometheus.ts';
-import { shivizReporter } from './formats/shiviz.ts';
 import type { Reporter } from './style.ts';
 import { lcovReporter } from './terminal/coverage.ts';
 import { textReporter } from './terminal/text.ts';
@@ -24,12 +23,10 @@ export const reporters: ReadonlyMap<string, Reporter> = new Map(
     markdownReporter,
     perfettoReporter,
     prometheusReporter,
-    shivizReporter,
     jepsenReporter,
   ].map((reporter) => [reporter.name, reporter]),
 );
 
-export { ablationText } from './commands/ablation.ts';
 export { type CheckReport, checkerOptionText, checkJson, checkText } from './commands/check.ts';
 export { comparisonText } from './commands/comparison.ts';
 export { type DriveReport, driveData, driveText } from './commands/drive.ts';

@@ -24,7 +24,6 @@ export type { Invocation, Reply, Session } from './scenario/catalogue/session.ts
 export * from './scenario/hosts.ts';
 export * from './scenario/index.ts';
 export { asRegression } from './scenario/regression.ts';
-export * from './search/ablation.ts';
 export * from './search/comparison.ts';
 export type { Coverage, FileCoverage } from './search/coverage.ts';
 export type * from './search/mutation.ts';
@@ -42,7 +41,6 @@ export { type RunOptions, type RunSettings, simulate } from './search/simulate.t
 export { alternativesOf, faultFreeSeed } from './search/strategies/fault-free.ts';
 export { judgeSweep } from './search/sweep.ts';
 export type * from './search/sweep-result.ts';
-export type { Variant } from './search/variants.ts';
 export type { FaultFacts, SourceLocation, TraceEvent, TraceEventOf } from './world/events.ts';
 export { epochUs } from './world/machines/clock.ts';
 export type { OperatorView } from './world/machines/membership.ts';

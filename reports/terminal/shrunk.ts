@@ -83,7 +83,7 @@ export function notShrunkLines(reason: NotShrunkReason, scenario: string, seed: 
       return [
         `seed ${seed} could not be shrunk: the run changes when its faults and operations are listed explicitly`,
         `  To see the whole run: skerry replay ${words} --no-shrink`,
-        `  To learn which kinds of faults it needs: skerry analyze compare --ablate ${scenario}`,
+        `  To try each kind of fault by itself: skerry analyze compare ${scenario}`,
       ];
     case 'not-deterministic':
       return [

@@ -4,7 +4,7 @@ import type { LinkSpec } from '../world/spec.ts';
 import type { Scenario } from './index.ts';
 import { withoutMachineFaults } from './machines/spec.ts';
 
-export interface Condition {
+interface Condition {
   readonly name: string;
   /** The scenario without the condition; undefined if it does not have it. */
   remove(scenario: Scenario): Scenario | undefined;

@@ -1,12 +1,17 @@
 /** The commands, options, reporters and scenario keys that skerry no longer has, and what replaces each. */
 const replacements: ReadonlyMap<string, string> = new Map([
   ['skerry analyze bisect', 'git bisect run, as in docs/guides/replaying.md'],
+  [
+    'skerry analyze compare --ablate',
+    'skerry replay, which says which faults a failure needs, or --set without=[KIND]',
+  ],
   ['skerry check --html', '--reporter html:PATH'],
   ['skerry replay --html', '--reporter html:PATH'],
   ['skerry maelstrom test --nodes', '--node-count'],
   ['skerry maelstrom test --test-count', '--seeds'],
   ['--reporter text', '--reporter default'],
   ['--reporter mermaid', '--reporter markdown, which includes the diagram'],
+  ['--reporter shiviz', '--reporter html, whose page has the same diagram'],
   ['restart.rounds', '"cycles"'],
 ]);
 

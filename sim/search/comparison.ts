@@ -5,7 +5,12 @@ import type { Catalogue } from '../scenario/catalogue/catalogue.ts';
 import type { Scenario } from '../scenario/index.ts';
 import { withoutOpenSettings } from '../scenario/open.ts';
 import { combinedAvailability } from './statistics.ts';
-import { createVariant, kindsOf, type Variant } from './variants.ts';
+
+/** A scenario with fewer faults, named after what was kept. */
+export interface Variant {
+  readonly name: string;
+  readonly scenario: Scenario;
+}
 
 /** How one implementation did with one kind of fault. */
 export interface ComparisonRow {
@@ -45,9 +50,14 @@ type ClientShare = { readonly client: string } & Pick<
  */
 export function byFault(given: Scenario): Variant[] {
   const scenario = withoutOpenSettings(given);
-  const kinds = kindsOf(scenario);
-  const only = (name: string, kept: readonly string[]) =>
-    createVariant(name, { ...scenario, without: kinds.filter((kind) => !kept.includes(kind)) });
+  const faults = [...scenario.faults.map(({ fault }) => fault), ...(scenario.nemesis?.faults ?? [])];
+  const kinds = [...new Set(faults.map(({ kind }) => kind))];
+  // With fewer faults, the scenario's minimum number of them would make the runs inconclusive.
+  const atLeast = { ...scenario.atLeast, faults: 0 };
+  const only = (name: string, kept: readonly string[]): Variant => ({
+    name,
+    scenario: { ...scenario, atLeast, without: kinds.filter((kind) => !kept.includes(kind)) },
+  });
   const alone = kinds.map((kind) => only(kind, [kind]));
   return [only('none', []), ...alone, ...(kinds.length > 1 ? [only('all', kinds)] : [])];
 }

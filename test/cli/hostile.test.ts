@@ -49,7 +49,7 @@ test.each([
   ['replay', 'hostile.yaml', '--seed', '1', '--log', 'n1'],
   ['replay', 'hostile.yaml', '--seed', '1', '--until', '1s'],
   ['replay', 'hostile.yaml', '--seed', '1', '--budget', '100000'],
-  ['analyze', 'compare', '--ablate', 'hostile.yaml', '--seeds', '1'],
+  ['analyze', 'compare', 'hostile.yaml', '--seeds', '1'],
   ['run', '--dry-run', 'hostile.yaml'],
   ['check', 'history.jsonl', '--model', 'kv'],
 ])('skerry %s %s %s %s %s', async (...words) => {

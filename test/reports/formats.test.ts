@@ -1,5 +1,5 @@
 /** Formats of other tools, checked by their published rules. */
-import { beforeAll, describe, expect, test } from 'vitest';
+import { beforeAll, expect, test } from 'vitest';
 import { type Report, reporters } from '../../reports/index.ts';
 import { plainPalette } from '../../reports/palette.ts';
 import { catalogue } from '../../scenarios/catalogue.ts';
@@ -128,25 +128,6 @@ test('Perfetto: every arrow connects two slices of named threads', () => {
   expect(traceEvents.every(({ ph, tid, dur = 0 }) => (ph === 'M' || threads.has(tid)) && dur >= 0)).toBe(
     true,
   );
-});
-
-describe('ShiViz', () => {
-  test('its expressions split the log, and clocks count the events of their host', () => {
-    const [events = '', runs = '', ...lines] = text('shiviz').split('\n');
-    expect(new RegExp(runs).exec(lines[0]!)?.groups?.trace).toContain('seed 1');
-    const log = lines.slice(1).join('\n');
-    const counts = new Map<string, number>();
-    let size = 0;
-    for (const { groups } of log.matchAll(new RegExp(events, 'g'))) {
-      const { host = '', clock = '' } = groups!;
-      const count = (counts.get(host) ?? 0) + 1;
-      counts.set(host, count);
-      expect(JSON.parse(clock)[host]).toBe(count);
-      size += 2;
-    }
-    expect(size).toBe(lines.length - 1);
-    expect(counts.size).toBeGreaterThan(3);
-  });
 });
 
 test('Jepsen: skerry check reads the history back', () => {

@@ -1,7 +1,7 @@
-/** `skerry analyze compare`: how protocols, or the values of an option, do with each kind of fault, or without it. */
+/** `skerry analyze compare`: how protocols, or the values of an option, do with each kind of fault. */
 
-import { ablationText, comparisonText } from '../../../reports/index.ts';
-import { ablationOf, byFault, comparisonRow, type Outcome, type Variant, withoutEach } from '../../index.ts';
+import { comparisonText } from '../../../reports/index.ts';
+import { byFault, comparisonRow, type Outcome, type Variant } from '../../index.ts';
 import { version } from '../../installation.ts';
 import type { Loaded } from '../../load/load.ts';
 import { blamed } from '../../runner/blame.ts';
@@ -28,10 +28,6 @@ export const compare: Command = {
       example: 'protocol=locks/redlock,locks/raft',
       repeatable: true,
     },
-    ablate: {
-      about: 'Leave out one kind of fault at a time, and show which kinds a failure needs',
-      conflicts: ['operation', 'clients'],
-    },
     operation: { value: 'NAME', about: 'Measure only operations with this name', example: 'acquire' },
     clients: { about: 'Add a line for each client, to see both sides of a partition' },
     seeds: { value: 'N|FROM..TO', about: `Seeds for each line. Default: ${seedsDefault}`, example: '100' },
@@ -42,10 +38,6 @@ export const compare: Command = {
   examples: [
     ['skerry analyze compare locks/comparison --by protocol=locks/redlock,locks/raft', 'two protocols'],
     ['skerry analyze compare my.yaml --by options.copies=1,3', 'two values of an option'],
-    [
-      'skerry analyze compare zoo/raft-forgets-vote --ablate --seeds 200',
-      'find out which faults a bug needs',
-    ],
   ],
   details: `Each line is a sweep with one kind of fault, with "none", or with "all". Columns:
   safe  \tnothing happened that must never happen
@@ -73,33 +65,21 @@ type Swept = Trial & { readonly outcomes: readonly Outcome[] };
 
 async function compareCommand(given: ParsedArgs, context: CommandContext): Promise<ExitCode> {
   const { terminal } = context;
-  const isJson = given.text('reporter') === 'json';
   const subjects = await subjectsOf(given);
-  const variantsOf = given.flag('ablate') ? withoutEach : byFault;
   const trials = subjects.flatMap((subject) =>
-    variantsOf(subject.loaded.scenario).map((variant) => ({ ...variant, subject })),
+    byFault(subject.loaded.scenario).map((variant) => ({ ...variant, subject })),
   );
-  const print = (data: object, text: string): ExitCode => {
-    const printed = isJson ? JSON.stringify({ tool: 'skerry', version: version(), ...data }, null, 2) : text;
-    if (printed !== '') terminal.printText(printed);
-    return exitCodes.ok;
-  };
-  if (given.flag('ablate')) {
-    const swept = await sweepAll(trials, given, context);
-    const ablations = subjects.flatMap((subject) => {
-      const [baseline, ...others] = swept.filter((entry) => entry.subject === subject);
-      return baseline === undefined ? [] : [ablationOf(subject.name, baseline.outcomes, others)];
-    });
-    return print({ ablations }, ablations.map((ablation) => ablationText(ablation, terminal)).join('\n\n'));
-  }
   const faults = trials.map(({ name }) => name);
   trials.sort((left, right) => faults.indexOf(left.name) - faults.indexOf(right.name));
   const rows = (await sweepAll(trials, given, context)).map(({ name, subject, outcomes }) =>
     comparisonRow(name, subject.name, outcomes, subject.loaded.catalogue),
   );
   const meanings = meaningsOf(given, subjects);
-  const table = rows.length === 0 ? '' : comparisonText(rows, terminal, meanings, given.flag('clients'));
-  return print({ rows, meanings }, table);
+  if (given.text('reporter') === 'json')
+    terminal.printText(JSON.stringify({ tool: 'skerry', version: version(), rows, meanings }, null, 2));
+  else if (rows.length > 0)
+    terminal.printText(comparisonText(rows, terminal, meanings, given.flag('clients')));
+  return exitCodes.ok;
 }
 
 /** Sweeps all trials. After an interrupt, returns only those that are complete. */
@@ -112,8 +92,7 @@ async function sweepAll(
   const jobs = jobCount(given.text('jobs'));
   const operation = given.text('operation');
   // Measurements need plain seeds: search strategies would distort latencies and availability.
-  const seedsFor = ({ subject: { loaded } }: Trial) =>
-    seedsOf(choice, given.flag('ablate') ? loaded.scenario : { seeds: loaded.scenario.seeds });
+  const seedsFor = ({ subject: { loaded } }: Trial) => seedsOf(choice, { seeds: loaded.scenario.seeds });
   const tally = new Tally(trials.reduce((sum, trial) => sum + seedsFor(trial).length, 0));
   const swept: Swept[] = [];
   let title = '';

@@ -117,7 +117,7 @@ function buildPlan(given: ParsedArgs): CommandPlan {
     watchdogMs: milliseconds('budget event', given.text('budget event')),
     checkDeterminism: given.flag('check-determinism'),
     coverage: given.flag('coverage') || given.list('reporter').some((name) => /^lcov(:|$)/.test(name)),
-    isRecorded: given.list('reporter').some((name) => /^(prometheus|perfetto|shiviz|jepsen)(:|$)/.test(name)),
+    isRecorded: given.list('reporter').some((name) => /^(prometheus|perfetto|jepsen)(:|$)/.test(name)),
     set: given.list('set'),
   };
 }
