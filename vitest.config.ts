@@ -7,8 +7,8 @@ const isLong = process.env.SKERRY_LONG === '1';
 const isRelease = process.env.SKERRY_RELEASE === '1';
 
 /**
- * Tests that start the built program, real servers or other slow processes, and long searches, in the order in which they start. They
- * run with `SKERRY_PROGRAMS=1`, or if the command names them. The first one searches the whole heap, which is still small then.
+ * Tests that start the built program, real servers or other slow processes, and long searches, the slowest first. They
+ * run with `SKERRY_PROGRAMS=1`, or if the command names them. The very first searches the whole heap, which is still small then.
  */
 const programs = [
   'test/packages/routes.test.ts',
@@ -77,7 +77,7 @@ const programs = [
   'test/zoo/shrunk.test.ts',
   'test/zoo/saved-failures.test.ts',
 ];
-/** These only run for a release, with `SKERRY_LONG=1`, or if the command names them. */
+/** These only run for a release, or if the command names them. `SKERRY_LONG=1` adds those of the zoo. */
 const forReleases = [
   'test/site.test.ts',
   'test/cli/starter.test.ts',
@@ -87,7 +87,7 @@ const forReleases = [
 const houseRules = ['test/house.test.ts', 'test/house/'];
 const onlyPrograms = process.env.SKERRY_PROGRAMS === '1';
 const named = process.argv.slice(2).filter((word) => word.startsWith('test/'));
-/** Naming a folder above them is not enough, except for `test/zoo`. */
+/** Naming a folder above them is not enough, except for `test/zoo` and for patterns. */
 const isNamed = (path: string) =>
   named.some(
     (word) =>

@@ -41,7 +41,9 @@ readme_on_node() {
   [[ $(node --version) != v$1.* ]] || return 0
   on_node "$1" 'the service in the README' test/reports/docs.test.ts -t 'README.md npx skerry (init|run --bail)$'
   # If the README changes, the pattern may match nothing, which vitest takes for a pass.
-  [ "$(count passed)" -eq 2 ] || failed=$((failed + 1))
+  [ "$(count passed)" -ne 2 ] || return 0
+  failed=$((failed + 1))
+  echo "== FAILED: two commands of the README must pass on Node $1" | tee -a "$work/failures"
 }
 
 # In CI, a skipped test is a failure, so this installs all that any test needs. The three downloads run side by side.

@@ -1,5 +1,4 @@
 /** Turns results into text and JSON. */
-
 import { githubReporter, markdownReporter } from './formats/github.ts';
 import { jepsenReporter } from './formats/jepsen.ts';
 import { jsonReporter } from './formats/json.ts';

@@ -26,6 +26,8 @@ export interface Reporter {
   readonly about: string;
   /** Whether programs read the output. Data for people is printed without its line breaks. */
   readonly isForPrograms?: true;
+  /** What a sweep must collect for it: coverage, or a recorded run even if none fails. */
+  readonly needs?: 'coverage' | 'record';
   result?(result: Result, style: Style): string;
   end(report: Report, style: Style): string;
   /** Like `end`, for files: a large report does not fit into one string. */

@@ -8,7 +8,6 @@ import {
   chmodSync,
   copyFileSync,
   existsSync,
-  mkdirSync,
   readdirSync,
   readFileSync,
   rmSync,
@@ -30,9 +29,9 @@ const options = {
 };
 
 const isFast = process.argv.includes('--fast');
-const stampFile = 'node_modules/.cache/skerry-build';
+const stampFile = 'dist/.stamp';
 const inputs = hashOfInputs();
-const built = existsSync('dist/page.html') && existsSync(stampFile) && readFileSync(stampFile, 'utf8');
+const built = existsSync(stampFile) && readFileSync(stampFile, 'utf8');
 if (built !== `whole ${inputs}` && !(isFast && built === `fast ${inputs}`)) {
   rmSync(stampFile, { force: true });
   const stale = existsSync('dist') ? readdirSync('dist').filter((name) => !isFast || name !== 'types') : [];
@@ -40,7 +39,6 @@ if (built !== `whole ${inputs}` && !(isFast && built === `fast ${inputs}`)) {
   await bundlePackage();
   await bundlePage();
   if (!isFast) writeDeclarations();
-  mkdirSync('node_modules/.cache', { recursive: true });
   writeFileSync(stampFile, `${isFast ? 'fast' : 'whole'} ${inputs}`);
 }
 if (!isFast) await bundleTools();
@@ -49,16 +47,22 @@ if (!isFast) await bundleTools();
 function hashOfInputs() {
   const filesIn = (folder) =>
     readdirSync(folder, { withFileTypes: true })
-      .filter(({ name }) => name !== 'node_modules')
+      .filter(({ name }) => `${folder}/${name}` !== 'scenarios/packages')
       .flatMap((entry) =>
         entry.isDirectory() ? filesIn(`${folder}/${entry.name}`) : `${folder}/${entry.name}`,
       );
   const sources = ['sim', 'protocols', 'reports', 'scenarios']
     .flatMap(filesIn)
-    .filter((name) => /\.(tsx?|css|html)$/.test(name));
+    .filter((name) => /\.(tsx?|css|html|json)$/.test(name));
+  // Some installed packages are bundled, too.
+  const settings = [
+    'package.json',
+    'node_modules/.package-lock.json',
+    'tsconfig.json',
+    'tools/build.mjs',
+  ].filter(existsSync);
   const hash = createHash('sha256');
-  for (const file of ['package.json', 'package-lock.json', 'tsconfig.json', 'tools/build.mjs', ...sources])
-    hash.update(file).update(readFileSync(file));
+  for (const file of [...settings, ...sources]) hash.update(file).update(readFileSync(file));
   return hash.digest('hex');
 }
 

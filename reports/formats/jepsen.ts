@@ -5,6 +5,7 @@ import { runsOf } from './runs.ts';
 
 export const jepsenReporter: Reporter = {
   name: 'jepsen',
+  needs: 'record',
   about: "the history of the first recorded run in Jepsen's EDN",
   isForPrograms: true,
   end: (report) => jepsenEdn(runsOf(report)[0]?.run.outcome.record?.history ?? []),

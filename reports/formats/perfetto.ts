@@ -10,6 +10,7 @@ import { runsOf, type ShownRun } from './runs.ts';
 
 export const perfettoReporter: Reporter = {
   name: 'perfetto',
+  needs: 'record',
   about: 'recorded runs for ui.perfetto.dev',
   isForPrograms: true,
   end: (report) =>

@@ -10,6 +10,7 @@ import { runsOf, type ShownRun } from './runs.ts';
 
 export const prometheusReporter: Reporter = {
   name: 'prometheus',
+  needs: 'record',
   about: 'recorded runs as time series: rates, latencies, availability and exposed numbers',
   isForPrograms: true,
   end(report) {

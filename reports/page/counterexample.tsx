@@ -1,5 +1,4 @@
 /** The first screen: the guarantee, what happened instead, the counterexample, and how to repeat it. */
-
 import { conflictingLines, requestTable } from '../requests/table.ts';
 import { spoken } from '../style.ts';
 import { violationText } from '../terminal/counterexample.ts';

@@ -71,6 +71,7 @@ function rangesOf({ lines, faultFree, faults }: FileCoverage): Range[] {
 
 export const lcovReporter: Reporter = {
   name: 'lcov',
+  needs: 'coverage',
   about: 'line coverage of your protocol, for editors and coverage services',
   end: lcovText,
 };

@@ -1,5 +1,4 @@
 /** What a command is, and the arguments it receives. */
-
 import type { JobRunner } from '../runner/worker-pool.ts';
 import { UsageError } from '../usage-error.ts';
 import { near, quoted } from './arguments.ts';

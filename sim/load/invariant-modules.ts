@@ -1,5 +1,4 @@
 /** Loads the functions that a scenario names as `invariants`. */
-
 import { watchLoading } from '../harness/this-thread.ts';
 import { ModuleError, near } from '../modules/module-error.ts';
 import { loadModule } from '../modules/modules.ts';

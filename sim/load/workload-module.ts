@@ -1,5 +1,4 @@
 /** Loads the module that a scenario names as `workload.run`. */
-
 import { watchLoading } from '../harness/this-thread.ts';
 import type { WorkloadFunctions } from '../http/workload/functions.ts';
 import { createHttpWorkload } from '../http/workload/workload.ts';

@@ -1,5 +1,4 @@
 /** Turns the seeds of a sweep into jobs, and collects their outcomes. */
-
 import { availableParallelism } from 'node:os';
 import { type Difference, judgeSweep, type Outcome, type RunSettings, type Sweep } from '../index.ts';
 import type { Loaded } from '../load/load.ts';

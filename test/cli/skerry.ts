@@ -110,6 +110,8 @@ export function skerryIn(folder: string, words: readonly string[]): Promise<Ende
   return ended;
 }
 
+const commandMsMax = 300_000;
+
 let sharedPool: Promise<WorkerPool> | undefined;
 
 /** Workers of the built package, which outlive each command. Its code is also faster than the sources as vitest runs them. */
@@ -131,9 +133,11 @@ export async function skerryHere(...words: readonly string[]): Promise<Ended> {
       },
     });
   const terminal = openTerminal({ stdout: stream('stdout'), stderr: stream('stderr') });
+  // A command that outlasts its test must not hold up the later ones.
+  const signal = AbortSignal.timeout(commandMsMax);
   const code = await program(words, {
     terminal,
-    signal: new AbortController().signal,
+    signal,
     pool: await builtPool(),
   });
   return { code, out: texts.stdout, error: withoutProgress(texts.stderr) };

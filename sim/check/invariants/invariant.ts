@@ -1,5 +1,4 @@
 /** Invariants about the state that machines expose, watched during a run. */
-
 import { getOrCreate } from '../collections.ts';
 import type { History } from '../history.ts';
 import type { Verdict, Violation } from '../verdict.ts';

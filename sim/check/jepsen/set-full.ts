@@ -3,7 +3,6 @@
  * once its add was acknowledged or a read returned it. Known elements must not be lost; if the set is to be
  * linearizable, no later read may miss them, not even for a while.
  */
-
 import { getOrCreate } from '../collections.ts';
 import type { ElementEvidence } from '../evidence.ts';
 import { assertWellFormed, endOf, type History, HistoryError, type Operation } from '../history.ts';

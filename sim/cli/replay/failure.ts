@@ -1,5 +1,4 @@
 /** The failure that a command names, as a failure file or as a scenario and a seed. */
-
 import { existsSync } from 'node:fs';
 import { notShrunkLines } from '../../../reports/index.ts';
 import { FailureFileError } from '../../findings/failure-file.ts';

@@ -1,5 +1,5 @@
 /** `skerry run`: scenarios, each with many seeds. */
-import { counted, type Result, statusOf } from '../../../reports/index.ts';
+import { counted, type Result, reporters, statusOf } from '../../../reports/index.ts';
 import { Baseline } from '../../findings/baseline.ts';
 import type { Shrinking } from '../../runner/examine.ts';
 import { Journal } from '../../runner/journal.ts';
@@ -104,6 +104,7 @@ function buildPlan(given: ParsedArgs): CommandPlan {
   const budgetMs = milliseconds('budget', given.text('budget'));
   // `--budget` includes shrinking, unless shrinking has a budget of its own.
   const isTotal = budgetMs !== undefined && given.text('budget shrink') === undefined;
+  const needs = given.list('reporter').map((text) => reporters.get(text.split(':')[0]!)?.needs);
   return {
     shrink: parseShrinking(given),
     asked: { seeds, ...(shard && { shard }) },
@@ -116,8 +117,8 @@ function buildPlan(given: ParsedArgs): CommandPlan {
     ...(isTotal && { totalMs: budgetMs }),
     watchdogMs: milliseconds('budget event', given.text('budget event')),
     checkDeterminism: given.flag('check-determinism'),
-    coverage: given.flag('coverage') || given.list('reporter').some((name) => /^lcov(:|$)/.test(name)),
-    isRecorded: given.list('reporter').some((name) => /^(prometheus|perfetto|jepsen)(:|$)/.test(name)),
+    coverage: given.flag('coverage') || needs.includes('coverage'),
+    isRecorded: needs.includes('record'),
     set: given.list('set'),
   };
 }

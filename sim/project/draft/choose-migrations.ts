@@ -1,5 +1,4 @@
 /** Finds out by experiment what prepares the database of a service. */
-
 import { problemLines } from '../../scenario/problem.ts';
 import type { ServiceProject } from '../reading/project.ts';
 import type { StartResult, TriedDraft } from './tried.ts';

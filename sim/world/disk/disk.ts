@@ -2,7 +2,6 @@
  * The files of one machine. Content is durable only after `beginSync` and the end of that sync, names after
  * `beginSyncNames`. The disk outlives the programs on its machine.
  */
-
 import type { Storage } from '../spec.ts';
 import { Directory, type Draw, type LostName } from './directory.ts';
 import type { Change } from './file-content.ts';

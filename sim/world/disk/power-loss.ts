@@ -1,5 +1,4 @@
 /** What a power loss does to changes that were not synced. */
-
 import type { Storage } from '../spec.ts';
 import type { Directory, Draw } from './directory.ts';
 import type { Change } from './file-content.ts';

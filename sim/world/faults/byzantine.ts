@@ -1,5 +1,4 @@
 /** Makes machines send conflicting messages. */
-
 import type { Machine } from '../machines/machine.ts';
 import { Equivocation } from '../network/equivocation.ts';
 import type { FaultContext } from './context.ts';

@@ -1,5 +1,4 @@
 /** A machine whose program is a database server that lives outside the simulator. `sim/services` implements it. */
-
 import type { Storage } from '../spec.ts';
 import type { KeptConnection, ServedConnection } from './accesses.ts';
 

@@ -2,7 +2,6 @@
  * A TCP connection that carries bytes. It keeps no boundaries between writes: those of one turn may share a segment, long ones are cut
  * at multiples of the segment size, and the program reads all that has arrived at once.
  */
-
 import type { Packet, SocketFacts } from '../network/packet.ts';
 import type { PendingResult, SocketNotes } from '../programs/accesses.ts';
 import {
