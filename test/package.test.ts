@@ -250,6 +250,10 @@ describe(isRelease ? 'next to the newest versions of its peers, on Node 24' : 'n
     if (!isRelease) {
       await project.install({ jest: 'latest' });
       await project.output('npx skerry init ledger');
+      writeFences(
+        guide.filter(({ file }) => file === 'jest.config.json'),
+        project.folder,
+      );
       return;
     }
     project.node = await nodeOfVersion(24);

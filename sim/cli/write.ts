@@ -1,9 +1,14 @@
+import { mkdirSync } from 'node:fs';
+import { dirname } from 'node:path';
 import { writeWhole } from '../modules/whole-file.ts';
 import { fileTrouble, UsageError } from '../usage-error.ts';
 
 /** Writes a file that the user has asked for. `what` names its contents in the error, such as `the report`. */
 export async function writeInto(path: string, text: string | Iterable<string>, what: string): Promise<void> {
-  await writeWhole(path, text).catch((error) => {
+  try {
+    if (dirname(path) === '.skerry') mkdirSync('.skerry', { recursive: true });
+    await writeWhole(path, text);
+  } catch (error) {
     throw new UsageError(`${what} could not be written to ${path}: ${fileTrouble(error)}`);
-  });
+  }
 }

@@ -90,7 +90,7 @@ export class FailureFileError extends Error {
   }
 }
 
-const schemaNumber = 2;
+const schemaNumber = 3;
 const word = z.string();
 const count = z.number().int().nonnegative();
 

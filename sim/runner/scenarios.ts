@@ -5,7 +5,6 @@ import { isUnexpected, looksTolerated } from '../findings/identity.ts';
 import { areAllAccepted, type TriageOptions, triage } from '../findings/triage.ts';
 import { judgeSweep, type Nondeterminism, type Outcome, type SeedRequest } from '../index.ts';
 import { expectsFailure, type Loaded } from '../load/load.ts';
-import { hasLostService } from '../run/judging/reason.ts';
 import { endsSweep } from '../search/batches.ts';
 import { withoutAvoided } from '../search/seed.ts';
 import { seedsForEvidence, seedsToFailure } from '../search/seeds.ts';
@@ -169,13 +168,12 @@ async function sweepScenario(
 ): Promise<Swept> {
   const { name, file, scenario, hash, programHash, modules } = loaded;
   const { budgetMs, changesMax, signal, listener, deadline } = plan;
-  // Once an expected failure has been found, further seeds would only prove it again.
-  const bail = plan.bail || scenario.expect.verdict === 'failed';
   const startMs = performance.now();
   const isTolerated = (outcome: Outcome) => looksTolerated(loaded, outcome, plan.baseline);
   const options = {
     ...plan,
-    bail,
+    // Once an expected failure has been found, further seeds would only prove it again, unless they measure something.
+    untilFailure: scenario.expect.verdict === 'failed' && !plan.coverage && !plan.checkDeterminism,
     isTolerated,
     goesOn: scenario.expect.verdict === 'passed',
     triesTimings: asked === undefined ? hasDefaultSeeds || seeds.length > 1 : asked.seeds.kind !== 'one',
@@ -223,9 +221,7 @@ async function sweepScenario(
     changesMax === undefined
       ? outcomes.length + due.filter((seed) => !tried.has(withoutAvoided(seed))).length
       : outcomes.length + (next === undefined ? 0 : next.runs - next.done);
-  const hasBailed = outcomes.some((outcome) =>
-    bail ? endsSweep(outcome, isTolerated) : hasLostService(outcome.reasons),
-  );
+  const hasBailed = outcomes.some((outcome) => endsSweep(scenario, options, outcome));
   const stopped = hasBailed ? 'bail' : signal?.aborted ? 'interrupt' : 'budget';
   return {
     loaded,

@@ -39,7 +39,7 @@ export interface SweepOptions extends SeedPlan, JobOptions, OneRunOptions {
   /** Replaces the workers that run the seeds, or adds to what they do. */
   around?(runner: JobRunner): JobRunner;
   /** Called as outcomes come in, in any order. */
-  onOutcome?(outcome: Outcome, done: number, total: number): void;
+  onOutcome?(outcome: Outcome): void;
 }
 
 /** The outcomes of a sweep and its verdict. */
@@ -98,10 +98,7 @@ async function runBatches(
   const spillFile = new SpillFile();
   const results: JobResult[] = [];
   const outcomes: Outcome[] = [];
-  let total = options.seeds.length;
-  let done = 0;
-  for (const { seeds, added, isLast } of batchesOf(loaded.scenario, options, outcomes, branches)) {
-    total += added;
+  for (const { seeds, isLast } of batchesOf(loaded.scenario, options, outcomes, branches)) {
     const batch: (JobResult | undefined)[] = seeds.map(() => undefined);
     const observed: Outcome[] = [];
     let last = Number.POSITIVE_INFINITY;
@@ -112,8 +109,7 @@ async function runBatches(
         if (branches !== undefined) observed[place] = result.outcome;
         const outcome = withPlaces(branches ? withoutObserved(result.outcome) : result.outcome, loaded);
         batch[place] = { ...result, outcome: spillFile.add(outcome) };
-        done += 1;
-        options.onOutcome?.(outcome, done, total);
+        options.onOutcome?.(outcome);
         if (isLast(outcome)) last = Math.min(last, place);
         // Earlier seeds must finish first, because one of them may fail, too.
         if (last < seeds.length - 1 && !batch.slice(0, last).includes(undefined)) ending.abort();

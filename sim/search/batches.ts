@@ -19,6 +19,8 @@ export interface SeedPlan {
   readonly triesTimings?: boolean;
   /** Stop at the first seed that fails or uses a source of nondeterminism, in the order of the seeds. */
   readonly bail?: boolean;
+  /** Stop at the first seed that fails. Unlike `bail`, this goes on after a run that was unsupported or not deterministic. */
+  readonly untilFailure?: boolean;
   /** Whether a failed run neither stops the sweep nor counts as the failure that the reserve looks for. Default: if it has only warnings. */
   isTolerated?(outcome: Outcome): boolean;
   /**
@@ -33,8 +35,6 @@ export interface SeedPlan {
 /** Seeds that may run at the same time. */
 export interface Batch {
   readonly seeds: readonly string[];
-  /** How many of them are in addition to the plan's `seeds`. */
-  readonly added: number;
   /** Whether an outcome of this batch ends the sweep. */
   isLast(outcome: Outcome): boolean;
 }
@@ -46,12 +46,16 @@ const seedsPerBranch = 8;
 const batchSeedsMin = 64;
 const batchSeedsMax = 4096;
 
-/** Whether `bail` stops at this outcome. */
-export const endsSweep = (outcome: Outcome, isTolerated: (outcome: Outcome) => boolean): boolean =>
-  (outcome.verdict === 'failed' && !isTolerated(outcome)) ||
-  hasLostService(outcome.reasons) ||
-  outcome.nondeterminismSource !== undefined ||
-  outcome.unsupported !== undefined;
+/** Whether a sweep with this plan stops at an outcome. */
+export function endsSweep(scenario: Scenario, plan: Omit<SeedPlan, 'seeds'>, outcome: Outcome): boolean {
+  if (hasLostService(outcome.reasons)) return true;
+  if (plan.bail && (outcome.nondeterminismSource ?? outcome.unsupported) !== undefined) return true;
+  const stopsAtFailure = plan.bail === true || plan.untilFailure === true;
+  return stopsAtFailure && outcome.verdict === 'failed' && !isTolerated(scenario, plan, outcome);
+}
+
+const isTolerated = (scenario: Scenario, plan: Pick<SeedPlan, 'isTolerated'>, outcome: Outcome): boolean =>
+  plan.isTolerated?.(outcome) ?? hasOnlyWarnings(scenario, outcome);
 
 /**
  * Yields the plan's seeds, then those for evidence, and then the reserve.
@@ -64,46 +68,41 @@ export function* batchesOf(
   outcomes: readonly Outcome[],
   branches?: Branches,
 ): Generator<Batch> {
-  const { isTolerated = (outcome: Outcome) => hasOnlyWarnings(scenario, outcome) } = plan;
+  const bailing = { ...plan, bail: true };
   const avoided = new Set<string>();
-  const batch = (given: readonly string[], kind: 'planned' | 'added' | 'reserve'): Batch => {
+  const batch = (given: readonly string[], rules = plan): Batch => {
     const seeds = [...(branches?.take(Math.floor(given.length / seedsPerBranch)) ?? []), ...given];
-    const bails = plan.bail || kind === 'reserve';
     return {
       seeds: seeds.map((seed) => avoiding(seed, avoided)),
-      added: seeds.length - (kind === 'planned' ? given.length : 0),
-      isLast: (outcome) => (bails ? endsSweep(outcome, isTolerated) : hasLostService(outcome.reasons)),
+      isLast: (outcome) => endsSweep(scenario, rules, outcome),
     };
   };
 
   const isSerial = isComparedSerially(scenario.workload);
   for (const seeds of isSerial ? afterFirstSeeds(plan) : branches ? growing(plan.seeds) : [plan.seeds]) {
-    let next = batch(seeds, 'planned');
+    let next = batch(seeds);
     // A seed that has stopped at a race runs again, and avoids that race.
     while (next.seeds.length > 0) {
       yield next;
       const stopped = (isSerial && plan.goesOn ? outcomes.slice(-next.seeds.length) : [])
         .filter(({ seed, toAvoid }) => toAvoid !== undefined && !parseSeed(seed).avoided.includes(toAvoid))
-        .filter((outcome) => plan.seeds.length > 1 || plan.isPart || isTolerated(outcome));
+        .filter((outcome) => plan.seeds.length > 1 || plan.isPart || isTolerated(scenario, plan, outcome));
       for (const { toAvoid } of stopped) avoided.add(toAvoid!);
-      next = batch(
-        stopped.map(({ seed }) => seed),
-        'added',
-      );
+      next = batch(stopped.map(({ seed }) => seed));
     }
   }
 
   const forEvidence = [...(plan.forEvidence ?? [])];
   while (forEvidence.length > 0 && lacksEvidence(scenario, outcomes))
-    yield batch(forEvidence.splice(0, evidenceSeeds), 'added');
+    yield batch(forEvidence.splice(0, evidenceSeeds));
 
   const tried = new Set<string>();
-  while (outcomes.length > 0 && !outcomes.some((outcome) => endsSweep(outcome, isTolerated))) {
+  while (outcomes.length > 0 && !outcomes.some((outcome) => endsSweep(scenario, bailing, outcome))) {
     const timings = plan.triesTimings && hasTimings(scenario) ? timingSeeds(scenario, outcomes) : [];
     const reserve = [...new Set([...timings, ...(plan.reserve ?? [])])].filter((seed) => !tried.has(seed));
     if (reserve.length === 0) return;
     for (const seed of reserve) tried.add(seed);
-    yield batch(reserve, 'reserve');
+    yield batch(reserve, bailing);
   }
 }
 
@@ -116,10 +115,10 @@ function* growing(seeds: readonly string[]): Generator<readonly string[]> {
 }
 
 /**
- * With `model: self`, the first seeds prove most races, which the others can then avoid. With `bail`, the very first seed runs alone:
- * if it fails, other workers would have wasted seconds loading the programs.
+ * With `model: self`, the first seeds prove most races, which the others can then avoid. If a failure ends the sweep, the very first
+ * seed runs alone: if it fails, other workers would have wasted seconds loading the programs.
  */
-function afterFirstSeeds({ seeds, bail }: SeedPlan): (readonly string[])[] {
-  const count = bail ? 1 : 2;
+function afterFirstSeeds({ seeds, bail, untilFailure }: SeedPlan): (readonly string[])[] {
+  const count = bail || untilFailure ? 1 : 2;
   return [seeds.slice(0, count), seeds.slice(count, 6), ...growing(seeds.slice(6))];
 }

@@ -5,7 +5,7 @@ import { gunzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
 import { captionOf } from '../../reports/page/cluster/flights.ts';
 import { Playback } from '../../reports/page/cluster/playback.ts';
-import { fixture, scenario, workplace } from './skerry.ts';
+import { fixture, scenario, skerryIn, workplace } from './skerry.ts';
 
 const { folder, write, skerry } = workplace();
 const isPage = (path: string) => readFileSync(join(folder, path), 'utf8').startsWith('<!doctype html>');
@@ -27,6 +27,19 @@ test('run writes a page for every failure, and one for all scenarios if asked', 
   expect(existsSync(join(folder, page.replace('.html', '.json')))).toBe(true);
   expect(error).toContain(join('.skerry', 'report.html'));
   expect(isPage('.skerry/report.html')).toBe(true);
+});
+
+test('a report can be written to .skerry before that folder exists', async () => {
+  write('fresh/good.yaml', scenario(fixture('sound')));
+  await skerryIn(join(folder, 'fresh'), [
+    'run',
+    'good.yaml',
+    '--seed',
+    '1',
+    '--reporter',
+    'html:.skerry/mine.html',
+  ]);
+  expect(isPage('fresh/.skerry/mine.html')).toBe(true);
 });
 
 test('replay writes one for a run without a failure, too', async () => {

@@ -166,14 +166,18 @@ test('a sweep that is interrupted before any seed has failed is inconclusive', a
   });
 });
 
-test('a sweep that expects a failure stops at the first one', async () => {
+test.each([
+  ['stops at the first one', false, ['1']],
+  ['runs all seeds if it checks their determinism', true, ['1', '2', '3']],
+])('a sweep that expects a failure %s', async (_, checkDeterminism, seeds) => {
   const expecting = { ...loaded, scenario: { ...loaded.scenario, expect: { verdict: 'failed' } as const } };
   const results = runScenarios([{ loaded: expecting, seeds: ['1', '2', '3'] }], {
     pool: callingThread,
+    checkDeterminism,
     shrink: { what: 'nothing', budget: {} },
   });
   expect((await results.next()).value.result.sweep).toMatchObject({
     expected: true,
-    outcomes: [{ seed: '1' }],
+    outcomes: seeds.map((seed) => ({ seed })),
   });
 });

@@ -3,10 +3,15 @@ import { expect, test } from 'vitest';
 import { namesLogout } from '../../sim/http/requests/logout.ts';
 import { withoutIds } from '../../sim/world/programs/path-ids.ts';
 
-test.each(['/logout', '/auth/sign-out', '/logoff', '/user_logout', '/trpc/auth.logoutAll', 'sign out'])(
-  '%s is a logout',
-  (name) => expect(namesLogout(name)).toBe(true),
-);
+test.each([
+  '/logout',
+  '/auth/sign-out',
+  '/logoff',
+  '/logoutall',
+  '/user_logout',
+  '/trpc/auth.logoutAll',
+  'sign out',
+])('%s is a logout', (name) => expect(namesLogout(name)).toBe(true));
 
 test.each(['/documents/1/sign-off', '/jobs/1/log-output', '/blog-outline', '/catalog/out'])(
   '%s is not a logout',

@@ -46,6 +46,7 @@ test('bail stops at the first failing seed, regardless of the number of workers'
 });
 
 test('an interrupted sweep reports the seeds that finished', async () => {
+  let done = 0;
   const ending = new AbortController();
   const seeds = Array.from({ length: 500 }, (_, index) => String(index));
   const swept = await sweep(short, {
@@ -53,8 +54,8 @@ test('an interrupted sweep reports the seeds that finished', async () => {
     seeds,
     jobs: 2,
     signal: ending.signal,
-    onOutcome: (_, done, total) => {
-      expect(total).toBe(500);
+    onOutcome: () => {
+      done += 1;
       if (done === 4) ending.abort();
     },
   });

@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import type { Outcome } from '../../sim/run/outcome.ts';
 import type { Scenario } from '../../sim/scenario/index.ts';
-import { batchesOf, type SeedPlan } from '../../sim/search/batches.ts';
+import { batchesOf, endsSweep, type SeedPlan } from '../../sim/search/batches.ts';
 import { Branches } from '../../sim/search/branching.ts';
 import { scenarioOf } from '../run/fixture.ts';
 import { broken, outcome } from './outcomes.ts';
@@ -45,7 +45,6 @@ describe('the reserve', () => {
   test('stops at its first failure, even without bail', () => {
     const all = [...batchesOf(protocol, plan, [outcome(1)])];
     expect(all.map(({ isLast }) => isLast(broken(3, 'linearizable')))).toEqual([false, true]);
-    expect(all.map(({ added }) => added)).toEqual([0, 2]);
   });
 });
 
@@ -56,4 +55,16 @@ test('further seeds run four at a time, until there is enough evidence', () => {
   expect(sizes(() => outcome(0))).toEqual([2]);
   expect(sizes((seed) => (seed === '6' ? outcome(0) : idle))).toEqual([2, 4, 4]);
   expect(sizes(() => idle)).toEqual([2, 4, 4, 4]);
+});
+
+test('the search for an expected failure goes on after an unsupported run, at which bail stops', () => {
+  const refused = outcome(1, {
+    verdict: 'inconclusive',
+    unsupported: { capability: 'a GPU', instead: '' } as never,
+  });
+  const stops = (plan: Partial<SeedPlan>) =>
+    [refused, broken(2, 'linearizable')].map((each) => endsSweep(protocol, plan, each));
+  expect(stops({})).toEqual([false, false]);
+  expect(stops({ untilFailure: true })).toEqual([false, true]);
+  expect(stops({ bail: true })).toEqual([true, true]);
 });

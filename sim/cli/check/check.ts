@@ -1,5 +1,3 @@
-/** `skerry check`: judges a recorded history. */
-import { mkdir } from 'node:fs/promises';
 import { type CheckReport, checkJson, checkText } from '../../../reports/commands/check.ts';
 import { plainPalette } from '../../../reports/palette.ts';
 import { printable } from '../../../reports/printable.ts';
@@ -10,7 +8,7 @@ import { HistoryFileError } from '../../histories/files.ts';
 import type { Judged } from '../../histories/judged.ts';
 import { judgeFile } from '../../histories/judging.ts';
 import { UsageError } from '../../usage-error.ts';
-import { milliseconds, pageDefault, reporting, sentence, shellWord } from '../arguments.ts';
+import { milliseconds, reporting, sentence, shellWord } from '../arguments.ts';
 import type { Command, CommandContext, ParsedArgs } from '../command.ts';
 import { codeOfVerdict, type ExitCode } from '../exit.ts';
 import type { ProgressLine } from '../terminal/progress.ts';
@@ -120,7 +118,6 @@ async function checkCommand(given: ParsedArgs, context: CommandContext): Promise
   for (const { reporter, path: file } of output.files) {
     if (reporter === 'html') {
       const { historyPage } = await import('../../pages/page.ts');
-      if (file === pageDefault) await mkdir('.skerry', { recursive: true });
       await writeInto(file, historyPage(report), 'the page');
       context.terminal.say(`page: ${file}`);
     } else {

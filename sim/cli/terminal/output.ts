@@ -1,5 +1,3 @@
-/** Passes results to the chosen reporters, and their text to standard output or files. */
-import { mkdir } from 'node:fs/promises';
 import {
   isGood,
   plainPalette,
@@ -128,7 +126,6 @@ export class ResultPrinter {
   /** Writes the HTML page, if one was asked for. */
   async writePage(page: () => Promise<string>): Promise<void> {
     if (this.#page === undefined) return;
-    if (this.#page === pageDefault) await mkdir('.skerry', { recursive: true });
     await writeInto(this.#page, await page(), 'the report');
     this.#terminal.say(`page: ${this.#page}`);
   }
