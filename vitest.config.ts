@@ -75,13 +75,12 @@ const programs = [
   'test/zoo/correct.test.ts',
   'test/zoo/known-bad.test.ts',
   'test/zoo/shrunk.test.ts',
-  'test/zoo/saved-failures.test.ts',
 ];
 /** These only run for a release, or if the command names them. `SKERRY_LONG=1` adds those of the zoo. */
 const forReleases = [
   'test/site.test.ts',
   'test/cli/starter.test.ts',
-  ...['faults', 'pins', 'swarm', 'syncs'].map((name) => `test/zoo/${name}.test.ts`),
+  ...['faults', 'pins', 'saved-failures', 'swarm', 'syncs'].map((name) => `test/zoo/${name}.test.ts`),
 ];
 /** `npm run check` runs these, which only read the source code. */
 const houseRules = ['test/house.test.ts', 'test/house/'];

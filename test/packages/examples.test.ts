@@ -4,7 +4,7 @@ import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync } fro
 import { delimiter, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { main, oneProcessor, workplace } from '../cli/skerry.ts';
-import { sample } from '../release.ts';
+import { isRelease } from '../release.ts';
 import { commandsOf, fencesOf, wording } from '../reports/fences.ts';
 import { hasServers, withoutServers } from '../services/servers.ts';
 import { hasPackages, inPackages, withoutPackages } from './installed.ts';
@@ -46,7 +46,7 @@ describe.each(readdirSync('examples'))('examples/%s', (name) => {
     expect(install!.line).toBe(`npm install --save-dev ./skerry-${jsonIn('package.json').version}.tgz`);
   });
 
-  if (!sample(readdirSync('examples')).includes(name)) return;
+  if (!isRelease) return;
   test.runIf(hasPackages && hasServers)(
     `fails, and passes with its fix (${withoutPackages}; ${withoutServers})`,
     { timeout: 300_000 },

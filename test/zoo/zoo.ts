@@ -31,9 +31,7 @@ const namesIn = (folder: string): string[] =>
 export const knownBad: readonly Loaded[] = await loadedIn('zoo');
 
 /** All known bugs for a release, and otherwise the first of each family: `zoo/raft-…`. */
-export const knownBadToFind: readonly Loaded[] = knownBad.filter(
-  ({ name }, at) => isRelease || name.split('-')[0] !== knownBad[at - 1]?.name.split('-')[0],
-);
+export const knownBadToFind: readonly Loaded[] = firstOfEach(knownBad, '-');
 
 /** The folders of protocol families have scenarios that correct protocols pass. */
 const others = ['demo', 'faults', 'lessons', 'presets', 'packages', 'programs', 'regressions', 'zoo'];
@@ -46,6 +44,14 @@ export const correct: readonly Loaded[] = (await Promise.all(correctFolders.map(
 export function environment({ scenario }: Loaded): object {
   const { machines: _, seeds: __, expect: ___, ...rest } = scenario;
   return rest;
+}
+
+/** All correct scenarios for a release, and otherwise the first of each folder. */
+export const correctToRun: readonly Loaded[] = firstOfEach(correct, '/');
+
+function firstOfEach(all: readonly Loaded[], separator: string): Loaded[] {
+  const familyOf = (loaded: Loaded | undefined) => loaded?.name.split(separator)[0];
+  return all.filter((loaded, at) => isRelease || familyOf(loaded) !== familyOf(all[at - 1]));
 }
 
 /** Shared by all sweeps, because starting workers takes as long as dozens of runs. They end with the process. */
