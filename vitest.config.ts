@@ -43,9 +43,7 @@ const programs = [
   'test/runner/report-file.test.ts',
   'test/search/shrink.test.ts',
   'test/testing/check.test.ts',
-  'test/check/models/references.test.ts',
   'test/testing/fast-check.test.ts',
-  'test/protocols/transactions/crashes.test.ts',
   'test/world/nemesis.test.ts',
   'test/run/vacuity.test.ts',
   'test/testing/simulate.test.ts',
@@ -80,6 +78,8 @@ const programs = [
 const forReleases = [
   'test/site.test.ts',
   'test/cli/starter.test.ts',
+  'test/check/models/references.test.ts',
+  'test/protocols/transactions/crashes.test.ts',
   ...['faults', 'pins', 'saved-failures', 'swarm', 'syncs'].map((name) => `test/zoo/${name}.test.ts`),
 ];
 /** `npm run check` runs these, which only read the source code. */

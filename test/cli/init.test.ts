@@ -198,14 +198,15 @@ describe('skerry init', slow, () => {
     },
   );
 
-  test.skipIf(!hasPackages || !hasServers)(
-    'leads to a race behind a login, in Postgres at localhost',
-    async () => {
-      const { path, skerry, scenario } = project('shop', {
-        'compose.yaml': `services: { store: { image: 'postgres:16', environment: [POSTGRES_DB=shop], volumes: ['./tables:/docker-entrypoint-initdb.d'] } }`,
-        'tables/1.sql': 'create table product (id serial, stock int);',
-        'package.json': '{}',
-        'server.js': `
+  if (isRelease)
+    test.skipIf(!hasPackages || !hasServers)(
+      'leads to a race behind a login, in Postgres at localhost',
+      async () => {
+        const { path, skerry, scenario } = project('shop', {
+          'compose.yaml': `services: { store: { image: 'postgres:16', environment: [POSTGRES_DB=shop], volumes: ['./tables:/docker-entrypoint-initdb.d'] } }`,
+          'tables/1.sql': 'create table product (id serial, stock int);',
+          'package.json': '{}',
+          'server.js': `
         const express = require('express');
         const db = new (require('pg').Pool)({ host: 'localhost' });
         const one = async (...query) => (await db.query(...query)).rows[0];
@@ -220,17 +221,17 @@ describe('skerry init', slow, () => {
           res.sendStatus(stock > 0 ? 201 : 409);
         });
         app.listen(3000);`,
-      });
-      symlinkSync(inPackages('node_modules'), path('node_modules'), 'dir');
-      expect((await skerry('init')).out).toContain('3 of 3 writes work');
-      expect(parse(scenario()).machines.store).toEqual({
-        service: 'postgres',
-        database: 'shop',
-        init: ['./tables'],
-      });
-      const { code, out, error } = await skerry('run', '--bail', '--no-shrink', '--jobs', '1');
-      expect(out, error).toContain('Race condition');
-      expect(code).toBe(1);
-    },
-  );
+        });
+        symlinkSync(inPackages('node_modules'), path('node_modules'), 'dir');
+        expect((await skerry('init')).out).toContain('3 of 3 writes work');
+        expect(parse(scenario()).machines.store).toEqual({
+          service: 'postgres',
+          database: 'shop',
+          init: ['./tables'],
+        });
+        const { code, out, error } = await skerry('run', '--bail', '--no-shrink', '--jobs', '1');
+        expect(out, error).toContain('Race condition');
+        expect(code).toBe(1);
+      },
+    );
 });

@@ -26,7 +26,7 @@ async function found(scenario: ScenarioValue, shrink = false) {
   return violation!.evidence as SerialEvidence;
 }
 
-describe.each(sample(['double-charge', 'lost-update', 'webhook-order']))('%s', (name) => {
+describe.each(sample(['lost-update', 'double-charge', 'webhook-order']))('%s', (name) => {
   const scenario = (twin: string) => ({ extends: path(`../../scenarios/programs/${name}/${twin}.yaml`) });
 
   test('is found with the default checks', async () => {

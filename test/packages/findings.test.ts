@@ -1,6 +1,7 @@
 /** How the findings in a service with Postgres are named, explained and kept. */
 import { describe, expect, test } from 'vitest';
 import { check, type ScenarioValue } from '../../sim/main.ts';
+import { sample } from '../release.ts';
 import { hasServers, withoutServers } from '../services/servers.ts';
 import { hasPackages, inPackages, withoutPackages } from './installed.ts';
 
@@ -47,39 +48,44 @@ const overtaken: Parameters<typeof scenarioOf>[0] = [
 ];
 
 describe.runIf(hasPackages && hasServers)(`findings (${withoutPackages}; ${withoutServers})`, () => {
-  test.each([
-    [
-      'check-then-act',
-      twice('POST /withdraw/1'),
-      'race condition in POST /withdraw/{id} on db/account',
-      /<1> \w reads .*api\.js:\d+.*> +\d+ \| [^\n]*select balance/s,
-    ],
-    [
-      'check-then-act',
-      twice('POST /book/1'),
-      'race condition in POST /book/{id} on db/booking, with a server error',
-      /SQLSTATE 23505/,
-    ],
-    [
-      'lost update',
-      twice('POST /deposit/1'),
-      'race condition in POST /deposit/{id} on db/account',
-      /expected { id: 1, balance: 110 }\s+received { id: 1, balance: 105 }/,
-    ],
-    [
-      'write skew',
-      ['POST /leave/1', 'POST /leave/2'],
-      'race condition in POST /leave/{id} on db/doctor',
-      /two POST \/leave\/{id} both got 200/,
-    ],
-    [
-      'deadlock',
-      ['POST /transfer/1', 'POST /transfer/2'],
-      'deadlock in POST /transfer/{id}',
-      /takes a lock.*takes a lock.*waits here.*waits here/s,
-    ],
-    ['missing transaction', [killed], 'partial write in POST /move/{id}', /makes this change permanent/],
-  ])(
+  test.each(
+    sample(
+      [
+        [
+          'check-then-act',
+          twice('POST /withdraw/1'),
+          'race condition in POST /withdraw/{id} on db/account',
+          /<1> \w reads .*api\.js:\d+.*> +\d+ \| [^\n]*select balance/s,
+        ],
+        [
+          'check-then-act',
+          twice('POST /book/1'),
+          'race condition in POST /book/{id} on db/booking, with a server error',
+          /SQLSTATE 23505/,
+        ],
+        [
+          'lost update',
+          twice('POST /deposit/1'),
+          'race condition in POST /deposit/{id} on db/account',
+          /expected { id: 1, balance: 110 }\s+received { id: 1, balance: 105 }/,
+        ],
+        [
+          'write skew',
+          ['POST /leave/1', 'POST /leave/2'],
+          'race condition in POST /leave/{id} on db/doctor',
+          /two POST \/leave\/{id} both got 200/,
+        ],
+        [
+          'deadlock',
+          ['POST /transfer/1', 'POST /transfer/2'],
+          'deadlock in POST /transfer/{id}',
+          /takes a lock.*takes a lock.*waits here.*waits here/s,
+        ],
+        ['missing transaction', [killed], 'partial write in POST /move/{id}', /makes this change permanent/],
+      ],
+      3,
+    ),
+  )(
     '%s in %j is named and explained, and its usual fix passes',
     async (pattern, requests, title, explanation) => {
       const { findings, text } = await once(scenarioOf(requests));

@@ -126,12 +126,13 @@ test.each([
   expect(containerCommands(join(root, 'apps/api'))[1]).toBe(`docker run --rm -it -v ${mount} skerry`);
 });
 
-test.skipIf(!hasPackages)(
-  `a test that passes on an embedded engine warns of its limits (${withoutPackages})`,
-  async () => {
-    const warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
-    onTestFinished(() => warn.mockRestore());
-    expect((await check(inPackages('embedded/visits.yaml'), { seeds: 1, jobs: 1 })).ok).toBe(true);
-    expect(warn.mock.calls).toEqual([[expect.stringContaining('embedded engine')]]);
-  },
-);
+if (isRelease)
+  test.skipIf(!hasPackages)(
+    `a test that passes on an embedded engine warns of its limits (${withoutPackages})`,
+    async () => {
+      const warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
+      onTestFinished(() => warn.mockRestore());
+      expect((await check(inPackages('embedded/visits.yaml'), { seeds: 1, jobs: 1 })).ok).toBe(true);
+      expect(warn.mock.calls).toEqual([[expect.stringContaining('embedded engine')]]);
+    },
+  );

@@ -251,7 +251,7 @@ describe('a shrunk failure', () => {
     });
   });
 
-  test('exists even if the budget ends soon', async () => {
+  releaseTest('exists even if the budget ends soon', async () => {
     const options = { ...fixed, budget: { runs: 25 } };
     const early = (await shrink(scenario, outcome, trial, options))!;
     expect(early.isCutShort).toBe(true);

@@ -1,7 +1,6 @@
 /** Tests a correct service and its variant with a defect, with the default checks and the default nemesis. */
 import { expect, test } from 'vitest';
 import { check, type ScenarioValue } from '../../../sim/main.ts';
-import { isRelease } from '../../release.ts';
 
 export interface Service {
   /** The program of each machine. One of them has a defect if `DEFECT` is set. */
@@ -13,11 +12,7 @@ export interface Service {
 }
 
 const seeds =
-  process.env.SKERRY_LONG === '1'
-    ? Math.ceil(200 / Number(process.env.SKERRY_LONG_SHARE ?? 1))
-    : isRelease
-      ? 2
-      : 1;
+  process.env.SKERRY_LONG === '1' ? Math.ceil(200 / Number(process.env.SKERRY_LONG_SHARE ?? 1)) : 2;
 
 /** @param folder contains the programs */
 export function testService(folder: string, { machines, workload, by }: Service): void {
