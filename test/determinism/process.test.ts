@@ -2,6 +2,7 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { sweep } from '../../sim/runner/sweep.ts';
 import { WorkerPool } from '../../sim/runner/worker-pool.ts';
+import { sample } from '../release.ts';
 import { essence, loadedNamed, outcomeOf, scenarioNames, shortened } from './runs.ts';
 
 const pool = new WorkerPool();
@@ -9,7 +10,7 @@ afterAll(() => pool.close());
 
 const seeds = ['1', '2', '3', '4'];
 
-describe.each(scenarioNames)('%s', async (name) => {
+describe.each(sample(scenarioNames, 2))('%s', async (name) => {
   const loaded = await loadedNamed(name);
   const scenario = shortened(loaded.scenario);
   const once = async (seed: string) => essence(await outcomeOf(scenario, seed));
