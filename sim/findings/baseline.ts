@@ -15,7 +15,7 @@ import { isModulePath, splitModulePath } from '../scenario/module-path.ts';
 import { check } from '../scenario/notation/issues.ts';
 import { map, nameOf, text } from '../scenario/notation/values.ts';
 import { readYaml } from '../scenario/notation/yaml.ts';
-import { fileNamed, type Subject } from './subject.ts';
+import { type FindingSubject, fileNamed } from './subject.ts';
 
 const baselineFile = map({
   accepted: z
@@ -72,7 +72,7 @@ export class Baseline {
   }
 
   /** @param isMinimal whether the run has only the faults that it needs. If not, it matches any entry whose faults it includes. */
-  find(source: Subject, cause: Cause, isMinimal: boolean): BaselineEntry | undefined {
+  find(source: FindingSubject, cause: Cause, isMinimal: boolean): BaselineEntry | undefined {
     return this.entries.find(({ finding: name, faults, program, scenario }) => {
       // A regression test fails as long as its bug exists, unless that very test was accepted.
       if (source.scenario.regression !== undefined && scenario !== this.#relative(source.file)) return false;
@@ -91,7 +91,7 @@ export class Baseline {
    * @throws the system's error if the file cannot be written
    */
   async accept(
-    findings: readonly (Subject & { name: string; cause: Cause })[],
+    findings: readonly (FindingSubject & { name: string; cause: Cause })[],
     reason: string,
   ): Promise<BaselineEntry[]> {
     const added: BaselineEntry[] = [];
@@ -126,7 +126,7 @@ export class Baseline {
   }
 
   /** Identifies the code that a scenario runs. Scenarios that run the same code get the same result, whichever folder they are in. */
-  #programsOf(source: Subject): string[] {
+  #programsOf(source: FindingSubject): string[] {
     const { machines } = source.scenario;
     const code = Object.entries(machines).filter(([, { kind }]) => kind === 'program' || kind === 'protocol');
     const files = code

@@ -14,7 +14,7 @@ import { incidentOf } from '../run/settings/incidents.ts';
 import { isWarning } from '../search/sweep.ts';
 import type { Baseline } from './baseline.ts';
 import type { Failure } from './failure-file.ts';
-import type { Subject } from './subject.ts';
+import type { FindingSubject } from './subject.ts';
 
 export type Identified = Finding & Pick<ReportedFinding, 'cause' | 'seeds' | 'accepted' | 'unexamined'>;
 
@@ -27,7 +27,7 @@ export const isUnexpected = ({ expect }: Scenario, { verdict, violations }: Outc
 
 /** The cause of a failure, and the entry that accepts it. Faults are only part of a cause if the failure needs them. */
 export function identify(
-  subject: Subject,
+  subject: FindingSubject,
   { outcome, shrunk }: Pick<Finding, 'outcome' | 'shrunk'>,
   baseline?: Baseline,
 ): Pick<ReportedFinding, 'cause' | 'accepted'> {
@@ -44,7 +44,11 @@ export function identify(
   return { cause: isSmall ? causeOf(violation) : symptom };
 }
 
-const mayBeTolerated = (subject: Subject, violation: Violation, baseline: Baseline | undefined): boolean =>
+const mayBeTolerated = (
+  subject: FindingSubject,
+  violation: Violation,
+  baseline: Baseline | undefined,
+): boolean =>
   isWarning(subject.scenario, violation) ||
   (subject.scenario.expect.verdict === 'passed' &&
     baseline?.find(subject, causeOf(violation), false) !== undefined);
@@ -53,7 +57,7 @@ const mayBeTolerated = (subject: Subject, violation: Violation, baseline: Baseli
  * The violations of a run that count as separate bugs. One bug often violates several checks (a hang also stops progress), so a later
  * violation only counts if it is more severe, or if its cause is more specific than the name of its check.
  */
-export function distinctIn({ scenario }: Subject, { violations }: Outcome): Violation[] {
+export function distinctIn({ scenario }: FindingSubject, { violations }: Outcome): Violation[] {
   if (scenario.expect.verdict === 'failed') return violations.slice(0, 1);
   return violations.filter((violation, at) => {
     const [{ check, evidence }, cause, earlier] = [
@@ -68,8 +72,11 @@ export function distinctIn({ scenario }: Subject, { violations }: Outcome): Viol
 }
 
 /** Whether a failed run shows nothing but warnings and accepted findings, as far as one can tell without shrinking it. */
-export const looksTolerated = (subject: Subject, outcome: Outcome, baseline: Baseline | undefined): boolean =>
-  distinctIn(subject, outcome).every((violation) => mayBeTolerated(subject, violation, baseline));
+export const looksTolerated = (
+  subject: FindingSubject,
+  outcome: Outcome,
+  baseline: Baseline | undefined,
+): boolean => distinctIn(subject, outcome).every((violation) => mayBeTolerated(subject, violation, baseline));
 
 /** Whether two findings are the same bug. If they were not shrunk, different incidents suggest different bugs. */
 export function isSameFinding(left: Identified, right: Identified): boolean {

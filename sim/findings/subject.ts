@@ -4,13 +4,13 @@ import { unnamed } from '../scenario/machines/spec.ts';
 import type { Scenario } from '../scenario/scenario.ts';
 
 /** The part of a `Loaded` that findings need. */
-export interface Subject {
+export interface FindingSubject {
   readonly file: string;
   readonly scenario: Scenario;
   readonly module?: string | undefined;
 }
 
 /** The absolute path of a file that a scenario names. */
-export function fileNamed(path: string, { scenario, module }: Omit<Subject, 'file'>): string {
+export function fileNamed(path: string, { scenario, module }: Omit<FindingSubject, 'file'>): string {
   return unnamed in scenario.machines ? module! : resolve(module!, path);
 }

@@ -13,7 +13,7 @@ import {
   isSameFinding,
   isUnexpected,
 } from './identity.ts';
-import type { Subject } from './subject.ts';
+import type { FindingSubject } from './subject.ts';
 
 export interface TriageOptions {
   readonly baseline?: Baseline | undefined;
@@ -48,7 +48,7 @@ const furtherRunsMax = { differing: 2, behindAccepted: 8 };
  * after an interrupt they are only saved.
  */
 export async function triage(
-  subject: Subject,
+  subject: FindingSubject,
   outcomes: readonly Outcome[],
   examiner: Examiner,
   options: TriageOptions = {},
@@ -105,7 +105,7 @@ export function withSeedsOf(finding: ReportedFinding, other: Identified): Report
 
 /** @param runs failed runs with the same symptom */
 async function findingsIn(
-  subject: Subject,
+  subject: FindingSubject,
   runs: readonly Outcome[],
   { mayShrink, isRare }: { readonly mayShrink: boolean; readonly isRare: boolean },
   examiner: Examiner,

@@ -33,7 +33,7 @@ export interface SeedPlan {
 }
 
 /** Seeds that may run at the same time. */
-export interface Batch {
+export interface SeedBatch {
   readonly seeds: readonly string[];
   /** Whether an outcome of this batch ends the sweep. */
   isLast(outcome: Outcome): boolean;
@@ -67,10 +67,10 @@ export function* batchesOf(
   plan: SeedPlan,
   outcomes: readonly Outcome[],
   branches?: Branches,
-): Generator<Batch> {
+): Generator<SeedBatch> {
   const bailing = { ...plan, bail: true };
   const avoided = new Set<string>();
-  const batch = (given: readonly string[], rules = plan): Batch => {
+  const batch = (given: readonly string[], rules = plan): SeedBatch => {
     const seeds = [...(branches?.take(Math.floor(given.length / seedsPerBranch)) ?? []), ...given];
     return {
       seeds: seeds.map((seed) => avoiding(seed, avoided)),

@@ -9,14 +9,14 @@ const outsideFactor = 12;
 export const placeOf = ({ job, slice, event }: Heartbeat): string => `${job} ${slice} ${event}`;
 
 /** Where a thread was seen, and when. */
-export interface Sighting {
+export interface ThreadSighting {
   readonly place: string;
   /** The processor time of the whole process. */
   readonly processorMs: number;
   readonly realMs: number;
 }
 
-export function sight(heartbeat: Heartbeat): Sighting {
+export function sight(heartbeat: Heartbeat): ThreadSighting {
   const { user, system } = process.cpuUsage();
   return { place: placeOf(heartbeat), processorMs: (user + system) / 1000, realMs: performance.now() };
 }
@@ -26,7 +26,7 @@ export function sight(heartbeat: Heartbeat): Sighting {
  * processor time alone includes that of other threads.
  * @param threads the number of busy threads, which share the processors equally
  */
-export const workedMs = (from: Sighting, to: Sighting, threads = 1): number =>
+export const workedMs = (from: ThreadSighting, to: ThreadSighting, threads = 1): number =>
   Math.min((to.processorMs - from.processorMs) / threads, to.realMs - from.realMs);
 
 /** How long a thread may work without a change of its heartbeat. */

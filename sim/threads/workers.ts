@@ -18,7 +18,7 @@ import { Worker } from 'node:worker_threads';
 import { looksMax, whereItLoops } from '../guards/endless-loop.ts';
 import { runsFromSource } from '../installation.ts';
 import { Heartbeat } from '../kernel/heartbeat.ts';
-import { limitMsOf, type Sighting, sight, watchdogMsDefault, workedMs } from './hang.ts';
+import { limitMsOf, sight, type ThreadSighting, watchdogMsDefault, workedMs } from './hang.ts';
 import { type ErrorData, errorAsData, type ToPool, type ToWorker, type WorkerSetup } from './job.ts';
 import { stackOf } from './thread-stack.ts';
 
@@ -98,7 +98,7 @@ interface Member {
   /** The number of messages in which those jobs were sent. */
   parcels: number;
   /** When the watchdog first saw the worker at its current place, and the memory of this process at that moment. */
-  seen: Sighting & {
+  seen: ThreadSighting & {
     readonly event: number;
     readonly residentBytes: number;
     /** What the worker was doing when it had used up much memory in this event. */

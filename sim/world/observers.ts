@@ -12,7 +12,7 @@ import type {
 import type { Packet } from './network/packet.ts';
 
 /** Callbacks of the code that runs a world. */
-export interface Observer<M> {
+export interface RunObserver<M> {
   /**
    * Called after every event in which a program ran, and whenever a machine boots, ends, pauses, resumes, falls behind
    * or catches up. It is also called right before a program ends, while the machine still exposes its last state.
@@ -31,7 +31,7 @@ export interface Subscriber<M> {
    * the machine, or -1 for events of the whole world.
    */
   event?(name: string, index: number): void;
-  /** Like `Observer.turn`. */
+  /** Like `RunObserver.turn`. */
   turn?(machine: M): void;
   /** Called with every datagram that a machine sends to another one. */
   departure?(packet: Packet): void;
@@ -75,14 +75,14 @@ export class Observers<M extends ObservedMachine = ObservedMachine> {
   /** An error of an observer in the middle of a turn, where throwing it would pass it to the program. */
   failure: { readonly error: unknown } | undefined;
   readonly #world: ObservedWorld<M>;
-  readonly #observer: Observer<M>;
+  readonly #observer: RunObserver<M>;
   #subscribers: readonly Subscriber<M>[] = [];
   /** How many events the trace has. */
   #traced = 0;
   /** The last event of the loop that is in the trace. */
   #tracedEvent = -1;
 
-  constructor(world: ObservedWorld<M>, observer: Observer<M>) {
+  constructor(world: ObservedWorld<M>, observer: RunObserver<M>) {
     this.#world = world;
     this.#observer = observer;
     this.isTraced = observer.trace !== undefined;

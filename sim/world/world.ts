@@ -21,7 +21,7 @@ import { TimeService } from './machines/time-service.ts';
 import { Links } from './network/link.ts';
 import { Network } from './network/network.ts';
 import type { NetworkContext } from './network/wire.ts';
-import { type Observer, Observers } from './observers.ts';
+import { Observers, type RunObserver } from './observers.ts';
 import { SharedRunState } from './programs/run-state.ts';
 import type { Service } from './programs/service.ts';
 import type { BuggifySpec, ClockSpec, DiskSpec, NetworkSpec } from './spec.ts';
@@ -58,7 +58,7 @@ export type ServiceProgram = AnyProgram & {
   attach(machine: Machine, world: World): Service | undefined;
 };
 
-export type WorldObserver = Observer<Machine>;
+export type WorldObserver = RunObserver<Machine>;
 
 /** The usual bound of Spanner's clocks. */
 const uncertaintyUsDefault = 7_000;

@@ -21,7 +21,7 @@ export class EdnError extends Error {
   readonly line: number;
   readonly column: number;
   readonly expected: string;
-  constructor(message: string, expected: string, place: SourceLocation) {
+  constructor(message: string, expected: string, place: TextPosition) {
     super(message);
     this.expected = expected;
     this.line = place.line;
@@ -30,7 +30,7 @@ export class EdnError extends Error {
 }
 
 /** Line and column count from 1. */
-export interface SourceLocation {
+export interface TextPosition {
   readonly line: number;
   readonly column: number;
 }
@@ -44,7 +44,7 @@ interface Mark {
 
 export interface EdnListener {
   /** A form at the top level, or an element of a list or vector there. */
-  form(value: unknown, place: SourceLocation): void;
+  form(value: unknown, place: TextPosition): void;
   /** After an error, reading continues at the next line. */
   error(error: EdnError): void;
 }
@@ -92,7 +92,7 @@ const escapes: ReadonlyMap<string, string> = new Map([
   ['/', '/'],
 ]);
 
-const neverEnding = (place: SourceLocation): EdnError =>
+const neverEnding = (place: TextPosition): EdnError =>
   new EdnError('this form is never closed', 'expected its closing bracket or quote', place);
 
 /** Reads EDN from pieces of text. A list or vector at the top level is passed on element by element. */
@@ -107,7 +107,7 @@ export class EdnReader {
   #line = 1;
   #lineStart = 0;
   /** The open brackets around the forms that are passed on. */
-  #outer: { readonly close: number; readonly place: SourceLocation }[] = [];
+  #outer: { readonly close: number; readonly place: TextPosition }[] = [];
   /** The length that the text must reach before the next attempt to read on. */
   #lengthNeeded = 0;
   #depth = 0;
@@ -195,7 +195,7 @@ export class EdnReader {
     const before = { at: this.#at, line: this.#line, lineStart: this.#lineStart };
     return {
       before,
-      place: (): SourceLocation => ({ line: before.line, column: before.at - before.lineStart + 1 }),
+      place: (): TextPosition => ({ line: before.line, column: before.at - before.lineStart + 1 }),
     };
   }
 
@@ -238,7 +238,7 @@ export class EdnReader {
     return true;
   }
 
-  #place(at = this.#at): SourceLocation {
+  #place(at = this.#at): TextPosition {
     return { line: this.#line, column: at - this.#lineStart + 1 };
   }
 

@@ -6,7 +6,7 @@
  * The order of the events is that of the file, as for Jepsen's own checkers; `:time` (nanoseconds) is only for
  * messages. Events of the nemesis are skipped.
  */
-import { EdnReader, type SourceLocation } from './edn.ts';
+import { EdnReader, type TextPosition } from './edn.ts';
 import { Unreadable } from './findings.ts';
 import {
   type EventType,
@@ -90,7 +90,7 @@ export class JepsenEvents {
     this.#withOutcome = withOutcome;
   }
 
-  event(given: JepsenOp, place: SourceLocation): void {
+  event(given: JepsenOp, place: TextPosition): void {
     this.#recording.findings.guard(place.line, () => {
       const op = this.#named(given);
       const event = parseEvent(op, place);
@@ -114,7 +114,7 @@ export class JepsenEvents {
     this.#recording.findings.add(this.#firstLine, what, hint);
   }
 
-  #keyed(event: RecordedEvent, { line, column }: SourceLocation): RecordedEvent {
+  #keyed(event: RecordedEvent, { line, column }: TextPosition): RecordedEvent {
     const { value, type } = event;
     const isPair = Array.isArray(value) && value.length === 2;
     if (type === 'invoke') {
@@ -135,7 +135,7 @@ export class JepsenEvents {
 /** Undefined for an event of the nemesis, whose process is a name or a negative number. */
 function parseEvent(
   { process, type, f, key, value, time }: JepsenOp,
-  { column }: SourceLocation,
+  { column }: TextPosition,
 ): RecordedEvent | undefined {
   const wrong = (field: string, found: unknown, expected: string): Unreadable => {
     const isMissing = found === undefined || found === null;
