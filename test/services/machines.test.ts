@@ -43,13 +43,16 @@ describe.skipIf(!hasServers)(`Postgres (${withoutServers})`, () => {
   test.for([
     [undefined, 'Z a', false],
     ['en-US', 'a Z', true],
-  ] as const)('with the locale %s sorts "%s"', ([locale, sorted, ignoresCase]) =>
-    inWorld({ db: { service: 'postgres', ...(locale && { locale }) } }, async (world) => {
+  ] as const)('with the locale %s sorts "%s"', ([locale, sorted, ignoresCase]) => {
+    const run = inWorld({ db: { service: 'postgres', ...(locale && { locale }) } }, async (world) => {
       const text = `create extension citext;
         select string_agg(word, ' ' order by word) as sorted, 'É'::citext = 'é' as "ignoresCase" from unnest(array['a', 'Z']) word`;
       expect(await world.query('db', text)).toEqual([{ sorted, ignoresCase }]);
-    }),
-  );
+    });
+    // The Postgres 16 that `.ci/release` gets from conda-forge is built without ICU.
+    const lacksIcu = process.env.SKERRY_SERVERS?.includes('postgresql=16');
+    return locale && lacksIcu ? expect(run).rejects.toThrow('ICU is not supported in this build') : run;
+  });
 
   test.for(['xx_YY.UTF-8', 'xx-YY'])('says what to do about the unknown locale %s', (locale) =>
     expect(inWorld({ db: { service: 'postgres', locale } }, async () => {})).rejects.toThrow(
