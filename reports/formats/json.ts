@@ -67,7 +67,7 @@ interface JsonRun extends Omit<RunRecord, 'tape'> {
 }
 
 /** The fields of an outcome that only the runner needs, or that the report has in another form. */
-type Unreported = 'record' | 'observed' | 'cutOuts' | 'violations' | 'reasons';
+type Unreported = 'record' | 'observed' | 'scripts' | 'violations' | 'reasons';
 
 interface JsonResult extends Omit<Outcome, Unreported> {
   readonly scenario: string;
@@ -151,7 +151,7 @@ function jsonResult(scenario: string, outcome: Outcome, expected: boolean): Json
       'operations',
       'exercised',
       'raceCoverage',
-      'toAvoid',
+      'schedules',
       'notCompared',
       'idleFault',
       'absences',

@@ -18,7 +18,7 @@ export function RequestsView({ table }: Props) {
         <Timeline table={table} />
       </section>
       <Code marks={table.marks} />
-      <Serial table={table} />
+      <Serial table={table} /><Changes table={table} />
     </>
   );
 }
@@ -176,6 +176,22 @@ function Serial({ table: { serial, differences } }: Props) {
           </tbody>
         </table>
       )}
+    </section>
+  );
+}
+
+function Changes({ table: { changes } }: Props) {
+  if (changes.length === 0) return null;
+  return (
+    <section aria-label="The data">
+      <h2>The data</h2>
+      {changes.map(({ place, before, serial, observed }, at) => (
+        <table key={at} class="differences">
+          <caption><code>{place}</code></caption>
+          <thead><tr><th scope="col">Before</th><th scope="col">One at a time</th><th scope="col">In this run</th></tr></thead>
+          <tbody><tr>{[before, serial, observed].map((value, side) => (<td key={side}><code>{value}</code></td>))}</tr></tbody>
+        </table>
+      ))}
     </section>
   );
 }

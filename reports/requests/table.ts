@@ -35,7 +35,9 @@ export interface RequestTable {
     readonly observed: string;
     readonly serial: string;
   }[];
-  readonly advice?: {
+  /** The rows, keys, files and calls that differ: before the requests, after the closest order, and after this run. */
+ readonly changes: readonly Readonly<Record<'place' | 'before' | 'serial' | 'observed', string>>[];
+ readonly advice?: {
     readonly pattern: string;
     readonly about: string;
     readonly fix: string;
@@ -144,12 +146,7 @@ export function requestTable({ counterexample, sources = {}, guide }: Explainabl
   const statements = steps.flatMap((step) => statementOf(step) ?? []);
   if (statements.length === 0 && serial === undefined && pattern === undefined) return undefined;
 
-  // Skip final reads that looked directly into a machine. Only their differences are worth showing.
-  const told = steps.filter(
-    (step) =>
-      step.type !== 'violation' &&
-      !(step.type === 'operation' && step.isFinalRead && step.operation.callUs === undefined),
-  );
+  const told = steps.filter((step) => step.type !== 'violation');
   const ownerOf = (step: CounterexampleStep): string | undefined => {
     const statement = statementOf(step);
     if (statement !== undefined)
@@ -248,7 +245,7 @@ export function requestTable({ counterexample, sources = {}, guide }: Explainabl
     rows,
     marks,
     serial: serial === undefined ? [] : serialRows(serial, told, nameOf),
-    differences: (serial?.differences ?? []).map(differenceOf),
+    differences: (serial?.differences ?? []).map(differenceOf), changes: (serial?.changes ?? []).map(changeOf),
     ...(pattern && {
       advice: {
         pattern,
@@ -343,6 +340,17 @@ function serialRows(
     };
   });
 }
+
+function changeOf({ place, key = {}, before, serial, observed }: SerialEvidence['changes'][number]): RequestTable['changes'][number] {
+  const textOf = (value: unknown) => {
+    const text = value === undefined ? '(none)' : withShortTokens(JSON.stringify(value));
+    return text.length > rowLengthMax ? `${text.slice(0, rowLengthMax)}…` : text;
+  };
+  const row = Object.entries(key).map(([column, value]) => `${column} = ${textOf(value)}`).join(' and ');
+  return { place: withShortTokens(place) + (row && ` where ${row}`), before: textOf(before), serial: textOf(serial), observed: textOf(observed) };
+}
+
+const rowLengthMax = 200;
 
 function differenceOf({ field, observed, serial }: DifferingPart): RequestTable['differences'][number] {
   const textOf = (value: unknown, other: unknown) =>

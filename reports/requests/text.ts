@@ -13,7 +13,7 @@ const widthMin = 30;
 export function requestLines(table: RequestTable, style: Style): string[] {
   const paragraphs = [
     timeline(table, style),
-    comparison(table, style),
+    comparison(table, style), dataLines(table, style),
     markLines(table.marks, style),
     adviceLines(table, style),
   ];
@@ -88,6 +88,16 @@ function comparison({ serial, differences }: RequestTable, style: Style): string
       return [palette.good(line('expected', expected)), palette.bad(line('received', observed))];
     }),
   ];
+}
+
+function dataLines({ changes }: RequestTable, { palette, columns }: Style): string[] {
+  const line = (label: string, value: string) => `    ${label.padEnd(15)}${wrapped(value, 19, 19, columns)}`;
+  return changes.flatMap(({ place, before, serial, observed }) => [
+    `  ${palette.strong(place)}`,
+    palette.faint(line('before', before)),
+    palette.good(line('one at a time', serial)),
+    palette.bad(line('in this run', observed)),
+  ]);
 }
 
 function markLines(marks: readonly ConflictMark[], { palette, columns = columnsDefault }: Style): string[] {

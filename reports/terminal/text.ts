@@ -16,7 +16,7 @@ import {
 import { indented, type Reporter, type Style, spoken, wrapped } from '../style.ts';
 import { absenceLines } from '../words/absences.ts';
 import { gapText, isLong } from '../words/availability.ts';
-import { coveredLines } from '../words/covered.ts';
+import { coveredLines, idleLines } from '../words/covered.ts';
 import { causeLines, differenceText } from '../words/difference.ts';
 import { engineLimits } from '../words/engines.ts';
 import { locationText } from '../words/locations.ts';
@@ -54,7 +54,7 @@ export function resultText(result: Result, style: Style): string {
           indented(line, style, at > 0 ? style.palette.faint : undefined),
         )
       : []),
-    ...(result.sweep.verdict === 'failed' ? [] : notCompared(result, style)),
+    ...(result.sweep.verdict === 'failed' ? idleLines(outcomes).map((line) => indented(line, style, style.palette.faint)) : notCompared(result, style)),
     ...outcomes.flatMap(({ idleFault }) =>
       idleFault ? [indented(idleFaultText(idleFault), style, style.palette.faint)] : [],
     ),

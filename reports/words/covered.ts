@@ -6,72 +6,50 @@ import type { Result } from '../result.ts';
 const namesMax = 6;
 const routesMax = 3;
 
-/** How many of some things any run has tried, and which ones none has. */
-function tally(records: readonly Readonly<Record<string, boolean>>[], noun: string) {
-  const all = new Map<string, boolean>();
-  for (const [name, isTried] of records.flatMap((record) => Object.entries(record)))
-    all.set(name, isTried || all.get(name) === true);
-  const missing = [...all.keys()].filter((name) => !all.get(name)).sort();
-  const more = missing.length > namesMax ? `, and ${missing.length - namesMax} more` : '';
-  const tried = all.size - missing.length;
-  return {
-    tried,
-    share: `${tried} of ${counted(all.size, noun)}`,
-    missing: missing.slice(0, namesMax).join(', ') + more,
-  };
-}
-
-const successesIn = ({ exercised }: Outcome): Record<string, boolean> =>
-  Object.fromEntries(
-    Object.entries(exercised?.kinds ?? {}).flatMap(([f, { succeeded }]) =>
-      f === 'effects' ? [] : [[f, succeeded > 0]],
-    ),
-  );
+const listed = (names: readonly string[], most = namesMax): string =>
+  names.slice(0, most).join(', ') + (names.length > most ? `, and ${names.length - most} more` : '');
 
 /** A line that begins with `covered:`, followed by what was not. Empty for other kinds of scenarios. */
 export function coveredLines({ sweep: { outcomes }, scenario, findings, replay }: Result): string[] {
-  const timings = outcomes.filter(({ seed }) => seed.endsWith('+timing')).length;
+  const timings = outcomes.reduce((sum, { seed, schedules = 1 }) => sum + (seed.endsWith('+timing') ? schedules : 0), 0);
   if (replay !== undefined) return [];
   if (timings > 1)
     return [`covered: the saved run, and ${counted(timings, 'other timing')} of its operations and faults`];
   const coverages = outcomes.flatMap(({ raceCoverage }) => raceCoverage ?? []);
-  if (coverages.length === 0 || scenario.workload.script !== undefined) return [];
-  const requests = tally(outcomes.map(successesIn), 'request');
-  const pairs = tally(
-    coverages.map((coverage) => coverage.pairs),
-    'conflicting pair',
-  );
-  const crashes = tally(
-    coverages.map(({ crashPoints }) => crashPoints),
-    'crash point',
-  );
-  const collisions = coverages.reduce((sum, coverage) => sum + coverage.collisions, 0);
+  if (coverages.length === 0) return [];
+  const { writes, unreached, pairs, parts } = coverages[0]!;
+  const distinct = [...new Map(coverages.map((coverage) => [coverage.part, coverage])).values()];
+  const sum = (count: 'collisions' | 'faults') => distinct.reduce((total, coverage) => total + coverage[count], 0);
+  const collided = new Set(distinct.flatMap((coverage) => coverage.collided)).size;
+  const idle = Object.keys(writes).filter((name) => !writes[name]);
+  const all = Object.keys(writes).length + unreached.length;
   const covered = [
-    `${requests.share} worked`,
-    `${pairs.share} collided (${grouped(collisions)} ${collisions === 1 ? 'collision' : 'collisions'} in all)`,
-    crashes.tried > 0 && `${crashes.share} were tried`,
+    `${all - idle.length - unreached.length} of ${counted(all, 'write')} worked`,
+    `${collided} of ${counted(pairs, 'conflicting pair')} collided (${counted(sum('collisions'), 'collision')} in all)`,
+    sum('faults') > 0 && `${counted(sum('faults'), 'fault')} during a request`,
   ];
-  const cutShort = outcomes.filter(
-    ({ verdict, notCompared, toAvoid }) => verdict === 'failed' && !notCompared && !toAvoid,
-  ).length;
   const leftOut = Object.entries((scenario.workload.settings?.leftOut ?? {}) as Record<string, string[]>);
   const left = [
-    requests.missing && `the requests ${requests.missing}`,
-    pairs.missing && `the pairs ${pairs.missing}`,
-    scenario.nemesis === undefined
+    distinct.length < parts && `${parts - distinct.length} of the ${parts} parts of the agenda`,
+    collided < pairs && counted(pairs - collided, 'pair'),
+    unreached.length > 0 && `collisions of ${listed(unreached)}, for lack of a state in which to send them`,
+    scenario.nemesis === undefined && scenario.faults.length === 0
       ? 'crashes after each write (add nemesis: {})'
-      : crashes.missing && `crashes after the writes ${crashes.missing}`,
-    findings.some(({ accepted, cause }) => accepted && cause?.severity !== 'warning') &&
-      'other bugs in collisions that already have an accepted finding',
-    cutShort > 0 && `the rest of ${counted(cutShort, 'run')} that ended at an accepted finding`,
+      : 'the data after random faults, except by invariants',
+    findings.some(({ accepted, cause }) => accepted && cause?.severity !== 'warning') && 'other bugs in collisions that already have an accepted finding',
     leftOut.length === 0 && 'routes that the scenario does not request',
   ];
   return [
     `covered: ${covered.filter(Boolean).join(', ')}`,
-    ...(left.some(Boolean) ? [`not covered: ${left.filter(Boolean).join('; ')}`] : []),
-    ...leftOut.map(([reason, routes]) => {
-      const more = routes.length > routesMax ? `, and ${routes.length - routesMax} more` : '';
-      return `left out because ${reason}: ${routes.slice(0, routesMax).join(', ')}${more}`;
-    }),
+    `not covered: ${left.filter(Boolean).join('; ')}`,
+    ...idleLines(outcomes),
+    ...leftOut.map(([reason, routes]) => `left out because ${reason}: ${listed(routes, routesMax)}`),
   ];
+}
+
+/** A line about the writes that have succeeded without a visible effect, if there are any. */
+export function idleLines(outcomes: readonly Outcome[]): string[] {
+  const { writes = {} } = outcomes.find(({ raceCoverage }) => raceCoverage)?.raceCoverage ?? {};
+  const idle = Object.keys(writes).filter((name) => !writes[name]);
+  return idle.length === 0 ? [] : [`changed nothing that skerry can see: ${listed(idle)}`];
 }

@@ -5,22 +5,16 @@ import type { Omission, SerialResults } from '../../sim/index.ts';
 const titles: Readonly<Record<Omission['reason'], string>> = {
   ignored: 'what the scenario ignores',
   stale: 'reads while they may be stale',
-  partial: 'responses that may show partial state after an error',
-  background: 'reads during background work',
-  timing: 'the rest of a run after an answer that depends on the exact time',
-  unexplained: 'the rest of a run after a wrong answer that could not be reproduced',
-  id: 'ids, except that they must correspond one to one',
-  time: 'times',
-  token: 'tokens',
-  unstable: 'fields that also differ between serial runs',
-  order: 'the order of lists',
-  page: 'the last entry of a full page',
+  partial: 'partial writes after a fault',
+  unconfirmed: 'suspects that a fresh start did not confirm',
+  abandoned: 'the other schedules of requests that violate another check',
+  varying: 'values that also vary one at a time, such as new ids and times',
+  ambient: 'data that changes without any request',
   overlap: 'reads during a write',
-  refusal: 'refusals under contention, faults or a rate limit',
-  error: 'server errors after faults',
-  rejected: 'the final state, where its reads were rejected (has the login expired?)',
-  retry: 'responses to retries',
-  unread: 'some reads of the final state, because there are too many',
+  refusal: 'the wording of refusals under contention',
+  error: 'error responses after faults',
+  rejected: 'reads that were rejected after a fault (was the login lost?)',
+  retry: 'the bodies of responses after faults',
   unrecorded: 'never recorded',
 };
 
@@ -28,9 +22,9 @@ const pathsMax = 8;
 
 /** Operations of a function are named after their URLs, so a dot would make a field look like a part of that. */
 const pathText = ([f = '', ...fields]: Omission['path']): string =>
-  f.includes('/') && fields.length > 0 ? `${f} → ${fields.join('.')}` : [f, ...fields].join('.');
+  f.includes(' /') && fields.length > 0 ? `${f} → ${fields.join('.')}` : [f, ...fields].join('.');
 
-/** A line for each reason that applied in some run: `times: book.createdAt, list.*.createdAt`. */
+/** A line for each reason that applied in some run: `reads during a write: list, show`. */
 export function omissionLines(outcomes: readonly SerialResults[]): string[] {
   const paths = new Map(Object.keys(titles).map((reason) => [reason, new Set<string>()]));
   for (const { notCompared = [] } of outcomes) {

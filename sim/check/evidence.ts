@@ -65,10 +65,9 @@ interface GoodputEvidence {
   readonly afterUs: number;
 }
 
-/**
- * The evidence of `serial-equivalence`: the operations up to the first answer that no order explains, and the order
- * that comes closest.
- */
+export const serialEquivalenceCheck = 'serial-equivalence';
+
+/** The evidence of `serial-equivalence`: the operations of an experiment, and the serial order that comes closest. */
 export interface SerialEvidence {
   readonly type: 'serial';
   /** In the order of their calls. */
@@ -77,10 +76,7 @@ export interface SerialEvidence {
   readonly finalRead?: SerialRow;
   /** The `place` of the wrong answer. */
   readonly wrongPlace: number;
-  /** The path to the wrong part of the output; `*` is an element of a list. */
-  readonly field: readonly string[];
-  /** How many orders were tried. All others begin like one of them. */
-  readonly orders: number;
+  
   /** The `call` of each operation to blame, the likeliest first. */
   readonly culprits: readonly number[];
   /** The conflicting accesses of those operations. */
@@ -89,6 +85,19 @@ export interface SerialEvidence {
   readonly spansMachines: boolean;
   /** The first few parts of the wrong answer that differ. Empty if it is another kind of answer altogether. */
   readonly differences: readonly DifferingPart[];
+  /** The first few rows, keys, files and calls that differ. */
+  readonly changes: readonly ChangedData[];
+}
+
+/** A row, a key, a file or a call to a mock: before the operations, after the closest order, and after this run. Absent where it does not exist. */
+export interface ChangedData {
+  /** Such as `db/account`. */
+  readonly place: string;
+  /** The primary key of a row that existed before. */
+  readonly key?: Readonly<Record<string, unknown>>;
+  readonly before?: unknown;
+  readonly serial?: unknown;
+  readonly observed?: unknown;
 }
 
 /** A value, or an element of a list. One side is undefined if it lacks that part. */
@@ -155,8 +164,7 @@ export interface SerialRow {
   readonly operation: Operation;
   readonly wasRepeated?: true;
   /**
-   * The place of the operation in the closest order, from 0, and its answer there. Absent if it is left out, or comes
-   * after the wrong answer.
+   * The place of the operation in the closest order, from 0, and its answer there. Absent if it is left out.
    */
   readonly place?: number;
   readonly serial?: Pick<Operation, 'type' | 'answer' | 'output'>;

@@ -120,32 +120,7 @@ export { setFull, stableLatenciesUs } from './jepsen/set-full.ts';
 export { uniqueIds } from './jepsen/unique-ids.ts';
 export { linearizable } from './linearizable/linearizable.ts';
 export { casRegister, illegal, kv, type Model, modelNamed, models, register } from './models/index.ts';
-export {
-  type AcceptedDesign,
-  type Call,
-  type ConcurrentRun,
-  type Consistency,
-  type Copy,
-  finishesLater,
-  followsFault,
-  groupsOf,
-  type Interruption,
-  isUnknown,
-  type OperationTraits,
-  overlaps,
-  wasCrashed,
-  wasTurnedDown,
-  withSources,
-} from './serial/calls.ts';
-export type { SerialAnswer } from './serial/comparison.ts';
-export { changedBy, hasCycle, intersect, kindOfData, readBy } from './serial/conflicts.ts';
-export type { RunSerially, SerialVariant } from './serial/experiments.ts';
-export { serialEquivalenceCheck } from './serial/explain.ts';
-export { mayHaveHarmlessRace } from './serial/harmless.ts';
-export type { CutOuts, Excerpt } from './serial/long-runs.ts';
-export type { Omission } from './serial/omissions.ts';
-export { sequenceShift } from './serial/roles.ts';
-export { serialEquivalence } from './serial/serial-equivalence.ts';
+export { type ChangedData, type SerialRow, serialEquivalenceCheck } from './evidence.ts';
 export { isolated } from './transactions/isolated.ts';
 export { isolationLevelNamed, isolationLevels } from './transactions/levels.ts';
 export type { MicroOperation } from './transactions/transaction.ts';

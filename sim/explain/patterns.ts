@@ -1,5 +1,6 @@
 /** Names the mistake behind a violation, from the statements that conflict. The name only selects advice; it never decides a verdict. */
-import { intersect, type SerialEvidence, type Violation } from '../check/index.ts';
+import { intersect } from '../world/programs/footprints.ts';
+import {  type SerialEvidence, type Violation } from '../check/index.ts';
 import type { TraceEventOf } from '../world/events.ts';
 import type { CounterexampleStep, StatementRole } from './candidates.ts';
 
@@ -66,7 +67,7 @@ export function patternOf(
   }
 }
 
-function ofRace({ differences }: SerialEvidence, statementsIn: StatementsIn): Pattern | undefined {
+function ofRace({ differences, changes: data, rows, wrongPlace }: SerialEvidence, statementsIn: StatementsIn): Pattern | undefined {
   if (statementsIn().some(({ errorCode }) => errorCode === serializationFailureCode))
     return 'serialization failure';
   const [reads, changes, writes] = [
@@ -75,7 +76,8 @@ function ofRace({ differences }: SerialEvidence, statementsIn: StatementsIn): Pa
     statementsIn('stale write'),
   ];
   // One at a time, a request would have been refused, or would have found that the thing exists.
-  const isDecision = differences.every(({ serial }) => serial === undefined);
+  const isAnswerWrong = rows.some(({ place }) => place === wrongPlace);
+ const isDecision = [...differences, ...(isAnswerWrong ? [] : data)].every(({ serial }) => serial === undefined);
   if (writes.length === 0) {
     if (statementsIn('write').filter(({ connection }) => connection !== undefined).length > 2 && !isDecision)
       return 'missing transaction';

@@ -16,7 +16,7 @@ export const staysInRace = ({ step }: Candidate): boolean =>
 /** @param usual the steps that were chosen as for any violation. Their faults stay. */
 export function raceSteps(
   { about, cause, atUs: endUs = 0 }: Violation,
-  { rows, finalRead, culprits, conflicts, wrongPlace }: SerialEvidence,
+  { rows, finalRead, culprits, conflicts, wrongPlace, changes }: SerialEvidence,
   trace: readonly TraceEvent[],
   usual: readonly Candidate[],
 ): Candidate[] {
@@ -32,7 +32,7 @@ export function raceSteps(
 
   // Neither the set-up nor the reads of the final state are part of the race.
   const fromUs = Math.min(...operations.map(({ callUs = 0 }) => callUs));
-  const wrongUs = finalRead === undefined ? Math.max(...all.map(({ returnUs }) => returnUs ?? 0)) : endUs;
+  const wrongUs = finalRead === undefined && changes.length === 0 ? Math.max(...all.map(({ returnUs }) => returnUs ?? 0)) : endUs;
   const recoveryUs = trace.find(({ type }) => type === 'recovery')?.atUs ?? endUs;
   const inside = trace.filter(({ atUs }) => atUs >= fromUs && atUs <= wrongUs);
   const sent = statementsOf(

@@ -1,5 +1,6 @@
 /** Selects the SQL statements and Redis commands of a counterexample. */
-import { intersect } from '../check/index.ts';
+import { intersect } from '../world/programs/footprints.ts';
+
 import type { TraceEventOf } from '../world/events.ts';
 import type { Candidate } from './candidates.ts';
 import type { Scene } from './scene.ts';

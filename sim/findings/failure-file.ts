@@ -90,7 +90,7 @@ export class FailureFileError extends Error {
   }
 }
 
-const schemaNumber = 3;
+const schemaNumber = 4;
 const word = z.string();
 const count = z.number().int().nonnegative();
 
@@ -227,12 +227,12 @@ export async function ownFailurePath(
   { name, file, hash, set, owner }: FailureSource,
   { seed: whole, violations }: Pick<Outcome, 'seed' | 'violations'>,
 ): Promise<string> {
-  // A run may show several bugs; all but the worst get a short hash in their name. A hash also replaces what the seed avoids.
+  // A run may show several bugs; all but the worst get a short hash in their name. 
   const [cause, ...others] = violations.map(causeOf);
   const hasSeveral = others.some((other) => other.name !== cause!.name && bySeverity(other, cause!) <= 0);
   const mark =
-    hasSeveral || whole !== withoutAvoided(whole) ? `-${hashOf([whole, cause?.name]).slice(0, 4)}` : '';
-  const seed = withoutAvoided(whole).replace(/(?=\+)|$/, mark);
+    hasSeveral  ? `-${hashOf([whole, cause?.name]).slice(0, 4)}` : '';
+  const seed = whole.replace(/(?=\+)|$/, mark);
   const specific = failurePath(name, seed, owner ?? [near(resolve(file)), set ?? hash]);
   if (owner !== undefined || set?.length) return specific;
   const plain = failurePath(name, seed);

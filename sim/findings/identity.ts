@@ -57,7 +57,7 @@ const mayBeTolerated = (
  * The violations of a run that count as separate bugs. One bug often violates several checks (a hang also stops progress), so a later
  * violation only counts if it is more severe, or if its cause is more specific than the name of its check.
  */
-export function distinctIn({ scenario }: FindingSubject, { violations }: Outcome): Violation[] {
+export function distinctIn({ scenario }: FindingSubject, { violations, scripts }: Outcome): Violation[] {
   if (scenario.expect.verdict === 'failed') return violations.slice(0, 1);
   return violations.filter((violation, at) => {
     const [{ check, evidence }, cause, earlier] = [
@@ -67,7 +67,7 @@ export function distinctIn({ scenario }: FindingSubject, { violations }: Outcome
     ];
     const followsLeak = evidence?.type === 'hang' && earlier.some(({ kind }) => kind === 'connection leak');
     if (followsLeak || earlier.some(({ name }) => name === cause.name)) return false;
-    return cause.name !== check || earlier.every((other) => bySeverity(cause, other) < 0);
+    return scripts !== undefined || cause.name !== check || earlier.every((other) => bySeverity(cause, other) < 0);
   });
 }
 
@@ -91,15 +91,6 @@ export function isSameFinding(left: Identified, right: Identified): boolean {
 
 /** Whether a run fails, but only because of bugs that are known to differ from the recorded one. */
 export function showsOtherBug({ violations }: Outcome, { violations: [recorded] }: Failure): boolean {
-  // A change to a handler can rename its race, so the same requests count as the same bug.
-  const requestsOf = ({ evidence }: Violation) =>
-    evidence?.type === 'serial' &&
-    evidence.rows
-      .flatMap(({ operation }) => (evidence.culprits.includes(operation.call) ? operation.f : []))
-      .sort()
-      .join();
-  const isOther = (violation: Violation) =>
-    causeOf(violation).name !== recorded!.cause!.name &&
-    (!requestsOf(violation) || requestsOf(violation) !== requestsOf(recorded!));
+  const isOther = (violation: Violation) => causeOf(violation).name !== recorded!.cause!.name;
   return recorded?.cause?.kind !== undefined && violations.length > 0 && violations.every(isOther);
 }

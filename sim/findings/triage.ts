@@ -112,7 +112,7 @@ async function findingsIn(
   { baseline, isThorough }: TriageOptions,
 ): Promise<Identified[]> {
   const { name, faults } = firstCauseOf(runs[0]!);
-  const first = runs.find(({ cutOuts }) => cutOuts?.[name] !== undefined) ?? runs[0]!;
+  const first = runs.find(({ scripts }) => scripts?.[name] !== undefined) ?? runs[0]!;
   const shrinks = mayShrink && examiner.isWorthShrinking(first);
   const examined = async (outcome: Outcome): Promise<Identified> => {
     const finding = await examiner.examine(outcome, shrinks);
@@ -120,15 +120,11 @@ async function findingsIn(
   };
   if (faults === undefined || subject.scenario.expect.verdict === 'failed') {
     const asFound = { outcome: first, ...identify(subject, { outcome: first }, baseline) };
-    // The name of a race is only certain if its round also failed when it was cut out and run alone.
-    const unexamined = runs.filter(
-      ({ violations, cutOuts }) => violations[0]!.evidence?.type === 'serial' && !cutOuts?.[name],
-    ).length;
+    
     return [
       {
         ...(asFound.accepted ? asFound : await examined(first)),
-        seeds: runs.length,
-        ...(unexamined > 0 && { unexamined }),
+        seeds: runs.length
       },
     ];
   }

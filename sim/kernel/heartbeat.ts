@@ -1,11 +1,13 @@
 const slots = { event: 0, machine: 1, slice: 2, arrayBufferBytes: 3, job: 4, isSlow: 5 } as const;
+const slotCount = Object.keys(slots).length;
+const activityLengthMax = 120;
 
 /**
  * Where a simulation is at the moment. In shared memory, a watchdog in another thread can read it while the simulation is stuck in
  * an endless loop.
  */
 export class Heartbeat {
-  static readonly bytes = Object.keys(slots).length * Float64Array.BYTES_PER_ELEMENT;
+  static readonly bytes = (slotCount + activityLengthMax) * Float64Array.BYTES_PER_ELEMENT;
   readonly #values: Float64Array;
 
   /** @param memory `Heartbeat.bytes` long; threads that pass the same `SharedArrayBuffer` see the same heartbeat */
@@ -61,6 +63,15 @@ export class Heartbeat {
 
   set arrayBufferBytes(bytes: number) {
     this.#values[slots.arrayBufferBytes] = bytes;
+  }
+
+  /** What a job that consists of many runs is trying, for a line of progress. Empty for other jobs. */
+  get activity(): string {
+    return String.fromCharCode(...this.#values.subarray(slotCount).filter((code) => code > 0));
+  }
+
+  set activity(text: string) {
+    for (let at = 0; at < activityLengthMax; at += 1) this.#values[slotCount + at] = text.charCodeAt(at) || 0;
   }
 
   /** The index of the job that the thread performs; -1 before the first one of a batch. */

@@ -64,10 +64,9 @@ export interface Run extends DriverContext {
 }
 
 /** Every machine is about to boot, and no fault is scheduled yet. */
-export function buildRun(written: Scenario, seed: Seed, catalogue: Catalogue, options: BuildOptions): Run {
-  const plan = options.driver === undefined ? planRounds(written, seed) : undefined;
-  const given = plan?.scenario ?? written;
-  const { record, replay, driver = plan ? roundsDriver(plan) : driverOf(given), watchTrace } = options;
+export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, options: BuildOptions): Run {
+  
+  const { record, replay, driver =  driverOf(given), watchTrace } = options;
   const choices = createChoices(seed, { record: record === 'full', ...(replay && { replay }) });
   const settings = settingsOf(given, seed, catalogue, options, choices);
   const system = systemOf(given, catalogue);
@@ -106,7 +105,7 @@ export function buildRun(written: Scenario, seed: Seed, catalogue: Catalogue, op
     driving!.boot(host),
   );
   const world: World = World.build(worldSpec(scenario), machines, choices, observer, membership);
-  const followsRequests = needsAccesses(scenario);
+  const followsRequests = driver.followsRequests === true || needsAccesses(scenario);
   world.programs.accesses.isFollowing = world.observers.isTraced || followsRequests;
   world.programs.absences.trustsTasks = followsRequests;
   checks.watchMessages(world);
@@ -121,8 +120,7 @@ export function buildRun(written: Scenario, seed: Seed, catalogue: Catalogue, op
   const context: DriverContext = {
     scenario,
     settings,
-    // A seed that leaves out the random faults has no use for the strategy that would time them.
-    seed: given.nemesis === written.nemesis ? seed : { ...seed, strategy: plainSeed(seed.base).strategy },
+    seed,
     catalogue,
     system,
     workload: workloadOf(scenario.workload, catalogue),
@@ -150,9 +148,9 @@ export function buildRun(written: Scenario, seed: Seed, catalogue: Catalogue, op
   return run;
 }
 
-/** Whether the log of accesses has a reader: the rounds, the interruptions of a script, or the check for leaked connections. */
+/** Whether the log of accesses has a reader: the interruptions of a script, or the check for leaked connections. */
 const needsAccesses = ({ workload, machines }: Scenario): boolean =>
-  isComparedSerially(workload) ||
+  
   workload.script?.some(({ interrupt }) => interrupt !== undefined) === true ||
   Object.values(machines).some(({ kind }) => kind === 'service');
 
@@ -190,16 +188,16 @@ export function finishedRun(run: Run): FinishedRun {
   const { core, phaseUs } = run.recovery;
   const { model } = workload;
   const { faults, endUs } = createFaultTimeline(run.faults.started, run.world.nowUs);
-  const { concurrentRun, finalFaultsUs } = run.driving.report();
+  const { finalFaultsUs } = run.driving.report();
   return {
     isScripted: run.driver.isScripted,
-    hasFinalState: concurrentRun !== undefined,
+    
     history: run.recorder.history(),
     faultTimeline: { faults: [...faults, ...run.world.programs.disturbances.periods], endUs },
     shutdowns: run.world.machines.some(({ shutdowns }) => shutdowns.length > 0) ? shutdownsOf(run) : [],
     keptConnections: run.world.machines.flatMap(({ service }) => service?.keptConnections() ?? []),
     workload,
-    model: model === undefined || model === selfModel ? undefined : entryOf('model', catalogue.models, model),
+    model: model === undefined ? undefined : catalogue.models.get(model),
     ...(core && { healed: new Set(core.map(({ id }) => id)) }),
     recoveryUs: phaseUs,
     hasRecovered: run.recovery.hasEndedEarly,

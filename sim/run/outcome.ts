@@ -1,7 +1,7 @@
 /** The results of runs, as plain data. */
 
 import type { HostId, Sketch } from '../../protocols/host.ts';
-import type { Availability, ClientGap, History, Interruption, Omission, Violation } from '../check/index.ts';
+import type { Availability, ClientGap, History, Interruption,  Violation } from '../check/index.ts';
 import type { Tape } from '../kernel/choices.ts';
 import type { ReadBackKind, Scenario } from '../scenario/scenario.ts';
 import type { SourceLocation } from '../source-location.ts';
@@ -14,7 +14,7 @@ import type { ListeningPlace } from '../world/programs/process-host.ts';
 import type { FaultKind } from '../world/spec.ts';
 import type { CutOut } from './cut-out.ts';
 import type { RunReason } from './judging/reason.ts';
-import type { RaceCoverage } from './race-coverage.ts';
+
 import type { ChosenSetting } from './settings/chosen.ts';
 
 /**
@@ -106,18 +106,64 @@ export interface Diagnostics {
   readonly unhealthy?: readonly UnhealthyProgram[];
 }
 
-/** What the comparison with serial runs adds to an outcome. Applies only to `model: self`. */
+/** What the experiments of `model: self` add to an outcome. */
 export interface SerialResults {
-  /** The number of serial runs that the verdict is based on, including cached ones. */
-  readonly serialRuns?: number;
-  /** The data that was left out of the comparison with serial runs. Absent if a violation ended the comparison. */
+  /** What was left out of the comparison with serial orders. */
   readonly notCompared?: readonly Omission[];
-  /** The collisions and crash points that were tried. */
+  /** What was tried, if the seed is a part of an agenda. */
   readonly raceCoverage?: RaceCoverage;
-  /** The parts of the run that also fail in isolation, keyed by the name of their cause. */
-  readonly cutOuts?: Readonly<Record<string, CutOut>>;
-  /** Identifies what another seed must avoid in order to get past this run's violation (see `Seed.avoided`). */
-  readonly toAvoid?: string;
+  /** How many schedules were tried, if the seed stands for the other timings of a script. */
+  readonly schedules?: number;
+  /** For each violation, by the name of its cause: a short script that shows it from a fresh start. It pins its seed. */
+  readonly scripts?: Readonly<Record<string, Scenario>>;
+}
+
+/** What one part of an agenda has tried, and what is known about the whole. */
+export interface RaceCoverage {
+  /** From 1. */
+  readonly part: number;
+  readonly parts: number;
+  /** The number of pairs of requests that conflict, in all parts. */
+  readonly pairs: number;
+  /** Those that this part has collided, such as `book × cancel`. */
+  readonly collided: readonly string[];
+  /** The number of its experiments without a fault. No two have the same state, requests and schedule. */
+  readonly collisions: number;
+  /** The number of its experiments with a fault. */
+  readonly faults: number;
+  /** For each write that has succeeded: whether it has changed a store, called a mock or changed a later response. */
+  readonly writes: Readonly<Record<string, boolean>>;
+  /** The writes for which no state was found in which they succeed. */
+  readonly unreached: readonly string[];
+}
+
+/** Something that a pass says nothing about. */
+export interface Omission {
+  /**
+   * Because the scenario says so:
+   * - `ignored`: the path is the one that it gives.
+   * - `stale`: a read is only compared once it must be up to date.
+   * - `partial`: a write may be done in part if a fault makes it fail.
+   *
+   * Because of evidence:
+   * - `varying`: a field differs between runs of the same serial order, or holds the ids of new things.
+   * - `ambient`: a table, key or file changes without any request.
+   *
+   * Of answers. What their requests have changed is still compared:
+   * - `overlap`: a read overlapped a write, and the consistency is `relaxed`.
+   * - `refusal`: a request was turned down under contention, or by a rate limit.
+   * - `error`: a request has failed after a fault.
+   * - `retry`: a request that met a fault only had to succeed.
+   * - `rejected`: a read was rejected after a fault, as it is when a login is lost.
+   * - `unrecorded`: operations do not contain this part. The path is its name.
+   *
+   * Of experiments:
+   * - `abandoned`: another check has ended one of a pair, so its other schedules were not tried.
+   * - `unconfirmed`: no serial order explained it, but that did not happen again from a fresh start.
+   */
+  readonly reason: 'ignored' | 'stale' | 'partial' | 'varying' | 'ambient' | 'overlap' | 'refusal' | 'error' | 'retry' | 'rejected' | 'unrecorded' | 'abandoned' | 'unconfirmed';
+  /** The name of a request or table, followed by its fields. `*` is any element of a list. */
+  readonly path: readonly string[];
 }
 
 /** What one run has shown to work. */
@@ -167,8 +213,7 @@ export interface RunRecord {
   readonly trace: readonly TraceEvent[];
   /** The client operations, in the format that checkers receive. */
   readonly history: History;
-  /** The interruptions injected between an operation's data accesses, keyed by the operation's `call`. */
-  readonly interruptions?: Readonly<Record<number, Interruption>>;
+  
   /** The source line that responded to each request, keyed by operation id. */
   readonly responseLines?: Readonly<Record<string, SourceLocation>>;
   /** Describes the final reads. Absent if the run had none. */

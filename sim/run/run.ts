@@ -20,7 +20,7 @@ import { comparedSerially } from './serial-comparison.ts';
 import { needsTimescales, type Timescales } from './settings/timescales.ts';
 import { plainSeed, type Seed } from './strategy.ts';
 
-/** Runs a seed, together with the fault-free runs that it needs before and after. */
+/** Runs a seed, together with the fault-free runs that it needs first. */
 export async function runScenario(
   scenario: Scenario,
   seed: Seed,
@@ -47,20 +47,15 @@ export async function runScenario(
     timescalesCache?.set(scenario, timescales);
   }
 
-  const startMs = pump.nowMs();
-  const { run, outcome } = await runOnce(scenario, seed, catalogue, pump, { timescales, ...options });
-
-  // With `model: self`, serial runs have the last word.
-  if (run.driving.report().concurrentRun === undefined || options.isAlone) return outcome;
-  const compared = await comparedSerially({ run, outcome }, runWith, options);
-  return { ...compared, wallMs: pump.nowMs() - startMs };
+  return (await runOnce(scenario, seed, catalogue, pump, { timescales, ...options })).outcome;
 }
 
 type SingleRunOptions = RunControls &
   BuildOptions &
-  Omit<RunHooks, 'observer'> & { readonly observer?: (run: Run) => () => unknown };
+  Omit<RunHooks, 'observer'> & { readonly observer?: (run: Run) => () => unknown; readonly watch?: (run: Run) => void };
 
-async function runOnce(
+/** Runs one world. */
+export async function runOnce(
   scenario: Scenario,
   seed: Seed,
   catalogue: Catalogue,
@@ -71,7 +66,7 @@ async function runOnce(
   const run = buildRun(scenario, seed, catalogue, options);
   try {
     const checkedPump = run.assertions.watching(pump);
-    const observed = options.observer?.(run);
+    options.watch?.(run); const observed = options.observer?.(run);
     if (options.probe !== undefined) attachProbe(run.world, options.probe);
     const guardReports = watchGuards(run.world, options);
     schedule(run, options.untilUs);

@@ -57,8 +57,7 @@ export interface Seed {
   /** The part that decides all random choices: `17` in `17+events`. */
   readonly base: string;
   readonly strategy: Strategy;
-  /** With `model: self`: the collisions and crashes that the run leaves out, by the keys of `rounds/avoided.ts`. */
-  readonly avoided: readonly string[];
+  
   /** Draws that have these values instead. */
   readonly changes: Tape;
   /** When choices are drawn anew, and from what; in the order of time. */
@@ -72,7 +71,7 @@ export const plainSeed = (base: string): Seed => ({
   text: base,
   base,
   strategy: noStrategy,
-  avoided: [],
+  
   changes: new Map(),
   redraws: [],
 });

@@ -1,5 +1,6 @@
 /** Combines the results of several sweeps of the same scenarios into one. */
 
+import { dueSeeds } from '../search/batches.ts';
 import {
   byImportance,
   bySize,
@@ -116,10 +117,8 @@ class MergedSweep {
     const { value: scenario, ...origin } = first!;
     const asked = distinct(sweeps.flatMap((sweep) => sweep.origin!.asked));
     const choices = distinct(asked.map(({ seeds }) => seeds));
-    const expected = new Set(choices.flatMap((seeds) => seedsOf(seeds, scenario)));
-    for (const seed of this.#outcomes.keys())
-      if (!this.#outcomes.has(withoutAvoided(seed))) expected.delete(withoutAvoided(seed));
-    // Adds the seeds of branches and those that avoid races, which no command has asked for.
+    const expected = new Set(choices.flatMap((choice) => { const seeds = seedsOf(choice, scenario); return dueSeeds(scenario, { seeds, whole: choice.kind === 'one' ? undefined : { seeds } }, [...this.#outcomes.values()]); }));
+    // Adds the seeds of branches, which no command has asked for.
     for (const seed of [...this.#outcomes.keys()].filter((seed) => !expected.has(seed)).sort())
       expected.add(seed);
     // In the order in which a single machine would have run them.

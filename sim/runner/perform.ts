@@ -39,6 +39,7 @@ export async function performJob(job: Job, program: Program, heartbeat?: Heartbe
   const runs = new JobRuns(job, program, heartbeat);
   const { scenario, realTime } = program;
   const { seed, settings, twice } = job;
+ if (heartbeat !== undefined && runsProcesses(scenario.machines)) heartbeat.activity = '';
   if (job.recordsReplies) {
     const { outcome, replies = {} } = await runs.recorded();
     return { outcome: withoutRecord(outcome), replies };
@@ -119,13 +120,12 @@ class JobRuns {
     return isPlain && driver === undefined && runsProcesses(scenario.machines);
   }
 
-  simulate(scenario: Scenario, seed: string, options: () => RunOptions): Promise<Outcome> {
-    const run = () => this.#run(scenario, seed, options);
-    // Any serial run may later be needed for a failure file, so the cache must have its replies.
-    return isComparedSerially(scenario.workload)
-      ? collectingReplies(run).then(([outcome]) => outcome)
-      : run();
-  }
+  
+
+  readonly #remember: RunOptions['remember'] = async (scenario, seed, run) => {
+    const record = () => collectingReplies(run).then(([outcome, replies]) => ({ outcome, replies }));
+    return (await this.#memory.recall(scenario, seed, record)).outcome;
+  };
 
   /** The run of the job's seed with everything recorded, including the replies of servers. */
   recorded(): Promise<JobResult> {
@@ -133,16 +133,16 @@ class JobRuns {
     const { seed } = this.#job;
     const record = async () => {
       const [outcome, replies] = await collectingReplies(() =>
-        this.#run(scenario, seed, () => ({ record: 'full' })),
+        this.simulate(scenario, seed, () => ({ record: 'full' })),
       );
       return { outcome, replies };
     };
     return this.areRemembered ? this.#memory.recall(scenario, seed, record) : record();
   }
 
-  #run(scenario: Scenario, seed: string, options: () => RunOptions): Promise<Outcome> {
+  simulate(scenario: Scenario, seed: string, options: () => RunOptions): Promise<Outcome> {
     const { catalogue, driver, realTime } = this.#program;
-    const all = () => Object.assign({}, this.#memory.caches, driver && { driver }, options());
+    const all = () => Object.assign({}, this.#memory.caches, { remember: this.#remember }, driver && { driver }, options());
     return runGuarded(scenario, seed, catalogue, all, this.#heartbeat, realTime);
   }
 }

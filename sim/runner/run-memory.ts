@@ -8,12 +8,12 @@ import { ReplyCache } from '../services/replies.ts';
 import type { JobResult } from './job-data.ts';
 
 /** The original and the shrunk run of a failure, and a few that the sweep has come across meanwhile. */
-const failuresMax = 4;
+const failuresMax = 8;
 
 export class RunMemory {
-  /** The seeds of a sweep, and the attempts of shrinking, share their serial runs and their fault-free run. */
+  /** The seeds of a sweep, and the attempts of shrinking, share their agenda and their fault-free run. */
   readonly caches = {
-    serialCache: new ReplyCache() as SerialCache,
+    agendas: new WeakMap(),
     timescalesCache: new WeakMap(),
   } satisfies RunOptions;
   readonly #failures = new Map<string, JobResult>();

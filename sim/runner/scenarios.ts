@@ -1,5 +1,7 @@
 /** The loop under `skerry run` and under every test: sweep the seeds, then examine, shrink and save the failures. */
 
+import { dueSeeds } from '../search/batches.ts';
+import { seedsOf } from '../search/seeds.ts';
 import { counted, type ReportedFinding, type Result } from '../../reports/index.ts';
 import { isUnexpected, looksTolerated } from '../findings/identity.ts';
 import { areAllAccepted, type TriageOptions, triage } from '../findings/triage.ts';
@@ -25,7 +27,9 @@ export interface Target {
   readonly seeds: readonly string[];
   /** The user has not chosen the seeds, so more may run until one fails, if the scenario expects that. */
   readonly hasDefaultSeeds?: boolean;
-  /** How the seeds were asked for, so that the reports of several commands can be merged. */
+  /** Whether the user has named one particular run. */
+ readonly isOneRun?: boolean;
+ /** How the seeds were asked for, so that the reports of several commands can be merged. */
   readonly asked?: SeedRequest;
 }
 
@@ -65,6 +69,8 @@ interface SweepListener {
   note(outcome: Outcome): void;
   /** Announces that this many runs of an exploration follow. */
   expect(runs: number): void;
+ /** Says what is being tried within a seed. */
+ show?(activity: string): void;
   stop(): void;
 }
 
@@ -162,7 +168,7 @@ async function inTurns(targets: readonly Target[], plan: Plan, budgetMs: number)
 }
 
 async function sweepScenario(
-  { loaded, seeds, asked, hasDefaultSeeds }: Target,
+  { loaded, seeds, asked, hasDefaultSeeds, isOneRun }: Target,
   plan: Plan,
   progress: SweepListener | undefined,
 ): Promise<Swept> {
@@ -170,12 +176,16 @@ async function sweepScenario(
   const { budgetMs, changesMax, signal, listener, deadline } = plan;
   const startMs = performance.now();
   const isTolerated = (outcome: Outcome) => looksTolerated(loaded, outcome, plan.baseline);
-  const options = {
+  let parts = 0;
+ const options = {
     ...plan,
     // Once an expected failure has been found, further seeds would only prove it again, unless they measure something.
     untilFailure: scenario.expect.verdict === 'failed' && !plan.coverage && !plan.checkDeterminism,
     isTolerated,
-    goesOn: scenario.expect.verdict === 'passed',
+    whole: asked === undefined ? (isOneRun ? undefined : { seeds }) : asked.seeds.kind === 'one' ? undefined : { seeds: seedsOf(asked.seeds, scenario), shard: asked.shard },
+    // An accepted finding must not end a part.
+    stopsAtDamage: scenario.expect.verdict === 'failed' || (plan.bail === true && !plan.baseline?.entries.length),
+    onActivity: progress?.show,
     triesTimings: asked === undefined ? hasDefaultSeeds || seeds.length > 1 : asked.seeds.kind !== 'one',
     ...(deadline && { signal: AbortSignal.any([deadline.endOfSweeps, signal ?? deadline.endOfSweeps]) }),
     isPart: asked?.shard !== undefined,
@@ -183,7 +193,8 @@ async function sweepScenario(
       progress?.note(
         outcome.verdict === 'failed' && isTolerated(outcome) ? { ...outcome, verdict: 'passed' } : outcome,
       );
-      if (isUnexpected(scenario, outcome) && !isTolerated(outcome)) listener?.failed?.(loaded, outcome);
+      if (outcome.raceCoverage !== undefined && parts++ === 0) progress?.expect(dueSeeds(scenario, { seeds, whole: options.whole }, [outcome]).length - 1);
+ if (isUnexpected(scenario, outcome) && !isTolerated(outcome)) listener?.failed?.(loaded, outcome);
       if (outcome.verdict === 'failed' && isWorthShrinking(loaded, outcome, plan.shrink))
         deadline?.reserveFor(loaded);
     },
@@ -215,11 +226,11 @@ async function sweepScenario(
   // A regression test has only passed after all of its timings.
   const needsTimings =
     options.triesTimings && hasTimings(scenario) && outcomes[0] !== undefined && result.verdict !== 'failed';
-  const due = needsTimings ? [...seeds, ...timingSeeds(scenario, outcomes)] : seeds;
-  const tried = new Set(outcomes.map(({ seed }) => withoutAvoided(seed)));
+  const due = needsTimings ? [...seeds, ...timingSeeds(scenario, outcomes)] : dueSeeds(scenario, { seeds, whole: options.whole }, outcomes);
+  const tried = new Set(outcomes.map(({ seed }) => seed));
   const seedsAsked =
     changesMax === undefined
-      ? outcomes.length + due.filter((seed) => !tried.has(withoutAvoided(seed))).length
+      ? outcomes.length + due.filter((seed) => !tried.has(seed)).length
       : outcomes.length + (next === undefined ? 0 : next.runs - next.done);
   const hasBailed = outcomes.some((outcome) => endsSweep(scenario, options, outcome));
   const stopped = hasBailed ? 'bail' : signal?.aborted ? 'interrupt' : 'budget';

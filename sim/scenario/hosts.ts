@@ -127,3 +127,6 @@ export function replicasAmong({ servers, machines }: Pick<World, 'servers' | 'ma
     .reduce((most, some) => (some.length > most.length ? some : most), [])
     .map(({ id }) => id);
 }
+
+/** The keys of a workload: a, b, … z, k27, k28 … */
+export const keyNames = (count: number): string[] => Array.from({ length: count }, (_, index) => (index < 26 ? String.fromCharCode(97 + index) : `k${index + 1}`));

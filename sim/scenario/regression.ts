@@ -14,11 +14,10 @@ export const nothingRequired: Scenario['atLeast'] = { operations: 0, overlapping
  */
 export function asRegression(scenario: Scenario, check: string, catalogue: Catalogue): Scenario {
   const { checks } = catalogue;
-  // A request without an answer fits any serial order, and a lock that is never released is a likely mistake in the fix of a race.
-  const kept = [check, check === 'serial-equivalence' && scenario.faults.length === 0 && 'requests-answered'];
+  
   return {
     ...withExistingHosts(scenario, systemOf(scenario, catalogue)),
-    checks: scenario.checks.filter(({ name }) => kept.includes(name) || checks.get(name)?.kind === 'always'),
+    checks: scenario.checks.filter(({ name }) => name === check || checks.get(name)?.kind === 'always'),
     regression: check,
     // The fix of a harmful race may leave a harmless one.
     ...(check === 'serial-equivalence' && { warnings: scenario.warnings ?? 'pass' }),

@@ -2,7 +2,7 @@
 
 import type { HostId, Ratio } from '../../protocols/host.ts';
 import type { OptionValues } from '../../protocols/options.ts';
-import type { Interruption } from '../check/index.ts';
+import type { Interruption } from './interruption.ts';
 import type {
   BuggifySpec,
   ClockSpec,
@@ -158,8 +158,7 @@ export interface ScriptedOperation {
   /** It does not wait for the previous operation of its client. */
   readonly overlaps?: boolean;
   readonly interrupt?: Interruption;
-  /** It waits until the operations of earlier rounds have ended. Only a seed sets this. */
-  readonly round?: number;
+  
 }
 
 export interface CheckSpec {

@@ -1,4 +1,6 @@
 /** Decides which seeds a sweep runs next. The choice depends only on the batches before, and so never on the workers. */
+import { agendaSeeds, hasAgenda, partsAfterMildFinding } from '../races/sweep.ts';
+import type { Shard } from './seeds.ts';
 import { hasLostService } from '../run/judging/reason.ts';
 import type { Outcome } from '../run/outcome.ts';
 import type { Scenario } from '../scenario/index.ts';
@@ -23,11 +25,8 @@ export interface SeedPlan {
   readonly untilFailure?: boolean;
   /** Whether a failed run neither stops the sweep nor counts as the failure that the reserve looks for. Default: if it has only warnings. */
   isTolerated?(outcome: Outcome): boolean;
-  /**
-   * With `model: self`: later seeds avoid the races that earlier ones have proven, and those earlier seeds run again, avoiding them
-   * too.
-   */
-  readonly goesOn?: boolean;
+  /** The seeds of all shards, and this one. If the scenario has an agenda, all of its parts run, too. Without this, only `seeds` do. */
+ readonly whole?: { readonly seeds: readonly string[]; readonly shard?: Shard | undefined } | undefined;
   /** Whether other machines run the rest of the seeds; see `judgeSweep`. */
   readonly isPart?: boolean;
 }
@@ -69,30 +68,17 @@ export function* batchesOf(
   branches?: Branches,
 ): Generator<SeedBatch> {
   const bailing = { ...plan, bail: true };
-  const avoided = new Set<string>();
+  if (plan.whole !== undefined && hasAgenda(scenario)) return yield* agendaBatches(scenario, plan, outcomes);
   const batch = (given: readonly string[], rules = plan): SeedBatch => {
     const seeds = [...(branches?.take(Math.floor(given.length / seedsPerBranch)) ?? []), ...given];
     return {
-      seeds: seeds.map((seed) => avoiding(seed, avoided)),
+      seeds,
       isLast: (outcome) => endsSweep(scenario, rules, outcome),
     };
   };
 
-  const isSerial = isComparedSerially(scenario.workload);
-  for (const seeds of isSerial ? afterFirstSeeds(plan) : branches ? growing(plan.seeds) : [plan.seeds]) {
-    let next = batch(seeds);
-    // A seed that has stopped at a race runs again, and avoids that race.
-    while (next.seeds.length > 0) {
-      yield next;
-      const stopped = (isSerial && plan.goesOn ? outcomes.slice(-next.seeds.length) : [])
-        .filter(({ seed, toAvoid }) => toAvoid !== undefined && !parseSeed(seed).avoided.includes(toAvoid))
-        .filter((outcome) => plan.seeds.length > 1 || plan.isPart || isTolerated(scenario, plan, outcome));
-      for (const { toAvoid } of stopped) avoided.add(toAvoid!);
-      next = batch(stopped.map(({ seed }) => seed));
-    }
-  }
-
-  const forEvidence = [...(plan.forEvidence ?? [])];
+  for (const seeds of branches ? growing(plan.seeds) : [plan.seeds]) if (seeds.length > 0) yield batch(seeds);
+ const forEvidence = [...(plan.forEvidence ?? [])];
   while (forEvidence.length > 0 && lacksEvidence(scenario, outcomes))
     yield batch(forEvidence.splice(0, evidenceSeeds));
 
@@ -114,11 +100,27 @@ function* growing(seeds: readonly string[]): Generator<readonly string[]> {
   }
 }
 
-/**
- * With `model: self`, the first seeds prove most races, which the others can then avoid. If a failure ends the sweep, the very first
- * seed runs alone: if it fails, other workers would have wasted seconds loading the programs.
- */
-function afterFirstSeeds({ seeds, bail, untilFailure }: SeedPlan): (readonly string[])[] {
-  const count = bail || untilFailure ? 1 : 2;
-  return [seeds.slice(0, count), seeds.slice(count, 6), ...growing(seeds.slice(6))];
+/** The seeds that a sweep must run to be complete, as far as its outcomes tell. */
+export function dueSeeds(scenario: Scenario, { seeds, whole }: Pick<SeedPlan, 'seeds' | 'whole'>, outcomes: readonly Outcome[]): readonly string[] {
+  if (whole === undefined || !hasAgenda(scenario)) return seeds;
+  const { index = 1, count = 1 } = whole.shard ?? {};
+  const { parts, random } = agendaSeeds(scenario, whole.seeds, outcomes, count);
+  return [parts, random].flatMap((all) => all.filter((_, place) => place % count === index - 1));
+}
+
+/** The first part runs alone, since it tells how many there are. A sweep that should stop does so at once only for damaged data. */
+function* agendaBatches(scenario: Scenario, plan: SeedPlan, outcomes: readonly Outcome[]): Generator<SeedBatch> {
+  const stops = (outcome: Outcome) => endsSweep(scenario, plan, outcome);
+  const isMild = ({ scripts, violations }: Outcome) => scripts !== undefined && !plan.untilFailure && violations[0]!.cause!.severity !== 'data';
+  // If one part cannot run, the others cannot either.
+  const isLast = (outcome: Outcome) => (stops(outcome) && !isMild(outcome)) || (outcome.verdict === 'inconclusive' && !outcome.seed.includes('+'));
+  for (;;) {
+    const mild = outcomes.findIndex(stops);
+    const due = dueSeeds(scenario, plan, outcomes).filter((seed) => outcomes.every((outcome) => outcome.seed !== seed));
+    const parts = due.filter((seed) => !seed.includes('+'));
+    const most = outcomes.length === 0 ? 1 : mild >= 0 ? mild + 1 + partsAfterMildFinding - outcomes.length : plan.bail && parts.length > 0 ? 1 + partsAfterMildFinding : due.length;
+    const seeds = (mild >= 0 ? parts : due).slice(0, most);
+    if (seeds.length === 0) return;
+    yield { seeds, isLast };
+  }
 }

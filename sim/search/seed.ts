@@ -5,7 +5,6 @@
  * - `17+fault-free~label~3~9`: the draw with this label and ordinal is 9.
  * - `17+events~5000000.3`: the run of `17+events` until 5 s, given in microseconds. All later choices are drawn anew, and 3 is the
  *   number of this attempt. It can have branches in turn: `17~5000000.3~7500000.1`.
- * - `17~not.k3f0.x91b`: with `model: self`, without two collisions that are known to fail.
  *
  * So a seed identifies one run, and a plain seed never changes its meaning because of these.
  */
@@ -19,9 +18,7 @@ const notation = /^(.*?)(?:\+([a-z-]+)((?:~[^~]+~\d+~\d+)*))?((?:~\d+\.\d+)*)$/s
  * Splits a seed into its parts. Any text is a seed: a `+` that is not followed by the name of a strategy is part of the
  * base.
  */
-export function parseSeed(whole: string): Seed {
-  const text = withoutAvoided(whole);
-  const avoided = whole.slice(text.length).split('.').slice(1);
+export function parseSeed(text: string): Seed {
   const [, prefix = '', name, written = '', branches = ''] = notation.exec(text)!;
   const strategy = strategies.find((known) => known.name === name);
   const base = strategy === undefined ? text.slice(0, text.length - branches.length) : prefix;
@@ -37,7 +34,7 @@ export function parseSeed(whole: string): Seed {
     }))
     // A branch also replaces what an earlier one has drawn after that time.
     .filter(({ atUs }, place, all) => all.slice(place + 1).every((next) => next.atUs > atUs));
-  return { text: whole, avoided, base, strategy: strategy ?? random, changes, redraws };
+  return { text, base, strategy: strategy ?? random, changes, redraws };
 }
 
 /** What a seed ends with to name a strategy: `+events`, or nothing for the default one. */
@@ -53,13 +50,5 @@ export function describeUnknownStrategy(text: string): string | undefined {
 
 /** The seed of a run that is equal to that of `seed` before this time. */
 export const branchSeed = (seed: string, atUs: number, number: number): string =>
-  `${withoutAvoided(seed)}~${atUs}.${number}`;
+  `${seed}~${atUs}.${number}`;
 
-/** The seed that a sweep was asked for, before it added what to avoid. */
-export const withoutAvoided = (seed: string): string => seed.replace(/~not(\.[\da-z]{4})+$/, '');
-
-export function avoiding(seed: string, keys: ReadonlySet<string>): string {
-  if (keys.size === 0) return seed;
-  const all = new Set([...parseSeed(seed).avoided, ...keys]);
-  return `${withoutAvoided(seed)}~not.${[...all].sort().join('.')}`;
-}

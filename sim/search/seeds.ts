@@ -67,8 +67,8 @@ const furtherSeedsMax = 100;
  * too slow, and a single seed asks for one particular run.
  */
 export function seedsForEvidence(scenario: Scenario, seeds: readonly string[]): string[] {
-  const { nemesis, machines, workload, expect } = scenario;
-  const isProtocol = !runsProcesses(machines) && !isComparedSerially(workload);
+  const { nemesis, machines, expect } = scenario;
+  const isProtocol = !runsProcesses(machines);
   if (!isProtocol || nemesis === undefined || expect.verdict !== 'passed' || seeds.length < 2) return [];
   const last = Number.parseInt(seeds.at(-1)!, 10) || 0;
   return seedsBetween(last + 1, last + furtherSeedsMax, scenario).filter((seed) => !seeds.includes(seed));

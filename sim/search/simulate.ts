@@ -1,4 +1,5 @@
 /** Runs a seed that is given as text, with the strategy that it names. */
+import { type RaceHooks, runExperiments } from '../races/run.ts';
 import type { Pump } from '../kernel/loop.ts';
 import type { RunControls, RunHooks } from '../run/options.ts';
 import type { Outcome } from '../run/outcome.ts';
@@ -20,7 +21,7 @@ export interface RunSettings extends RunControls {
 }
 
 /** All options of a run. */
-export interface RunOptions extends RunSettings, Omit<RunHooks, 'observer'> {}
+export interface RunOptions extends RunSettings, Omit<RunHooks, 'observer'>, RaceHooks {}
 
 /**
  * Runs a scenario with one seed in this thread. The same arguments always lead to the same outcome, apart from `wallMs`.
@@ -36,7 +37,9 @@ export async function simulate(
 ): Promise<Outcome> {
   const observer = observe && { observer: observers[observe] };
   const parsed = parseSeed(seed);
-  const [played, chosen] =
+  const experiments = runExperiments(scenario, parsed, catalogue, pump, options);
+ if (experiments !== undefined) return experiments;
+ const [played, chosen] =
     parsed.strategy === timing ? retimed(scenario, parsed, catalogue) : [scenario, parsed];
   return runScenario(played, chosen, catalogue, pump, Object.assign(options, observer));
 }

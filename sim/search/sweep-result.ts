@@ -82,8 +82,8 @@ export interface Medians {
 /** Why a sweep is inconclusive, or does not have the expected verdict. */
 export type SweepReason =
   | { readonly type: 'no-seeds' }
-  /** With `model: self`: every run has ended at an accepted finding, before it could be compared with serial runs. */
-  | { readonly type: 'never-compared' }
+  /** With `model: self`: no write has changed a store, called a mock or changed a later response. */
+ | { readonly type: 'never-worked'; readonly writes: readonly string[] }
   /** A signal has stopped the sweep, or the budget has stopped a regression test. */
   | { readonly type: 'interrupted' }
   /** With `model: self`: no two operations that change something have overlapped in any run. */

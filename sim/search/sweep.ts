@@ -1,5 +1,6 @@
 /** Combines the runs of a scenario into one verdict. */
 
+import { isPartOfAgenda } from '../races/sweep.ts';
 import type { Violation } from '../check/index.ts';
 import { hasLostService } from '../run/judging/reason.ts';
 import type { Outcome } from '../run/outcome.ts';
@@ -55,7 +56,7 @@ export function judgeSweep(
   const isDecided = failed.length + aborted.length > 0 || isPart;
   const inconclusive = isDecided
     ? aborted
-    : despiteAccepted(inconclusiveReasons(scenario, outcomes, medians, sometimes), scenario, outcomes, ended);
+    : despiteAccepted(inconclusiveReasons(scenario, outcomes, medians, sometimes), outcomes, ended);
   const verdict = failed.length > 0 ? 'failed' : inconclusive.length > 0 ? 'inconclusive' : 'passed';
   const isStillMissing = isPart && verdict === 'passed';
   const unexpected = isStillMissing ? [] : unexpectedReasons(scenario, failed, verdict);
@@ -81,18 +82,12 @@ export function lacksEvidence(scenario: Scenario, outcomes: readonly Outcome[]):
   return verdict === 'inconclusive' && reasons.every(mayBeChance);
 }
 
-/** Runs that end at an accepted finding have no chance to show much. But a sweep in which none gets past it has not looked for races. */
+/** Runs that end at an accepted finding have no chance to show much.  Experiments go on after one. */
 function despiteAccepted(
   reasons: SweepReason[],
-  { workload }: Scenario,
-  outcomes: readonly Outcome[],
-  ended: readonly Outcome[],
+  outcomes: readonly Outcome[], ended: readonly Outcome[],
 ): SweepReason[] {
-  if (ended.length === 0) return reasons;
-  const isSearch = isComparedSerially(workload) && workload.script === undefined && outcomes.length > 1;
-  if (isSearch && outcomes.every(({ notCompared }) => notCompared === undefined))
-    return [{ type: 'never-compared' }];
-  const cutShort = ended.filter(({ toAvoid }) => toAvoid === undefined);
+  const cutShort = ended.filter(({ scripts }) => scripts === undefined);
   return 2 * cutShort.length <= outcomes.length
     ? reasons
     : reasons.filter(({ type }) => type === 'inconclusive-seeds');
@@ -119,7 +114,8 @@ function inconclusiveReasons(
   if (seeds === 0) return [{ type: 'no-seeds' }];
   const inconclusive = outcomes.filter((outcome) => outcome.verdict === 'inconclusive');
   const notShown = unproven(scenario, outcomes);
-  const refused = inconclusive.find(({ unsupported }) => unsupported !== undefined);
+  // No other seed makes up for a part of an agenda.
+ const refused = inconclusive.find(({ unsupported, seed }) => unsupported !== undefined || isPartOfAgenda(scenario, seed));
   const isFew = seeds < rareSeedsMin;
   // A few runs cannot show how often a run is uneventful, so it is enough that one of them was eventful.
   const isUnlucky = isFew && inconclusive.length < seeds && inconclusive.every(isUneventful);

@@ -1,11 +1,12 @@
 /** What the runs of a sweep must have shown, all together, before it can pass. */
+import { sumOfCounts } from '../run/observing/exercised.ts';
 import type { KindCounts, Outcome } from '../run/outcome.ts';
 import type { Scenario } from '../scenario/index.ts';
 import type { SweepReason } from './sweep-result.ts';
 
 /**
  * Why the runs do not show that the system works: nothing happened, a kind of operation never succeeded or not after the faults, or
- * nothing that was written was read back, or no writes collided. Scripts and scenarios that require no operations need not show that.
+ * nothing that was written was read back, or no write worked or collided. Scripts and scenarios that require no operations need not show that.
  */
 export function unproven(scenario: Scenario, outcomes: readonly Outcome[]): SweepReason[] {
   const { workload, regression, atLeast } = scenario;
@@ -17,20 +18,17 @@ export function unproven(scenario: Scenario, outcomes: readonly Outcome[]): Swee
   for (const { exercised } of outcomes) {
     isIdle &&= exercised?.isIdle === true;
     readsBack.add(exercised?.readsBack);
-    for (const [f, counts] of Object.entries(exercised?.kinds ?? {})) kinds.set(f, sum(counts, kinds.get(f)));
+    for (const [f, counts] of Object.entries(exercised?.kinds ?? {})) kinds.set(f, sumOfCounts(counts, kinds.get(f)));
   }
   if (isIdle) return [{ type: 'nothing-happened' }];
   const unsuccessful = [...kinds].flatMap(([f, counts]) => withoutSuccess(f, counts));
   if (unsuccessful.length > 0) return unsuccessful;
   if (readsBack.has(false) && !readsBack.has(true)) return [{ type: 'never-read' }];
   const coverages = outcomes.flatMap(({ raceCoverage }) => raceCoverage ?? []);
-  // A single seed may have been spent on crashes.
-  const tried = coverages.flatMap(({ pairs, crashPoints }) => [
-    pairs,
-    outcomes.length === 1 ? crashPoints : {},
-  ]);
-  const hasCollided = tried.some((some) => Object.values(some).includes(true));
-  return coverages.length === 0 || hasCollided ? [] : [{ type: 'never-collided' }];
+  if (coverages.length === 0) return [];
+  const { writes } = coverages[0]!;
+  if (!Object.values(writes).includes(true)) return [{ type: 'never-worked', writes: Object.keys(writes) }];
+  return coverages.some(({ collisions, faults }) => collisions + faults > 0) ? [] : [{ type: 'never-collided' }];
 }
 
 /** A regression test for a race tests nothing once one of its requests can no longer succeed, as when the route was renamed. */
@@ -39,29 +37,18 @@ function outdated(
   outcomes: readonly Outcome[],
 ): SweepReason[] {
   if (faults.length > 0 || outcomes.length < 2) return [];
-  const racing = script.filter(({ interrupt }) => interrupt !== undefined).map(({ f }) => f);
+  const racing = script.filter(({ interrupt }, at) => interrupt !== undefined || script[at + 1]?.overlaps).map(({ f }) => f);
   return [...new Set(racing)].flatMap((f) => {
     const counts = outcomes.flatMap(({ exercised }) => exercised?.kinds[f] ?? []);
     return counts.length === 0
       ? []
       : withoutSuccess(
           f,
-          counts.reduce((all, added) => sum(added, all)),
+          counts.reduce((all, added) => sumOfCounts(added, all)),
         );
   });
 }
 
-const sum = (added: KindCounts, other: KindCounts | undefined): KindCounts =>
-  other === undefined
-    ? added
-    : {
-        ...other,
-        ...added,
-        ended: added.ended + other.ended,
-        succeeded: added.succeeded + other.succeeded,
-        afterFaults: added.afterFaults + other.afterFaults,
-        succeededAfterFaults: added.succeededAfterFaults + other.succeededAfterFaults,
-      };
 
 function withoutSuccess(f: string, counts: KindCounts): SweepReason[] {
   const { ended, succeeded, afterFaults, succeededAfterFaults, lastAnswer, lastOutput } = counts;

@@ -29,7 +29,7 @@ interface Recorded {
 /** Where the transcripts of new instances go. */
 const collectors = new Set<Recorded[]>();
 
-/** Records the services of the runs that a task performs in this thread, or takes from a `ReplyCache`. */
+/** Records the services of the runs that a task performs in this thread. */
 export async function collectingReplies<T>(task: () => Promise<T>): Promise<readonly [T, Transcripts]> {
   const collected: Recorded[] = [];
   collectors.add(collected);
@@ -43,55 +43,6 @@ export async function collectingReplies<T>(task: () => Promise<T>): Promise<read
     collectors.delete(collected);
   }
 }
-
-/**
- * A cache for the results of runs, to be used within `collectingReplies`. It keeps what servers reply between the `get` that misses a
- * key and its `set`. Later, a `get` adds those replies to the collected ones, as if the runs had been performed again.
- */
-export class ReplyCache<Value> extends Map<string, Value> {
-  readonly #replies = new Map<string, readonly Recorded[]>();
-  /** How many transcripts a collector had when each key was missed. */
-  readonly #misses = new WeakMap<Recorded[], Map<string, number>>();
-  #freeCharacters: number;
-
-  /** @param charactersMax the oldest results are forgotten when the replies are longer than this together */
-  constructor(charactersMax = 30_000_000) {
-    super();
-    this.#freeCharacters = charactersMax;
-  }
-
-  override get(key: string): Value | undefined {
-    const replies = this.#replies.get(key);
-    for (const collected of collectors) {
-      if (replies !== undefined) collected.push(...replies);
-      else this.#misses.set(collected, (this.#misses.get(collected) ?? new Map()).set(key, collected.length));
-    }
-    return super.get(key);
-  }
-
-  override set(key: string, value: Value): this {
-    const replies = [...collectors].flatMap((collected) =>
-      collected.slice(this.#misses.get(collected)?.get(key)),
-    );
-    this.delete(key);
-    this.#freeCharacters -= lengthOf(replies);
-    for (const oldest of this.keys()) {
-      if (this.#freeCharacters >= 0) break;
-      this.delete(oldest);
-    }
-    this.#replies.set(key, replies);
-    return super.set(key, value);
-  }
-
-  override delete(key: string): boolean {
-    this.#freeCharacters += lengthOf(this.#replies.get(key) ?? []);
-    this.#replies.delete(key);
-    return super.delete(key);
-  }
-}
-
-const lengthOf = (replies: readonly Recorded[]): number =>
-  replies.flatMap(({ transcript }) => transcript).reduce((sum, { length }) => sum + length, 0);
 
 /** Wraps an instance so that its replies are recorded. Returns the instance itself unless replies are being collected. */
 export function recorded(name: string, instance: Instance): Instance {

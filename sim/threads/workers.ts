@@ -40,7 +40,9 @@ export interface Batch<Job, Result> {
   isLast?(result: Result): boolean;
   /** Whether later batches will build on a result. They prefer the worker of the first such job, which may remember some of it. */
   isFollowedUp?(result: Result): boolean;
-  /** Returns the result of a job that ended without one. If it throws, the batch fails. */
+  /** Called now and then with the `activity` in the heartbeat of a busy worker. */
+ onActivity?: ((activity: string) => void) | undefined;
+ /** Returns the result of a job that ended without one. If it throws, the batch fails. */
   onAborted(index: number, abort: AbortedJob): Result;
   /** Ends the batch within a moment. Unfinished jobs are not reported. */
   readonly signal?: AbortSignal | undefined;
@@ -370,7 +372,8 @@ class Run<Job, Result> {
   #observe(watchdogMs: number): void {
     const residentBytes = process.memoryUsage.rss();
     const busy = [...this.#members].filter(({ jobs }) => jobs.length > 0);
-    for (const member of busy) {
+    this.#batch.onActivity?.(busy.map(({ heartbeat }) => heartbeat.activity).find(Boolean) ?? '');
+ for (const member of busy) {
       const { event, isInSlice, arrayBufferBytes, job } = member.heartbeat;
       if (!member.jobs.includes(job)) continue;
       const [seen, now] = [member.seen, sight(member.heartbeat)];

@@ -105,11 +105,12 @@ function createListener(terminal: Terminal): ScenarioListener {
   return {
     sweeping({ seeds, ...facts }) {
       const tally = new Tally(seeds);
-      const progress = new Progress(terminal, () => ({ ...facts, ...tally.standing() }));
+      let activity = '';
+ const progress = new Progress(terminal, () => ({ ...facts, activity, ...tally.standing() }));
       return {
         note: (outcome) => tally.note(outcome),
         expect: (runs) => tally.expect(runs),
-        stop: () => progress.stop(),
+        show(now) { activity = now; }, stop: () => progress.stop(),
       };
     },
     shrinking: ({ name }, seed) => shrinkingLine(terminal, name, seed),

@@ -21,6 +21,8 @@ export interface Standing {
   readonly elapsedMs: number;
   /** The limit of real time, if there is one. */
   readonly limitMs?: number;
+ /** What is being tried within a seed. */
+ readonly activity?: string;
 }
 
 /** One line of at most `columns` characters. To fit, it drops the rate, then the bar, then the start of the name. */
@@ -34,6 +36,11 @@ export function progressLine(standing: Standing, columns: number, withBar: boole
   const failed = isFailureExpected ? `${grouped(failures)} found` : counted(failures, 'failure');
   const start = withBar ? [bar(done / total)] : [];
   const end = left === undefined ? [] : [`${duration(left)} left`];
+  if (standing.activity) {
+    // How many seeds there are is only known after the first.
+    const line = [name, ...(done > 0 ? [seeds, failed] : []), standing.activity].join('   ');
+    return line.length <= columns ? line : `${line.slice(0, columns - 1)}…`;
+  }
   const layouts = [
     [...start, name, seeds, rate, failed, ...end],
     [...start, name, seeds, failed, ...end],

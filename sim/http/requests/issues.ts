@@ -18,17 +18,11 @@ export function requestIssues(spec: WorkloadSpec, machines: readonly string[]): 
   if (malformed.length > 0) return malformed;
   const plan = planRequests(settings);
   const steps = plan.flows.flatMap((flow) => flow.steps);
-  const hasReads = plan.observe.length > 0 || steps.some(({ isRead }) => isRead);
-  const issues = [
+  return [
     ...planIssues(plan, machines),
     ...[...steps, ...plan.observe].flatMap((step) => designIssues(step, spec)),
   ];
-  if (spec.consistency !== 'eventual' || steps.length === 0 || hasReads) return issues;
-  const [message, hint] = [
-    'background writes can only be checked in the final state, but no request reads that state',
-    'write observe: [GET /items]',
-  ];
-  return [...issues, { path: ['workload', 'consistency'], code: 'no-effect', message, hint }];
+  
 }
 
 /** Declarations of an accepted design that would have no effect. */

@@ -1,6 +1,6 @@
 /** The requests of a scenario in one form, however they were written. */
 
-import type { AcceptedDesign } from '../../check/index.ts';
+import type { AcceptedDesign } from '../../scenario/catalogue/serial-support.ts';
 import { parseDuration } from '../../scenario/notation/units.ts';
 import type { Path } from '../../scenario/problem.ts';
 import { variablesIn } from '../template.ts';

@@ -10,57 +10,7 @@ import { type Bindings, createMemory } from './memory.ts';
 import { credentialsOf, isSuccess, type Sent, type User } from './user.ts';
 import { lasting, Variables } from './variables.ts';
 
-/** The flows of a plan, and a flow for each read that only observes. Each is known by the name of its first request. */
-const allFlows = ({ flows, observe }: RequestPlan): Flow[] => [
-  ...flows,
-  ...observe.map((request) => ({ weight: 0, steps: [request] })),
-];
-
-export function actionsOf(plan: RequestPlan): ClientAction[] {
-  const capturesOf = (steps: Flow['steps']) => steps.flatMap(({ capture }) => Object.keys(capture));
-  const ofLogin = capturesOf(plan.login);
-  const captured = plan.flows
-    .flatMap(({ steps }) => capturesOf(steps))
-    .filter((name) => !ofLogin.includes(name));
-  /** Is equal for variables with the same pool, or with the same place in the responses of the same address. */
-  const domainOf = (name: string) => {
-    const source = plan.flows.flatMap(({ steps }) => steps).find(({ capture }) => name in capture);
-    return JSON.stringify(plan.pools[name] ?? (source ? [source.url, source.capture[name]] : name));
-  };
-  return allFlows(plan).map(({ weight, steps }) => ({
-    name: steps[0]!.name,
-    weight,
-    isRead: steps.every(({ isRead }) => isRead),
-    reads: steps.filter(({ isRead }) => isRead).map(({ name }) => name),
-    needs: steps.flatMap(({ variables }, at) =>
-      variables.filter((name) => captured.includes(name) && !capturesOf(steps.slice(0, at)).includes(name)),
-    ),
-    gives: capturesOf(steps),
-    addresses: steps.flatMap(({ url, variables }) => [
-      ...variablesIn(url),
-      ...variables.filter((name) => captured.includes(name)),
-    ]),
-    domains: Object.fromEntries(
-      steps.flatMap(({ variables }) => variables.map((name) => [name, domainOf(name)])),
-    ),
-  }));
-}
-
-/** With `model: self`: the flow that each turn names. */
-export async function runInRounds(user: User, nextTurn: () => Promise<Turn>): Promise<void> {
-  const flows = allFlows(user.plan);
-  for (;;) {
-    const turn = await nextTurn();
-    const { action, only, given = {} } = turn.cue;
-    const { steps } = flows.find((flow) => flow.steps[0]!.name === action)!;
-    const chosen = steps.filter(({ name }) => name === (only ?? name));
-    void runFlow(user, chosen, given, ({ name }) => ({ f: name }), turn).then(({ bindings }) =>
-      turn.end(bindings),
-    );
-  }
-}
-
-/** With another model or none: flows at the rate of the scenario, as operations on keys with numbers as values. */
+/** Flows at the rate of the scenario, as operations on keys with numbers as values. */
 export async function runAtRate(context: WorkloadContext, user: User): Promise<void> {
   const { host, plan } = user;
   const { keys, options } = context;
@@ -80,7 +30,7 @@ export async function runAtRate(context: WorkloadContext, user: User): Promise<v
     const hasKey = ({ variables }: RequestTemplate) => variables.includes('key');
     const key = flow.steps.some(hasKey) ? keys[host.random.below(keys.length, 'key')]! : '';
     let value: number | undefined;
-    const { reply } = await runFlow(user, flow.steps, {}, (request) => {
+    const reply = await runFlow(user, flow.steps, (request) => {
       value = hasValue(request) ? context.fresh() : undefined;
       return {
         f: request.name,
@@ -94,25 +44,22 @@ export async function runAtRate(context: WorkloadContext, user: User): Promise<v
   }
 }
 
-/** Stops at the first request that does not succeed. Returns the last reply, and all that was chosen and captured. */
+/** Stops at the first request that does not succeed. Returns the last reply. */
 async function runFlow(
   user: User,
   steps: Flow['steps'],
-  first: Bindings,
+  
   invocationOf: (request: RequestTemplate) => Invocation,
-  turn?: Turn,
+  
 ) {
-  let bindings = first;
+  let bindings: Bindings = {};
   let sent: Sent | undefined;
   for (const request of steps) {
-    sent = await user.perform(request, bindings, invocationOf(request), {
-      gate: turn?.gate,
-      avoided: turn?.cue.avoided,
-    });
+    sent = await user.perform(request, bindings, invocationOf(request));
     bindings = lasting({ ...bindings, ...sent?.bindings });
     if (!isSuccess(sent?.response)) break;
   }
-  return { reply: sent?.reply, bindings };
+  return sent?.reply;
 }
 
 const usable = ({ variables, host }: User, flows: readonly Flow[]): Flow[] =>
@@ -127,24 +74,3 @@ function choose({ host }: User, flows: readonly Flow[]): Flow | undefined {
   });
 }
 
-/** Each listed read with all its values; for each client if they have logged in, since they may then see different things. */
-export function listedReads(context: WorkloadContext, plan: RequestPlan): ScriptedInvocation[] {
-  const { flows, observe, login } = plan;
-  const variables = new Variables(context, plan);
-  const reads = [...observe, ...flows.flatMap(({ steps }) => steps).filter(({ isRead }) => isRead)];
-  const clients = Array.from({ length: context.clients }, (_, index) => `c${index + 1}`);
-  return clients.flatMap((client, index) =>
-    reads
-      .filter((request) => index === 0 || login.length > 0 || request.variables.includes('client'))
-      .flatMap((request) =>
-        variables.combinations(request, client).map((value) => ({
-          client,
-          f: request.name,
-          value: {
-            ...credentialsOf(context.shared!(createMemory).identityOf(client), request.variables),
-            ...value,
-          },
-        })),
-      ),
-  );
-}

@@ -120,21 +120,12 @@ export async function prepare(
 export async function runTurns(
   user: User,
   functions: WorkloadFunctions,
-  nextTurn: () => Promise<Turn | undefined>,
+  think: () => Promise<unknown>,
 ): Promise<void> {
   const { host, references } = user;
   for (;;) {
-    const turn = await nextTurn();
-    // The picks of a function are its variables: a partner that repeats them asks for the same things.
-    const picks: Record<string, number> = {};
-    const pickIndex = (count: number) => {
-      const name = `pick ${Object.keys(picks).length + 1} of ${count}`;
-      picks[name] = (turn?.cue.given?.[name] as number | undefined) ?? host.random.below(count, 'pick');
-      return picks[name];
-    };
-    const gate: Gate | undefined =
-      turn && ((next, send) => turn.gate({ ...next, variables: { ...picks } }, send));
-    const labels: string[] = [];
+    await think();
+ const labels: string[] = [];
     let hasFailed = false;
     const exchange = async (outgoing: Outgoing): Promise<Exchanged> => {
       const f = nameOf(outgoing);
@@ -146,7 +137,7 @@ export async function runTurns(
           f,
           value: { request },
         },
-        { original: outgoing, gate },
+        { original: outgoing },
       );
       hasFailed ||= !isSuccess(sent?.response);
       if (sent?.response === undefined) throw new TypeError('fetch failed', { cause: sent?.error });
@@ -154,11 +145,11 @@ export async function runTurns(
       return { label: sent.label, response: sent.response };
     };
     try {
-      await functions.default(clientOf(user, exchange, pickIndex));
+      await functions.default(clientOf(user, exchange, (count) => host.random.below(count, 'pick')));
     } catch (error) {
       if (!hasFailed) throw error;
     }
-    turn?.end();
+    
   }
 }
 
@@ -166,13 +157,3 @@ export async function runTurns(
 const nameOf = ({ method, url }: Outgoing): string =>
   `${method} ${new URL(url).pathname.replace(/(?<=\/)(?!v\d+\/)[^/]*\d[^/]*/g, '*')}`.slice(0, 100);
 
-/** Every read that the function has made, once more. */
-export function repeatedReads(history: History, memory: Memory): ScriptedInvocation[] {
-  const reads = history.flatMap(({ client = '', f, value }) => {
-    const { label: _, cookiesFrom: __, ...rest } = value as Described;
-    return rest.request !== undefined && isReadRequest(rest.request)
-      ? [{ client, f, value: { ...credentialsOf(memory.identityOf(client), []), ...rest } }]
-      : [];
-  });
-  return [...new Map(reads.map((read) => [JSON.stringify(read), read])).values()];
-}

@@ -1,6 +1,6 @@
 /** What the clients of one run have learned from responses. It outlasts their restarts, as a browser's storage does. */
 import type { HostId } from '../../../protocols/host.ts';
-import type { AcceptedDesign, Copy, OperationTraits } from '../../check/index.ts';
+import type { OperationTraits } from '../../scenario/catalogue/serial-support.ts';
 import { stepsOf } from '../../scenario/json-path.ts';
 import { CookieJar } from '../client/cookies.ts';
 import type { Received } from '../messages.ts';
@@ -40,21 +40,20 @@ export interface Identity {
 }
 
 /** What has become of an operation. */
-export interface Note extends Pick<OperationTraits, 'uses' | 'copies' | 'route' | 'idempotence'> {
+export interface Note extends Pick<OperationTraits, 'sent' | 'route' | 'idempotence'> {
   readonly label: string;
-  readonly f?: string;
+  
   readonly url: string;
   readonly isRead: boolean;
-  readonly accepted?: AcceptedDesign | undefined;
+  
   /** It belongs to `setup` or `login`. */
   readonly isSetUp?: true;
   /** The cookies that it has sent, and those that it has received. */
   readonly jar?: CookieJar;
   response?: Received;
-  isUsed?: boolean;
+  
   wasRepeated?: boolean;
-  /** Whether a write was under way at the same time. */
-  isContended?: boolean;
+  
 }
 
 export class Memory {
@@ -65,54 +64,28 @@ export class Memory {
   /** By variable: each capture with the bindings that belong to it, the latest last. */
   readonly #captures = new Map<string, Bindings[]>();
   readonly #identities = new Map<HostId, Identity>();
-  readonly #underWay = new Set<Note>();
+  
 
   identityOf(client: HostId): Identity {
     if (!this.#identities.has(client)) this.#identities.set(client, newIdentity());
     return this.#identities.get(client)!;
   }
 
-  /** Notes an operation, and which others it overlaps. */
-  async during<T>(note: Note, perform: () => Promise<T>): Promise<T> {
-    this.notes.set(note.label, note);
-    for (const label of note.uses ?? []) this.notes.get(label)!.isUsed = true;
-    for (const other of this.#underWay) {
-      other.isContended ||= !note.isRead;
-      note.isContended ||= !other.isRead;
-    }
-    this.#underWay.add(note);
-    return perform().finally(() => this.#underWay.delete(note));
+  /** Returns a function that gives all clients their present cookies and tokens again. */
+  saveCredentials(): () => void {
+    const saved = [...this.#identities.values()].map((identity) => ({ identity, jar: identity.jar.copy(), renewed: { ...identity.renewed } }));
+    return () => {
+      for (const { identity, jar, renewed } of saved) Object.assign(identity, { jar: jar.copy(), renewed: { ...renewed } });
+    };
   }
 
   /** @param from the label of an operation that has a response */
   referenceTo(from: string, at: string): Reference {
-    const note = this.notes.get(from)!;
-    const like = likenessAt(at, note.response!);
-    return like === undefined ? { from: this.#witnessOf(note, at).label, at } : { from, at, like };
-  }
+    const like = likenessAt(at, this.notes.get(from)!.response!);
+ return like === undefined ? { from, at } : { from, at, like };
+ }
 
-  /**
-   * A read that overlaps a write may come after it in a serial run, and get a newer version there. So what it has read is rather taken
-   * from a response of the same address that has the same value and a certain place: that of a lone read, or of the write that made it.
-   */
-  #witnessOf(note: Note, at: string): Note {
-    if (!note.isRead || !note.isContended) return note;
-    const valueIn = ({ label }: Note) => JSON.stringify(this.#valueOf({ from: label, at }));
-    const equal = [...this.notes.values()].filter(
-      (other) =>
-        other.url === note.url &&
-        other.response?.answer.kind === 'success' &&
-        valueIn(other) === valueIn(note),
-    );
-    return (
-      equal.findLast(({ isRead, isContended }) => isRead && !isContended) ??
-      equal.findLast(({ isRead }) => !isRead) ??
-      equal[0] ??
-      note
-    );
-  }
-
-  /** The cookies of a client if it has only got the responses to these operations. */
+ /** The cookies of a client if it has only got the responses to these operations. */
   jarAfter({ firstJar, jar: present }: Identity, labels: readonly string[]): CookieJar {
     const jar = (firstJar ?? present).copy();
     for (const label of labels) {
@@ -136,23 +109,6 @@ export class Memory {
   valuesOf(bindings: Bindings): Values | undefined {
     const entries = Object.entries(bindings).map(([name, bound]) => [name, this.#valueOf(bound)] as const);
     return entries.some(([, value]) => value === undefined) ? undefined : Object.fromEntries(entries);
-  }
-
-  /** The values that a request takes from earlier responses, in the order of their names. */
-  copiesIn(bindings: Bindings): Copy[] {
-    const references = Object.keys(bindings)
-      .sort()
-      .map((name) => bindings[name])
-      .filter(isReference);
-    return references.map((reference) => {
-      const { from, at } = reference;
-      const steps = (at.startsWith('$') && stepsOf(at)) || [at];
-      const path = [
-        this.notes.get(from)!.f ?? from,
-        ...steps.map((step) => (typeof step === 'number' ? '*' : step)),
-      ];
-      return { from, path, value: this.#valueOf(reference) };
-    });
   }
 
   #valueOf(bound: unknown): unknown {

@@ -5,7 +5,7 @@ import { hashText } from '../../../protocols/hash.ts';
 import type { Host } from '../../../protocols/host.ts';
 import type { WorkloadContext } from '../../scenario/catalogue/content.ts';
 import type { Invocation, Reply, Session } from '../../scenario/catalogue/session.ts';
-import type { Gate, TurnCue } from '../../scenario/rounds.ts';
+import type { Gate, TurnCue } from '../../scenario/interruption.ts';
 import { drawHangUpMs, type Sender, sendWithRetries } from '../client/exchange.ts';
 import { bodyText, type Outgoing, type Received } from '../messages.ts';
 import { fill, type Template } from '../requests/fill.ts';
@@ -68,12 +68,12 @@ interface UserOptions {
 interface SendOptions {
   /** What a function has given to `fetch`. It is sent as it is, and the template only serves to repeat it. */
   readonly original?: Outgoing;
-  readonly avoided?: TurnCue['avoided'];
+  
   readonly gate?: Gate | undefined;
 }
 
 /** What a client has received since its login and sends with a request that has these variables: cookies, and renewed tokens. */
-export function credentialsOf(
+function credentialsOf(
   { jar: { sources }, renewed }: Identity,
   variables: readonly string[],
 ): Described {
@@ -144,19 +144,19 @@ export class User {
     request: RequestTemplate,
     given: Bindings,
     invocation: Invocation,
-    { original, avoided, gate = (_, send) => send() }: SendOptions = {},
+    { original, gate = (_, send) => send() }: SendOptions = {},
   ): Promise<Sent | undefined> {
     const { host, memory, plan } = this;
     const identity = this.#identity;
-    const { isRead, accepted } = request;
-    const chosen = this.variables.bind(request, { ...given, ...modelValues(invocation) }, host, avoided);
+    const { isRead } = request;
+    const chosen = this.variables.bind(request, { ...given, ...modelValues(invocation) }, host);
     if (chosen === undefined) return undefined;
     const written: Described = isDescribed(invocation.value) ? invocation.value : {};
     identity.firstJar ??= identity.jar.copy();
     identity.operations += 1;
     // An operation that names its cookies is being repeated, and sends what it has sent before. A new one sends what its client has now.
     const described =
-      written.cookiesFrom === undefined ? { ...this.#describeNew(request), ...written } : written;
+      written.cookiesFrom === undefined ? { ...this.#describeNew(request, invocation), ...written } : written;
     const { label = '', cookiesFrom = [] } = described;
     const renewed = request.variables.filter((name) => name in identity.values && name in described);
     const bindings = { ...chosen, ...Object.fromEntries(renewed.map((name) => [name, described[name]])) };
@@ -164,22 +164,11 @@ export class User {
     if (values === undefined) return undefined;
     const outgoing =
       original ?? fill(request, { ...this.variables.knownValues(host.id), ...values }, plan.target);
-    const [jar, copies] = [memory.jarAfter(identity, cookiesFrom), memory.copiesIn(bindings)];
-    const uses = [...jar.sources, ...copies.map(({ from }) => from)];
+    const jar = memory.jarAfter(identity, cookiesFrom);
     const { f } = invocation;
     const [route, idempotence] = [routeOf(request, outgoing), idempotenceOf(outgoing)];
-    const note: Note = {
-      label,
-      f,
-      route,
-      idempotence,
-      url: outgoing.url,
-      isRead,
-      accepted,
-      jar,
-      uses,
-      copies,
-    };
+    const note: Note = { label, route, idempotence, url: outgoing.url, isRead, jar, sent: Object.values(values) };
+ memory.notes.set(label, note);
 
     const isWhole = this.#recordsResponses || described.request !== undefined;
     const recorded = isWhole
@@ -217,26 +206,18 @@ export class User {
         wasRepeated: note.wasRepeated === true,
       });
     };
-    const next = {
-      f,
-      id: label,
-      isRead,
-      isBackground: accepted?.isBackground,
-      variables: lasting(chosen),
-      fresh: fresh(chosen),
-    };
-    const reply = await gate(next, () => memory.during(note, () => this.#record(recorded, exchange)));
+    const reply = await gate(label, () => this.#record(recorded, exchange));
     const { response, error } = result;
-    if (response === undefined || invocation.isUnanswered) return { label, bindings: chosen, error };
+    if (response === undefined ) return { label, bindings: chosen, error };
     note.response = response;
     identity.jar.adopt(jar, label);
     const captured = isSuccess(response) ? this.#capture(request, label, chosen, note) : {};
     return { label, bindings: { ...chosen, ...captured }, response, reply };
   }
 
-  #describeNew({ name, retries, isRead, variables }: RequestTemplate): Described {
+  #describeNew({ retries, isRead, variables }: RequestTemplate, { isUndisturbed }: Invocation): Described {
     const hangUpMs =
-      retries > 0 && !isRead && !this.#context.avoidsDisturbing?.(name) ? drawHangUpMs(this.host) : undefined;
+      retries > 0 && !isRead && !isUndisturbed ? drawHangUpMs(this.host) : undefined;
     return {
       label: `${this.host.id}.${this.#identity.operations}`,
       ...credentialsOf(this.#identity, variables),
@@ -324,8 +305,8 @@ function routeOf({ name, method, url, path }: RequestTemplate, outgoing: Outgoin
 }
 
 /** See RFC 9110, §9.2.2 and §13.1. */
-function idempotenceOf({ method, url, headers }: Outgoing): Note['idempotence'] {
+function idempotenceOf({ method, headers }: Outgoing): Note['idempotence'] {
   if (Object.keys(headers).some((name) => /^if-/i.test(name))) return undefined;
-  if (namesLogout(url)) return 'logs-out';
+  
   return method === 'PUT' ? 'replaces' : method === 'DELETE' ? 'removes' : undefined;
 }

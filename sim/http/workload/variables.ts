@@ -8,21 +8,11 @@ import { type Bindings, createMemory, isReference, type Memory } from './memory.
 
 /** Requests choose among so many of the latest captures. */
 const latestCaptures = 2;
-/** Reads of the final state take so many values of each variable. */
-const observedMax = 8;
+
 
 /** Variables with a new value in every request. */
-const freshVariables = ['value', 'to', 'from', 'uuid'];
-/** How often values are drawn in order to find some that are not avoided. */
-const drawsMax = 8;
-
-/** The bindings of the variables that get a new value in every request. */
-export const fresh = (bindings: Bindings): Bindings =>
-  only(
-    Object.keys(bindings).filter((name) => freshVariables.includes(name)),
-    bindings,
-  );
-/** The bindings of all other variables. */
+export const freshVariables = ['value', 'to', 'from', 'uuid'];
+/** The bindings of the variables that keep their values throughout a flow. */
 export const lasting = (bindings: Bindings): Bindings =>
   only(
     Object.keys(bindings).filter((name) => !freshVariables.includes(name)),
@@ -58,27 +48,8 @@ export class Variables {
   /**
    * The bindings of a request, besides the client's own values. Undefined if something was not captured yet.
    * @param given those that are chosen already
-   * @param avoided the combinations that are only chosen if there seem to be no others
    */
-  bind(
-    request: RequestTemplate,
-    given: Bindings,
-    host: Host<never>,
-    avoided: readonly Bindings[] = [],
-  ): Bindings | undefined {
-    const isAvoided = (bindings: Bindings) =>
-      avoided.some(
-        (other) =>
-          Object.keys(other).some((name) => name in bindings && !(name in given)) &&
-          agree(other, bindings, this.#memory),
-      );
-    let bindings = this.#draw(request, given, host);
-    for (let draws = 1; bindings !== undefined && draws < drawsMax && isAvoided(bindings); draws += 1)
-      bindings = this.#draw(request, { ...given, ...fresh(bindings) }, host);
-    return bindings;
-  }
-
-  #draw(request: RequestTemplate, given: Bindings, host: Host<never>): Bindings | undefined {
+ bind(request: RequestTemplate, given: Bindings, host: Host<never>): Bindings | undefined {
     const names = this.#chosenIn(request, host.id);
     let bindings = given;
     // The later of two ids in a URL is that of the child, which implies its parent.
@@ -100,22 +71,6 @@ export class Variables {
           ? this.#choices(name)[0]
           : {};
     return Object.assign({}, ...variables.map(first));
-  }
-
-  /** All bindings with which a read may show something. */
-  combinations(request: RequestTemplate, client: string): Bindings[] {
-    const names = this.#chosenIn(request, client);
-    const extended = (bindings: Bindings, name: string): Bindings[] =>
-      name in bindings
-        ? [bindings]
-        : this.#choices(name)
-            .slice(-observedMax)
-            .map((chosen) => ({ ...chosen, ...bindings }));
-    const withUuid =
-      names.includes('uuid') && !variablesIn(request.url).includes('uuid') ? { uuid: uuidOf(0, 0) } : {};
-    return names
-      .reduceRight<Bindings[]>((all, name) => all.flatMap((bindings) => extended(bindings, name)), [withUuid])
-      .map((bindings) => only(names, bindings));
   }
 
   /** A variable that the set-up has captured is chosen as soon as requests capture more. */
@@ -153,13 +108,7 @@ export class Variables {
   #choices(name: string): readonly Bindings[] {
     const pool = this.#pools[name];
     if (pool === undefined) return this.#memory.capturesOf(name);
-    const values = Array.isArray(pool)
-      ? pool
-      : Array.from(
-          { length: Math.min(pool.max - pool.min + 1, observedMax) },
-          (_, index) => pool.min + index,
-        );
-    return values.map((value) => ({ [name]: value }));
+    return (Array.isArray(pool) ? pool : [pool.min]).map((value) => ({ [name]: value }));
   }
 }
 
@@ -183,5 +132,5 @@ function agree(left: Bindings, right: Bindings, memory: Memory): boolean {
 }
 
 /** It does not depend on the seed, so that runs with the same requests are the same. */
-const uuidOf = (client: number, count: number): string =>
+export const uuidOf = (client: number, count: number): string =>
   `${String(client).padStart(4, '0')}${String(count).padStart(4, '0')}-0000-4000-8000-000000000000`;

@@ -1,4 +1,5 @@
 /** The workload `http`: clients send requests to the programs of machines, and record them as operations. */
+import { serialSupportOf } from './serial-support.ts';
 import { type ProgramClient, programClients } from '../../../protocols/clients.ts';
 import type { Host } from '../../../protocols/host.ts';
 import { duration } from '../../../protocols/options.ts';
@@ -65,47 +66,7 @@ function configure(
   const hasSetUp = recordsResponses || (settings.setup ?? settings.login ?? settings.run) !== undefined;
   const functionsOf = (context: Context) => instantiate && context.shared!(instantiate);
 
-  const serial: SerialSupport<ProgramClient> = {
-    consistency: 'relaxed',
-    unrecorded: ['headers'],
-    checks: ['connections-returned', 'requests-answered', 'graceful-shutdown'],
-    actions: settings.run === undefined ? actionsOf(plan) : [anyAction],
-    // A function may count on being the only one that acts for its user.
-    overlapsItself: settings.run === undefined,
-    hasUsers: plan.login.length > 0 || steps.some(({ variables }) => variables.includes('client')),
-    staleUs: new Map([...steps, ...plan.observe].map(({ name, accepted }) => [name, accepted?.staleUs ?? 0])),
-    program: (context, nextTurn) => (host: Host<never>) => {
-      const [user, functions] = [userOn(context, host), functionsOf(context)];
-      const wait = () => nextTurn(host);
-      return functions === undefined ? runInRounds(user, wait) : runTurns(user, functions, wait);
-    },
-    traitsOf(context, { id }) {
-      const { isRead, isUsed, wasRepeated, uses, copies, accepted, route, idempotence, response } =
-        context.shared!(createMemory).notes.get(id!)!;
-      const isPlain = response !== undefined && !bringsCredentials(response);
-      return {
-        id,
-        route,
-        isRead,
-        isUsed,
-        wasRepeated,
-        uses,
-        copies,
-        ...(isPlain && { idempotence }),
-        ...accepted,
-      };
-    },
-    finalReads: (context, history) =>
-      [...listedReads(context, plan), ...repeatedReads(history, context.shared!(createMemory))].map(
-        (read, index) => ({
-          ...read,
-          value: { label: `final.${index + 1}`, ...(read.value as Described) },
-        }),
-      ),
-  };
-
-  return {
-    ...unconfigured,
+  return { ...unconfigured,
     ...(steps.length > 0 && {
       operations: [...steps, ...plan.observe].map(({ name }) => name),
       mustReadBack: spec.model === undefined,
@@ -126,22 +87,17 @@ function configure(
       const [user, functions] = [userOn(context, host), functionsOf(context)];
       return functions === undefined
         ? runAtRate(context, user)
-        : runTurns(user, functions, async () => void (await think(context, host)));
+        : runTurns(user, functions, () => think(context, host));
     },
     performer(context, host) {
       const user = userOn(context, host);
       return (invocation, gate) => user.repeat(invocation, gate);
     },
-    routeOf: (context, id) => context.shared!(createMemory).notes.get(id)?.route,
-    serial,
+    routeOf: (context, id) => context.shared!(createMemory).notes.get(id)?.route, ...(recordsResponses && { serial: serialSupportOf(plan, spec) }),
   };
 }
 
-/** Whether the headers of a response have a token, or a cookie that is not merely cleared. */
-const bringsCredentials = ({ headers }: Received): boolean =>
-  [...headers].some(([name, value]) =>
-    name === 'set-cookie' ? /^[^=]*=[^;]/.test(value) : /token|authorization|session|api-key/.test(name),
-  );
+
 
 /** The first client waits for the programs and sends `setup`. Then each client sends `login`. */
 async function setUp(user: User, plan: RequestPlan, functions: WorkloadFunctions | undefined) {

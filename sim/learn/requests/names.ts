@@ -1,6 +1,6 @@
 /** Guesses from the names of routes and fields. They only decide what is tried; the service decides what works. */
 import { resourceOf } from '../../http/openapi/sources.ts';
-import { namesLogout } from '../../http/requests/logout.ts';
+
 import type { ServiceRoute } from '../routes/route.ts';
 
 /** `from account id` for `fromAccountId`. */
@@ -47,3 +47,9 @@ export const isRemoval = (route: ServiceRoute): boolean =>
 export const isLogout = (route: ServiceRoute): boolean => namesLogout(routeWords(route));
 
 export const isPassword = (name: string): boolean => /password|^(pass|pwd?|passwd|passphrase)$/i.test(name);
+
+/** Whether a URL or the name of a route suggests a logout: `/auth/sign-out`, `logoutAll`. "Sign off" usually means approval. */
+const namesLogout = (text: string): boolean =>
+  /(?<![a-z])(log[-_ ]?(out|off)|sign[-_ ]?out)(all)?(?![a-z])/i.test(
+    text.replace(/([a-z])([A-Z])/g, '$1 $2'),
+  );

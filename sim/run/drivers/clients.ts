@@ -1,4 +1,5 @@
 /** The clients of a run, as all drivers that use the scenario's workload need them. */
+import { keyNames } from '../../scenario/hosts.ts';
 import type { AnyProgram, Host, HostId } from '../../../protocols/host.ts';
 import type { Reader, SetUpFailure, WorkloadContext } from '../../scenario/catalogue/content.ts';
 import { clientIds, hostsOf } from '../../scenario/hosts.ts';
@@ -96,7 +97,7 @@ export class Clients {
       get thinkUs() {
         return Math.round((1_000_000 * clients) / recovery.settings.workload.rate);
       },
-      keys: Array.from({ length: keys }, (_, index) => keyName(index)),
+      keys: keyNames(keys),
       options,
       connect: (host: Host<never>) => connect(host, servers, scenario.options as never),
       session: (host) => recorder.session(host),
@@ -108,7 +109,7 @@ export class Clients {
         const { incarnation } = world.machine(id);
         if (incarnation !== undefined) this.readers.set(incarnation, reader);
       },
-      avoidsDisturbing: (f) => this.run.seed.avoided.includes(disturbanceKey(f, 'retry')),
+      
       fresh: () => {
         values += 1;
         return values;
@@ -118,7 +119,3 @@ export class Clients {
   }
 }
 
-/** a, b, … z, k27, k28 … */
-function keyName(index: number): string {
-  return index < 26 ? String.fromCharCode(97 + index) : `k${index + 1}`;
-}

@@ -1,5 +1,6 @@
 /** Steps into operations between two of their accesses: to let other operations go ahead, or to cut them off. */
-import { type Interruption, intersect } from '../../check/index.ts';
+import { callFaults, type Interruption } from '../../scenario/interruption.ts';
+import { changedBy, intersect, publishes } from '../../world/programs/footprints.ts';
 import type { Faults } from '../../world/faults/faults.ts';
 import type { Access, PendingResult } from '../../world/programs/accesses.ts';
 import type { World } from '../../world/world.ts';
@@ -11,12 +12,18 @@ export const interruptionLabel = 'interruption';
  * A result is let go when the others have done nothing for `quietUs`, because they may be waiting for one of its locks. An operation is
  * held for at most `heldUsMax` in all, which is less than programs usually allow for one statement.
  */
-const usualLimits = { quietUs: 30_000, heldUsMax: 200_000 };
-const patientLimits = { quietUs: 300_000, heldUsMax: 450_000 };
+const quietUs = { inTurns: 30_000, overtaken: 120_000 };
+const heldUsMax = 450_000;
+/** A worker is held until its copies have polled, too. */
+const workerHeldUs = 1_200_000;
 const restartUs = 20_000;
+const delayUs = 5_000_000;
 
 /** A crash after a read leaves what one after the write before it does. */
 export const isCrashPoint = ({ writes, isCommit = false }: Access): boolean => writes.length > 0 || isCommit;
+
+/** Whether an access counts for an interruption that names this table, or none. */
+export const isOn = ({ reads, writes }: Access, on: string | undefined): boolean => on === undefined || reads.includes(on) || writes.includes(on);
 
 interface Running {
   readonly interruption: Interruption | undefined;
@@ -26,8 +33,7 @@ interface Running {
 }
 
 export class Interruptions {
-  /** By the id of the operation. A crash only counts once it has happened. */
-  readonly byOperation = new Map<string, Interruption>();
+  
   /** Resolves when the last operation that is to be held after a given access has got there, or has ended. Undefined from then on. */
   awaited: Promise<void> | undefined;
   readonly #world: World;
@@ -36,7 +42,9 @@ export class Interruptions {
   readonly #running = new Map<string, Running>();
   /** The functions that let the held results go. */
   readonly #held = new Set<() => void>();
-  #limits = usualLimits;
+  /** The interruptions that have yet to strike, by the id of their operation. They may do so after its response. */
+  readonly #pending = new Map<string, { readonly interruption: Interruption; count: number }>();
+  readonly #struck = new Map<string, Interruption>();
   #progressUs = 0;
   /** What tasks in the background have read. */
   readonly #polled = new Set<string>();
@@ -46,6 +54,7 @@ export class Interruptions {
   constructor(world: World, faults: Faults) {
     this.#world = world;
     this.#faults = faults;
+ world.programs.disturbances.isScripted = this.#strikesCall.bind(this);
     world.programs.accesses.subscribe((access, result) => {
       const { operation } = access.task;
       if (operation === undefined) this.#accessedInBackground(access, result);
@@ -53,9 +62,14 @@ export class Interruptions {
     });
   }
 
-  /** Holds results for longer, so that even an operation which pauses on its way can overtake. */
-  bePatient(): void {
-    this.#limits = patientLimits;
+  /** Forgets all operations, so that their ids can be used again. */
+  clear(): void {
+    for (const map of [this.#footprints, this.#pending, this.#struck]) map.clear();
+  }
+
+  /** The fault that has struck an operation. */
+  faultOf(id: string | undefined): Interruption | undefined {
+    return this.#struck.get(id ?? '');
   }
 
   /** The accesses of an operation so far. */
@@ -64,15 +78,16 @@ export class Interruptions {
   }
 
   /** Performs an operation. Those without an interruption must come through here, too, because held ones wait for them. */
-  async during<T>(
-    id: string | undefined,
+  async during<T>(id: string,
     interruption: Interruption | undefined,
     perform: () => Promise<T>,
   ): Promise<T> {
-    if (id === undefined) return perform();
-    const running: Running = { interruption, heldUs: 0, reach() {} };
-    if (interruption?.by === 'others') this.byOperation.set(id, interruption);
-    if (interruption?.by === 'others' && interruption.after !== undefined) {
+    
+    const isHold = interruption?.by === 'others' && interruption.on !== 'background';
+    const running: Running = { interruption: isHold ? interruption : undefined, heldUs: 0, reach() {} };
+    this.#footprints.set(id, []);
+    if (interruption !== undefined && !isHold) this.#pending.set(id, { interruption, count: 0 });
+    if (isHold && interruption.after !== undefined) {
       const awaited = new Promise<void>((resolve) => {
         running.reach = () => {
           if (this.awaited === awaited) this.awaited = undefined;
@@ -88,6 +103,8 @@ export class Interruptions {
     } finally {
       this.#running.delete(id);
       running.reach();
+      const { servedBy } = this.#world.programs.accesses.answers.get(id) ?? {};
+      if (interruption?.on === 'response' && servedBy !== undefined) this.#strike(id, servedBy, { hold: () => () => {} });
       this.#unseen = this.#held.size > 0 ? this.#pendingForBackground() : [];
       if (this.#unseen.length === 0) this.#releaseAll();
     }
@@ -101,7 +118,13 @@ export class Interruptions {
   }
 
   /** A worker is a third party to a collision: it sees the later operation without the earlier one, which then overtakes it. */
-  #accessedInBackground({ reads }: Access, result: PendingResult): void {
+  #accessedInBackground(access: Access, result: PendingResult): void {
+    const { reads, writes, host } = access;
+    for (const [id, { interruption }] of this.#pending) {
+      const findsJob = () => writes.length === 0 && intersect(reads, changedBy(this.footprintOf(id)));
+      const counts = interruption.on === 'background' && (interruption.by === 'others' ? findsJob() : publishes(access));
+      if (counts && this.#isDue(id)) return this.#strike(id, host, result);
+    }
     if (!this.#world.programs.setUp.isUnderWay) for (const name of reads) this.#polled.add(name);
     if (!intersect(reads, this.#unseen)) return;
     this.#releaseAll();
@@ -114,14 +137,14 @@ export class Interruptions {
     this.#footprints.set(id, footprint);
     footprint.push(access);
     this.#progressUs = this.#world.nowUs;
+    const { by, on: place } = this.#pending.get(id)?.interruption ?? {};
+    if (by !== undefined && !callFaults.includes(by as never) && isCrashPoint(access) && isOn(access, place) && this.#isDue(id))
+      this.#strike(id, access.host, result);
     const running = this.#running.get(id);
     if (running?.interruption === undefined) return;
-    const { by, after } = running.interruption;
-    const counted = by === 'others' ? footprint : footprint.filter(isCrashPoint);
-    if (counted.at((after ?? 0) - 1) !== access) return;
-    if (by !== 'others') {
-      if (this.#crash(by, access, result)) this.byOperation.set(id, running.interruption);
-    } else if (after !== undefined || this.#running.size > 1) {
+    const { after, on } = running.interruption;
+    if (footprint.filter((other) => isOn(other, on)).at((after ?? 0) - 1) !== access) return;
+    if (after !== undefined || this.#running.size > 1) {
       this.#releaseAll();
       this.#hold(running, result);
     }
@@ -129,7 +152,7 @@ export class Interruptions {
 
   #hold(running: Running, result: PendingResult): void {
     const world = this.#world;
-    const { quietUs, heldUsMax } = this.#limits;
+    const patienceUs = quietUs[running.interruption?.after === undefined ? 'inTurns' : 'overtaken'];
     world.at(world.nowUs, running.reach);
     const letGo = running.heldUs < heldUsMax ? result.hold?.() : undefined;
     if (letGo === undefined) return;
@@ -143,7 +166,7 @@ export class Interruptions {
     const releaseWhenDue = () => {
       if (!this.#held.has(release)) return;
       const lastUs = fromUs + heldUsMax - running.heldUs;
-      const dueUs = this.#unseen.length > 0 ? lastUs : Math.min(this.#progressUs + quietUs, lastUs);
+      const dueUs = this.#unseen.length > 0 ? lastUs : Math.min(this.#progressUs + patienceUs, lastUs);
       if (world.nowUs < dueUs) world.at(dueUs, releaseWhenDue);
       else release();
     };
@@ -155,26 +178,38 @@ export class Interruptions {
     for (const release of [...this.#held]) release();
   }
 
-  /** Returns false if the access has no connection that could be reset. */
-  #crash(by: 'kill' | 'disconnect', { host }: Access, result: PendingResult): boolean {
+  /** Counts an access, and returns whether it is the one to interrupt. */
+  #isDue(id: string): boolean {
+    const pending = this.#pending.get(id)!;
+    pending.count += 1;
+    return pending.count === (pending.interruption.after ?? 1);
+  }
+
+  #strikesCall(mock: string, fault: string): boolean {
+    const [id, pending] = [...this.#pending].find(([, { interruption }]) => interruption.by === fault && interruption.on === mock) ?? [];
+    if (id === undefined || !this.#isDue(id)) return false;
+    this.#struck.set(id, pending!.interruption);
+    return true;
+  }
+
+  #strike(id: string, host: string, result: PendingResult): void {
     const world = this.#world;
-    if (by === 'disconnect') {
-      if (result.disconnect === undefined) return false;
-      world.programs.disturbances.begin(0);
-      result.disconnect();
-      return true;
-    }
+    const { interruption } = this.#pending.get(id)!;
+    const { by } = interruption;
+    this.#pending.delete(id);
+    if (by === 'disconnect' && result.disconnect === undefined) return;
+    if (by !== 'others') this.#struck.set(id, interruption);
+    if (by === 'disconnect' || by === 'delay') world.programs.disturbances.begin(0);
+    if (by === 'disconnect') return result.disconnect!();
     const letGo = result.hold?.();
+    if (by === 'others' || by === 'delay') return world.at(world.nowUs + (by === 'delay' ? delayUs : workerHeldUs), () => letGo?.());
     const kill = () => {
-      this.#faults.start(
-        { kind: 'kill', targets: [host], storage: 'keep' },
-        { label: interruptionLabel, forUs: restartUs },
-      );
+      const storage = by === 'power-loss' ? 'lose-all' : 'keep';
+      this.#faults.start({ kind: 'kill', targets: [host], storage }, { label: interruptionLabel, forUs: restartUs });
       letGo?.();
     };
     // After a synchronous call, the program would go on at once.
     if (letGo === undefined) kill();
     else world.at(world.nowUs, kill);
-    return true;
   }
 }

@@ -95,6 +95,16 @@ export class DataInvariants {
     return this.#pending().length > 0 && nowUs < this.#settledByUs ? nowUs + settleStepUs : undefined;
   }
 
+  /** Whether no invariant is violated at the moment. This has no part in the verdict of the run. */
+  holdNow(): boolean {
+    return this.#all.every((watched) => {
+      const copy = { ...watched };
+      if (watched.spec.when !== 'always') this.#evaluate(copy);
+      watched.evaluate = copy.evaluate;
+      return copy.violation === undefined;
+    });
+  }
+
   /** The violations at the end of the run, and why invariants could not be judged. */
   finish(): { readonly violations: Violation[]; readonly undecided: UndecidedCheck[] } {
     for (const watched of this.#pending()) this.#evaluate(watched);

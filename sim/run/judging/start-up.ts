@@ -3,7 +3,7 @@ import type { Scenario } from '../../scenario/index.ts';
 import type { Machine } from '../../world/machines/machine.ts';
 import type { Run } from '../build.ts';
 import type { Driver } from '../driver.ts';
-import { trialDriver } from '../drivers/serial.ts';
+import { trialDriver } from '../drivers/trial.ts';
 import type { Outcome, UnhealthyProgram } from '../outcome.ts';
 import type { RunReason } from './reason.ts';
 import { crashOf, healthOf, runsProgram } from './unhealthy.ts';

@@ -81,15 +81,14 @@ const isRecording = ({ scenario: { nemesis, seeds, faults }, seed }: Run): boole
   );
 
 /** The reasons why a run without violations has tested nothing. */
-function vacuity({ scenario, workload, seed, driver, driving, recorder, script }: Run): RunReason[] {
+function vacuity({ scenario, workload, seed, driver, recorder, script }: Run): RunReason[] {
   const mayFail =
     driver.controlsRun ||
     // With `atLeast.operations` at 0, a scenario may test that operations fail. A random workload on a quorum must still get some through.
     (scenario.atLeast.operations === 0 && (driver.isScripted || !hasQuorum(scenario.machines))) ||
     // For a workload without operations, the sweep decides whether anything was tested.
     workload.operations?.length === 0 ||
-    // If there are only a few operations, faults may hit them all. The final state then shows what they did.
-    ((driver.isSparse || driving.report().concurrentRun !== undefined) && recorder.history().length > 0) ||
+    
     // An exploration needs successful operations in its first run only.
     seed.changes.size > 0;
   if (recorder.ok === 0 && !mayFail) return [{ type: 'no-operations' }];

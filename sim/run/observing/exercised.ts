@@ -18,11 +18,7 @@ const faultFreeUsMin = 1_000_000;
 export function exercisedIn(run: Run): Exercised {
   const finished = finishedRun(run);
   const { history, model } = finished;
-  const finalReads = run.driving.report().concurrentRun?.finalReads.map(({ operation }) => operation);
-  const readsBack =
-    finalReads !== undefined
-      ? showsState([...history, ...finalReads])
-      : model !== undefined
+  const readsBack = model !== undefined
         ? leavesInitialState(history, model)
         : run.workload.mustReadBack
           ? returnsWrittenValue(history)
@@ -30,7 +26,7 @@ export function exercisedIn(run: Run): Exercised {
   const listedKinds = run.driver.controlsRun ? [] : (run.workload.requiredOperations ?? []);
   return {
     kinds: countKinds(
-      [...history, ...(finalReads ?? [])],
+      history,
       listedKinds,
       faultFreeSinceUs(run, finished),
       run.recorder.errorOutputs,
@@ -40,16 +36,7 @@ export function exercisedIn(run: Run): Exercised {
   };
 }
 
-/** Whether some answer depends on the stored data: it contains data, or declines a request because of data. */
-const showsState = (operations: History): boolean =>
-  operations.some((operation) => {
-    const answer = answerOf(operation);
-    return (
-      answer === 'conflict' ||
-      answer === 'declined' ||
-      (answer === 'success' && operation.output !== undefined)
-    );
-  });
+
 
 /** When the last fault ended; infinite if there was none, or if the run does not promise that anything works afterwards. */
 function faultFreeSinceUs(run: Run, { faultTimeline, recoveryUs }: FinishedRun): number {
@@ -57,7 +44,7 @@ function faultFreeSinceUs(run: Run, { faultTimeline, recoveryUs }: FinishedRun):
   const sinceUs = Math.min(lastUs, recoveryUs?.from ?? lastUs);
   const isPromised =
     lastUs > 0 &&
-    !run.driver.isSparse &&
+    run.workload.mayRunDry !== true &&
     run.scenario.nemesis?.damage !== 'any' &&
     run.world.nowUs - sinceUs >= faultFreeUsMin;
   return isPromised ? sinceUs : Number.POSITIVE_INFINITY;
@@ -146,3 +133,16 @@ function isIdle({ scenario, catalogue, world, recorder, assertions }: Run): bool
   const usual = catalogue.workloads.get(scenario.workload.type)?.checks ?? [];
   return scenario.checks.every(({ name }) => usual.includes(name));
 }
+
+export const sumOfCounts = (added: KindCounts, other: KindCounts | undefined): KindCounts =>
+  other === undefined
+    ? added
+    : {
+        ...other,
+        ...added,
+        ended: added.ended + other.ended,
+        succeeded: added.succeeded + other.succeeded,
+        afterFaults: added.afterFaults + other.afterFaults,
+        succeededAfterFaults: added.succeededAfterFaults + other.succeededAfterFaults,
+      };
+

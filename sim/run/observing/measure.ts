@@ -36,19 +36,13 @@ export function describeRun(
         core: scenario.core,
         phases: run.phases.lengths,
         ...(readBack && { readBack }),
-        ...interruptionsIn(run),
+        
       }),
     }),
   };
 }
 
-function interruptionsIn({ recorder, driving }: Run): Pick<RunRecord, 'interruptions'> {
-  const entries = recorder.history().flatMap((operation) => {
-    const interruption = driving.interruptionOf?.(operation);
-    return interruption === undefined ? [] : [[operation.call, interruption]];
-  });
-  return entries.length === 0 ? {} : { interruptions: Object.fromEntries(entries) };
-}
+
 
 /**
  * Measures what the workload and the faults have done. Call it before the final reads, which would distort the numbers.

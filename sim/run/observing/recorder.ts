@@ -117,6 +117,18 @@ export class Recorder {
     };
   }
 
+  /** The position in the history that the next event gets. */
+  get length(): number {
+    return this.#events.length;
+  }
+
+  /** The operations that were called from a position on. Its cost does not grow with what came before. */
+  since(position: number): History {
+    const begun = new Set<number>();
+    const events = this.#events.slice(position).map((event, at) => ({ time: position + at, ...event }));
+    return historyOf(events.filter(({ type, process }) => (type === 'invoke' ? begun.add(process) : begun.has(process))));
+  }
+
   /** The operations recorded so far. */
   history(): History {
     if (this.#history === undefined || this.#historyEvents < this.#events.length) {

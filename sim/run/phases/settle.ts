@@ -48,8 +48,7 @@ function* stepsOf(run: Run, onRecovered: () => void): Generator<Step> {
       yield waitUntil(world.nowUs + quietStepUs);
     }
 
-    const isDecided = checks.hasFailed && !isComparedSerially(run.scenario.workload);
-    const finalReads = isDecided ? undefined : run.driving.finalReads?.();
+    const finalReads = checks.hasFailed ? undefined : run.driving.finalReads?.();
     if (finalReads !== undefined) yield finalReads;
   }
 

@@ -21,7 +21,8 @@ import type { Shutdown } from '../../world/machines/shutdown.ts';
 import type { KeptConnection } from '../../world/programs/accesses.ts';
 import type { MachineKind } from '../machines/kind.ts';
 import type { Issue, Path } from '../problem.ts';
-import type { ClientAction, Gate, Turn } from '../rounds.ts';
+import type { Gate } from '../interruption.ts';
+import type { SerialSupport } from './serial-support.ts';
 import type { WorkloadSpec } from '../scenario.ts';
 import type { Invocation, Reply, Session } from './session.ts';
 
@@ -101,36 +102,16 @@ export interface ConfiguredWorkload<Client = unknown> extends Workload<Client> {
   readonly requiredOperations?: readonly string[];
   /** Whether a sweep must show that written data is read back, for a workload that has no model to check this. */
   readonly mustReadBack?: boolean;
-  /** Prepares a client. It is called for one client at a time, and no fault begins until all are done. */
+  /** Whether its operations may use up their data, and so need not succeed again after the faults. */
+ readonly mayRunDry?: boolean;
+ /** Prepares a client. It is called for one client at a time, and no fault begins until all are done. */
   setUp?(context: WorkloadContext<Client>, host: Host<never>): Promise<SetUpFailure | undefined>;
   /** Looks for mistakes in the scenario that only the system's answers show. It is called once before a sweep, on the first client. */
   tryOut?(context: WorkloadContext<Client>, host: Host<never>): Promise<SetUpFailure | undefined>;
   /** The route of the operation with this id, without concrete values: `POST /orders/{order}`. */
   routeOf?(context: WorkloadContext<Client>, id: string): string | undefined;
-  /** Default: what `run/drivers/serial-support.ts` derives from the operations `get` and `read`. */
-  readonly serial?: SerialSupport<Client>;
-}
-
-/** What `model: self` needs from a workload. */
-export interface SerialSupport<Client = unknown> {
-  /** The default, unless the scenario sets `consistency`. */
-  readonly consistency: Consistency;
-  /** The default checks that still apply, although there are only a few operations and none in the recovery phase. */
-  readonly checks: readonly string[];
-  /** The parts of answers that operations do not contain, and that are therefore never compared. */
-  readonly unrecorded?: readonly string[];
-  readonly actions: readonly ClientAction[];
-  /** Whether a client can take a second turn during its first. */
-  readonly overlapsItself?: boolean;
-  /** Whether the system treats clients as different users. */
-  readonly hasUsers?: boolean;
-  /** The program of each client. It must wait for its next turn each time before it acts. */
-  program(context: WorkloadContext<Client>, nextTurn: (host: Host<never>) => Promise<Turn>): AnyProgram;
-  /** For how many microseconds reads may be stale, by their names. */
-  readonly staleUs?: ReadonlyMap<string, number>;
-  traitsOf(context: WorkloadContext<Client>, operation: Operation): OperationTraits;
-  /** The operations that show the final state. */
-  finalReads(context: WorkloadContext<Client>, history: History): readonly ScriptedInvocation[];
+  /** Without it, `model: self` watches what clients do, and takes the operations `get` and `read` for reads. */
+ readonly serial?: SerialSupport<WorkloadContext<Client>>;
 }
 
 /** Defines the final reads, in which one client reads back the data that was acknowledged to all clients during the run. */
@@ -151,10 +132,7 @@ export interface FinalReads {
   attempt(invocation: Invocation): Promise<Reply | undefined>;
 }
 
-/** An operation, and the client that performs it. */
-export interface ScriptedInvocation extends Invocation {
-  readonly client: HostId;
-}
+
 
 /** Why a workload cannot begin: a mistake at this path in the scenario. */
 export interface SetUpFailure {
@@ -183,11 +161,7 @@ export interface WorkloadContext<Client = unknown> {
    * in simulations.
    */
   offerReader?(host: Host<never>, reader: Reader): void;
-  /**
-   * Returns `true` if clients must not deliberately abandon attempts at operations with the function `f`. Available only in
-   * simulations.
-   */
-  avoidsDisturbing?(f: string): boolean;
+  
   /** The options of the workload. */
   readonly options: OptionValues;
   /** Creates a client of the kind that the workload needs. */
@@ -273,8 +247,7 @@ export interface FinishedRun {
   readonly isScripted?: boolean;
   /** Whether the recovery phase ended early because every client and every kind of operation had succeeded again. */
   readonly hasRecovered?: boolean;
-  /** Whether the final state was read, which allows the run to be compared with serial runs. */
-  readonly hasFinalState?: boolean;
+  
 }
 
 /**

@@ -233,13 +233,12 @@ class Resolver {
     const found = this.#workloadInfo(type, system);
     const specific = found && this.#optionsAndSettings(found, others);
     if (found === undefined || specific === undefined) return undefined;
-    // A run with `model: self` has few operations, so default to few clients and keys to make them collide.
+    // With `model: self`, random runs only add to the experiments, so they are kept small.
     const isSmall = isComparedSerially(written);
     const isClientless = found.operations?.length === 0 && system && Object.keys(system.clients).length === 0;
     const spec: WorkloadSpec = {
       type: found.name,
-      clients: 'clients' in given ? clients : isClientless ? 0 : isSmall ? 3 : clients,
-      rate,
+      clients: 'clients' in given ? clients : isClientless ? 0 : isSmall ? 3 : clients, rate: isSmall && !('rate' in given) ? 4 : rate,
       keys: isSmall && !('keys' in given) ? 2 : keys,
       ...specific,
       ...(script && { script }),

@@ -17,9 +17,7 @@ export function workloadOf(spec: WorkloadSpec, { workloads }: Catalogue): Config
   const { model } = spec;
   if (model === undefined) return workload;
   if (!isComparedSerially(spec)) return { ...workload, model, checks: ['linearizable', ...workload.checks] };
-  // Serial runs begin after a set-up, so the run that they are compared with needs one, even if there is nothing to prepare.
-  const { setUp = async () => undefined, serial } = workload;
-  return { ...workload, model, setUp, checks: [serialEquivalenceCheck, ...(serial?.checks ?? [])] };
+  return { ...workload, model, mayRunDry: true, checks: [serialEquivalenceCheck, ...(workload.serial?.checks ?? [])] };
 }
 
 /**

@@ -2,7 +2,8 @@
  * Writes a run as a script: its random faults and operations become entries of the scenario. With the same seed, the script
  * is the same run, because all other random choices keep their labels.
  */
-import { scriptOf } from '../../run/cut-out.ts';
+import type { Operation } from '../../check/index.ts';
+import type { ScriptedOperation } from '../../scenario/scenario.ts';
 import { interruptionLabel } from '../../run/drivers/interruptions.ts';
 import { isFinalFault } from '../../run/drivers/read-back.ts';
 import { planRounds } from '../../run/drivers/rounds/plan.ts';
@@ -25,13 +26,13 @@ export function toScript(
 ): Scenario {
   const { record } = outcome;
   if (record === undefined) throw new TypeError('only a recorded run can be written as a script');
-  const played = planRounds(scenario, parseSeed(outcome.seed))?.scenario ?? scenario;
-  const { nemesis: _, shortRunEvents: __, killsOutsideCore: ___, ...rest } = withSettings(played, settings);
+  
+  const { nemesis: _, shortRunEvents: __, killsOutsideCore: ___, ...rest } = withSettings(scenario, settings);
   const { workload } = rest;
   const { readBack } = record;
   const operations = record.history
     .slice(0, readBack?.operationsBefore)
-    .map((operation) => ({ operation, interruption: record.interruptions?.[operation.call] }));
+    ;
   return {
     ...rest,
     ...record.phases,
@@ -43,9 +44,11 @@ export function toScript(
     ...(includesOperations && {
       workload: {
         ...workload,
-        script: workload.script ?? scriptOf(operations, isComparedSerially(workload)),
+        script: workload.script ?? operations.flatMap(scripted),
       },
     }),
     atLeast: { operations: 0, overlapping: [0, 1], faults: 0 },
   };
 }
+
+const scripted = ({ client, callUs, f, key, value }: Operation): ScriptedOperation[] => client === undefined || callUs === undefined ? [] : [{ client, atUs: callUs, f, ...(key !== undefined && { key }), ...(value !== undefined && { value }) }];

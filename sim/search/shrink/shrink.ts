@@ -4,6 +4,7 @@
  * does not change the random choices of the others.
  */
 
+import { isExperiment } from '../../races/sweep.ts';
 import type { Violation } from '../../check/index.ts';
 import type { ChoicesOptions, Tape } from '../../kernel/choices.ts';
 import { type CutOut, withCutOut } from '../../run/cut-out.ts';
@@ -119,8 +120,9 @@ export async function shrink(
 ): Promise<Shrunk | undefined> {
   const check = outcome.violations[0]?.check;
   if (check === undefined) return undefined;
-  const { checks } = options.catalogue;
-  const { script } = scenario.workload;
+  const small = scriptFor(outcome) ?? (isExperiment(scenario) ? { ...asRegression(scenario, check, options.catalogue), checks: scenario.checks, seeds: [outcome.seed] } : undefined);
+ if (small !== undefined) return asShrunk(small, outcome, await trial(small, small.seeds[0]!, 'full'));
+ const { checks } = options.catalogue; const { script } = scenario.workload;
   const search = (scriptsOperations: boolean) =>
     new Search(scenario, outcome, { check, scriptsOperations }, trial, options).run();
   const isScriptable =
@@ -128,6 +130,22 @@ export async function shrink(
   // A workload may do things between its operations that no script repeats. Its faults can still be shrunk.
   const withOperations = isScriptable && !checks.get(check)?.needsLoad ? await search(true) : undefined;
   return withOperations ?? search(false);
+}
+
+/** The script that a seed of many experiments has made for its first violation. */
+export const scriptFor = ({ scripts, violations: [first] }: Outcome): Scenario | undefined => first && scripts?.[causeOf(first).name];
+
+/**
+ * The script of one experiment, which has nothing to remove. Undefined if it has not failed.
+ * @param recorded its run
+ */
+export function asShrunk(script: Scenario, original: Outcome, recorded: Outcome): Shrunk | undefined {
+  const outcome = focusedOn(recorded, original.violations[0]);
+  if (outcome.verdict !== 'failed' || outcome.record === undefined) return undefined;
+  const after = sizeOf(script, outcome);
+  const before = { ...after, operations: original.scripts === undefined ? after.operations : original.operations.invoked };
+  const effort = { runs: 1, wallMs: outcome.wallMs, isCutShort: false, ranOutOfTime: false };
+  return { scenario: script, seed: outcome.seed, outcome, check: outcome.violations[0]!.check, before, after, necessity: [], ...effort };
 }
 
 /** More seeds are tried if only the operations in evidence are left, since such a run is short. */
@@ -150,7 +168,7 @@ class Search {
   readonly #before: Size;
   readonly #check: string;
   readonly #kind: string;
-  readonly #cutOut: CutOut | undefined;
+  
   /** Whether the check judges rates. */
   readonly #needsLoad: boolean;
   /** Whether the check belongs to the recovery phase. */
@@ -190,9 +208,7 @@ class Search {
     this.#outcome = outcome;
     this.#check = check;
     const violation = outcome.violations[0]!;
-    const cutOut = outcome.cutOuts?.[causeOf(violation).name];
-    this.#cutOut = cutOut;
-    this.#kind = kindOf(violation, cutOut !== undefined);
+    this.#kind = kindOf(violation);
     this.#trial = async (...run) => focusedOn(await trial(...run), violation);
     this.#options = options;
     this.#spending = new Spending(
@@ -204,19 +220,17 @@ class Search {
     this.#before = sizeOf(toScript(scenario, outcome, scriptsOperations), outcome);
     this.#scripted = (settings) => {
       const whole = toScript(scenario, outcome, scriptsOperations, settings);
-      return asRegression(cutOut ? withCutOut(whole, cutOut) : whole, check, options.catalogue);
+      return asRegression(whole, check, options.catalogue);
     };
     this.#best = this.#scripted(this.#settings);
     this.#quietUs = quietUsOf(this.#best);
-    const { base } = parseSeed(outcome.seed);
-    const { aim = 'faults' } = planRounds(scenario, parseSeed(outcome.seed)) ?? {};
-    this.#seed = cutOut?.seed ?? (aim === 'faults' ? outcome.seed : base);
+    this.#seed = outcome.seed;
     this.#context = { violatedUs: 0, system: systemOf(scenario, options.catalogue) };
   }
 
   async run(): Promise<Shrunk | undefined> {
-    // The first run does not depend on the budget: it shows whether the script is the same run. A cut-out has shown that.
-    const first = this.#cutOut ? this.#outcome : await this.#attempt(this.#best, this.#seed);
+    // The first run does not depend on the budget: it shows whether the script is the same run. 
+    const first = await this.#attempt(this.#best, this.#seed);
     if (!this.#isSame(first)) return undefined;
     this.#accept(this.#best, this.#seed, first);
     // Without random faults, the strategies in the seed hardly matter any more.
@@ -226,13 +240,12 @@ class Search {
     if (this.#isLiveness || this.#needsLoad)
       this.#needsFaults = await this.#passesWithoutFaults(this.#best, this.#seed);
     // The original seed comes first, because its run is the one that was seen.
-    const cutOut = this.#cutOut;
-    this.#part = cutOut === undefined ? 0.25 : 1;
+    this.#part = 0.25;
     await minimal(this.#settings, (settings) => this.#breaks(this.#scripted(settings)));
-    await (cutOut === undefined ? this.#removeEntries() : this.#trim(cutOut));
+    await this.#removeEntries();
     this.#part = 1;
     // A failure needs several coincidences. In a shorter run, another seed may provide them.
-    for (const otherSeeds of cutOut !== undefined ? [] : this.#isCostly ? [2] : [6, 12]) {
+    for (const otherSeeds of  this.#isCostly ? [2] : [6, 12]) {
       this.#otherSeeds = otherSeeds;
       let size = -1;
       while (size !== complexityOf(this.#best) && !this.#isOver) {
@@ -248,7 +261,7 @@ class Search {
     await this.#softenReadBack();
     const necessity = await (isProtocol(this.#best) ? this.#necessityWithTimings() : this.#necessity());
     const outcome = await this.#trial(this.#best, this.#seed, 'full');
-    if (cutOut !== undefined && !this.#isSame(outcome)) return undefined;
+    
     const draws = isCutShort || this.#isCostly ? undefined : await this.#decisiveDraws(outcome);
     const { runs, wallMs, ranOutOfTime } = this.#spending;
     return {
@@ -265,17 +278,6 @@ class Search {
       isCutShort,
       ranOutOfTime,
     };
-  }
-
-  /** A round that fails by itself has no faults, and only the operations around it can be too many. */
-  async #trim({ script, essential }: CutOut): Promise<void> {
-    const others = script.filter((_, place) => !essential.includes(place));
-    await minimal(others, (kept) => {
-      const operations = script.filter(
-        (operation) => kept.includes(operation) || !others.includes(operation),
-      );
-      return this.#breaks({ ...this.#best, workload: { ...this.#best.workload, script: operations } });
-    });
   }
 
   /** Removes faults, which makes the run shorter, then whole clients, then single operations. */
@@ -438,7 +440,7 @@ class Search {
 
   #isSame(outcome: Outcome | undefined): outcome is Outcome {
     const violation = outcome?.violations[0];
-    return violation?.check === this.#check && kindOf(violation, this.#cutOut !== undefined) === this.#kind;
+    return violation?.check === this.#check && kindOf(violation) === this.#kind;
   }
 
   #accept(scenario: Scenario, seed: string, { violations: [violation], virtualUs }: Outcome): void {
@@ -473,9 +475,9 @@ class Search {
     }
   }
 
-  /** Whether every attempt needs further runs or a long wait for its verdict. Such failures are explained by a few requests anyway. */
+  /** Whether every attempt needs a long wait for its verdict. Such failures are explained by a few requests anyway. */
   get #isCostly(): boolean {
-    return ['serial', 'hang', 'leak'].includes(this.#outcome.violations[0]!.evidence?.type ?? '');
+    return ['hang', 'leak'].includes(this.#outcome.violations[0]!.evidence?.type ?? '');
   }
 
   get #isOver(): boolean {
@@ -505,13 +507,10 @@ const sum = (counts: Readonly<Record<string, number>>): number =>
 /**
  * The kind of a violation. Shrinking keeps it, because a violation of another kind would have another cause, even if
  * the check is the same.
- * @param isProven whether a race has failed by itself. Otherwise its name is a guess, which a smaller run may correct.
  */
-function kindOf({ evidence, about, cause }: Violation, isProven: boolean): string {
-  const name = evidence?.type === 'serial' && !isProven ? undefined : cause?.name;
+function kindOf({ evidence, about, cause }: Violation): string {
   const isShownBy = [about.operations, about.hosts, about.ids].map((some) => (some?.length ?? 0) > 0);
-  return JSON.stringify([
-    name,
+  return JSON.stringify([cause?.name,
     cause?.severity,
     isShownBy,
     evidence?.type === 'error' ? evidence : evidence?.type,

@@ -193,12 +193,11 @@ export class Accesses {
   isFollowing = true;
   /** In the order in which they were carried out. */
   readonly log: Access[] = [];
-  /** When a program last ended its response to each operation, in virtual microseconds. */
-  readonly answeredUs = new Map<string, number>();
-  /** The same for each task. An operation has several if it is retried, or if one program calls another. */
+  /** For each operation: the machine that has answered its client, and whether it did so at the instant of its arrival. */
+ readonly answers = new Map<string, { readonly servedBy: HostId; readonly isInstant: boolean }>();
+ /** When the response of each task has ended. An operation has several if it is retried, or if one program calls another. */
   readonly taskAnsweredUs = new WeakMap<Task, number>();
-  /** The operations that were answered at the instant of their arrival. */
-  readonly instant = new Set<string>();
+  
   /** The line of the user's code that has ended the response to each operation. Only in recorded runs. */
   readonly responseLines: Record<string, SourceLocation> = {};
   /** The task of all that no request has caused. */

@@ -4,7 +4,9 @@ export class Disturbances {
   readonly periods: { readonly fromUs: number; readonly toUs: number }[] = [];
   /** The time by which all disturbances must be over. */
   untilUs: () => number = () => 0;
-  readonly #nowUs: () => number;
+  /** Asked for each call that a mock could disturb in some way. Returns whether a script wants that. */
+ isScripted: ((mock: string, fault: string) => boolean) | undefined;
+ readonly #nowUs: () => number;
 
   constructor(nowUs: () => number) {
     this.#nowUs = nowUs;

@@ -1,0 +1,120 @@
+/** Everything that a sweep tries, the likeliest first, and divided into parts. It depends on nothing but the scenario and the programs. */
+import type { Outcome } from '../run/outcome.ts';
+import { kindOfData, readBy, writtenBy } from '../world/programs/footprints.ts';
+import { behaviourOf, type Experiment } from './experiment.ts';
+import { type Concern, freshStart, Lab } from './lab.ts';
+import { Moves } from './moves.ts';
+import { type Meeting, meetingsOf } from './pairs.ts';
+import { Profiler } from './profiles.ts';
+import { allowedIn, disturbances } from './schedules.ts';
+import { Survey } from './survey.ts';
+import { steadyScenario, type TestedSystem } from './system.ts';
+import { watchClients, watchedMeetings } from './watched.ts';
+
+/** An experiment without its schedule. */
+export interface AgendaItem extends Experiment {
+  /** `book × cancel`, or the name of a single request. */
+  readonly name: string;
+  /** Whether an earlier item has the same requests. It is then dropped if one of them does nothing in either order. */
+  readonly isVariant: boolean;
+  /** For each move: an experiment in which it is known to behave in a certain way. If it no longer does, the world is spoilt. */
+  readonly controls: readonly { readonly experiment: Experiment; readonly behaviour: string }[];
+}
+
+export interface Agenda {
+  /** There is at least one, which may be empty. */
+  readonly parts: readonly (readonly AgendaItem[])[];
+  /** The number of different pairs of requests that conflict. */
+  readonly pairs: number;
+  readonly remedies: ReadonlyMap<string, number>;
+  /** What changes without any request, and is never written by one. */
+  readonly ambient: readonly string[];
+  /** The tables and keys that some request reads. */
+  readonly read: readonly string[];
+  /** For each write that has succeeded: whether it has worked. */
+  readonly writes: Readonly<Record<string, boolean>>;
+  /** The writes for which no state was found in which they succeed. */
+  readonly unreached: readonly string[];
+  readonly concerns: readonly Concern[];
+  readonly outcomes: readonly Outcome[];
+}
+
+/** The work of a part, in accesses. It outweighs the start of the system, and takes a few seconds. */
+const partWork = 8_000;
+const workOf = { experiment: 6, freshStart: 60 };
+
+/** @throws WorldEnded the system cannot be simulated */
+export async function agendaOf(given: TestedSystem): Promise<Agenda> {
+  const system = { ...given, scenario: steadyScenario(given.scenario) };
+  const { requests, isRead } = system.support;
+  const moves = new Moves(requests, system.scenario.workload.clients);
+  const outcomes: Outcome[] = [];
+  const histories = requests.some(({ isChosen }) => isChosen) ? undefined : await watchClients(system, outcomes);
+  let watched: Meeting[] | undefined;
+  const surveyed = async (variant: number, remedies: Agenda['remedies'], more?: (survey: Survey) => Promise<void>) => {
+    const profiler = new Profiler(system, new Lab(system, '1', remedies, variant), variant > 0);
+    try {
+      system.announce('starting the system');
+      await profiler.watchIdle();
+      const survey = new Survey(profiler, moves);
+      if (histories === undefined) await survey.introduce().then(() => more?.(survey));
+      else {
+        const meetings = await watchedMeetings(histories, profiler, moves);
+        watched ??= meetings;
+      }
+    } finally {
+      await profiler.lab.close();
+    }
+    outcomes.push(...profiler.lab.outcomes);
+    return profiler;
+  };
+  const profiler = await surveyed(0, new Map(), (survey) => survey.deepen());
+  const { profiles, lab } = profiler;
+
+  // A value that changes with each repetition is noise, unless it does exactly the same in a world with other times and random numbers.
+  const drifting = [...profiles].filter(([f, { drift }]) => drift.length > 0 && lab.remedies.get(f) !== freshStart);
+  const twin = drifting.length > 0 ? await surveyed(7, new Map()) : undefined;
+  for (const [f, { drift }] of drifting)
+    if (twin!.profiles.get(f)?.drift.some((value) => drift.includes(value))) lab.remedies.set(f, freshStart);
+
+  const requestOf = (f: string) => requests.find(({ name }) => name === f);
+  const names = new Set<string>();
+  const pairs = new Set<string>();
+  const parts: AgendaItem[][] = [[]];
+  let work = 0;
+  for (const { state, round, probes, situations } of watched ?? meetingsOf(profiler, moves)) {
+    const name = round.map(({ f }) => f).sort().join(' × ');
+    const remedy = lab.remedyFor(round);
+    const accesses = situations.flatMap(({ call }) => call.footprint).length;
+    const usual = { ...situations[0]!, isRetried: requestOf(name)?.isRetried === true, usesMemory: remedy > 0 };
+    const schedules = round.length > 1 ? 2 + accesses / 2 : disturbances(round[0]!, usual, allowedIn(given.scenario)).length;
+    if (round.length > 1) pairs.add(name);
+    if (schedules === 0 || [...pairs].indexOf(name) >= (system.scenario.workload.rounds ?? pairs.size)) continue;
+    if (work >= partWork) [work] = [0, parts.push([])];
+    work += (3 + schedules) * (accesses + probes.length + workOf[remedy === freshStart || round.length === 1 ? 'freshStart' : 'experiment']);
+    const controls = situations.map(({ walk, call }) => ({
+      experiment: profiler.experimentOf(walk.slice(0, -1), walk.slice(-1)),
+      behaviour: behaviourOf(call),
+    }));
+    parts.at(-1)!.push({ ...profiler.experimentOf(state, round, probes), name, isVariant: names.has(name), controls });
+    names.add(name);
+  }
+
+  const footprint = [...profiles.values()].flatMap(({ situations }) => situations.flatMap(({ call }) => call.footprint));
+  const written = writtenBy(footprint);
+  const writes = [...profiles].filter(([, { hasEffect, situations }]) => hasEffect || !isRead(situations[0]!.walk.at(-1)!));
+  // The key of a heartbeat may contain the random name of its process.
+  const widened = (place: string) =>
+    place.startsWith(`${kindOfData(place)}:`) && !written.map(kindOfData).includes(kindOfData(place)) ? `${kindOfData(place)}:*` : place;
+  return {
+    parts,
+    pairs: pairs.size,
+    remedies: lab.remedies,
+    ambient: [...new Set(profiler.ambient.filter((place) => place.includes('/') && !written.includes(place)).map(widened))],
+    read: readBy(footprint.filter((access) => access.writes.length === 0)),
+    writes: Object.fromEntries(writes.map(([f, { hasEffect }]) => [f, hasEffect || requestOf(f)?.declaresSuccess === true])),
+    unreached: requests.flatMap((request) => (request.isChosen && !request.isRead && !profiles.has(request.name) ? request.name : [])),
+    concerns: lab.concerns,
+    outcomes,
+  };
+}

@@ -1,0 +1,109 @@
+/** Judges the schedules of one round, and performs only as many serial runs as that takes. */
+import type { InTurn } from './bench.ts';
+import { callsOf, hasSucceeded, type Observation, outlineOf, type Round } from './experiment.ts';
+import { closestOf, type Fit, fitOf, hasFault, type Order, ordersOf, type SerialRuns, serialRunsOf } from './judge.ts';
+import { mismatches } from './noise.ts';
+import { finishesLater, type TestedSystem } from './system.ts';
+
+/** Performs a serial run of the round from its state. */
+export type Sampler = (inTurn: Required<InTurn>) => Promise<Observation>;
+
+/** Before a value counts as wrong, its order is repeated so often. A wrong status needs only one repetition. */
+export const repetitionsMax = 3;
+
+interface Sampled {
+  readonly isPatient: boolean;
+  runs: SerialRuns;
+  repetitions: number;
+}
+
+export class Comparison {
+  /** False once a repetition of an order has taken another course. */
+  isRepeatable = true;
+  readonly #system: TestedSystem;
+  readonly #sample: Sampler;
+  readonly #read: readonly string[];
+  readonly #isPatient: boolean;
+  readonly #sampled = new Map<string, Sampled>();
+
+  /** @param read the tables and keys that other requests read */
+  constructor(system: TestedSystem, round: Round, sample: Sampler, read: readonly string[] = []) {
+    this.#system = system;
+    this.#sample = sample;
+    this.#read = read;
+    this.#isPatient = round.some((move) => finishesLater(system, move));
+  }
+
+  async serial(order: Order): Promise<Observation> {
+    return (await this.#runsOf(order)).runs.samples[0]!;
+  }
+
+  /** Runs an order once more, and returns `isRepeatable`. */
+  async repeat(order: Order): Promise<boolean> {
+    await this.#repeat(await this.#runsOf(order));
+    return this.isRepeatable;
+  }
+
+  /** How well the closest serial order explains an observation. */
+  async judge(seen: Observation): Promise<Fit> {
+    const orders = ordersOf(seen);
+    const torn = callsOf(seen).find((call) => call.mayBePartial && call.fault && (call.wasRepeated || !hasSucceeded(call)));
+    if (torn !== undefined) {
+      const { runs: serial } = await this.#runsOf(orders[0]!);
+      return { serial, deviations: [], omissions: [{ reason: 'partial', path: [torn.operation.f] }] };
+    }
+    const candidates: Sampled[] = [];
+    const fit = ({ runs }: Sampled) => {
+      const noise = [...this.#sampled.values()].flatMap((other) => other.runs.noise);
+      return fitOf(seen, runs, { ...this.#system, read: this.#read, noise });
+    };
+    const explains = async (candidate: Sampled, repetitions: number) => {
+      for (let now = fit(candidate); now.deviations.length > 0; now = fit(candidate)) {
+        if (candidate.repetitions >= repetitions || isRefuted(now)) return false;
+        await this.#repeat(candidate);
+      }
+      return true;
+    };
+    for (const order of orders) {
+      const candidate = await this.#runsOf(order);
+      if (await explains(candidate, 1)) return fit(candidate);
+      candidates.push(candidate);
+    }
+    // A request may notice that the work of the one before is pending. That is no race, as it needs no overlap.
+    for (const patient of this.#isPatient && !hasFault(seen) ? candidates.filter(({ runs }) => runs.order.length > 1) : []) {
+      const hurried = await this.#runsOf(patient.runs.order, false);
+      if (patient.repetitions === 0) await this.#repeat(patient);
+      const { template, samples } = patient.runs;
+      const isAlike =
+        outlineOf(samples[0]!) === outlineOf(hurried.runs.samples[0]!) &&
+        mismatches(template.answers, hurried.runs.results[0]!.answers).length === 0;
+      const differsInStores = fit(patient).deviations.every((wrong) => wrong.part === 'data' && (wrong.observed ?? wrong.serial)!.store === 'redis');
+      if (!isAlike || differsInStores) candidates.push(hurried);
+    }
+    for (const candidate of candidates) if (await explains(candidate, repetitionsMax)) return fit(candidate);
+    // How severe the differences are also depends on which of them are noise.
+    for (const candidate of candidates) if (candidate.repetitions === 0) await this.#repeat(candidate);
+    return closestOf(candidates.map(fit));
+  }
+
+  async #runsOf(order: Order, isPatient = this.#isPatient): Promise<Sampled> {
+    const key = JSON.stringify([order, isPatient]);
+    if (!this.#sampled.has(key)) {
+      const sample = await this.#sample({ order, isPatient, repetition: 0 });
+      this.#sampled.set(key, { isPatient, runs: serialRunsOf(order, [sample], this.#system), repetitions: 0 });
+    }
+    return this.#sampled.get(key)!;
+  }
+
+  async #repeat(sampled: Sampled): Promise<void> {
+    const { order, samples } = sampled.runs;
+    const repetition = 1 + (sampled.repetitions++ % repetitionsMax);
+    const sample = await this.#sample({ order, isPatient: sampled.isPatient, repetition });
+    if (outlineOf(sample) === outlineOf(samples[0]!)) sampled.runs = serialRunsOf(order, [...samples, sample], this.#system);
+    else this.isRepeatable = false;
+  }
+}
+
+/** Whether no amount of noise could explain a difference: a request has succeeded in one run and not in the other. */
+const isRefuted = ({ deviations }: Fit): boolean =>
+  deviations.some(({ part, mismatches }) => part !== 'data' && mismatches.length === 0);

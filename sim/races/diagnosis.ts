@@ -1,0 +1,239 @@
+/**
+ * Says which operation is to blame for a group that no order explains. That is usually one which has acted on something that another
+ * had changed in the meantime, so a handler that lacks a lock is one bug, however many other operations can get in its way.
+ */
+import { addTo } from '../check/collections.ts';
+import type { Cause, Conflict } from '../check/index.ts';
+import { type Access, guessRoute } from '../world/programs/accesses.ts';
+import { changedBy, type Footprint, intersect, kindOfData, readBy } from '../world/programs/footprints.ts';
+import { type Call, callsOf, type Observation, routeOf } from './experiment.ts';
+import { scalarsIn } from './noise.ts';
+
+export interface Diagnosis {
+  readonly cause: Cause;
+  /** The accesses that conflict. Empty if the log shows none, as when the data is in a program's memory. */
+  readonly conflicts: readonly Conflict[];
+  /** The one to blame first. */
+  readonly culprits: readonly Call[];
+}
+
+/** The entry of each machine, such as `api` for `api2`. */
+type Entries = ReadonlyMap<string, string>;
+
+/** What no serial order explains. */
+interface Symptoms {
+  /** The operation that has ended in a server error. */
+  readonly broken: Call | undefined;
+  /** Where the data is wrong. */
+  readonly places: readonly string[];
+  readonly entries: Entries;
+}
+
+/** The SQLSTATE of a deadlock. */
+const deadlockCode = '40P01';
+
+const listed = (names: readonly string[]): string => [...new Set(names)].sort().join(' and ');
+
+/** Without the ids in keys, and with the entry in place of the machine, so that all copies of a program give the same name. */
+const dataNames = (names: readonly string[], entries: Entries): string =>
+  listed(names.map((name) => kindOfData(name).replace(/^[^/]+(?=\/)/, (host) => entries.get(host) ?? host)));
+
+/** `cache/seat-#` for a request that has sent the `f` of `cache/seat-f`. The first word stays, so a role `user` does not rename that table. */
+function withoutValuesOf({ operation: { client, key, value } }: Call, name: string): string {
+  const sent = new Set(scalarsIn([client, key, value]));
+  return name.replace(/(?<=\/.*[/_.-])[^/_.-]+/g, (word) => (sent.has(word) ? '#' : word));
+}
+
+const marked = ({ operation: { id } }: Call, accesses: Footprint, role: Conflict['role']): Conflict[] =>
+  accesses.map(({ atUs, reads, writes }) => ({ operation: id, atUs, reads, writes, role }));
+
+const writesOf = ({ footprint }: Call): Footprint => footprint.filter(({ writes }) => writes.length > 0);
+
+export function diagnose(seen: Observation, { broken, places, entries }: Symptoms): Diagnosis {
+  const calls = callsOf(seen);
+  const struck = calls.find(({ wasRepeated }) => wasRepeated) ?? calls.find(({ fault }) => fault);
+  const tasks = tasksIn(seen).filter(({ footprint }) => changedBy(footprint).length > 0);
+  if (struck !== undefined) return (!struck.wasRepeated && blameRepetition(struck, tasks, places, entries)) || disturbanceOf(struck);
+  if (broken && calls.some(({ footprint }) => footprint.some(({ error }) => error?.code === deadlockCode))) return deadlockOf(calls);
+  const race = raceOf(calls, broken, entries);
+  const isClear = broken !== undefined || race.conflicts.some(({ role }) => role !== 'write');
+  return (!isClear && blameTasks(tasks, entries)) || race;
+}
+
+/** Each webhook and each job of a worker as a call. A job has no route, and begins with a look at the data. */
+function tasksIn(seen: Observation): Call[] {
+  const byTask = new Map<unknown, Access[]>();
+  for (const access of seen.background) addTo(byTask, access.task.name === 'background' ? access.host : access.task, access);
+  const operation = { ...callsOf(seen)[0]!.operation, id: undefined };
+  return [...byTask].flatMap(([key, all]) => {
+    if (typeof key !== 'string') return { operation, isRead: false, footprint: all, route: guessRoute(all[0]!.task) };
+    const starts = all.flatMap(({ reads, writes }, at) => (at === 0 || (reads.length > 0 && writes.length === 0) ? at : []));
+    return starts.map((start, at): Call => ({ operation, isRead: false, footprint: all.slice(start, starts[at + 1]) }));
+  });
+}
+
+function disturbanceOf(call: Call): Diagnosis {
+  const callsAgain = call.fault?.by === 'delay' || call.fault?.by === 'disconnect';
+  const calls = writesOf(call).flatMap(({ store, writes }) => (store === 'call' ? writes : []));
+  const isRetry = call.footprint.some(({ repeatsUs }) => repeatsUs !== undefined) || (callsAgain && new Set(calls).size < calls.length);
+  const kind = call.wasRepeated || isRetry ? 'unsafe retry' : 'partial write';
+  const committed = writesOf(call).filter(({ committedUs }) => committedUs !== undefined);
+  const failed = writesOf(call).filter(
+    ({ error, committedUs }) => error !== undefined && committedUs === undefined,
+  );
+  return {
+    cause: { name: `${kind} in ${routeOf(call)}`, severity: 'data', kind },
+    conflicts: [...marked(call, committed, 'committed'), ...marked(call, failed, 'failed')],
+    culprits: [call],
+  };
+}
+
+/** Undefined unless a fault has made a webhook come again or late, or a worker repeat its call. */
+function blameRepetition({ fault }: Call, tasks: readonly Call[], places: readonly string[], entries: Entries): Diagnosis | undefined {
+  const blame = (name: string, accesses: Footprint): Diagnosis => ({
+    cause: { name, severity: 'data', kind: 'unsafe retry' },
+    conflicts: marked(tasks[0]!, accesses, 'committed'),
+    culprits: [],
+  });
+  const webhooks = tasks.filter(({ route }) => route !== undefined);
+  if (webhooks.length > 1 || (webhooks.length > 0 && fault!.by === 'late'))
+    return blame(`repeated or late ${routeOf(webhooks.at(-1)!)}`, webhooks.slice(-2).flatMap(writesOf));
+  const calls = tasks.flatMap(writesOf).filter(({ store, writes, committedUs }) => store === 'call' && committedUs !== undefined && intersect(writes, places));
+  return calls.length > 1 ? blame(`retried background call to ${dataNames(calls[0]!.writes, entries)}`, calls.slice(0, 2)) : undefined;
+}
+
+/** Undefined unless two tasks in the background have got in each other's way. */
+function blameTasks(tasks: readonly Call[], entries: Entries): Diagnosis | undefined {
+  const [first] = tasks
+    .flatMap((task) => tasks.flatMap((rival) => (rival !== task && staleReadOf(task, rival, false)) || []))
+    .sort(byLastAccess);
+  if (first === undefined) return undefined;
+  const { call, names, conflicts } = first;
+  const name = `race condition ${call.route ? `in ${call.route}` : 'between background workers'} on ${dataNames(names, entries)}`;
+  return { cause: { name, severity: 'data', kind: 'race condition' }, conflicts, culprits: [] };
+}
+
+function deadlockOf(group: readonly Call[]): Diagnosis {
+  const writers = group.filter(({ isRead }) => !isRead);
+  const culprits = writers.length > 1 ? writers : group;
+  const name = `deadlock in ${listed(culprits.map(routeOf))}`;
+  return { cause: { name, severity: 'error', kind: 'deadlock' }, conflicts: [], culprits };
+}
+
+/** @param broken the operation that has ended in a server error, if that is what is wrong */
+function raceOf(group: readonly Call[], broken: Call | undefined, entries: Entries): Diagnosis {
+  const causeOf = (subject: string): Cause => ({
+    name: `race condition in ${subject}${broken ? ', with a server error' : ''}`,
+    severity: broken ? 'error' : 'data',
+    kind: 'race condition',
+  });
+  const all = group.flatMap((call) =>
+    group.flatMap((rival) => (rival === call ? [] : (staleReadOf(call, rival, call === broken) ?? []))),
+  );
+  const early = group.flatMap((call) => earlyWriteOf(call, group) ?? []);
+  const found = early[0] ?? all.find(({ call }) => call === broken) ?? all.toSorted(byLastAccess).at(-1);
+  if (found !== undefined) {
+    const { call, rival, names, conflicts } = found;
+    const general = names.map((name) => withoutValuesOf(call, name));
+    const cause = causeOf(`${routeOf(call)} on ${dataNames(general, entries)}`);
+    return { cause, conflicts, culprits: [call, rival] };
+  }
+  // Next to two writes, a read is a bystander.
+  const writers = group.filter(({ isRead }) => !isRead);
+  const culprits = writers.length > 1 ? writers : group;
+  const conflicts = culprits.flatMap((call) => {
+    const others = culprits.flatMap((other) => (other === call ? [] : other.footprint));
+    const touched = [...readBy(others), ...changedBy(others)];
+    return marked(
+      call,
+      writesOf(call).filter(({ writes }) => intersect(writes, touched)),
+      'write',
+    );
+  });
+  const waiting = culprits.filter(({ isInstant }) => !isInstant);
+  // Without any data to tell them apart, two kinds of requests to one route may well run different code.
+  const nameOf = (call: Call) =>
+    routeOf(call).includes(call.operation.f) ? routeOf(call) : `${routeOf(call)} (${call.operation.f})`;
+  return {
+    cause: causeOf(listed((waiting.length > 0 ? waiting : culprits).map(nameOf))),
+    conflicts,
+    culprits,
+  };
+}
+
+interface Interference {
+  readonly call: Call;
+  readonly rival: Call;
+  /** The tables, keys or files at stake. */
+  readonly names: readonly string[];
+  readonly conflicts: readonly Conflict[];
+}
+
+/** Of several writes to one table, such as an update and an insert, the later kinds are mostly about other rows. */
+const likeTheFirst = (accesses: Footprint): Footprint =>
+  accesses.filter(
+    ({ reads, writes }) =>
+      accesses.find((first) => intersect(first.writes, writes))!.reads.length === reads.length,
+  );
+
+const byLastAccess = (left: Interference, right: Interference): number =>
+  left.call.footprint.at(-1)!.atUs - right.call.footprint.at(-1)!.atUs;
+
+/** Undefined unless the operation has read something, the rival has then changed it, and the operation has gone on to write. */
+function staleReadOf(call: Call, rival: Call, hasBrokenDown: boolean): Interference | undefined {
+  const { footprint } = call;
+  const attempts = writesOf(call).filter(({ committedUs, error }) => (committedUs ?? error) !== undefined);
+  // A write that has found nothing left to change may still be what the answer rests on.
+  const acts = attempts.length > 0 ? attempts : hasBrokenDown ? footprint.slice(-1) : writesOf(call);
+  const endUsOf = ({ atUs, committedUs = atUs }: Access) => committedUs;
+  const endUs = Math.max(...acts.map(endUsOf));
+  const outdates = ({ writes, committedUs = -1 }: Access, read: Access) =>
+    read.atUs <= committedUs && committedUs <= endUs && intersect(writes, read.reads);
+  const plainReads = footprint.filter(({ writes }) => writes.length === 0);
+  const stale = plainReads.filter(
+    (read) =>
+      acts.some((act) => act !== read && act.atUs >= read.atUs) &&
+      writesOf(rival).some((write) => outdates(write, read)),
+  );
+  if (stale.length === 0) return undefined;
+  const changes = writesOf(rival).filter((write) => stale.some((read) => outdates(write, read)));
+  const contested = readBy(stale).filter((name) => intersect([name], changedBy(changes)));
+  // What the operation reads and then writes does not depend on where the rival has got in.
+  const rewritten = plainReads.flatMap(({ reads, atUs }) =>
+    reads.filter((name) => writesOf(call).some((write) => write.atUs >= atUs && write.writes.includes(name))),
+  );
+  const later = acts.filter(({ atUs }) => atUs >= stale[0]!.atUs);
+  const onContested = later.filter(({ writes }) => intersect(writes, contested));
+  return {
+    call,
+    rival,
+    names: intersect(rewritten, contested) ? rewritten : contested,
+    conflicts: [
+      ...marked(call, stale, 'stale read'),
+      ...marked(rival, likeTheFirst(changes), 'change'),
+      ...marked(call, onContested.length > 0 ? likeTheFirst(onContested) : later.slice(0, 1), 'stale write'),
+    ],
+  };
+}
+
+/** Undefined unless a read has undone a write that became visible before the commit that it belongs to, as when a cache is cleared too early. */
+function earlyWriteOf(call: Call, group: readonly Call[]): Interference | undefined {
+  const writes = writesOf(call);
+  for (const rival of group.filter(({ isRead }) => isRead && !call.isRead)) {
+    const refill = writesOf(rival).at(-1);
+    const clearing = refill && writes.findLast((write) => intersect(write.writes, refill.writes));
+    const pending = writes.filter(
+      ({ writes: names, committedUs = -1 }) =>
+        clearing !== undefined && committedUs > clearing.atUs && intersect(names, readBy(rival.footprint)),
+    );
+    if (pending.length === 0) continue;
+    const stale = rival.footprint.filter(({ reads }) => intersect(reads, changedBy(pending)));
+    const conflicts = [
+      ...marked(call, [clearing!], 'early write'),
+      ...marked(rival, stale, 'stale read'),
+      ...marked(rival, [refill!], 'stale write'),
+    ];
+    return { call, rival, names: clearing!.writes, conflicts };
+  }
+  return undefined;
+}

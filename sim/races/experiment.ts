@@ -1,0 +1,130 @@
+/** An experiment is a state, a few requests and a schedule. All of it is plain data, and can be written as a script. */
+import { answerOf, type Operation } from '../check/index.ts';
+import type { OperationTraits } from '../scenario/catalogue/serial-support.ts';
+import type { Interruption } from '../scenario/interruption.ts';
+import type { ScriptedOperation } from '../scenario/scenario.ts';
+import type { Change } from '../world/programs/changes.ts';
+import { changedBy, type Footprint, isSql } from '../world/programs/footprints.ts';
+
+/** A request of one client. Its `interrupt` and `delayUs` are its part of the schedule. */
+export interface Move extends Pick<ScriptedOperation, 'client' | 'f' | 'key' | 'value' | 'interrupt'> {
+  /** How long after the beginning of its round it is sent. */
+  readonly delayUs?: number;
+  /** For the first move of a round: the next round begins at least this much later. */
+  readonly restUs?: number;
+}
+
+/** Requests that are sent together. */
+export type Round = readonly Move[];
+
+export interface Experiment {
+  /** The rounds that lead to the state, after the set-up and the logins. */
+  readonly state: readonly Round[];
+  readonly round: Round;
+  /** The reads that follow the round. They show what programs keep in memory. */
+  readonly probes: readonly Move[];
+  /** How long work in the background may take after the round. */
+  readonly settleUs: number;
+}
+
+/** What has become of a move. */
+export interface Call extends OperationTraits {
+  readonly operation: Operation;
+  readonly footprint: Footprint;
+  /** It is not meant to change anything. */
+  readonly isRead: boolean;
+  /** It could not be sent, because an earlier response lacks what it refers to. */
+  readonly isUnsent?: boolean;
+  /** The program has answered it without waiting for anything, so nothing can have got in between. */
+  readonly isInstant?: boolean;
+  /** The machine that has answered it. */
+ readonly servedBy?: string | undefined;
+ /** The fault that has struck it. */
+  readonly fault?: Interruption | undefined;
+}
+
+/** All that an experiment has shown. */
+export interface Observation {
+  /** For each move of the round; undefined for those that a serial order leaves out. */
+  readonly calls: readonly (Call | undefined)[];
+  readonly probes: readonly Call[];
+  readonly changes: readonly Change[];
+  /** The accesses of workers and webhooks. */
+  readonly background: Footprint;
+  /** The calls that have led to the state. */
+  readonly earlier: readonly Call[];
+}
+
+export const callsOf = ({ calls }: Observation): Call[] => calls.flatMap((call) => call ?? []);
+
+/** For a workload that does not classify its answers, `false` says that a condition did not hold. */
+export const hasSucceeded = ({ operation }: Call): boolean =>
+  answerOf(operation) === 'success' && (operation.answer !== undefined || operation.output !== false);
+
+export const statusOf = ({ operation }: Call): string => operation.answer?.label ?? answerOf(operation);
+export const routeOf = ({ route, operation }: Call): string => route ?? `"${operation.f}"`;
+
+/** Whether a round has anything that a serial order lacks. */
+export const isDisturbed = (round: Round): boolean =>
+  round.length > 1 || round.some((move) => move.interrupt !== undefined || hangsUp(move));
+
+export const hangsUp = ({ value }: Move): boolean => Object(value).hangUpMs !== undefined;
+export const isFaulty = (move: Move): boolean => hangsUp(move) || (move.interrupt?.by ?? 'others') !== 'others';
+
+export function unscheduled({ interrupt: _, delayUs: __, ...move }: Move): Move {
+  const { hangUpMs, ...value } = Object(move.value);
+  return hangUpMs === undefined ? move : { ...move, value };
+}
+
+/** What a call has done, without any values. The names of keys and files may be random, so only their machines count. */
+export function behaviourOf(call: Call): string {
+  const places = call.footprint.flatMap((access) =>
+    changedBy([access]).map((place) => (isSql(access) ? `${access.syntax?.command} ${place}` : access.store)),
+  );
+  return JSON.stringify([statusOf(call), [...new Set(places)].sort()]);
+}
+
+/** Two runs of one order that differ in this have not begun in the same state. That is never noise. */
+export const outlineOf = (observation: Observation): string =>
+  JSON.stringify([callsOf(observation).map(behaviourOf), observation.probes.map(statusOf)]);
+
+const firstRoundUs = 1_000_000;
+/** The least time between the beginnings of two rounds. */
+export const roundUs = 100_000;
+/** In a script that only gives times, operations of different clients that are this close were meant to overlap. */
+const togetherUs = 80_000;
+
+export function scriptOf(rounds: readonly Round[]): ScriptedOperation[] {
+  let nextUs = firstRoundUs;
+  return rounds.flatMap((round) => {
+    const startUs = nextUs;
+    nextUs += Math.max(round[0]!.restUs ?? 0, roundUs + (round.at(-1)!.delayUs ?? 0));
+    return round.map(({ delayUs = 0, restUs: _, ...move }, at) => ({
+      ...move,
+      atUs: startUs + delayUs,
+      ...(at > 0 && { overlaps: true }),
+    }));
+  });
+}
+
+/** The inverse of `scriptOf`. If a script marks no overlap and no interruption, the operations of each round take turns. */
+export function roundsOf(script: readonly ScriptedOperation[]): Round[] {
+  const isMarked = script.some(({ interrupt, overlaps }) => interrupt !== undefined || overlaps);
+  const groups: ScriptedOperation[][] = [];
+  for (const operation of script.toSorted((left, right) => left.atUs - right.atUs)) {
+    const group = groups.at(-1) ?? [];
+    const last = group.at(-1);
+    const isClose = last !== undefined && last.client !== operation.client && operation.atUs - last.atUs < togetherUs;
+    const { by, after, on } = last?.interrupt ?? {};
+    const overtakes = by === 'others' && after !== undefined && on !== 'background';
+    const isFree = group.every(({ client }) => client !== operation.client);
+    if (last !== undefined && (operation.overlaps || overtakes || (isClose && isFree))) group.push(operation);
+    else groups.push([operation]);
+  }
+  return groups.map((group, at) => {
+    const startUs = group[0]!.atUs;
+    const restUs = (groups[at + 1]?.[0]!.atUs ?? startUs) - startUs;
+    const turns = !isMarked && group.length > 1 && ({ interrupt: { by: 'others' } } as const);
+    return group.map(({ atUs, overlaps: _, ...move }) => ({ ...move, ...turns, delayUs: atUs - startUs, restUs }));
+  });
+}

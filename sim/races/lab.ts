@@ -1,0 +1,143 @@
+/** Brings the system to the state of each experiment as cheaply as its requests allow, and starts it afresh when it must. */
+import type { Outcome } from '../run/outcome.ts';
+import { Bench, type InTurn, WorldEnded } from './bench.ts';
+import { callsOf, type Experiment, type Observation, type Round, unscheduled } from './experiment.ts';
+import type { TestedSystem } from './system.ts';
+
+/**
+ * What makes programs forget a request once its changes are undone, the cheapest first: nothing, so many microseconds in which their
+ * caches expire, or a fresh start. A restart of the programs alone would cost nearly as much as that.
+ */
+export const remedies = [0, 61_000_000, 361_000_000, Number.POSITIVE_INFINITY] as const;
+export const freshStart = remedies[3];
+
+/** How much later each repetition begins. It changes the seconds and the milliseconds of all timestamps. */
+export const repetitionUs = 1_234_567;
+
+/** An experiment that may violate a check which needs no comparison. */
+export interface Concern {
+  readonly check: string;
+  readonly experiment: Experiment;
+}
+
+/** A violation has ended the world during an experiment. It is among the `concerns`. */
+export class Abandoned extends Error {}
+
+/** Undefined if the task was abandoned. */
+export const unlessAbandoned = <T>(task: Promise<T>): Promise<T | undefined> =>
+  task.catch((error) => {
+    if (error instanceof Abandoned) return undefined;
+    throw error;
+  });
+
+export class Lab {
+  /** By the name of a request. Default: none. */
+  readonly remedies: Map<string, number>;
+  /** Of the worlds that have ended. */
+  readonly outcomes: Outcome[] = [];
+  readonly concerns: Concern[] = [];
+  entries: Bench['entries'] = new Map();
+  startUs = 0;
+  readonly #system: TestedSystem;
+  readonly #seed: string;
+  readonly #variant: number;
+  #bench: Bench | undefined;
+  /** The rounds of the saved state, and the last one that was played from it. */
+  #state: readonly Round[] = [];
+  #played: Round = [];
+
+  /** @param variant from 1, all worlds have other random values, times and ids */
+  constructor(system: TestedSystem, seed: string, known: Iterable<readonly [string, number]> = [], variant = 0) {
+    this.#system = system;
+    this.#seed = seed;
+    this.#variant = variant;
+    this.remedies = new Map(known);
+  }
+
+  /** Whether the next experiment begins with a fresh start. */
+  get isFresh(): boolean {
+    return this.#bench === undefined || this.remedyFor(this.#played) === freshStart;
+  }
+
+  remedyFor(moves: Round): number {
+    return Math.max(0, ...moves.map(({ f }) => this.remedies.get(f) ?? 0));
+  }
+
+  /**
+   * Repeats a task until the states that it needs are restored: first in a new world, since a login or a quota may have run out, and then
+   * with ever stronger remedies for these moves.
+   * @param task resolves with whether they were. After a fresh start for each experiment, its word no longer counts
+   */
+  async untilRestored(moves: Round, task: () => Promise<boolean>): Promise<void> {
+    for (;;) {
+      const [wasFresh, remedy] = [this.isFresh, this.remedyFor(moves)];
+      if ((await task()) || remedy === freshStart) return;
+      await this.close();
+      if (wasFresh) for (const { f } of moves) this.remedies.set(f, remedies.find((next) => next > remedy)!);
+    }
+  }
+
+  /**
+   * @throws Abandoned
+   * @throws WorldEnded the system cannot be simulated
+   */
+  async observe(experiment: Experiment, inTurn?: InTurn): Promise<Observation> {
+    const { state, round, probes } = experiment;
+    const note = (check: string) => {
+      const sent = inTurn?.order.map((index) => [unscheduled(round[index]!)]) ?? [round];
+      const rounds = [...state, ...sent];
+      this.concerns.push({ check, experiment: { ...experiment, state: rounds.slice(0, -1), round: rounds.at(-1) ?? [] } });
+    };
+    try {
+      const repetition = inTurn?.repetition ?? 0;
+      // Random values that a program has drawn in advance cannot be changed, so a repetition from a fresh start takes another seed.
+      const needsFresh = this.remedyFor(round) === freshStart;
+      if (needsFresh || !(await this.#return(state, repetition > 0 ? repetitionUs : 0)))
+        await this.#start(this.#variant + (needsFresh ? repetition : 0), repetition);
+      const bench = this.#bench!;
+      // A further read shows which values merely count requests.
+      const bystander = needsFresh && repetition > 1 && probes.find(({ f }) => round.every((move) => move.f !== f));
+      const missing = [...state.slice(this.#state.length), ...(bystander ? [[bystander]] : [])];
+      if (missing.length > 0) await bench.advance(missing);
+      [this.#state, this.#played] = [state, round];
+      const observation = await bench.observe(experiment, inTurn);
+      const { concern } = bench;
+      if (concern !== undefined) note(concern);
+      const isSpoilt = concern === 'connections-returned' && this.concerns.length % 2 === 0;
+      if (isSpoilt || callsOf(observation).some(({ fault }) => fault?.by === 'power-loss')) await this.close();
+      return observation;
+    } catch (error) {
+      if (!(error instanceof WorldEnded)) throw error;
+      await this.close();
+      if (error.outcome.verdict !== 'failed') throw error;
+      note(error.outcome.violations[0]!.check);
+      throw new Abandoned();
+    }
+  }
+
+  async close(): Promise<void> {
+    const bench = this.#bench;
+    this.#bench = undefined;
+    if (bench !== undefined) this.outcomes.push(await bench.close());
+  }
+
+  /** Goes back to the saved state if it is on the way to the wanted one, and otherwise to the first. */
+  async #return(state: readonly Round[], leastUs: number): Promise<boolean> {
+    const isOnTheWay = JSON.stringify(this.#state) === JSON.stringify(state.slice(0, this.#state.length));
+    const remedy = this.remedyFor(isOnTheWay ? this.#played : [...this.#played, ...this.#state.flat()]);
+    if (remedy === freshStart || !this.#bench?.undo(isOnTheWay ? 'saved' : 'first')) return false;
+    if (!isOnTheWay) this.#state = [];
+    if (remedy + leastUs === 0) return true;
+    await this.#bench.sleep(remedy + leastUs);
+    // Keys may have expired in the meantime.
+    return this.#bench.undo('saved');
+  }
+
+  async #start(variant: number, repetition: number): Promise<void> {
+    await this.close();
+    const bench = new Bench(this.#system, variant === 0 ? this.#seed : `${this.#seed}.${variant}`);
+    [this.#bench, this.#state, this.#played] = [bench, [], []];
+    await bench.start((this.#variant + repetition) * repetitionUs);
+    [this.entries, this.startUs] = [bench.entries, bench.startUs];
+  }
+}

@@ -1,0 +1,150 @@
+/** Builds moves for the requests that a scenario lists. These are guesses: they choose what is tried, and never decide a verdict. */
+import type { ListedRequest, RequestVariable } from '../scenario/catalogue/serial-support.ts';
+import type { Move } from './experiment.ts';
+
+/** Moves that are sent one after the other. The last one is of interest, and the others prepare its state. */
+export type Walk = readonly Move[];
+
+type Values = Readonly<Record<string, unknown>>;
+type Pool = RequestVariable & { readonly source: 'pool' };
+
+export const valuesOf = ({ value }: Move): Values => Object(value);
+export const withValues = (move: Move, values: Values): Move => ({ ...move, value: { ...valuesOf(move), ...values } });
+export const labelOf = (move: Move): unknown => valuesOf(move).label;
+/** The label of the move from whose response a value comes. */
+export const sourceOf = (value: unknown): unknown => Object(value).from;
+
+/** Keeps the first of the items whose keys are equal as JSON. */
+export function distinctBy<T>(items: readonly T[], keyOf: (item: T) => unknown = (item) => item): T[] {
+  const keys = new Set<string>();
+  return items.filter((item) => keys.size < keys.add(JSON.stringify(keyOf(item))).size);
+}
+
+/** The same request once more, including what is usually new in each one, such as an idempotency key. */
+export const duplicateOf = (move: Move, suffix = 'b'): Move =>
+  labelOf(move) === undefined ? move : withValues(move, { label: `${labelOf(move)}${suffix}` });
+
+/** Probes take so many values of a variable, besides those that moves have used. */
+const probedValuesMax = 3;
+const probesPerReadMax = 6;
+
+export class Moves {
+  readonly #requests: ReadonlyMap<string, ListedRequest>;
+  readonly #clients: number;
+
+  constructor(requests: readonly ListedRequest[], clients: number) {
+    this.#requests = new Map(requests.map((request) => [request.name, request]));
+    this.#clients = clients;
+  }
+
+  requestOf({ f }: Pick<Move, 'f'>): ListedRequest {
+    return this.#requests.get(f)!;
+  }
+
+  poolsOf(move: Pick<Move, 'f'>): Pool[] {
+    return this.requestOf(move).variables.filter((variable) => variable.source === 'pool');
+  }
+
+  /** The client that comes so many places after another. */
+  clientAfter(client: string, places = 1): string {
+    return `c${((Number(client.slice(1)) - 1 + places) % this.#clients) + 1}`;
+  }
+
+  /** A request for the things that a walk has last used or made. Undefined if it needs something that nothing has captured. */
+  next(walk: Walk, f: string, client = 'c1'): Move | undefined {
+    const { variables } = this.requestOf({ f });
+    const entries = variables.map((variable) => {
+      const { name, domain } = variable;
+      if (variable.source === 'fresh') return [name, 0];
+      if (variable.source === 'capture') return [name, this.#references(walk, variable).at(-1)];
+      const place = variables.filter((other) => other.domain === domain).indexOf(variable);
+      const used = walk.map(valuesOf).findLast((values) => name in values);
+      return [name, used === undefined ? variable.values[place % variable.values.length] : used[name]];
+    });
+    return entries.some(([, value]) => value === undefined) ? undefined : this.placed(walk, { client, f, value: Object.fromEntries(entries) });
+  }
+
+  /** Gives a move the label and the fresh values for the place after a walk. */
+  placed({ length }: Walk, move: Move): Move {
+    const fresh = this.requestOf(move).variables.flatMap((variable) =>
+      variable.source === 'fresh' ? [[variable.name, variable.valueAt(length + 1)]] : [],
+    );
+    return withValues(move, { label: `${move.client}.${length + 1}`, ...Object.fromEntries(fresh) });
+  }
+
+  /** Takes later values from some pools. By default, those that are not known to say which thing the request is about. */
+  shifted(move: Move, pools = this.poolsOf(move).filter(({ isAddress }) => !isAddress), places = 1): Move {
+    const entries = pools.map(({ name, values }) => [name, values[(values.indexOf(valuesOf(move)[name]) + places) % values.length]]);
+    return withValues(move, Object.fromEntries(entries));
+  }
+
+  /**
+   * Continues a walk with another. The preparations of the second are left out where the first has made them already.
+   * @param repeats whether a preparation is made again all the same. So are those that build on it
+   * @param places by how many places the clients of the second walk move on
+   */
+  joined(first: Walk, second: Walk, repeats: (move: Move) => boolean = () => false, places = 0): Walk {
+    const walk = [...first];
+    const unclaimed = new Set(first);
+    const labels = new Map<unknown, unknown>();
+    const repeated = new Set<unknown>();
+    for (const move of second) {
+      const references = Object.entries(valuesOf(move)).filter(([, value]) => labels.has(sourceOf(value)));
+      const twin = [...unclaimed].find((other) => this.requestOf(other).signature === this.requestOf(move).signature);
+      if (repeats(move) || references.some(([, value]) => repeated.has(sourceOf(value)))) repeated.add(labelOf(move));
+      const isLast = move === second.at(-1);
+      if (twin !== undefined && !isLast && !repeated.has(labelOf(move))) {
+        unclaimed.delete(twin);
+        labels.set(labelOf(move), labelOf(twin));
+        continue;
+      }
+      const moved = references.map(([name, value]) => [name, { ...Object(value), from: labels.get(sourceOf(value)) }]);
+      const copy = withValues({ ...move, client: this.clientAfter(move.client, places) }, Object.fromEntries(moved));
+      // A second thing of a kind usually needs another name.
+      const copies = isLast || Object.keys(this.requestOf(move).captures).length === 0 ? 0 : first.filter(({ f }) => f === move.f).length;
+      walk.push(this.placed(walk, this.shifted(copy, undefined, copies)));
+      labels.set(labelOf(move), labelOf(walk.at(-1)!));
+    }
+    return walk;
+  }
+
+  /**
+   * The listed reads that can follow a round, with the values that may show its effects. Those that share a variable with it come first.
+   * @param hasUsers whether each client of the round reads for itself
+   */
+  probes(state: Walk, round: Walk, hasUsers: boolean): Move[] {
+    const used = [...round, ...state.toReversed()].map(valuesOf);
+    const choicesOf = (variable: RequestVariable): unknown[] => {
+      const taken = used.flatMap((values) => (variable.name in values ? [values[variable.name]] : []));
+      if (variable.source === 'capture') return this.#references(state, variable).toReversed();
+      if (variable.source === 'fresh') return taken.length > 0 ? taken : [variable.valueAt(0)];
+      return taken.length > 0 ? taken : variable.values.slice(0, probedValuesMax);
+    };
+    const clients = hasUsers && round.length > 0 ? distinctBy(round.map(({ client }) => client)) : ['c1'];
+    const isRelated = ({ variables }: ListedRequest) => variables.some(({ name }) => round.some((move) => name in valuesOf(move)));
+    return [...this.#requests.values()]
+      .filter(({ isRead }) => isRead)
+      .sort((left, right) => Number(isRelated(right)) - Number(isRelated(left)))
+      .flatMap(({ name: f, variables }) =>
+        variables
+          .reduce<Values[]>(
+            (all, variable) =>
+              all
+                .flatMap((values) => distinctBy(choicesOf(variable)).map((choice) => ({ ...values, [variable.name]: choice })))
+                .slice(0, probesPerReadMax),
+            [{}],
+          )
+          .flatMap((value) => clients.map((client) => ({ client, f, value }))),
+      )
+      .map((move, at) => withValues(move, { label: `final.${at + 1}` }));
+  }
+
+  /** What the set-up and a walk have captured for a variable, the latest last. */
+  #references(walk: Walk, { name, initial }: RequestVariable & { readonly source: 'capture' }): unknown[] {
+    const captured = walk.flatMap((move) => {
+      const at = this.#requests.get(move.f)?.captures[name];
+      return at === undefined || labelOf(move) === undefined ? [] : { from: labelOf(move), at };
+    });
+    return initial === undefined ? captured : [initial, ...captured];
+  }
+}

@@ -1,0 +1,147 @@
+/**
+ * The one rule for noise: a value may differ if two runs of the same serial order differ in it. A *template* is what such runs have in
+ * common (Plotkin, *A Note on Inductive Generalization*, 1970): JSON data in which some parts are `Varying`. Lists have no order.
+ */
+
+/** The fields that lead to a part of some data. `*` is any element of a list, or any field with a varying name. */
+export type FieldPath = readonly string[];
+
+type Fields = Readonly<Record<string, unknown>>;
+
+export class Varying {
+  /** What the first run had. */
+  readonly sample: unknown;
+  /** Whether some run had null or nothing. */
+  readonly mayLack: boolean;
+  /** For a text of several words: those that all runs had, and undefined for the others. */
+  readonly words: readonly (string | undefined)[] | undefined;
+
+  constructor(sample: unknown, mayLack = false, words?: Varying['words']) {
+    this.sample = sample;
+    this.mayLack = mayLack;
+    this.words = words;
+  }
+
+  admits(value: unknown): boolean {
+    if (isLacking(value)) return this.mayLack;
+    if (this.words === undefined) return true;
+    const words = wordsOf(value);
+    return words?.length === this.words.length && this.words.every((word, at) => (word ?? words[at]) === words[at]);
+  }
+
+  widened(value: unknown): Varying {
+    const words = wordsOf(value);
+    const common =
+      words?.length === this.words?.length ? words?.map((word, at) => (word === this.words![at] ? word : undefined)) : undefined;
+    return new Varying(this.sample, this.mayLack || isLacking(value), common?.some(Boolean) ? common : undefined);
+  }
+}
+
+const isLacking = (value: unknown): boolean => value === undefined || value === null;
+const wordsOf = (value: unknown) => (typeof value === 'string' ? value.split(/[\s"'<>,;&]+/) : undefined);
+
+export const isFields = (value: unknown): value is Fields =>
+  typeof value === 'object' && value !== null && !Array.isArray(value) && !(value instanceof Varying);
+
+/** The field under which a template lists the values whose names vary, as in a map from ids to things. */
+const unnamed = '*';
+
+function withUnnamed(fields: Fields, known: Fields): Fields {
+  const entries = Object.entries(fields);
+  const others = entries.flatMap(([name, part]) => (name === unnamed ? part : Object.hasOwn(known, name) ? [] : [part]));
+  return { ...Object.fromEntries(entries.filter(([name]) => Object.hasOwn(known, name))), [unnamed]: others };
+}
+
+const namesIn = (left: Fields, right: Fields): string[] => Object.keys({ ...left, ...right });
+
+/** The narrowest template that admits a value, and all that the given one admits. Lists keep the order of the template. */
+export function generalized(template: unknown, value: unknown): unknown {
+  if (template === value) return template;
+  if (template instanceof Varying) return template.widened(value);
+  if (Array.isArray(template) && Array.isArray(value) && template.length === value.length) {
+    const partners = new Map(unmatched(template, value));
+    return template.map((part, at) => (partners.has(at) ? generalized(part, value[partners.get(at)!]) : part));
+  }
+  if (!isFields(template) || !isFields(value))
+    return new Varying(sampleOf(template), isLacking(template), wordsOf(template)).widened(value);
+  const count = Object.keys(template).length;
+  const areRenamed = unnamed in template || (count === Object.keys(value).length && namesIn(template, value).length > count);
+  const [left, right] = areRenamed ? [withUnnamed(template, value), withUnnamed(value, template)] : [template, value];
+  return Object.fromEntries(namesIn(left, right).map((name) => [name, generalized(left[name], right[name])]));
+}
+
+/** A part of a value that its template does not admit. One side is undefined if it lacks that part. */
+export interface Mismatch {
+  readonly field: FieldPath;
+  readonly serial: unknown;
+  readonly observed: unknown;
+}
+
+export function mismatches(template: unknown, value: unknown, field: FieldPath = []): Mismatch[] {
+  if (template === value || (template instanceof Varying && template.admits(value))) return [];
+  if (Array.isArray(template) && Array.isArray(value))
+    return unmatched(template, value).flatMap(([left, right]) => mismatches(template[left], value[right], [...field, '*']));
+  if (!isFields(template) || !isFields(value)) return [{ field, serial: sampleOf(template), observed: value }];
+  const fields = unnamed in template ? withUnnamed(value, template) : value;
+  return namesIn(template, fields).flatMap((name) => mismatches(template[name], fields[name], [...field, name]));
+}
+
+/** Of the elements that are not simply equal, each is compared with at most so many, the nearest ones. */
+const candidatesMax = 100;
+
+/**
+ * The indexes of the elements that remain when as many values as possible have a template of their own (Kuhn's augmenting paths). They are
+ * paired by their likeness, and -1 stands in for a missing partner.
+ */
+export function unmatched(templates: readonly unknown[], values: readonly unknown[]): [template: number, value: number][] {
+  const equal = new Map<string, number[]>();
+  for (const [at, value] of values.entries()) {
+    const text = JSON.stringify(value);
+    equal.set(text, [...(equal.get(text) ?? []), at]);
+  }
+  const open = [...templates.keys()].filter((at) => equal.get(JSON.stringify(templates[at]))?.shift() === undefined);
+  const free = [...equal.values()].flat().sort((left, right) => left - right);
+  const links = new Map(
+    open.map((left, at) => {
+      const near = free.slice(Math.max(0, at - candidatesMax / 2), at + candidatesMax / 2);
+      return [left, near.map((right) => ({ left, right, distance: mismatches(templates[left], values[right]).length }))];
+    }),
+  );
+  const owners = new Map<number, number>();
+  const place = (left: number, visited: Set<number>): boolean =>
+    links.get(left)!.some(({ right, distance }) => {
+      if (distance > 0 || visited.has(right)) return false;
+      visited.add(right);
+      if (owners.has(right) && !place(owners.get(right)!, visited)) return false;
+      owners.set(right, left);
+      return true;
+    });
+  const lefts = new Set(open.filter((left) => !place(left, new Set())));
+  const rights = new Set(free.filter((right) => !owners.has(right)));
+  const pairs: [number, number][] = [];
+  for (const { left, right } of [...lefts].flatMap((at) => links.get(at)!).sort((one, other) => one.distance - other.distance))
+    if (rights.has(right) && lefts.delete(left) && rights.delete(right)) pairs.push([left, right]);
+  const [restLeft, restRight] = [[...lefts], [...rights]];
+  while (restLeft.length + restRight.length > 0) pairs.push([restLeft.shift() ?? -1, restRight.shift() ?? -1]);
+  return pairs;
+}
+
+/** Replaces each part of some data that has no parts of its own. */
+export function mapLeaves(data: unknown, map: (leaf: unknown, field: FieldPath) => unknown, field: FieldPath = []): unknown {
+  if (Array.isArray(data)) return data.map((part) => mapLeaves(part, map, [...field, '*']));
+  if (!isFields(data)) return map(data, field);
+  return Object.fromEntries(Object.entries(data).map(([name, part]) => [name, mapLeaves(part, map, [...field, name])]));
+}
+
+export function leavesOf(data: unknown): { readonly field: FieldPath; readonly value: unknown }[] {
+  const leaves: ReturnType<typeof leavesOf> = [];
+  mapLeaves(data, (value, field) => leaves.push({ field, value }));
+  return leaves;
+}
+
+export const sampleOf = (template: unknown): unknown =>
+  mapLeaves(template, (leaf) => (leaf instanceof Varying ? leaf.sample : leaf));
+
+/** All texts and numbers in some data, as text. */
+export const scalarsIn = (data: unknown): string[] =>
+  leavesOf(data).flatMap(({ value }) => (typeof value === 'string' || typeof value === 'number' ? String(value) : []));

@@ -1,0 +1,58 @@
+/** Turns the many worlds of a search into the outcome of one seed. */
+import { serialEquivalenceCheck } from '../check/index.ts';
+import { Fingerprint } from '../kernel/fingerprint.ts';
+import { sumOfCounts } from '../run/observing/exercised.ts';
+import type { KindCounts, Omission, Outcome } from '../run/outcome.ts';
+import { distinctBy } from './moves.ts';
+import type { TestedSystem } from './system.ts';
+
+/** Makes a run inconclusive, unless it has failed. */
+export const undecided = (outcome: Outcome, text: string): Outcome =>
+  outcome.verdict === 'failed' ? outcome : { ...outcome, verdict: 'inconclusive', reasons: [{ type: 'check', check: serialEquivalenceCheck, text }] };
+
+/** What the experiments have left out, together with what none of them compares. */
+export const notComparedIn = ({ scenario, support }: TestedSystem, omissions: readonly Omission[]): Omission[] =>
+  distinctBy([
+    ...(scenario.workload.ignore ?? []).map((path): Omission => ({ reason: 'ignored', path: [path] })),
+    ...support.requests.flatMap(({ name, staleUs }): Omission[] => (staleUs === undefined ? [] : [{ reason: 'stale', path: [name] }])),
+    ...omissions,
+    ...support.unrecorded.map((name): Omission => ({ reason: 'unrecorded', path: [name] })),
+  ]);
+
+function sumOf<Counts extends object>(all: readonly Counts[]): Counts {
+  const sums: Record<string, number> = {};
+  for (const [name, count] of all.flatMap(Object.entries)) sums[name] = (sums[name] ?? 0) + count;
+  return sums as Counts;
+}
+
+/**
+ * A passed outcome with the totals of some worlds.
+ * @param earlier worlds whose work another seed counts. They only show which requests succeed
+ */
+export function totalOf(seed: string, worlds: readonly Outcome[], earlier: readonly Outcome[] = []): Outcome {
+  const fingerprint = new Fingerprint();
+  const kinds: Record<string, KindCounts> = {};
+  for (const world of [...earlier, ...worlds]) {
+    fingerprint.addText(world.fingerprint);
+    for (const [f, counts] of Object.entries(world.exercised?.kinds ?? {}))
+      kinds[f] = sumOfCounts({ ...counts, afterFaults: 0, succeededAfterFaults: 0 }, kinds[f]);
+  }
+  const absences = distinctBy(worlds.flatMap((world) => world.absences ?? []));
+  const { unhealthy } = worlds[0]!;
+  const reached = worlds.flatMap(({ sometimes }) => Object.entries(sometimes)).sort(([, left], [, right]) => Number(left) - Number(right));
+  return {
+    seed,
+    verdict: 'passed',
+    violations: [],
+    reasons: [],
+    fingerprint: fingerprint.hex(),
+    ...sumOf(worlds.map(({ events, virtualUs, wallMs, processes }) => ({ events, virtualUs, wallMs, ...(processes && { processes }) }))),
+    faults: sumOf(worlds.map(({ faults }) => faults)),
+    messages: sumOf(worlds.map(({ messages }) => messages)),
+    operations: sumOf(worlds.map(({ operations }) => operations)),
+    sometimes: Object.fromEntries(reached),
+    exercised: { kinds },
+    ...(absences.length > 0 && { absences }),
+    ...(unhealthy && { unhealthy }),
+  };
+}

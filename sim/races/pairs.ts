@@ -1,0 +1,139 @@
+/** Chooses which listed requests meet, in which states, and with which clients and values. */
+import { intersect, isSql } from '../world/programs/footprints.ts';
+import type { Move } from './experiment.ts';
+import { distinctBy, duplicateOf, labelOf, type Moves, sourceOf, valuesOf, type Walk, withValues } from './moves.ts';
+import { affects, dataOf, type Profiler, type Situation, type UsedData } from './profiles.ts';
+
+/** One request or two, and the state from which they are sent. */
+export interface Meeting {
+  readonly state: Walk;
+  readonly round: Walk;
+  readonly probes: Walk;
+  /** For each move of the round, a situation in which it is known to work. */
+  readonly situations: readonly Situation[];
+  /** The lower, the likelier it is to show a bug. */
+  readonly rank: number;
+}
+
+/** Within each of these, the plainest clients and values come first. */
+export const ranks = { unguardedTwin: 0, unguardedPair: 10, twin: 20, alone: 30, pair: 40, read: 50 };
+const probesMax = 12;
+
+export function meetingsOf({ profiles, lab, system }: Profiler, moves: Moves): Meeting[] {
+  const chosen = [...profiles].filter(([f]) => moves.requestOf({ f }).isChosen);
+  const signatureOf = (move: Move) => moves.requestOf(move).signature;
+  const known = distinctBy(
+    chosen.flatMap(([f, { situations, hasEffect, shownBy }]) =>
+      situations.map((situation) => ({
+        f,
+        situation,
+        shownBy,
+        data: dataOf(situation),
+        isSimplest: situation === situations[0],
+        isWrite: hasEffect || !situation.call.isRead,
+        usesMemory: lab.remedyFor(situation.walk.slice(-1)) > 0 || situation.call.footprint.length === 0,
+      })),
+    ),
+    ({ situation }) => situation.walk.map((move) => [signatureOf(move), move.value]),
+  );
+  const hasUsers = system.support.hasUsers || known.some(({ situation }) => situation.call.setsCookie);
+
+  /** A read that only queries tables shows nothing that the changed rows do not. */
+  const probesFor = (state: Walk, round: Walk): Walk => {
+    const usesMemory = lab.remedyFor(round) > 0;
+    const isTelling = ({ f }: Move) => {
+      const { footprint = [] } = profiles.get(f)?.situations[0]!.call ?? {};
+      const isShown = round.some((move) => profiles.get(move.f)!.shownBy.includes(f));
+      const isCached = footprint.some((access) => !isSql(access) && access.writes.length > 0);
+      const isOpaque = footprint.every(({ store }) => store === 'call');
+      return isOpaque ? usesMemory || isShown || profiles.has(f) : isShown && (usesMemory || isCached);
+    };
+    return moves.probes(state, round, hasUsers).filter(isTelling).slice(0, probesMax);
+  };
+  const meeting = (walk: Walk, situations: Situation[], rank: number): Meeting => {
+    const [state, round] = [walk.slice(0, -situations.length), walk.slice(-situations.length)];
+    return { state, round, probes: probesFor(state, round), situations, rank };
+  };
+
+  const meetings: Meeting[] = [];
+  for (const first of known.filter(({ isWrite }) => isWrite)) {
+    meetings.push(meeting(first.situation.walk, [first.situation], ranks.alone));
+    for (const second of system.scenario.workload.clients > 1 ? known.filter(({ isSimplest }) => isSimplest) : []) {
+      const isTwin = signatureOf(first.situation.walk.at(-1)!) === signatureOf(second.situation.walk.at(-1)!);
+      const shareMemory = first.usesMemory && second.usesMemory;
+      const isSeen = affects(first.data, second.data) || first.shownBy.includes(second.f);
+      const { footprint, isInstant } = second.situation.call;
+      // A read may see a part of a write. But it can also break down over that, or leave it behind in a cache.
+      const mayBeHurt = !isInstant && (footprint.filter(({ reads }) => reads.length > 0).length > 1 || first.usesMemory);
+      if (second.isWrite ? !(isTwin || shareMemory || isSeen || affects(second.data, first.data)) : !(isSeen && mayBeHurt)) continue;
+      const isLikely = shareMemory || isUnguarded(first.data, second.data) || isUnguarded(second.data, first.data);
+      const rank = second.isWrite ? (isTwin ? ranks[isLikely ? 'unguardedTwin' : 'twin'] : ranks[isLikely ? 'unguardedPair' : 'pair']) : ranks.read;
+      const walks = walksOf(first.situation.walk, second.situation.walk, moves, { isTwin, hasUsers });
+      for (const [at, walk] of walks.slice(0, second.isWrite ? undefined : 1).entries())
+        meetings.push(meeting(walk, [first.situation, second.situation], rank + Math.min(at, 9)));
+    }
+  }
+  // Each meeting tries both orders, so two that differ in nothing else are the same.
+  const keyOf = ({ state, round }: Meeting) => {
+    const [one, other = one] = round.map(valuesOf) as [ReturnType<typeof valuesOf>];
+    const differing = Object.keys(one).filter((name) => name in other && JSON.stringify(one[name]) !== JSON.stringify(other[name]));
+    const twin = round[0]!.f === round.at(-1)!.f && round;
+    return [state.map(signatureOf).sort(), round.map(signatureOf).sort(), round[0]!.client === round[1]?.client, differing.sort(), twin];
+  };
+  return distinctBy(meetings.sort((left, right) => left.rank - right.rank), keyOf);
+}
+
+/** Whether a request that writes has read, without a lock, what another one changes. */
+const isUnguarded = (reader: UsedData, writer: UsedData): boolean => reader.writes.length > 0 && intersect(reader.peeksAt, writer.writes);
+
+/** The ways in which the last moves of two walks can meet. Each is a walk that ends with both. */
+export function walksOf(first: Walk, second: Walk, moves: Moves, { isTwin, hasUsers }: { isTwin: boolean; hasUsers: boolean }): Walk[] {
+  const [lead, usual] = [first.at(-1)!, second.at(-1)!];
+  const { variables, predecessors } = moves.requestOf(usual);
+  const pools = moves.poolsOf(usual);
+
+  /** The second request is for the same things as the first, unless it has prepared its own. */
+  const walkWith = (places: number, change = (move: Move) => move, repeats?: (move: Move) => boolean): Walk => {
+    const joined = moves.joined(first.slice(0, -1), second, repeats, places);
+    const [state, rival] = [joined.slice(0, -1), joined.at(-1)!];
+    const own = state.slice(first.length - 1).map(labelOf);
+    const shared = variables.filter(
+      ({ name, source }) => source !== 'fresh' && name in valuesOf(lead) && !own.includes(sourceOf(valuesOf(rival)[name])),
+    );
+    const client = isTwin && own.length === 0 ? moves.clientAfter(lead.client, places) : rival.client;
+    const adopted = withValues({ ...rival, client }, Object.fromEntries(shared.map(({ name }) => [name, valuesOf(lead)[name]])));
+    const walk = [...state, moves.placed(state, lead)];
+    return [...walk, moves.placed(walk, change(adopted))];
+  };
+  // Without users, it does not matter who sends a request.
+  const sameUser = hasUsers ? 0 : 1;
+  const withOtherData = (move: Move) => moves.shifted(move, pools.filter(({ name, isAddress }) => !isAddress && name in valuesOf(lead)));
+  const swaps = moves.requestOf(lead).variables.flatMap((mine) =>
+    variables
+      .filter(({ name, domain, source }) => name !== mine.name && domain === mine.domain && source !== 'fresh')
+      .map(({ name }) => (move: Move) => {
+        const back = mine.name in valuesOf(move) && { [mine.name]: valuesOf(move)[name] };
+        return withValues(move, { ...back, [name]: valuesOf(lead)[mine.name] });
+      }),
+  );
+  const producers = second.filter((move) => Object.values(valuesOf(usual)).some((value) => sourceOf(value) === labelOf(move)));
+  const inFlow = ({ f }: Move) => predecessors.includes(f);
+  const walks = [
+    walkWith(sameUser),
+    walkWith(1, undefined, inFlow),
+    ...(isTwin ? [[...first, duplicateOf(lead)]] : []),
+    walkWith(sameUser, withOtherData),
+    // A deadlock needs two values to change places.
+    ...swaps.map((swap) => walkWith(sameUser, swap)),
+    // Write skew needs one of them to differ.
+    ...(isTwin
+      ? [
+          walkWith(1, withOtherData, inFlow),
+          ...pools.map((pool) => walkWith(sameUser, (move) => moves.shifted(move, [pool]))),
+          ...producers.map((producer) => walkWith(sameUser, undefined, (move) => move === producer)),
+          walkWith(1, undefined, () => true),
+        ]
+      : []),
+  ];
+  return distinctBy(walks, (walk) => walk.map((move) => withValues(move, { label: '' })));
+}

@@ -1,0 +1,178 @@
+/** Learns what a request reads and writes, whether it has any effect, and what it takes to undo it. */
+import { entriesOf } from '../scenario/machines/spec.ts';
+import { changedBy, type Footprint, intersect, isSql, kindOfData, readBy, writtenBy } from '../world/programs/footprints.ts';
+import { quietUs } from './bench.ts';
+import { behaviourOf, type Call, type Experiment, hasSucceeded, type Move, type Observation } from './experiment.ts';
+import { freshStart, type Lab, unlessAbandoned } from './lab.ts';
+import type { Walk } from './moves.ts';
+import { generalized, mismatches } from './noise.ts';
+import { resultOf } from './result.ts';
+import { finishesLater, type TestedSystem } from './system.ts';
+
+/** A state in which a request succeeds, and what it does there. */
+export interface Situation {
+  readonly walk: Walk;
+  readonly call: Call;
+  /** The accesses of workers and webhooks, if the request goes on after its response. */
+  readonly background: Footprint;
+  /** The places that have changed, also through triggers and cascades. */
+  readonly changed: readonly string[];
+  /** Those of them in which rows were only added. */
+  readonly appended: readonly string[];
+}
+
+export interface RequestProfile {
+  /** The first is the simplest. In the others it takes another course, or uses the last of something. */
+  readonly situations: Situation[];
+  /** Whether it has changed a store, called a mock, or changed a later response. */
+  hasEffect: boolean;
+  /** Whether it goes on after its response. */
+  readonly isLate: boolean;
+  /** The names of the reads whose answers it has changed. */
+  readonly shownBy: readonly string[];
+  /** The values in which two repetitions have differed, as JSON. */
+  readonly drift: readonly string[];
+}
+
+/** How long a system is watched for what it changes without any request. */
+const idleUs = 31_000_000;
+/** So many reads look for what a write has left in memory. */
+const probesMax = 8;
+const alone = { order: [0] };
+
+export class Profiler {
+  readonly profiles = new Map<string, RequestProfile>();
+  /** The places that change without any request, such as the heartbeat of a worker. */
+  ambient: readonly string[] = [];
+  readonly lab: Lab;
+  readonly system: TestedSystem;
+  readonly #isTwin: boolean;
+
+  /** @param isTwin whether it repeats the work of another profiler, in order to tell counters in memory from noise */
+  constructor(system: TestedSystem, lab: Lab, isTwin: boolean) {
+    this.system = system;
+    this.lab = lab;
+    this.#isTwin = isTwin;
+  }
+
+  async watchIdle(): Promise<void> {
+    const watch = (settleUs: number) => unlessAbandoned(this.lab.observe({ state: [], round: [], probes: [], settleUs }));
+    const first = await watch(this.system.scenario.recoveryUs);
+    const idle = first?.background.length ? await watch(idleUs) : undefined;
+    this.ambient = [...new Set(idle?.changes.map(({ place }) => place))];
+  }
+
+  /** How long to wait after some moves. */
+  settleUsOf(moves: Walk): number {
+    return moves.some(({ f }) => this.profiles.get(f)?.isLate) ? this.system.scenario.recoveryUs : 0;
+  }
+
+  experimentOf(state: Walk, round: Walk, probes: Walk = []): Experiment {
+    const rested = (move: Move) => (this.settleUsOf([move]) > 0 ? { ...move, restUs: this.settleUsOf([move]) } : move);
+    return { state: state.map((move) => [rested(move)]), round, probes, settleUs: this.settleUsOf(round) };
+  }
+
+  /** Sends the last move of a walk. Undefined unless it succeeds, and finds all that it captures. */
+  async attempt(walk: Walk): Promise<Situation | undefined> {
+    const seen = await unlessAbandoned(this.lab.observe(this.experimentOf(walk.slice(0, -1), walk.slice(-1)), alone));
+    return seen && this.#situationOf(walk, seen, this.settleUsOf(walk.slice(-1)) > 0);
+  }
+
+  /**
+   * Like `attempt`, and then checks that the move can be undone: it must do the same again, and reads must show what they did before.
+   * The lab keeps the first remedy with which that is so.
+   */
+  async profile(walk: Walk, reads: Walk): Promise<RequestProfile | undefined> {
+    let profile: RequestProfile | undefined;
+    const check = async () => {
+      const result = await this.#check(walk, reads.slice(0, probesMax));
+      profile = result?.profile;
+      return result?.isRestored ?? true;
+    };
+    await unlessAbandoned(this.lab.untilRestored(walk.slice(-1), check));
+    return profile;
+  }
+
+  async #check(walk: Walk, probes: Walk) {
+    const { lab, system } = this;
+    const { recoveryUs, machines } = system.scenario;
+    const move = walk.at(-1)!;
+    const experiment = this.experimentOf(walk.slice(0, -1), [move]);
+    const read = async (repetition: number) =>
+      probes.length === 0 ? {} : resultOf(await lab.observe({ ...experiment, round: [], probes }, { order: [], repetition }), system).probes;
+    // Further reads move the counters that merely count requests.
+    if (this.#isTwin) await read(0);
+    const before = await read(0);
+    const first = await lab.observe({ ...experiment, settleUs: system.support.isRead(move) ? 0 : recoveryUs }, alone);
+    const call = first.calls[0]!;
+    const isLate =
+      finishesLater(system, move) ||
+      call.footprint.some(({ committedUs = 0 }) => committedUs > call.operation.returnUs! + quietUs) ||
+      changedBy(first.background).some((place) => !this.ambient.includes(place) && first.changes.some((change) => change.place === place));
+    const situation = this.#situationOf(walk, first, isLate);
+    if (situation === undefined) return undefined;
+    // Without a database, a fresh start is cheap, and a write that stores nothing has most likely changed some memory.
+    const isInMemory = situation.changed.length === 0 && entriesOf(machines, 'service').length === 0;
+    if (isInMemory && !call.isRead) lab.remedies.set(move.f, freshStart);
+
+    const settled = { ...experiment, settleUs: isLate ? recoveryUs : 0 };
+    const slow = await lab.observe(settled, { ...alone, repetition: this.#isTwin ? 2 : 1 });
+    const again = await lab.observe({ ...settled, probes }, alone);
+    const [one, other] = [slow, again].map((seen) => resultOf(seen, system));
+    const drift = mismatches({ ...one, probes: {} }, { ...other, probes: {} }).filter(
+      ({ serial, observed }) => serial !== undefined && observed !== undefined,
+    );
+    if (isInMemory && drift.length > 0) lab.remedies.set(move.f, freshStart);
+    let usual: unknown = await read(1);
+    for (const repetition of [2, 3]) if (mismatches(usual, before).length > 0) usual = generalized(usual, await read(repetition));
+    const shownBy = mismatches(generalized(usual, before), other!.probes).map(({ field }) => probes[Number(field[0])]!.f);
+    const hasEffect = situation.changed.length + shownBy.length > 0;
+    return {
+      profile: { situations: [situation], hasEffect, isLate, shownBy, drift: drift.map((each) => JSON.stringify(each)) },
+      isRestored: [slow, again].every(({ calls }) => behaviourOf(calls[0]!) === behaviourOf(call)) && mismatches(usual, before).length === 0,
+    };
+  }
+
+  /** Whether a move gets another answer if it follows itself. */
+  async changesItsAnswer(walk: Walk, second: Move): Promise<boolean> {
+    const experiment = this.experimentOf(walk.slice(0, -1), [walk.at(-1)!, second]);
+    const answerIn = async (order: number[], repetition: number) => {
+      const seen = await unlessAbandoned(this.lab.observe(experiment, { order, repetition }));
+      return seen && [behaviourOf(seen.calls[1]!), resultOf(seen, this.system).answers[1]];
+    };
+    const afterItself = await answerIn([0, 1], 0);
+    let usual: unknown = await answerIn([1], 0);
+    for (const repetition of [1, 2, 3]) if (mismatches(usual, afterItself).length > 0) usual = generalized(usual, await answerIn([1], repetition));
+    return mismatches(usual, afterItself).length > 0;
+  }
+
+  #situationOf(walk: Walk, { calls: [call], changes, background }: Observation, isLate: boolean): Situation | undefined {
+    if (!hasSucceeded(call!) || call!.captured?.includes(undefined)) return undefined;
+    const written = writtenBy(call!.footprint);
+    const own = changes.filter(({ place }) => !this.ambient.includes(place) || written.includes(place));
+    // A key may have expired again by now.
+    const keys = changedBy(call!.footprint.filter(({ store }) => store === 'redis'));
+    const changed = [...new Set([...own.map(({ place }) => place), ...keys])];
+    const appended = changed.filter((place) => own.every((change) => change.place !== place || change.before === undefined));
+    return { walk, call: call!, background: isLate ? background : [], changed, appended };
+  }
+}
+
+/** The kinds of data that a request uses. A table that it only appends to, as to a log, is not among those that it depends on. */
+export function dataOf({ call, background, changed, appended }: Situation) {
+  const footprint = [...call.footprint, ...background];
+  const written = [...writtenBy(footprint), ...changed];
+  const isLog = (place: string) => appended.includes(place) && footprint.every((access) => isSql(access) || !access.writes.includes(place));
+  const kinds = (places: readonly string[]) => [...new Set(places.map(kindOfData))];
+  const unlocked = call.footprint.filter(({ writes, syntax }) => writes.length === 0 && !syntax?.takesLock);
+  return {
+    writes: kinds(written),
+    dependsOn: kinds([...readBy(footprint), ...written.filter((place) => !isLog(place))]),
+    /** What it reads without a lock. */
+    peeksAt: kinds(readBy(unlocked)),
+  };
+}
+
+export type UsedData = ReturnType<typeof dataOf>;
+
+export const affects = (writer: UsedData, other: UsedData): boolean => intersect(writer.writes, other.dependsOn);

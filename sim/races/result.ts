@@ -1,0 +1,95 @@
+/** The part of an observation that is compared, as JSON data. */
+import { addTo } from '../check/collections.ts';
+import { withoutSelected } from '../scenario/json-path.ts';
+import type { Consistency } from '../scenario/serial.ts';
+import type { Change } from '../world/programs/changes.ts';
+import { isSql } from '../world/programs/footprints.ts';
+import type { Call, Observation } from './experiment.ts';
+import { isFields } from './noise.ts';
+
+/** What a scenario says about the comparison. */
+export interface Declarations {
+  readonly consistency: Consistency;
+  readonly ignore: readonly string[];
+}
+
+/** A template of results has the same three parts. */
+export interface ComparedResult {
+  /** The outputs of the round, by the index of their move. */
+  readonly answers: Readonly<Record<number, unknown>>;
+  readonly probes: Readonly<Record<number, unknown>>;
+  /** The lists of `groupedChanges`, with what is compared of each change. */
+  readonly data: Readonly<Record<string, unknown>>;
+}
+
+export function resultOf(observation: Observation, declarations: Declarations): ComparedResult {
+  const { consistency, ignore } = declarations;
+  const outputOf = (call: Call | undefined) =>
+    call && parsed(withoutSelected(call.operation.f, call.operation.output, ignore), consistency === 'strict');
+  const groups = [...groupedChanges(observation, declarations)];
+  return {
+    answers: { ...observation.calls.map(outputOf) },
+    probes: { ...observation.probes.map(outputOf) },
+    data: Object.fromEntries(groups.map(([group, changes]) => [group, changes.map((change) => entryOf(change, ignore))])),
+  };
+}
+
+/** By table or mock. Keys and files may have random names, so each of the two is one group. */
+export function groupedChanges({ changes }: Observation, { ignore }: Declarations): Map<string, Change[]> {
+  const groups = new Map<string, Change[]>();
+  for (const change of changes.filter((each) => entryOf(each, ignore) !== undefined))
+    addTo(groups, isNamed(change) ? change.store : change.place, change);
+  return groups;
+}
+
+const isNamed = ({ store }: Change): boolean => store === 'redis' || store === 'file';
+
+/** An entry such as `db/audit` or `cache/metrics:*` names whole places. */
+export const isIgnored = (place: string, ignore: readonly string[]): boolean =>
+  ignore.some((entry) => entry.includes('/') && (entry.endsWith('*') ? place.startsWith(entry.slice(0, -1)) : place === entry));
+
+/** Undefined if the scenario ignores all that has changed. */
+function entryOf(change: Change, ignore: readonly string[]): object | undefined {
+  const { place, store } = change;
+  if (isIgnored(place, ignore)) return undefined;
+  const name = place.slice(place.indexOf('/') + 1);
+  const [before, after] = [change.before, change.after].map((side) => {
+    const data = parsed(store === 'file' ? inLines(side) : side, false);
+    // A short path that ignores a field of responses must not hide a whole table of the same name.
+    return withoutSelected(name, data, ignore.filter((path) => path !== name && !path.startsWith('$')));
+  });
+  const key = isNamed(change) ? name : isSql(change) ? change.key : undefined;
+  if (before === undefined) return { ...(isNamed(change) && { key }), added: after };
+  if (after === undefined) return { removed: key ?? before };
+  const set = changedPart(before, after);
+  return set === undefined ? undefined : { key, set };
+}
+
+/** Leaving out what has not changed tells a new random value from an old one that was written back. */
+function changedPart(before: unknown, after: unknown): unknown {
+  if (!isFields(before) || !isFields(after)) return JSON.stringify(before) === JSON.stringify(after) ? undefined : (after ?? null);
+  const parts = Object.keys({ ...before, ...after })
+    .map((name) => [name, changedPart(before[name], after[name])])
+    .filter(([, part]) => part !== undefined);
+  return parts.length === 0 ? undefined : Object.fromEntries(parts);
+}
+
+/** The lines of a log are compared one by one. */
+function inLines(file: unknown): unknown {
+  const text = isFields(file) ? parsed(file.text, false) : undefined;
+  return typeof text === 'string' && text.includes('\n') ? { text: text.trimEnd().split('\n') } : file;
+}
+
+/** Unpacks JSON inside of texts, so that one noisy field does not hide the others. A list whose order counts becomes a map. */
+function parsed(value: unknown, isOrdered: boolean): unknown {
+  if (typeof value === 'string' && /^[[{]/.test(value)) {
+    try {
+      return parsed(JSON.parse(value), isOrdered);
+    } catch {
+      return value;
+    }
+  }
+  if (typeof value !== 'object' || value === null) return value;
+  if (Array.isArray(value) && !isOrdered) return value.map((part) => parsed(part, isOrdered));
+  return Object.fromEntries(Object.entries(value).map(([name, part]) => [name, parsed(part, isOrdered)]));
+}

@@ -1,0 +1,213 @@
+/** Sends the listed requests one at a time, to find the states in which each of them does something. */
+import type { ListedRequest } from '../scenario/catalogue/serial-support.ts';
+import { intersect, isSql, kindOfData, readBy } from '../world/programs/footprints.ts';
+import { behaviourOf, type Move } from './experiment.ts';
+import { distinctBy, duplicateOf, type Moves, valuesOf, type Walk } from './moves.ts';
+import { affects, dataOf, type Profiler, type RequestProfile, type Situation } from './profiles.ts';
+
+/** How many walks are tried for a request that is refused, and for one that succeeds without a visible effect. */
+const attemptsMax = { refused: 60, idle: 8 };
+/** So many values of each pool are tried. */
+const valuesMax = 4;
+/** A request is repeated this often in search of the last item in stock, or the end of a quota. */
+export const repeatsMax = 12;
+/** After so many other requests, a request is tried in search of another course. */
+const neighboursMax = 8;
+const situationsMax = 5;
+
+export class Survey {
+  readonly #profiler: Profiler;
+  readonly #moves: Moves;
+  readonly #requests: readonly ListedRequest[];
+  readonly #tried = new Set<string>();
+
+  constructor(profiler: Profiler, moves: Moves) {
+    this.#profiler = profiler;
+    this.#moves = moves;
+    this.#requests = profiler.system.support.requests;
+  }
+
+  /** Finds the first situation of each request. What one request needs may only be known once another has worked. */
+  async introduce(): Promise<void> {
+    const { profiles, lab } = this.#profiler;
+    const missing = () => this.#requests.filter(({ name }) => !profiles.has(name));
+    for (let count = -1; count !== profiles.size; ) {
+      count = profiles.size;
+      for (const request of missing()) await this.#introduce(request, attemptsMax.refused);
+      if (count !== profiles.size || !missing().some(({ isChosen }) => isChosen)) continue;
+      // The attempts themselves may have used up a login or a rate limit.
+      await lab.close();
+      this.#tried.clear();
+      for (const request of missing()) await this.#introduce(request, 2);
+    }
+  }
+
+  async #introduce(request: ListedRequest, attempts: number): Promise<void> {
+    const { profiles, system } = this.#profiler;
+    system.announce(`learning what ${request.name} does`);
+    let idle: RequestProfile | undefined;
+    let left = attempts;
+    for (const walk of this.#walksTo(request)) {
+      if (this.#tried.size === this.#tried.add(JSON.stringify(walk)).size) continue;
+      if (left-- === 0) break;
+      const reads = request.isRead ? [] : this.#moves.probes(walk.slice(0, -1), walk.slice(-1), true);
+      const isStored = (idle?.situations[0]!.call.footprint.length ?? 0) > 0;
+      if (isStored && !(await this.#profiler.attempt(walk))?.changed.length) continue;
+      const profile = await this.#profiler.profile(walk, reads);
+      if (profile === undefined) continue;
+      if (!profile.hasEffect && idle === undefined && (!request.isRead || this.#profiler.lab.remedyFor(walk.slice(-1)) > 0))
+        profile.hasEffect = await this.#profiler.changesItsAnswer(walk, duplicateOf(walk.at(-1)!));
+      // What a request has made in memory often shows only when its id is used.
+      if (profile.hasEffect || request.isRead || Object.keys(request.captures).length > 0) return this.#keep(request, profile);
+      idle ??= profile;
+      left = Math.min(left, attemptsMax.idle);
+    }
+    if (idle !== undefined) profiles.set(request.name, idle);
+  }
+
+  #keep({ name }: ListedRequest, profile: RequestProfile): void {
+    const { profiles } = this.#profiler;
+    profiles.set(name, profile);
+    const { walk } = profile.situations[0]!;
+    const used = Object.values(valuesOf(walk.at(-1)!)).map((value) => Object(value).from);
+    for (const move of walk.filter((earlier) => used.includes(valuesOf(earlier).label) && !this.#moves.requestOf(earlier).isRead))
+      profiles.get(move.f)!.hasEffect = true;
+  }
+
+  #walkOf(name: string): Walk | undefined {
+    return this.#profiler.profiles.get(name)?.situations[0]!.walk;
+  }
+
+  /** The likeliest first: after its flow and what captures its variables, with other values or clients, and after other writes. */
+  *#walksTo(request: ListedRequest): Generator<Walk> {
+    const moves = this.#moves;
+    const previous = request.predecessors.at(-1);
+    let base = previous === undefined ? [] : this.#walkOf(previous);
+    for (const variable of request.variables) {
+      const gives = ({ captures }: ListedRequest) => variable.name in captures;
+      if (variable.source !== 'capture' || variable.initial !== undefined || base?.some((move) => gives(moves.requestOf(move)))) continue;
+      const producers = this.#requests.filter(gives).sort((left, right) => Number(left.isRead) - Number(right.isRead));
+      const walk = producers.map(({ name }) => this.#walkOf(name)).find(Boolean);
+      base = base && walk && moves.joined(base, walk);
+    }
+    if (base === undefined) return;
+    const client = previous === undefined ? 'c1' : this.#walkOf(previous)!.at(-1)!.client;
+    const after = (state: Walk, sender = client): Walk[] => {
+      const move = moves.next(state, request.name, sender)!;
+      // Writing the value that is there shows nothing.
+      const isSet = (name: string) => state.some((earlier) => name in valuesOf(earlier));
+      const stored = moves.poolsOf(move).filter(({ name, isAddress }) => !isAddress && isSet(name));
+      return [moves.shifted(move, stored), move].map((last) => [...state, last]);
+    };
+    yield* after(base);
+    yield* this.#withOtherValues(after(base)[1]!);
+    for (const places of [1, 2]) yield* after(base, moves.clientAfter(client, places));
+
+    const at = this.#requests.indexOf(request);
+    const nearest = [...this.#requests.slice(0, at).reverse(), ...this.#requests.slice(at + 1)];
+    const writes = nearest.filter(({ name }) => this.#profiler.profiles.get(name)?.hasEffect).map(({ name }) => this.#walkOf(name)!);
+    const states = writes.slice(0, 2 * neighboursMax).map((walk) => moves.joined(base, walk));
+    for (const state of states) yield* after(state);
+    for (const state of states.slice(0, valuesMax)) yield* after(state, moves.clientAfter(client));
+    // It may need the same write several times, or several different ones.
+    for (let state of states.slice(0, valuesMax)) {
+      for (let count = 1; count < valuesMax; count += 1) {
+        state = [...state, moves.placed(state, moves.shifted(state.at(-1)!))];
+        yield* after(state);
+      }
+    }
+    for (let count = 2; count <= Math.min(writes.length, neighboursMax); count += 1)
+      yield* after(writes.slice(0, count).reduceRight((state, walk) => moves.joined(state, walk), base));
+    for (const state of states.slice(0, valuesMax)) yield* this.#withOtherValues(after(state)[1]!);
+  }
+
+  #withOtherValues(walk: Walk): Walk[] {
+    const move = walk.at(-1)!;
+    return this.#moves
+      .poolsOf(move)
+      .flatMap((pool) => pool.values.slice(1, valuesMax).map((_, at) => walk.with(-1, this.#moves.shifted(move, [pool], at + 1))));
+  }
+
+  /** Adds the further situations of each write. */
+  async deepen(): Promise<void> {
+    const { profiles, lab, system } = this.#profiler;
+    const writes = [...profiles].filter(([f, { hasEffect }]) => hasEffect || !system.support.isRead({ f }));
+    const used = new Map(writes.map(([, { situations }]) => [situations[0]!, dataOf(situations[0]!)]));
+    for (const [name, profile] of writes) {
+      system.announce(`looking for other states for ${name}`);
+      const [first] = profile.situations as [Situation];
+      const mayMatter = (other: Situation) =>
+        affects(used.get(other)!, used.get(first)!) || (other.changed.length === 0 && first.changed.length === 0);
+      const neighbours = [...used.keys()].filter((other) => other !== first && mayMatter(other)).slice(0, neighboursMax);
+      let found: Situation[] = [];
+      await lab.untilRestored(first.walk.slice(-1), async () => {
+        found = await this.#situationsNear(first, neighbours);
+        const control = await this.#profiler.attempt(first.walk);
+        return control !== undefined && behaviourOf(control.call) === behaviourOf(first.call);
+      });
+      profile.situations.push(...found.slice(1, situationsMax));
+      profile.hasEffect ||= found.length > 1;
+    }
+  }
+
+  async #situationsNear(first: Situation, neighbours: readonly Situation[]): Promise<Situation[]> {
+    const moves = this.#moves;
+    const attempt = async (walk: Walk) => {
+      const situation = await this.#profiler.attempt(walk);
+      return situation?.changed.length === 0 && first.changed.length > 0 ? undefined : situation;
+    };
+    const move = first.walk.at(-1)!;
+    const others: Situation[] = [];
+    const lasts: Situation[] = [];
+    // One key is as good as another.
+    const starts = this.#withOtherValues(first.walk).filter((walk) => valuesOf(walk.at(-1)!).key === valuesOf(move).key);
+    for (const start of [first.walk, ...starts]) {
+      let latest = start === first.walk ? first : await attempt(start);
+      const isSought = mayRunOut(first) && lasts.length === 0;
+      for (let count = 0; latest !== undefined; count += 1) {
+        others.push(latest);
+        if (count === (isSought ? repeatsMax : Number(start === first.walk))) break;
+        const previous: Situation = latest;
+        for (const [at, walk] of this.#repetitionsOf(previous, first, start !== first.walk).entries()) {
+          latest = await attempt(walk);
+          if (latest !== undefined) break;
+          if (at === 0 && lasts.length === 0) lasts.push(previous);
+        }
+        if (latest === undefined && isSought) lasts.push(previous);
+      }
+    }
+    for (const neighbour of neighbours) {
+      const state = moves.joined(first.walk.slice(0, -1), neighbour.walk);
+      const situation = await attempt([...state, moves.placed(state, move)]);
+      if (situation !== undefined) others.push(situation);
+    }
+    return [...new Set([first, ...lasts, ...distinctBy(others, courseOf)])];
+  }
+
+  /** Ways to send a request once more: with other data, unchanged, by other clients, and for another thing. */
+  #repetitionsOf({ walk }: Situation, first: Situation, keepsValues: boolean): Walk[] {
+    const moves = this.#moves;
+    const move = walk.at(-1)!;
+    const byOthers = [1, 2].map((places): Move => ({ ...move, client: moves.clientAfter(move.client, places) }));
+    const sameThing = [keepsValues ? move : moves.shifted(move), move, ...byOthers, moves.shifted(move, moves.poolsOf(move))];
+    const countsItsRows = intersect(first.appended, readBy(first.call.footprint));
+    const producer = first.walk.findLast((earlier) => earlier.f !== move.f && Object.keys(moves.requestOf(earlier).captures).length > 0);
+    return distinctBy([
+      ...sameThing.map((next) => [...walk, moves.placed(walk, next)]),
+      ...(countsItsRows && producer ? [moves.joined(walk, first.walk, (earlier) => earlier === producer)] : []),
+    ]);
+  }
+}
+
+/** Whether a request looks at what it changes before it decides, or may do so in memory. */
+function mayRunOut({ call: { footprint }, changed }: Situation): boolean {
+  const queries = footprint.filter((access) => access.syntax?.command !== 'update' && access.syntax?.command !== 'delete');
+  return changed.length === 0 || !footprint.every(isSql) || intersect(readBy(queries), changed);
+}
+
+/** Is equal for situations in which a request sends the same kinds of statements, and adds or changes rows in the same tables. */
+function courseOf({ call, appended }: Situation): unknown {
+  const statements = call.footprint.map((access) => (isSql(access) ? [access.reads, access.writes].join(' ') : access.store));
+  const tables = call.footprint.filter(isSql).flatMap(({ writes }) => writes);
+  return [behaviourOf(call), [...new Set(statements)].sort(), appended.filter((place) => tables.includes(place)).map(kindOfData)];
+}

@@ -1,0 +1,62 @@
+/** The system under test, and how to start it. */
+import type { Run } from '../run/build.ts';
+import type { Driver } from '../run/driver.ts';
+import type { Outcome } from '../run/outcome.ts';
+import type { Catalogue } from '../scenario/catalogue/catalogue.ts';
+import type { WorkloadContext } from '../scenario/catalogue/content.ts';
+import type { SerialSupport } from '../scenario/catalogue/serial-support.ts';
+import { faultFreeScenario } from '../scenario/fault-free.ts';
+import { workloadOf } from '../scenario/notation/workload-model.ts';
+import type { Scenario } from '../scenario/scenario.ts';
+import type { Declarations } from './result.ts';
+
+/** Performs one run. `watch` gets its parts before the first event. */
+export type Launch = (scenario: Scenario, seed: string, driver: Driver, watch: (run: Run) => void) => Promise<Outcome>;
+
+export interface TestedSystem extends Declarations {
+  readonly scenario: Scenario;
+  readonly support: SerialSupport<WorkloadContext>;
+  readonly launch: Launch;
+  /** Says what is being tried, for a line of progress. */
+  announce(activity: string): void;
+}
+
+/** For a workload that knows nothing about `model: self`, such as that of a protocol. */
+const anyWorkload: TestedSystem['support'] = {
+  consistency: 'strict',
+  checks: [],
+  unrecorded: [],
+  requests: [],
+  hasUsers: false,
+  isRead: ({ f }) => f === 'get' || f === 'read',
+  traitsOf: () => ({}),
+  saveCredentials: () => () => {},
+};
+
+export function testedSystem(scenario: Scenario, catalogue: Catalogue, means: Pick<TestedSystem, 'launch' | 'announce'>): TestedSystem {
+  const support = workloadOf(scenario.workload, catalogue).serial ?? anyWorkload;
+  const { consistency = support.consistency, ignore = [] } = scenario.workload;
+  return { scenario, support, consistency, ignore, ...means };
+}
+
+/** Whether the scenario says that a request goes on after its response. */
+export const finishesLater = ({ support, consistency }: TestedSystem, move: { readonly f: string }): boolean =>
+  support.requests.some(({ name, isBackground }) => name === move.f && isBackground) ||
+  (consistency === 'eventual' && !support.isRead(move));
+
+/** The scenario in which only a schedule disturbs anything. Its latency is constant, so that a schedule means the same in every run. */
+export function steadyScenario(scenario: Scenario): Scenario {
+  const { name, checks, invariants, recoveryUs, durationUs, workload } = scenario;
+  const steady = faultFreeScenario(scenario);
+  const { latency } = steady.network;
+  return {
+    ...steady,
+    name,
+    checks,
+    recoveryUs,
+    durationUs,
+    workload,
+    ...(invariants && { invariants }),
+    ...(latency.dist === 'lognormal' && { network: { ...steady.network, latency: { dist: 'constant', valueUs: latency.medianUs } } }),
+  };
+}

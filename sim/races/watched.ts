@@ -1,0 +1,99 @@
+/** Finds meetings for clients that decide by themselves what they send: functions, and the workloads of protocols. */
+import type { Operation } from '../check/index.ts';
+import type { Outcome } from '../run/outcome.ts';
+import { Bench, WorldEnded } from './bench.ts';
+import type { Move } from './experiment.ts';
+import { distinctBy, duplicateOf, labelOf, type Moves, valuesOf, type Walk, withValues } from './moves.ts';
+import { scalarsIn } from './noise.ts';
+import { type Meeting, ranks } from './pairs.ts';
+import type { Profiler } from './profiles.ts';
+import type { TestedSystem } from './system.ts';
+
+const runs = 3;
+const operationsPerRun = 30;
+/** An operation meets so many of those that have followed it. */
+const reach = 9;
+const probesMax = 8;
+
+/** What the clients have done in a few runs, one operation at a time. */
+export async function watchClients(system: TestedSystem, outcomes: Outcome[]): Promise<(readonly Operation[])[]> {
+  const histories: (readonly Operation[])[] = [];
+  system.announce('watching what the clients send');
+  for (let run = 1; run <= runs; run += 1) {
+    const bench = new Bench(system, String(run));
+    try {
+      await bench.start();
+      histories.push(await bench.watchClients(operationsPerRun));
+    } catch (error) {
+      // A random run reports such a violation.
+      if (!(error instanceof WorldEnded) || error.outcome.verdict !== 'failed') throw error;
+    } finally {
+      outcomes.push(await bench.close());
+    }
+  }
+  return histories;
+}
+
+const moveOf = ({ client, f, key, value }: Operation): Move => ({
+  client: client!,
+  f,
+  ...(key !== undefined && { key }),
+  ...(value !== undefined && { value }),
+});
+
+/** Whether a move of a walk can be sent before the one at an index, because it uses no response from there on. */
+function isReadyAt(index: number, walk: Walk, move: Move): boolean {
+  const used = scalarsIn({ ...valuesOf(move), label: undefined });
+  return walk.slice(index).every((later) => !used.includes(labelOf(later) as string));
+}
+
+/** Profiles each kind of operation where it first succeeds, and lets each operation meet those that could have overtaken it. */
+export async function watchedMeetings(histories: readonly (readonly Operation[])[], profiler: Profiler, moves: Moves): Promise<Meeting[]> {
+  const { profiles, system } = profiler;
+  const { isRead } = system.support;
+  const places = histories
+    .flatMap((history) => {
+      const walk = history.map(moveOf);
+      return walk.map((move, at) => {
+        const reads = distinctBy(
+          walk.filter((read) => isRead(read) && isReadyAt(at, walk, read)),
+          (read) => withValues(read, { label: '' }),
+        );
+        const probes = [...moves.probes([], [move], true), ...reads.slice(-probesMax).map((read) => duplicateOf(read, 'r'))];
+        return { history, walk, move, at, probes };
+      });
+    })
+    .sort((left, right) => left.at - right.at);
+  const attempts = new Map<string, number>();
+  for (const { history, walk, move, at, probes } of places) {
+    const known = profiles.get(move.f);
+    const count = attempts.get(move.f) ?? 0;
+    if (known?.hasEffect || (known && isRead(move)) || count === runs || (history[at]!.answer?.kind ?? 'success') !== 'success') continue;
+    attempts.set(move.f, count + 1);
+    system.announce(`learning what ${move.f} does`);
+    const profile = await profiler.profile(walk.slice(0, at + 1), isRead(move) ? [] : probes);
+    if (profile === undefined) continue;
+    profiles.set(move.f, profile);
+    profile.hasEffect ||= await profiler.changesItsAnswer(walk.slice(0, at + 1), duplicateOf(move));
+  }
+
+  const isWrite = (move: Move) => profiles.has(move.f) && (!isRead(move) || profiles.get(move.f)!.hasEffect);
+  const kindOf = ({ f, answer, output }: Operation) => [f, answer?.label ?? output === false];
+  const candidates = places.filter(({ move }) => isWrite(move)).flatMap(({ history, walk, move, at, probes }) => {
+    const lead = history[at]!;
+    const meeting = (key: unknown, rank: number, ...round: Move[]) => {
+      const situations = round.map(({ f }) => profiles.get(f)!.situations[0]!);
+      return { key: [kindOf(lead), key], state: walk.slice(0, at), round, probes, situations, rank };
+    };
+    const followers = history.slice(at + 1, at + 1 + reach).flatMap((operation) => {
+      const rival = moveOf(operation);
+      if (rival.client === move.client || !isWrite(rival) || !isReadyAt(at, walk, rival)) return [];
+      const likeness = [operation.key === lead.key, operation.request?.url === lead.request?.url, operation.title === lead.title];
+      return meeting([kindOf(operation), likeness], rival.f === move.f ? ranks.unguardedTwin : ranks.unguardedPair, move, rival);
+    });
+    // The client of a protocol performs one operation at a time.
+    const hasDuplicate = labelOf(move) !== undefined && system.scenario.workload.clients > 1;
+    return [...followers, ...(hasDuplicate ? [meeting('duplicate', ranks.twin, move, duplicateOf(move))] : []), meeting('alone', ranks.alone, move)];
+  });
+  return distinctBy(candidates, ({ key }) => key).sort((left, right) => left.rank - right.rank);
+}

@@ -1,0 +1,83 @@
+/** What `model: self` needs to know about a workload. */
+import type { Operation } from '../../check/index.ts';
+import type { Consistency } from '../serial.ts';
+
+export interface SerialSupport<Context> {
+  /** The default, unless the scenario sets `consistency`. */
+  readonly consistency: Consistency;
+  /** The default checks that still apply, although requests may be refused once they have used up their data. */
+  readonly checks: readonly string[];
+  /** The parts of answers that operations do not contain, and that are therefore never compared. */
+  readonly unrecorded: readonly string[];
+  /** The requests that the scenario lists. If clients choose none of them, their program is watched instead. */
+  readonly requests: readonly ListedRequest[];
+  /** Whether the scenario makes clients different users. */
+  readonly hasUsers: boolean;
+  isRead(invocation: { readonly f: string; readonly value?: unknown }): boolean;
+  traitsOf(context: Context, operation: Operation): OperationTraits;
+  /** Returns a function that gives all clients their present cookies and tokens again. */
+  saveCredentials(context: Context): () => void;
+}
+
+/** The ways in which a scenario accepts that an operation is not atomic. */
+export interface AcceptedDesign {
+  /** A read may miss the writes of so many microseconds before it. */
+  readonly staleUs?: number | undefined;
+  /** A write is finished after its answer. */
+  readonly isBackground?: boolean | undefined;
+  /** A write that ends in an error may have been done in part. */
+  readonly mayBePartial?: boolean | undefined;
+}
+
+export interface ListedRequest extends AcceptedDesign {
+  readonly name: string;
+  /** Is equal for requests that differ only in their names. */
+  readonly signature: string;
+  readonly isRead: boolean;
+  /** False if it only serves to read back. */
+  readonly isChosen: boolean;
+  /** Whether the scenario says which response means that it has worked. */
+  readonly declaresSuccess: boolean;
+  readonly isRetried: boolean;
+  /** The names of the requests before it in its flow. */
+  readonly predecessors: readonly string[];
+  /** The query for each variable that it captures. */
+  readonly captures: Readonly<Record<string, string>>;
+  /** The variables whose values a script can choose. */
+  readonly variables: readonly RequestVariable[];
+}
+
+export type RequestVariable = {
+  readonly name: string;
+  /** Is equal for variables that have the same values, as the two accounts of a transfer do. */
+  readonly domain: string;
+} & (
+  | {
+      readonly source: 'pool';
+      readonly values: readonly unknown[];
+      /** Whether it is known to say which thing the request is about. */
+      readonly isAddress: boolean;
+    }
+  | { readonly source: 'fresh'; valueAt(position: number): unknown }
+  | {
+      readonly source: 'capture';
+      /** Refers to what the set-up has captured. */
+      readonly initial?: unknown;
+    }
+);
+
+/** What only the workload knows about an operation. */
+export interface OperationTraits extends AcceptedDesign {
+  /** What the program calls it, without any values: `POST /orders/{order}`. Default: its function. */
+  readonly route?: string | undefined;
+  /** Set if its protocol declares that it replaces or removes something without any condition. */
+  readonly idempotence?: 'replaces' | 'removes' | undefined;
+  /** It was sent again after an attempt of unknown outcome, so its answer may be one for duplicates. */
+  readonly wasRepeated?: boolean | undefined;
+  /** The values that its request has taken from variables. */
+  readonly sent?: readonly unknown[];
+  /** The first value of each of its captures; undefined for one that has found nothing. */
+  readonly captured?: readonly unknown[];
+  /** Whether its answer has given the client a new cookie. */
+  readonly setsCookie?: boolean;
+}

@@ -1,0 +1,28 @@
+/** How a script steps into an operation. */
+import type { Reply } from './catalogue/session.ts';
+
+/** What a mock can do wrong with a call. */
+export const callFaults = ['error', 'timeout', 'late', 'twice'] as const;
+export const interruptionKinds = ['others', 'kill', 'power-loss', 'disconnect', 'delay', ...callFaults] as const;
+
+/** What is done to an operation after one of its accesses, before the program learns the result. */
+export interface Interruption {
+  /**
+   * - `others`: the result is held back while other operations go ahead.
+   * - `kill`, `power-loss`: the program is killed, and starts again. A power loss also discards what it has not synced.
+   * - `disconnect`: the connection on which the result would arrive is reset.
+   * - `delay`: the result is several seconds late.
+   * - `error`, `timeout`, `late`, `twice`: the mock that `on` names treats a call in this way.
+   */
+  readonly by: (typeof interruptionKinds)[number];
+  /** The number of the access, from 1; for a fault, only writes and commits count. Default: each of them. */
+  readonly after?: number | undefined;
+  /**
+   * Counts only the accesses to this table or mock, so that a cold cache does not shift the number. `background` counts those of
+   * workers instead, and `response` strikes when the operation has ended.
+   */
+  readonly on?: string | undefined;
+}
+
+/** Lets a driver interrupt the operation that has this id in the log of accesses. */
+export type Gate = (id: string, perform: () => Promise<Reply | undefined>) => Promise<Reply | undefined>;
