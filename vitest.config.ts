@@ -31,6 +31,7 @@ const programs = [
   'test/scenario/fuzz.test.ts',
   'test/services/machines.test.ts',
   'test/services/server.test.ts',
+  'test/services/changes.test.ts',
   'test/services/real-machine.test.ts',
   'test/services/volatile-functions.test.ts',
   'test/http/serial-equivalence.test.ts',

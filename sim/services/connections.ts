@@ -16,6 +16,8 @@ export interface Wiring extends ObservedServer {
    * scheduled. A `ServiceError` ends the run.
    */
   drive(task: () => void): void;
+  /** Called whenever the server may have done something for a client. */
+  served(): void;
 }
 
 /** One service time in so many is long, by up to this factor. That widens the windows for races. */
@@ -42,13 +44,18 @@ export function acceptClient(wiring: Wiring, socket: StreamSocket, number: numbe
   };
   wiring.drive(() => {
     connection = server.accept(socket.remote, {
-      ...peer,
+      closed() {
+        wiring.served();
+        peer.closed();
+      },
       received(bytes) {
+        wiring.served();
         observer?.fromServer(bytes);
         settled();
         peer.received(bytes);
       },
       busy(now) {
+        wiring.served();
         isBusy = now;
         settled();
       },
@@ -60,6 +67,7 @@ export function acceptClient(wiring: Wiring, socket: StreamSocket, number: numbe
   socket.handler = {
     received: (bytes) =>
       inOrder(() => {
+        wiring.served();
         observer?.fromClient(bytes);
         namingRequest(bytes, client, () => connection?.write(bytes));
         settled();

@@ -8,6 +8,7 @@ import type { Machine } from '../world/machines/machine.ts';
 import type { KeptConnection, ServedConnection } from '../world/programs/accesses.ts';
 import type { ProcessHost } from '../world/programs/process-host.ts';
 import type { Service } from '../world/programs/service.ts';
+import type { Store } from '../world/programs/store.ts';
 import { addressOf } from '../world/sockets/addresses.ts';
 import type { Storage } from '../world/spec.ts';
 import type { ServiceProgram, World } from '../world/world.ts';
@@ -16,6 +17,7 @@ import { type Dialect, QueryError } from './dialect.ts';
 import { type Instance, type Server, type ServerEnvironment, ServiceError, ServiceLimit } from './engine.ts';
 import { keptAmong, servedAmong } from './open-connections.ts';
 import { ServiceSession } from './session.ts';
+import type { TrackedService } from './tracked.ts';
 
 /** Everything that is the same in all runs. */
 export interface ServicePlan {
@@ -23,6 +25,7 @@ export interface ServicePlan {
   readonly spec: ServiceSpec;
   readonly dialect: Dialect;
   instantiate(): Instance;
+  readonly track?: (service: TrackedService) => Store;
   /** Called after each boot, when the server has started. */
   readonly supervise?: (runningServer: RunningServer) => void;
 }
@@ -67,6 +70,7 @@ class ServiceMachine implements Service {
   /** How many calls of the server are under way. */
   #depth = 0;
   #connections = 0;
+  #activity = 0;
   readonly #observers: Wiring['observers'] = [];
   /** The idle sessions that `query` can use again. */
   #idle: ServiceSession[] = [];
@@ -79,6 +83,19 @@ class ServiceMachine implements Service {
     this.#plan = plan;
     this.#machine = machine;
     this.#world = world;
+    const { spec, dialect, track } = plan;
+    if (track === undefined || spec.replicaOf !== undefined) return;
+    const { id } = machine;
+    const store = track({
+      ...{ id, spec, dialect },
+      isAvailable: () => this.isAvailable,
+      isPrimary: () => (world.network.aliases.get(id) ?? id) === id,
+      boots: () => machine.boots,
+      activity: () => this.#activity,
+      wallMs: () => Math.floor(machine.clock.wallMs(world.nowUs)),
+      call: (task) => this.#callNow(task),
+    });
+    world.programs.stores.add(store);
   }
 
   get isAvailable(): boolean {
@@ -105,6 +122,7 @@ class ServiceMachine implements Service {
         lastChange: { atUs: 0 },
         world: this.#world,
         drive: (task) => this.#drive(task),
+        served: () => this.#activity++,
         command: (text) => this.#session(server).requestNow({ text }),
       };
       this.#running = { host, server };
@@ -138,6 +156,7 @@ class ServiceMachine implements Service {
         this.#idle = this.#idle.filter(({ isClosed }) => !isClosed);
         const session = this.#idle.pop() ?? new ServiceSession(server, this.#plan.dialect, this.#plan.spec);
         session.request({ text, parameters }, (result) => {
+          this.#activity += 1;
           this.#aborts.delete(reject);
           this.#idle.push(session);
           if (result instanceof QueryError) reject(result);
@@ -149,12 +168,17 @@ class ServiceMachine implements Service {
   }
 
   queryNow(text: string, parameters: readonly unknown[] = []): unknown {
+    this.#activity += 1;
+    return this.#callNow((server) => this.#session(server).requestNow({ text, parameters }));
+  }
+
+  #callNow<T>(task: (server: Server) => T): T {
     if (!this.isAvailable) throw this.#unavailable();
     const { server } = this.#running!;
-    const results: unknown[] = [];
-    this.#drive(() => results.push(this.#session(server).requestNow({ text, parameters })));
+    const results: T[] = [];
+    this.#drive(() => results.push(task(server)));
     if (results.length === 0) throw this.#unavailable();
-    return results[0];
+    return results[0]!;
   }
 
   contents(): Record<string, unknown> {
@@ -186,6 +210,7 @@ class ServiceMachine implements Service {
   }
 
   ended(): void {
+    this.#activity += 1;
     this.#running?.server.kill();
     this.#running = undefined;
     this.#alarm = undefined;

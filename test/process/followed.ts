@@ -1,4 +1,5 @@
 /** Runs in which a test takes part in the log of accesses. */
+import { symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { runGuarded } from '../../sim/harness/guarded.ts';
 import { loadScenario } from '../../sim/load/load.ts';
@@ -7,8 +8,9 @@ import type { World } from '../../sim/world/world.ts';
 import { projectOf } from './projects.ts';
 
 /** Loads a scenario, and returns a function that runs its first seed. `prepare` is called before the first event. */
-export async function followed(scenario: object, files: Record<string, string> = {}) {
+export async function followed(scenario: object, files: Record<string, string> = {}, packages?: string) {
   const folder = projectOf({ 'scenario.yaml': { schema: 1, name: 'followed', ...scenario }, ...files });
+  if (packages !== undefined) symlinkSync(packages, join(folder, 'node_modules'));
   const loading = await loadScenario(join(folder, 'scenario.yaml'));
   if (!loading.ok) throw new Error(JSON.stringify(loading.problems));
   const { loaded } = loading;

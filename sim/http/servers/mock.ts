@@ -16,17 +16,17 @@ import type { ProcessHost } from '../../world/programs/process-host.ts';
 import type { ServiceProgram } from '../../world/world.ts';
 import { modulesOn } from '../client/on-machine.ts';
 import { fillJson, fillText } from '../template.ts';
+import { MockRecords } from './mock-records.ts';
 import type { MockFault, MockSpec, Route } from './notation.ts';
 import { findRoute, parseBody } from './routes.ts';
 import { answer, serve, statusOf } from './serving.ts';
 import { type Mail, SmtpSession } from './smtp.ts';
 
-/** What outlasts a restart of its machine. */
-interface Records {
-  /** Part of the final state with `model: self`. */
-  readonly effects: RecordedCall[];
-  /** The bodies of responses, by route and idempotency key. */
-  readonly responses: Map<string, unknown>;
+/** A webhook, and the call that it tells of. */
+interface Announcement {
+  readonly call: RecordedCall;
+  readonly url: string;
+  readonly event: unknown;
 }
 
 /** A caller without a time limit gets 504 after this time. */
@@ -42,8 +42,12 @@ const hasOutsideAddress = ({ host, smtp }: MockSpec): boolean => host !== undefi
 
 /** The program of one machine in one run. */
 export function mockProgram(spec: MockSpec) {
-  const records: Records = { effects: [], responses: new Map() };
-  const program = (host: ProcessHost) => new Mock(host, spec, records).start();
+  let records: MockRecords | undefined;
+  const program = (host: ProcessHost) => {
+    records ??= new MockRecords(host.id);
+    host.run.stores.add(records);
+    new Mock(host, spec, records).start();
+  };
   const attach: ServiceProgram['attach'] = ({ id, index }, { network }) => {
     if (spec.host !== undefined) network.aliases.set(spec.host, id);
     if (spec.smtp !== undefined) network.publishers.set(spec.smtp, new Set([index]));
@@ -55,14 +59,11 @@ export function mockProgram(spec: MockSpec) {
 class Mock {
   readonly #host: ProcessHost;
   readonly #spec: MockSpec;
-  readonly #records: Records;
+  readonly #records: MockRecords;
   readonly #modules: ReturnType<typeof modulesOn>;
-  readonly #fetchedMail = new Set<RecordedCall | undefined>([undefined]);
-  /** When calls were last left without a response, by their JSON. */
-  readonly #unansweredUs = new Map<string, number>();
   #secureContext: SecureContext | undefined;
 
-  constructor(host: ProcessHost, spec: MockSpec, records: Records) {
+  constructor(host: ProcessHost, spec: MockSpec, records: MockRecords) {
     this.#host = host;
     this.#spec = spec;
     this.#records = records;
@@ -114,7 +115,7 @@ class Mock {
     const hasChanged = !this.#strikes('error');
     const isSilent = hasChanged && this.#strikes('timeout');
     const reply = isSilent ? undefined : hasChanged ? '250 OK' : '451 Try again later';
-    if (hasChanged) this.#records.effects.push({ method: 'SMTP', path, body: mail });
+    if (hasChanged) this.#records.add({ method: 'SMTP', path, body: mail });
     if (isSilent || !hasChanged) host.run.disturbances.begin(0);
     const below = socketBelow(socket)!;
     const access = {
@@ -133,11 +134,11 @@ class Mock {
   async #mailTo(address: string): Promise<unknown> {
     const isWanted = ({ method, path }: RecordedCall) =>
       method === 'SMTP' && path.toLowerCase().split(', ').includes(address.toLowerCase());
-    const { effects } = this.#records;
-    for (let poll = 0; poll < mailbox.polls && this.#fetchedMail.has(effects.findLast(isWanted)); poll += 1)
+    const { effects, fetchedMail } = this.#records;
+    for (let poll = 0; poll < mailbox.polls && fetchedMail.has(effects.findLast(isWanted)); poll += 1)
       await this.#host.clock.sleep(mailbox.pollMs);
     const latest = effects.findLast(isWanted);
-    this.#fetchedMail.add(latest);
+    fetchedMail.add(latest);
     return latest?.body;
   }
 
@@ -205,47 +206,47 @@ class Mock {
   /** Returns the time of the previous attempt at the same call, if that attempt got no response. */
   #noteAttempt(call: object, isSilent: boolean): number | undefined {
     const key = JSON.stringify(call);
-    const earlierUs = this.#unansweredUs.get(key);
-    if (isSilent) this.#unansweredUs.set(key, this.#host.run.nowUs);
-    else this.#unansweredUs.delete(key);
+    const earlierUs = this.#records.unansweredUs.get(key);
+    if (isSilent) this.#records.unansweredUs.set(key, this.#host.run.nowUs);
+    else this.#records.unansweredUs.delete(key);
     return earlierUs;
   }
 
   /** Returns the body of the response. */
   #perform(call: RecordedCall, { status, json, webhook }: Route, parameters: object): unknown {
     const { method, path, body } = call;
-    const { effects } = this.#records;
     const takesEffect = method !== 'GET' && status < 400;
-    if (takesEffect) effects.push(call);
-    const id = takesEffect ? effects.length : 0;
+    const id = takesEffect ? this.#records.add(call) : 0;
     const query = Object.fromEntries(new URLSearchParams(/\?.*/.exec(path)?.[0]));
     const values = { id, query, body, ...parameters };
     const result =
       json === undefined ? { id, ...(typeof body === 'object' && body) } : fillJson(json, values);
     if (webhook !== undefined && takesEffect) {
       const event = webhook.json === undefined ? result : fillJson(webhook.json, values);
-      this.#announce(fillText(webhook.url, values), event, `webhook ${id}`);
+      this.#announce({ call, url: fillText(webhook.url, values), event }, `webhook ${id}`);
     }
     return result;
   }
 
-  #announce(url: string, event: unknown, name: string): void {
+  #announce(webhook: Announcement, name: string): void {
     const { random, run } = this.#host;
     const lateMs = () => run.disturbances.begin(random.below(webhooks.lateMsMax, 'webhook delay'));
     const [isLate, isRepeated] = [this.#strikes('late'), this.#strikes('twice')];
     const firstMs = isLate ? lateMs() : 0;
-    void this.#deliver(url, event, isLate ? `${name}, late` : name, firstMs);
+    void this.#deliver(webhook, isLate ? `${name}, late` : name, firstMs);
     if (!isRepeated) return;
     // Two copies that arrive together are another case than one that is already known.
     const isTogether = random.below(2, 'webhooks together') === 1;
     const secondMs = isTogether ? run.disturbances.begin(firstMs) : Math.max(firstMs, lateMs());
-    void this.#deliver(url, event, `${name}, again`, secondMs);
+    void this.#deliver(webhook, `${name}, again`, secondMs);
   }
 
-  async #deliver(url: string, event: unknown, name: string, delayMs: number): Promise<void> {
+  async #deliver({ call, url, event }: Announcement, name: string, delayMs: number): Promise<void> {
     const host = this.#host;
     await host.clock.sleep(webhooks.usualMs + delayMs);
     for (let attempt = 0; attempt < webhooks.attempts; attempt += 1) {
+      // The call may have been undone.
+      if (!this.#records.effects.includes(call)) return;
       host.log(`sends ${name}`);
       const status = await statusOf(host, this.#modules.http, url, webhooks.timeoutMs, event);
       if (status !== undefined && status < 300) return;

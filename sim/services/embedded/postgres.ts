@@ -2,6 +2,7 @@
  * PGlite as an embedded Postgres. It has one backend, so the connections take turns: each has it until its transaction ends. Prepared
  * statements get names of their own. Other state of a session cannot be kept apart, and is refused if another session would see it.
  */
+import { trackingMark } from '../postgres/change-log.ts';
 import { FieldReader, Framer, message, protocolVersion } from '../postgres/wire.ts';
 import { Backend, type Message } from './backend.ts';
 import type { Adapter, AdapterContext } from './messages.ts';
@@ -82,7 +83,7 @@ export class EmbeddedPostgres implements Adapter {
       const next = client.framer.next(client.user !== undefined);
       if (next === undefined) break;
       if (client.user === undefined) await this.#greet(client, next.fields);
-      else this.#enqueue(client, { type: next.type, body: next.fields.rest() });
+      else await this.#receive(client, { type: next.type, body: next.fields.rest() });
     }
     await this.#serve();
   }
@@ -131,6 +132,16 @@ export class EmbeddedPostgres implements Adapter {
     if ([...this.#clients.values()].some(({ user }) => user !== undefined)) refuse('two databases at once');
     this.#backend = await Backend.open(this.#context, (await this.#backend?.dump()) ?? data, database);
     return this.#backend;
+  }
+
+  /** Queries that track changes borrow the session of the owner, so its state is no obstacle. They never wait. */
+  async #receive(client: Client, next: Message): Promise<void> {
+    if (next.body.toString('latin1', 0, trackingMark.length) !== trackingMark) this.#enqueue(client, next);
+    else if (!this.#isInTransaction) this.#reply(client, await this.#backend!.send(message('Q', next.body)));
+    else {
+      this.#reply(client, [fatal('55P03', 'a transaction is open')]);
+      await this.#drop(client);
+    }
   }
 
   #enqueue(client: Client, next: Message): void {

@@ -1,7 +1,10 @@
 /** js-redis-server as an embedded Redis. */
+
 import { createRequire } from 'node:module';
 import { setImmediate as settled } from 'node:timers/promises';
 import { deserialize, serialize } from 'node:v8';
+import { directAddress } from '../engine.ts';
+import { encodeCommand, trackingCommand } from '../redis/wire.ts';
 import type { Adapter, AdapterContext } from './messages.ts';
 
 interface Entry {
@@ -10,11 +13,16 @@ interface Entry {
   readonly expiresAt?: number;
 }
 
+interface Database {
+  entriesSnapshot(): Entry[];
+  get(key: Buffer): unknown;
+  set(key: Buffer, value: unknown, options: Pick<Entry, 'expiresAt'>): void;
+  /** A flush has no key. */
+  subscribe(listener: (mutation: { readonly key?: Buffer }) => void): void;
+}
+
 interface State {
-  readonly databases: readonly {
-    entriesSnapshot(): Entry[];
-    set(key: Buffer, value: unknown, options: Pick<Entry, 'expiresAt'>): void;
-  }[];
+  readonly databases: readonly Database[];
   getLuaRuntime(): Promise<Lua>;
   close(): void;
 }
@@ -35,7 +43,9 @@ interface Transport {
 interface Package {
   RedisServerState: new (options: object) => State;
   InMemoryConnectionTransport: new () => Transport;
-  createRedisCommandExecutor(): unknown;
+  RedisResult: { create(value: object): unknown };
+  t: { variadic(item: unknown): unknown; key(): unknown };
+  createRedisCommandExecutor(options?: object): unknown;
   attachSession(transport: Transport, options: object): unknown;
 }
 
@@ -46,6 +56,35 @@ const roundedNumber = /^-?(\d(\.\d{1,13})?e\+\d\d|(?=[\d.]{15}$)[1-9]\d*\.\d+)$/
 /** Clients try subcommands of CLIENT, and do without them. */
 const missingCommand =
   /^-ERR (?:unknown command '([^']*)'|unknown subcommand '([^']*)'(?!. Try CLIENT)|.*Unknown Redis command called from script|internal server error)/;
+
+const trackingRequest = encodeCommand(trackingCommand);
+
+/** The package lacks DUMP and RESTORE. These do only what undoing changes needs, so programs do not get them. */
+function dumpCommands({ t, RedisResult }: Package): object[] {
+  const command = (name: string, run: (database: Database, ...args: Buffer[]) => Buffer) => ({
+    ...{ name, schema: t.variadic(t.key()), flags: [], keys: () => [] },
+    execute: (args: Buffer[], { db }: { db: Database }) =>
+      RedisResult.create({ kind: 'bulk-string', value: run(db, ...args) }),
+  });
+  return [
+    command('dump', (database, key) => serialize(database.get(key))),
+    command('restore', (database, key, lifetime, dump) => {
+      const ms = Number(String(lifetime));
+      database.set(key, deserialize(dump), ms === 0 ? {} : { expiresAt: Date.now() + ms });
+      return Buffer.from('OK');
+    }),
+  ];
+}
+
+/** Does what `trackingCommand` asks for, which the package lacks too. */
+function announceWrites({ databases }: State, transport: Transport): void {
+  const push = Buffer.from('>2\r\n+invalidate\r\n');
+  for (const database of databases)
+    database.subscribe(({ key }) =>
+      transport.write(Buffer.concat([push, key ? encodeCommand([key]) : Buffer.from('_\r\n')])),
+    );
+  transport.write(Buffer.from('+OK\r\n'));
+}
 
 export class EmbeddedRedis implements Adapter {
   readonly hasTimers = true;
@@ -76,7 +115,11 @@ export class EmbeddedRedis implements Adapter {
 
   accept(connection: number, clientAddress: string): void {
     const { emit, refuse } = this.#context;
-    const { redis, state, executor } = this.#running!;
+    const { redis, state } = this.#running!;
+    const isDirect = clientAddress.startsWith(`${directAddress}:`);
+    const executor = isDirect
+      ? redis.createRedisCommandExecutor({ extraCommands: dumpCommands(redis) })
+      : this.#running!.executor;
     const transport = new redis.InMemoryConnectionTransport();
     transport.write = (bytes) => {
       const missing = missingCommand.exec(bytes.toString('latin1', 0, 300));
@@ -85,6 +128,9 @@ export class EmbeddedRedis implements Adapter {
       if (this.#transports.has(connection))
         emit({ type: 'received', connection, bytes: new Uint8Array(bytes) });
     };
+    const feed = transport.feed.bind(transport);
+    transport.feed = (bytes) =>
+      isDirect && bytes.equals(trackingRequest) ? announceWrites(state, transport) : feed(bytes);
     transport.on('close', () => {
       if (this.#transports.delete(connection)) emit({ type: 'closed', connection });
     });

@@ -39,6 +39,7 @@ FROM_POSTGRES struct { int64_t records; } pgWalUsage;
 FROM_POSTGRES void (*object_access_hook)(int access, unsigned catalog, unsigned object, int part, void *argument);
 FROM_POSTGRES char *get_func_name(unsigned function);
 FROM_POSTGRES void pfree(void *);
+FROM_POSTGRES const char *debug_query_string;
 FROM_POSTGRES char my_exec_path[], pkglib_path[];
 FROM_POSTGRES void get_share_path(const char *program, char *folder);
 
@@ -56,8 +57,16 @@ static uint64_t steps;
 
 void begin_request(void) { steps = 0; }
 
+static bool starts_with(const char *text, const char *start) { return text && !strncmp(text, start, strlen(start)); }
+
+/* No other process runs in the middle of the statements that track changes (change-log.ts), and they take no time. */
+static bool tracks_changes(const char *text) {
+  return starts_with(text, "/* skerry tracks changes */") || starts_with(text, "insert into information_schema._skerry");
+}
+
 /* Takes time with odds of `weight` in 16 at first. The odds fall, so that n steps take time about weight × ln(n / 16) times. */
 static void step(unsigned weight) {
+  if (tracks_changes(debug_query_string)) return;
   if (steps < STEPS_MAX && draw_for_schedule() % (16 + steps++) < weight) take_time(EXECUTING);
 }
 
@@ -79,6 +88,7 @@ static bool intercept_rows(struct node *node, void *unused) {
 static void start_statement(struct query *query, int flags) {
   standard_ExecutorStart(query, flags);
   if (query->root->state != query->state) refuse(UNKNOWN_VERSION, "");
+  if (tracks_changes(query->text)) return;
   intercept_rows(query->root, NULL);
   step(16);
 }
@@ -92,7 +102,7 @@ static void check_function(unsigned function) {
   char *name = get_func_name(function);
   if (!name) return;
   for (size_t index = 0; index < sizeof file_functions / sizeof *file_functions; index++) {
-    if (!strncmp(name, file_functions[index], strlen(file_functions[index]))) refuse(CALLS_FUNCTION, name);
+    if (starts_with(name, file_functions[index])) refuse(CALLS_FUNCTION, name);
   }
   pfree(name);
 }

@@ -82,3 +82,6 @@ export const encodeCommand = (words: readonly unknown[]): Buffer =>
       return [Buffer.from(`$${bytes.length}\r\n`), bytes, Buffer.from('\r\n')];
     }),
   ]);
+
+/** Asks the server to announce every key that is written. */
+export const trackingCommand = ['CLIENT', 'TRACKING', 'ON', 'BCAST'];

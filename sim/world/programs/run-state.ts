@@ -1,4 +1,5 @@
 /** What the ordinary programs and the services of a run share. */
+
 import type { StatementFacts } from '../events.ts';
 import type { Observers } from '../observers.ts';
 import { Absences } from './absences.ts';
@@ -7,6 +8,7 @@ import { Disturbances } from './disturbances.ts';
 import type { ProgramInspector } from './inspector.ts';
 import { SetUp } from './set-up.ts';
 import { SqliteDatabases } from './sqlite-databases.ts';
+import type { Store } from './store.ts';
 
 interface ProgramWorld {
   readonly nowUs: number;
@@ -22,6 +24,8 @@ export class SharedRunState {
   readonly accesses = new Accesses();
   readonly absences = new Absences();
   readonly sqlite = new SqliteDatabases();
+  /** The stores of services and mocks. */
+  readonly stores = new Set<Store>();
   readonly inspectors: ProgramInspector[] = [];
   /** Whether someone looks at the trace. The run must be the same either way. */
   readonly isTraced: boolean;
