@@ -71,6 +71,8 @@ class ServiceMachine implements Service {
   #depth = 0;
   #connections = 0;
   #activity = 0;
+  /** Work that tracking sets off in the background takes no time, or its next query would have to wait for it. */
+  #isTracking = false;
   readonly #observers: Wiring['observers'] = [];
   /** The idle sessions that `query` can use again. */
   #idle: ServiceSession[] = [];
@@ -93,7 +95,14 @@ class ServiceMachine implements Service {
       boots: () => machine.boots,
       activity: () => this.#activity,
       wallMs: () => Math.floor(machine.clock.wallMs(world.nowUs)),
-      call: (task) => this.#callNow(task),
+      call: (task) => {
+        this.#isTracking = true;
+        try {
+          return this.#callNow(task);
+        } finally {
+          this.#isTracking = false;
+        }
+      },
     });
     world.programs.stores.add(store);
   }
@@ -246,11 +255,13 @@ class ServiceMachine implements Service {
       wallUs: () => Math.round(this.#machine.clock.wallMs(this.#world.nowUs) * 1000),
       choose: (count) => host.random.below(count, 'server process'),
       durationUs: (activity) =>
-        Math.round(
-          activity === 'syncing'
-            ? (host.disk as SimulatedDisk).durationUs('sync')
-            : serviceTimeUs(host, this.#plan.dialect, 'execution time'),
-        ),
+        this.#isTracking
+          ? 0
+          : Math.round(
+              activity === 'syncing'
+                ? (host.disk as SimulatedDisk).durationUs('sync')
+                : serviceTimeUs(host, this.#plan.dialect, 'execution time'),
+            ),
       dial,
       stopped,
     };

@@ -1,12 +1,15 @@
 /** The real SQLite, on private files. */
+
 import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { isBuiltin } from 'node:module';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { splitSql } from '../../sim/process/sqlite/sql.ts';
+import { trackChanges } from '../../sim/world/programs/changes.ts';
 import { sweepOf } from '../http/servers/scenarios.ts';
 import { hasPackages, inPackages, withoutPackages } from '../packages/installed.ts';
+import { inSteps, restart } from '../world/tracked.ts';
 import { printedBy, printedByNode, projectOf, simulated } from './projects.ts';
 
 test('a semicolon in a text, a comment or a trigger ends no statement', () => {
@@ -38,6 +41,76 @@ function suite(library: string): void {
     if (hasPackages) symlinkSync(inPackages('node_modules'), join(folder, 'node_modules'));
     return join(folder, 'main.js');
   }
+
+  test.for(['app.db', ':memory:'])('lists and undoes the changes in %s under a living connection', (name) => {
+    const run = programOf(`db = new Database('${name}');
+      if (!db.prepare('select * from sqlite_master').get()) db.exec(\`
+        create table a (id integer primary key, name unique, data json, size as (length(name)));
+        create table b (id primary key, a references a on delete cascade) without rowid;
+        create table log (text);
+        create virtual table words using fts5 (name, content = a, content_rowid = id);
+        create trigger audit after insert on a begin insert into log values (x'ff'); insert into words (rowid, name) values (new.id, new.name); end;
+        insert into a (name) values ('x'); insert into b values (9007199254740993, 1)\`);
+      const steps = [
+        () => db.exec(\`replace into a values (7, 'x', '[1]'); begin; delete from log; rollback\`),
+        () => show('select changes(), last_insert_rowid(), foreign_keys from pragma_foreign_keys'),
+        () => db.exec("insert into a (name) values ('y'); begin; delete from b"),
+        () => db.exec('commit'),
+        () => db.exec('alter table a drop column data'),
+      ];
+      setInterval(() => steps.shift()?.(), 1000);`);
+    return inSteps({ machines: { app: { run } } }, function* (world) {
+      const contents = () =>
+        ['a', 'b', 'log', 'words'].map((table) => world.programs.sqlite.contentsOn('app')[table]);
+      const [saved, log] = [contents(), trackChanges(world)];
+      const undo = () => expect([log.undo(), contents(), log.changes()]).toEqual([true, saved, []]);
+      const id = '9007199254740993';
+      const changes = [
+        { place: 'app/a', key: { id: 1 }, before: { id: 1, name: 'x', data: null, size: 1 } },
+        { place: 'app/a', key: { id: 7 }, after: { id: 7, name: 'x', data: [1], size: 1 } },
+        { place: 'app/b', key: { id }, before: { id, a: 1 } },
+        { place: 'app/log', after: { text: '\\xff' } },
+      ].map((change) => ({ store: 'sqlite', ...change }));
+      yield 1000;
+      expect(log.changes()).toEqual(changes);
+      undo();
+      yield 2000;
+      expect([world.machine('app').output.stdout, log.undo()]).toEqual([['2,7,1'], false]);
+      yield 1000;
+      expect(log.changes().map(({ place }) => place)).toEqual(['app/a', 'app/b', 'app/log', 'app/words']);
+      undo();
+      if (name === 'app.db') {
+        yield* restart(world, 'app');
+        yield 1000;
+        world.machine('app').kill('keep');
+        expect(log.changes()).toEqual(changes);
+        undo();
+      } else {
+        yield 1000;
+        expect(log.undo()).toBe(false);
+        world.machine('app').kill('keep');
+      }
+    });
+  });
+
+  test('tracks a database that is opened later', () => {
+    const run = programOf(`setTimeout(() => {
+      fs.mkdirSync('data');
+      const late = new Database('data/late.db');
+      setInterval(() => late.exec('create table if not exists t (n); insert into t values (1)'), 1000);
+    }, 1000);`);
+    return inSteps({ machines: { app: { run } } }, function* (world) {
+      const log = trackChanges(world);
+      for (const hasSameSchema of [false, true]) {
+        yield hasSameSchema ? 1000 : 2000;
+        expect([log.changes(), log.undo()]).toEqual([
+          [{ store: 'sqlite', place: 'app/t', after: { n: 1 } }],
+          hasSameSchema,
+        ]);
+        log.save();
+      }
+    });
+  });
 
   test('behaves as on real Node', async () => {
     const program = programOf(`

@@ -13,7 +13,9 @@ describe.skipIf(!hasServers)(`changes (${withoutServers})`, () => {
   ] as const)(
     'in %s are listed and undone, with the same replies in a recorded run',
     async ([service, steps]) => {
-      const machines = { db: { service, password: 'secret' } };
+      // The steps cannot wait for a sync in the background.
+      const settings = service === 'postgres' ? { fsync: 'off' } : {};
+      const machines = { db: { service, password: 'secret', settings } };
       const replies = async (record: boolean) =>
         (await collectingReplies(() => inSteps({ machines }, steps, { record })))[1];
       expect(await replies(true)).toEqual(await replies(false));

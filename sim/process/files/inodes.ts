@@ -23,7 +23,6 @@ export class Inode {
   uid = 0;
   gid = 0;
   accessedMs = installedMs;
-  modifiedMs = installedMs;
   changedMs = installedMs;
   bornMs = installedMs;
   /** Where a symbolic link points. */
@@ -36,6 +35,15 @@ export class Inode {
     this.number = number;
     this.file = file;
     this.mode = mode;
+  }
+
+  /** Kept with the content, so that undoing a change restores both. */
+  get modifiedMs(): number {
+    return this.file.modifiedMs ?? installedMs;
+  }
+
+  set modifiedMs(ms: number) {
+    this.file.modifiedMs = ms;
   }
 
   get isFolder(): boolean {

@@ -61,6 +61,7 @@ export function betterSqlite3(file: string, system: SocketProcess): object {
           .safeIntegers()
           .all(...parameters),
       ),
+    run: (sql, parameters) => quietly(() => prepare.call(handle, sql, {}, false, false).run(...parameters)),
     exec: (sql) => quietly(() => exec.call(handle, sql)),
     define: (name, compute, isDeterministic) => handle.function(compute, name, -1, 1, isDeterministic, false),
     close: () => close.call(handle),

@@ -40,7 +40,26 @@ export class SqliteConnection implements OpenConnection {
     this.#reporter = new SqliteReporter(system, database, native);
     database.adapt(native, system);
     database.connections.add(this);
+    if (system.host.run.sqlite.areTracked) database.store.opened(native);
     void system.host.ended.then(() => this.close());
+  }
+
+  lend<T>(task: (native: NativeConnection) => T): T {
+    const { native } = this;
+    if (!this.system.host.run.sqlite.areTracked) return task(native);
+    const counters = () => Object.values(native.rows('select changes(), last_insert_rowid()')[0]!);
+    const [count, id] = counters();
+    try {
+      return task(native);
+    } finally {
+      // Even reading a full-text index changes them, and only writes can set them.
+      if (counters().join() !== `${count},${id}`)
+        native.exec(`create temp table if not exists _skerry (unused);
+          with recursive times (n) as (select 1 union all select n + 1 from times where n < ${count})
+            replace into temp._skerry (rowid) select ${id} from times;
+          ${count === 0n ? 'delete from temp._skerry where 0' : ''}`);
+      this.#reporter.newChanges();
+    }
   }
 
   close(): void {
@@ -109,7 +128,7 @@ export class SqliteConnection implements OpenConnection {
   #enter(): void {
     // The code of a program that was killed runs on for a moment.
     if (!this.system.loop.isRunning) throw new Error('the process has ended');
-    for (const other of this.#database.connections) if (!other.system.loop.isRunning) other.close();
+    this.#database.closeAbandoned();
     this.#options.enter?.();
   }
 
@@ -119,6 +138,7 @@ export class SqliteConnection implements OpenConnection {
     if (execution.method === 'iterate' && / returning |database_list/.test(outline))
       unsupported('iterate() for this statement in SQLite', 'use all()');
     this.#enter();
+    this.#database.store.executing(execution.statement);
     let result: Untyped;
     try {
       result = call();

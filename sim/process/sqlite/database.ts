@@ -2,6 +2,7 @@
  * A database is a private real file that lasts as long as the run. The simulated disk has a short note in its place that says which one,
  * so programs can look for it, rename it and delete it.
  */
+
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, posix } from 'node:path';
@@ -11,6 +12,7 @@ import { createTemporaryFolder } from '../../modules/temporary-folder.ts';
 import type { SqliteDatabase } from '../../world/programs/sqlite-databases.ts';
 import { sourcesOf } from '../crypto/randomness.ts';
 import type { SocketProcess } from '../net/system.ts';
+import { SqliteStore, type TrackedDatabase } from './changes.ts';
 import { overrideFunctions } from './functions.ts';
 import type { NativeConnection, OpenNative } from './native.ts';
 import { splitSql } from './sql.ts';
@@ -20,6 +22,8 @@ type Fs = typeof import('node:fs');
 export interface OpenConnection {
   readonly native: NativeConnection;
   readonly system: SocketProcess;
+  /** Runs a task of skerry's own. While changes are tracked, `changes()` and `last_insert_rowid()` keep their values. */
+  lend<T>(task: (native: NativeConnection) => T): T;
   close(): void;
 }
 
@@ -30,7 +34,9 @@ function createFolder(): string {
   return mkdtempSync(join(parentFolder, 'database-'));
 }
 
-export class PrivateDatabase implements SqliteDatabase {
+export class PrivateDatabase implements SqliteDatabase, TrackedDatabase {
+  readonly store: SqliteStore = new SqliteStore(this);
+  readonly diskName: string;
   readonly hosts = new Set<string>();
   readonly connections = new Set<OpenConnection>();
   readonly note: string;
@@ -47,6 +53,7 @@ export class PrivateDatabase implements SqliteDatabase {
 
   constructor(system: SocketProcess, open: OpenNative, path?: string) {
     this.note = `skerry keeps SQLite database ${system.host.run.sqlite.all.push(this)} elsewhere.\n`;
+    this.diskName = system.host.diskName;
     this.path = path;
     this.#folder = path === undefined ? undefined : unguarded(createFolder);
     this.file = this.#folder === undefined ? ':memory:' : join(this.#folder, 'data');
@@ -91,17 +98,49 @@ export class PrivateDatabase implements SqliteDatabase {
       )
     )
       throw new Error('only SELECT can be used on SQLite');
-    const idle = [...this.connections].find(({ native }) => !native.isInTransaction)?.native;
-    if (idle === undefined && this.path === undefined) {
-      if (this.connections.size === 0) return undefined;
-      throw new Error('the database is locked by a transaction');
-    }
-    const native = idle ?? this.#open(this.file);
+    return this.exists
+      ? this.withIdle((native) => native.rows(text, parameters).map(withNumbers))
+      : undefined;
+  }
+
+  get exists(): boolean {
+    return this.path !== undefined || this.connections.size > 0;
+  }
+
+  closeAbandoned(): void {
+    for (const connection of this.connections) if (!connection.system.loop.isRunning) connection.close();
+  }
+
+  withIdle<T>(task: (native: NativeConnection) => T): T {
+    const idle = [...this.connections].find(({ native }) => !native.isInTransaction);
+    if (idle !== undefined) return idle.lend(task);
+    if (this.path !== undefined) return this.#withOwn(task);
+    throw Object.assign(new Error('the database is locked by a transaction'), { code: 'UNAVAILABLE' });
+  }
+
+  withWritable(task: (native: NativeConnection) => void): void {
+    const write = (native: NativeConnection) => {
+      task(native);
+      this.hasNewSchema(native);
+    };
     try {
-      if (idle === undefined) this.adapt(native, this.#lastUser);
-      return native.rows(text, parameters).map(withNumbers);
+      this.withIdle(write);
+    } catch (error) {
+      if (this.path === undefined) throw error;
+      // The connection of the program may be read-only.
+      this.#withOwn(write);
     } finally {
-      if (idle === undefined) native.close();
+      this.#lastUser.host.run.sqlite.version += 1;
+    }
+  }
+
+  #withOwn<T>(task: (native: NativeConnection) => T): T {
+    const native = this.#open(this.file);
+    try {
+      this.adapt(native, this.#lastUser);
+      return task(native);
+    } finally {
+      native.close();
     }
   }
 

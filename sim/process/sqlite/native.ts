@@ -5,6 +5,8 @@ export interface NativeConnection {
   readonly isInTransaction: boolean;
   /** Integers are returned as `bigint`. */
   rows(sql: string, parameters?: readonly unknown[]): Record<string, Untyped>[];
+  /** For a statement that returns no rows. */
+  run(sql: string, parameters: readonly unknown[]): void;
   exec(sql: string): void;
   /** Adds a function with any number of arguments, which gets integers as `bigint`. */
   define(name: string, compute: (...values: Untyped[]) => unknown, isDeterministic: boolean): void;

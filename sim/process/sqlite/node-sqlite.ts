@@ -26,6 +26,7 @@ function nativeOf(handle: Untyped): NativeConnection {
       statement.setReturnArrays(false);
       return statement.all(...parameters);
     },
+    run: (sql, parameters) => prepare.call(handle, sql).run(...parameters),
     exec: (sql) => exec.call(handle, sql),
     define: (name, compute, deterministic) =>
       handle.function(name, { deterministic, varargs: true, useBigIntArguments: true }, compute),

@@ -42,7 +42,7 @@ export class SqliteReporter {
     const { task, callers } = loop.tasks.here();
     const footprint = this.#footprintOf(execution);
     const { writes } = footprint;
-    const changes = writes.length === 0 ? 0n : this.#newChanges();
+    const changes = writes.length === 0 ? 0n : this.newChanges();
     const error = failure && { code: String(failure.code), message: failure.message };
     const committed = this.#settle(statement, error !== undefined);
     const isCommit = committed.length > 0 || undefined;
@@ -85,7 +85,8 @@ export class SqliteReporter {
     return this.#footprints.get(statement.text)!;
   }
 
-  #newChanges(): bigint {
+  /** How many rows the connection has changed since the last call. */
+  newChanges(): bigint {
     const before = this.#totalChanges;
     try {
       this.#totalChanges = this.#native.rows('select total_changes() as count')[0]!.count;

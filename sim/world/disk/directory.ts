@@ -84,6 +84,17 @@ export class Directory {
     this.#unsynced.push({ kind: 'remove', name, file });
   }
 
+  /** Durably gives a name to a file, or to none. */
+  restoreName(name: string, file: StoredFile | undefined): void {
+    for (const names of [this.#current, this.#durable]) {
+      if (file === undefined) names.delete(name);
+      else names.set(name, file);
+    }
+    this.#unsynced = this.#unsynced.filter((change) =>
+      change.kind === 'rename' ? change.from !== name && change.to !== name : change.name !== name,
+    );
+  }
+
   /** All names, sorted. */
   list(): string[] {
     return [...this.#current.keys()].sort();

@@ -18,6 +18,8 @@ const traitsDefault: DiskTraits = { capacityBytes: Number.POSITIVE_INFINITY, ato
 
 export class StoredFiles {
   readonly traits: DiskTraits;
+  /** Called for each file that `install` adds. */
+  onInstall: ((name: string, file: StoredFile) => void) | undefined;
   readonly #directory = new Directory();
 
   constructor(traits = traitsDefault) {
@@ -61,6 +63,12 @@ export class StoredFiles {
     file.change({ offset: 0, bytes: new Uint8Array(bytes) });
     file.beginSync()('honest');
     file.installedAs = name;
+    this.onInstall?.(name, file);
+  }
+
+  /** Durably gives a name to a file, or to none. */
+  restoreName(name: string, file: StoredFile | undefined): void {
+    this.#directory.restoreName(name, file);
   }
 
   truncate(name: string, length: number): void {

@@ -20,6 +20,10 @@ export class StoredFile {
   unsynced: Change[] = [];
   /** The name that the file had before the run, as long as its content is the same. */
   installedAs: string | undefined;
+  /** Grows whenever the content may have changed. */
+  version = 0;
+  /** The time of its last change, if an ordinary program has made one. */
+  modifiedMs: number | undefined;
 
   /** The last change that a lying sync claimed. */
   #claimed: Change | undefined;
@@ -50,6 +54,7 @@ export class StoredFile {
     if ('length' in change) this.#truncated(change.length);
     else if (this.#originals.length > 0) this.#overwritten(change.offset, change.bytes.length);
     this.installedAs = undefined;
+    this.version += 1;
     this.current.apply(change);
     this.unsynced.push(change);
   }
@@ -88,6 +93,7 @@ export class StoredFile {
       if (claimed.some((whole) => isPart(change, whole))) claimedBytesLost -= sizeOf(change);
     }
     this.unsynced = [];
+    this.version += 1;
     this.#claimed = undefined;
     if (changesLost || this.#hasDropped) this.current = this.durable.copy();
     this.#hasDropped = false;
@@ -101,6 +107,7 @@ export class StoredFile {
    */
   corrupt(offset: number, bytes: Uint8Array, permanent: boolean): void {
     this.installedAs = undefined;
+    this.version += 1;
     if (!permanent) this.#originals.push({ offset, bytes: this.current.read(offset, bytes.length) });
     this.current.overwrite(offset, bytes);
     this.durable.overwrite(offset, bytes);
@@ -108,10 +115,18 @@ export class StoredFile {
 
   copy(): StoredFile {
     const copy = new StoredFile();
-    copy.durable = this.durable.copy();
-    copy.current = this.current.copy();
-    copy.unsynced = [...this.unsynced];
+    copy.restore(this);
     return copy;
+  }
+
+  /** Takes on the content of a copy, including which parts of it are durable. */
+  restore(copy: StoredFile): void {
+    this.durable = copy.durable.copy();
+    this.current = copy.current.copy();
+    this.unsynced = [...copy.unsynced];
+    this.version = copy.version;
+    this.modifiedMs = copy.modifiedMs;
+    this.#hasDropped = copy.#hasDropped;
   }
 
   #persist(synced: readonly Change[]): void {

@@ -1,4 +1,5 @@
 /** Tells what has changed in the stores of a world, and undoes it while the programs keep running. */
+import { DiskStore } from '../disk/changes.ts';
 import type { World } from '../world.ts';
 import { type ChangeLog, combinedStore } from './store.ts';
 
@@ -11,8 +12,16 @@ export type { Change, ChangeLog } from './store.ts';
  * Using the result is part of the run, even reading `isAvailable`, so it must not depend on whether the run is recorded.
  * @throws Error with a `code`: a store is not available, or a lock is held; a later attempt may succeed
  */
-export function trackChanges({ programs }: World): ChangeLog & { readonly isAvailable: boolean } {
-  const log = combinedStore(() => [...programs.stores]);
+export function trackChanges({
+  programs: { stores, sqlite },
+  machines,
+}: World): ChangeLog & { readonly isAvailable: boolean } {
+  const disks = new Map(machines.map(({ id, sharesDisk, files }) => [sharesDisk ? 'shared' : id, files]));
+  const diskStores = [...disks].map(
+    ([name, files]) => new DiskStore(name, files, () => sqlite.pathsOn(name)),
+  );
+  const log = combinedStore(() => [...stores, ...sqlite.all.map(({ store }) => store), ...diskStores]);
+  sqlite.areTracked = true;
   log.save();
   return log;
 }

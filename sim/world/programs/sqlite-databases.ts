@@ -1,6 +1,10 @@
 /** The SQLite databases that programs have opened. `sim/process/sqlite` implements them. */
+import type { Store } from './store.ts';
 
 export interface SqliteDatabase {
+  readonly store: Store;
+  /** See `ProcessHost.diskName`. */
+  readonly diskName: string;
   /** The machines that have opened it. */
   readonly hosts: ReadonlySet<string>;
   /** Its path on those machines. Undefined if it is in memory or has been deleted. */
@@ -20,6 +24,13 @@ export class SqliteDatabases {
   version = 0;
   /** How many connections have been opened. */
   connections = 0;
+  /** Whether `trackChanges` has been called. */
+  areTracked = false;
+
+  /** Where programs see the databases on a disk. */
+  pathsOn(disk: string): string[] {
+    return this.all.flatMap(({ diskName, path }) => (diskName === disk ? (path ?? []) : []));
+  }
 
   /**
    * The committed rows of each table that a machine has opened.
