@@ -34,10 +34,9 @@ export async function inSteps(
     };
     world.at(500_000, step);
   };
-  const { world, outcome } = await run({ prepare, record });
+  const { world } = await run({ prepare, record });
   expect(world.machines.flatMap(({ service, output }) => service?.failure ?? output.stderr)).toEqual([]);
   if (failure !== undefined) throw failure;
-  return outcome;
 }
 
 export function* restart(world: World, id: string, storage: 'keep' | 'lose-all' | 'wipe' = 'keep') {

@@ -45,21 +45,8 @@ export class SqliteConnection implements OpenConnection {
   }
 
   lend<T>(task: (native: NativeConnection) => T): T {
-    const { native } = this;
-    if (!this.system.host.run.sqlite.areTracked) return task(native);
-    const counters = () => Object.values(native.rows('select changes(), last_insert_rowid()')[0]!);
-    const [count, id] = counters();
-    try {
-      return task(native);
-    } finally {
-      // Even reading a full-text index changes them, and only writes can set them.
-      if (counters().join() !== `${count},${id}`)
-        native.exec(`create temp table if not exists _skerry (unused);
-          with recursive times (n) as (select 1 union all select n + 1 from times where n < ${count})
-            replace into temp._skerry (rowid) select ${id} from times;
-          ${count === 0n ? 'delete from temp._skerry where 0' : ''}`);
-      this.#reporter.newChanges();
-    }
+    const run = () => task(this.native);
+    return this.system.host.run.sqlite.areTracked ? this.#reporter.unnoticed(run) : run();
   }
 
   close(): void {

@@ -42,7 +42,7 @@ export class SqliteReporter {
     const { task, callers } = loop.tasks.here();
     const footprint = this.#footprintOf(execution);
     const { writes } = footprint;
-    const changes = writes.length === 0 ? 0n : this.newChanges();
+    const changes = writes.length === 0 ? 0n : this.#newChanges();
     const error = failure && { code: String(failure.code), message: failure.message };
     const committed = this.#settle(statement, error !== undefined);
     const isCommit = committed.length > 0 || undefined;
@@ -70,10 +70,42 @@ export class SqliteReporter {
     run.accesses.add(access, {});
   }
 
+  /**
+   * Runs statements of skerry's own, which leave `changes()` and `last_insert_rowid()` as they were, and count towards no statement of
+   * the program. Even EXPLAIN changes the first of these, and only writes can set them.
+   */
+  unnoticed<T>(task: () => T): T {
+    const before = this.#counters();
+    if (before === undefined) return task();
+    try {
+      return task();
+    } finally {
+      const [{ count, id, total }, after] = [before, this.#counters()!];
+      if (after.count !== count || after.id !== id)
+        this.#native.exec(`create temp table if not exists _skerry (unused);
+          with recursive times (n) as (select 1 union all select n + 1 from times where n < ${count})
+            replace into temp._skerry (rowid) select ${id} from times;
+          ${count === 0n ? 'delete from temp._skerry where 0' : ''}`);
+      this.#totalChanges += this.#counters()!.total - total;
+    }
+  }
+
+  /** Undefined if the connection is busy or closed. */
+  #counters() {
+    try {
+      const [row] = this.#native.rows(
+        'select changes() as count, last_insert_rowid() as id, total_changes() as total',
+      );
+      return row as Record<'count' | 'id' | 'total', bigint>;
+    } catch {
+      return undefined;
+    }
+  }
+
   #footprintOf({ statement, parameters }: Execution): StatementFootprint {
     if (changesSchema(statement)) this.#footprints.clear();
     if (!this.#footprints.has(statement.text)) {
-      const { reads, writes } = tablesUsedBy(this.#native, statement, parameters);
+      const { reads, writes } = this.unnoticed(() => tablesUsedBy(this.#native, statement, parameters));
       const named = (table: string) => `${this.#system.host.diskName}/${table}`;
       this.#footprints.set(statement.text, {
         store: 'sqlite',
@@ -86,13 +118,9 @@ export class SqliteReporter {
   }
 
   /** How many rows the connection has changed since the last call. */
-  newChanges(): bigint {
+  #newChanges(): bigint {
     const before = this.#totalChanges;
-    try {
-      this.#totalChanges = this.#native.rows('select total_changes() as count')[0]!.count;
-    } catch {
-      // The connection is busy or closed, so the statement has failed, too.
-    }
+    this.#totalChanges = this.#counters()?.total ?? before;
     return this.#totalChanges - before;
   }
 

@@ -127,7 +127,9 @@ export class SavedTable {
   insertSavedRows(native: NativeConnection): void {
     const columns = this.#writable;
     const insert = `insert into ${this.#table} (${columns.map(quoted)}) values (${columns.map(() => '?')})`;
-    for (const row of [...this.#changed.keys()].flatMap((id) => this.#saved.get(id) ?? []))
+    for (const row of [...this.#changed.keys()]
+      .map((id) => this.#saved.get(id))
+      .filter((row) => row !== undefined))
       native.run(
         insert,
         columns.map((column) => row[column]),
