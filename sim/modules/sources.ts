@@ -1,10 +1,12 @@
 /** The files of a program. Each is read, translated and compiled once, however many processes run it. */
+
 import { readFileSync } from 'node:fs';
 import { dirname, extname } from 'node:path';
 import { Script } from 'node:vm';
 import { unguarded } from '../guards/guards.ts';
 import { isInPackage } from '../paths.ts';
 import { rememberedSync } from './cache.ts';
+import { patched } from './patches.ts';
 import { Resolver } from './resolver.ts';
 import { registerSourceMap, sourceMapForDebugger } from './source-maps.ts';
 import { type Interface, mayImport, names, type Translated, translate } from './syntax.ts';
@@ -167,7 +169,7 @@ export class SourceFiles {
       const settings = JSON.stringify([format, extname(file), options]);
       const known = latest.get(file);
       if (known?.settings === settings && known.source.text === text) return known.source;
-      const plain = text.replace(/^#!/, '//');
+      const plain = patched(file, text.replace(/^#!/, '//'));
       const code = options
         ? withExportAssignment(
             rememberedSync('code', settings + text, () => withoutTypes(plain, file, options)),

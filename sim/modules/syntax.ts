@@ -9,6 +9,13 @@ import { SourceError } from './module-error.ts';
 /** What takes the place of `import` in a call, of `import.meta`, and of `export default`. */
 export const names = { import: '$imprt', meta: '$importMeta', default: '$deflt' } as const;
 
+/** The source of a translated function as it was written, except for the spaces in the head of a default export. */
+export const untranslated = (source: string): string =>
+  source
+    .replaceAll(names.import, 'import')
+    .replaceAll(names.meta, 'import.meta')
+    .replace(/^((?:async )?function\*?) ?\$deflt\s*/, '$1 ');
+
 /** A module that another one imports statically, and where it says so. */
 export interface ModuleRequest {
   readonly specifier: string;

@@ -330,3 +330,12 @@ test('nothing that a process changes reaches another machine, a later seed or th
   );
   expect({}.constructor).toBe(Object);
 });
+
+test('a program sees the source of its functions as it was written', async () => {
+  const folder = projectOf({
+    'lazy.mjs': 'export default async function* () { yield import.meta.url; }',
+    'main.mjs': `import lazy from './lazy.mjs';
+      for (const shown of [() => import('./lazy.mjs'), lazy, lazy.toString]) console.log(String(shown));`,
+  });
+  expect(await printedBy(join(folder, 'main.mjs'))).toEqual(await printedByNode(join(folder, 'main.mjs')));
+});

@@ -51,7 +51,8 @@ export interface RandomSources {
   unique(): string;
 }
 
-const isHashingPassword = (): boolean => /node_modules[/\\](bcrypt|argon2)[/\\]/.test(callerHere() ?? '');
+const isHashingPassword = (): boolean =>
+  /node_modules[/\\](bcrypt|bcryptjs|argon2)[/\\]/.test(callerHere() ?? '');
 
 const callerHere = (): string | undefined => unguarded(() => whereIn(framesOf(stackHere()))?.file);
 

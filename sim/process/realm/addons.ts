@@ -12,8 +12,8 @@ import { framesOf, isOwnFrame, stackHere } from '../../guards/nondeterminism.ts'
 import { restartRun } from '../../guards/restart.ts';
 import { packageOf, type Refusal, refusalHere, refuse } from '../../guards/unsupported.ts';
 import type { Encounter } from '../../world/programs/absences.ts';
+import { markSalt, withCostOf } from '../crypto/bcrypt.ts';
 import { memoized } from '../crypto/memo.ts';
-import type { EventLoop } from '../loop/event-loop.ts';
 import type { SocketProcess } from '../net/system.ts';
 import type { Untyped } from '../node-library.ts';
 import type { Project } from '../project.ts';
@@ -33,25 +33,26 @@ const once = <T>(call: readonly unknown[], compute: () => T): T => memoized(JSON
  * The addons that only compute, by package. The salts are drawn in JavaScript, so results depend on the
  * arguments alone.
  */
-const computing: Readonly<
-  Record<string, (file: string, loop: EventLoop, randomBytes: (length: number) => Buffer) => object>
-> = {
-  bcrypt(file, loop) {
+const computing: Readonly<Record<string, (file: string, system: SocketProcess) => object>> = {
+  bcrypt(file, { loop, host }) {
     const addon = load(file);
     const slow =
       (name: string) =>
       (...all: Untyped[]) =>
         once([file, name, all], () => addon[name](...all));
     const real: Untyped = {
-      gen_salt_sync: addon.gen_salt_sync,
+      gen_salt_sync: (minor: string, cost: number, bytes: Buffer) =>
+        addon.gen_salt_sync(minor, cost, markSalt(bytes, host.run.setUp)),
       get_rounds: addon.get_rounds,
       encrypt_sync(password: unknown, salt: string) {
+        if (withCostOf(salt) !== salt)
+          return withCostOf(addon.encrypt_sync(password, withCostOf(salt)), salt);
         const hash = slow('encrypt_sync')(password, salt);
         // A login usually follows.
         once([file, 'compare_sync', [password, hash]], () => true);
         return hash;
       },
-      compare_sync: slow('compare_sync'),
+      compare_sync: (password: unknown, hash: string) => slow('compare_sync')(password, withCostOf(hash)),
     };
     const later =
       (name: string) =>
@@ -65,14 +66,14 @@ const computing: Readonly<
       };
     return { ...real, gen_salt: later('gen_salt'), encrypt: later('encrypt'), compare: later('compare') };
   },
-  '@node-rs/argon2'(file, loop, randomBytes) {
+  '@node-rs/argon2'(file, { loop, library }) {
     const addon = load(file);
     const functions = ['hash', 'hashRaw', 'verify'].flatMap((name) => {
       const now = (first: unknown, second: Untyped, options?: object) => {
         const all =
           name === 'verify'
             ? [first, second, options]
-            : [first, { ...second, salt: second?.salt ?? randomBytes(16) }];
+            : [first, { ...second, salt: second?.salt ?? library.require('crypto').randomBytes(16) }];
         return once([file, name, all], () => addon[`${name}Sync`](...all));
       };
       const later = (...all: Parameters<typeof now>) =>
@@ -90,7 +91,7 @@ const computing: Readonly<
     });
     return { ...addon, ...Object.fromEntries(functions) };
   },
-  argon2: (file, loop) => ({
+  argon2: (file, { loop }) => ({
     // Versions before 0.28 get their constants from the addon.
     ...load(file),
     hash: (...all: Untyped[]) =>
@@ -149,10 +150,7 @@ export class Addons {
     const holder = packageOf(file) ?? `.${this.#project.pathOf(file)}`;
     if (holder === 'better-sqlite3') return betterSqlite3(file, this.#system);
     const known = computing[holder.replace(/-(linux|darwin|win32).*/, '')];
-    if (known !== undefined)
-      return known(file, this.#system.loop, (length) =>
-        this.#system.library.require('crypto').randomBytes(length),
-      );
+    if (known !== undefined) return known(file, this.#system);
     const chain = this.#imports.slice(this.#imports.findLastIndex(({ file }) => !packageOf(file)) + 1);
     const packages = chain.map(({ file }) => packageOf(file)!);
     // Binaries often come in a package for each platform, which nobody imports by name.

@@ -8,9 +8,11 @@ import { constants, createContext } from 'node:vm';
 import { unsupported } from '../../guards/unsupported.ts';
 import type { ModuleEnvironment } from '../../modules/environment.ts';
 import { Loader } from '../../modules/loader.ts';
-import { names } from '../../modules/syntax.ts';
+import { wrappersKey } from '../../modules/patches.ts';
+import { names, untranslated } from '../../modules/syntax.ts';
 import { simulatedPaths } from '../../paths.ts';
 import type { ProcessHost } from '../../world/programs/process-host.ts';
+import { bcryptJsWrappers } from '../crypto/bcrypt.ts';
 import { parseNodeOptions, preloadsOf } from '../node-arguments.ts';
 import type { Untyped } from '../node-library.ts';
 import { nodeHostFile, type Project } from '../project.ts';
@@ -65,6 +67,7 @@ export class Realm {
       ...simulated.modules,
     };
     keepReversible(global);
+    showSourcesAsWritten(global);
     adaptCallSites(global, (name) => project.knownPathOf(name));
     simulated.adapt(global);
     const realmGlobals = {
@@ -77,6 +80,7 @@ export class Realm {
     );
     Object.defineProperties(global, {
       [Symbol.toStringTag]: { value: 'global', configurable: true },
+      [wrappersKey]: { value: bcryptJsWrappers(simulated.host.run.setUp) },
       [monitorKey]: { get: () => Reflect.get(globalThis, monitorKey) },
     });
     watchBasics();
@@ -185,6 +189,14 @@ export class Realm {
       },
     };
   }
+}
+
+/** Some programs tell functions apart by their source. */
+function showSourcesAsWritten({ Function: { prototype } }: Global): void {
+  const shown: () => string = new Proxy(prototype.toString, {
+    apply: (real, self) => untranslated(Reflect.apply(real, self === shown ? real : self, [])),
+  });
+  prototype.toString = shown;
 }
 
 let isWatching = false;

@@ -1,0 +1,12 @@
+/** Lets a process wrap functions that a package does not export. Lines and the source of each function stay as they are. */
+
+/** The global symbol under which a realm may offer its wrappers. */
+export const wrappersKey = Symbol.for('skerry.wrappers');
+
+export function patched(file: string, code: string): string {
+  if (!/node_modules[/\\]bcryptjs[/\\]/.test(file)) return code;
+  return code.replace(/(?<=^ *)function (_crypt|random|randomBytes)\(/gm, (head, name) => {
+    const wrapper = `globalThis[Symbol.for('${wrappersKey.description}')]?.${name === '_crypt' ? 'crypt' : 'salt'}`;
+    return `${name} = ${wrapper}(${name}) ?? ${name}; ${head}`;
+  });
+}
