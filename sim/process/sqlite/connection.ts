@@ -40,7 +40,13 @@ export class SqliteConnection implements OpenConnection {
     this.#reporter = new SqliteReporter(system, database, native);
     database.adapt(native, system);
     database.connections.add(this);
+    if (system.host.run.sqlite.areTracked) database.store.opened(native);
     void system.host.ended.then(() => this.close());
+  }
+
+  lend<T>(task: (native: NativeConnection) => T): T {
+    const run = () => task(this.native);
+    return this.system.host.run.sqlite.areTracked ? this.#reporter.unnoticed(run) : run();
   }
 
   close(): void {
@@ -109,7 +115,7 @@ export class SqliteConnection implements OpenConnection {
   #enter(): void {
     // The code of a program that was killed runs on for a moment.
     if (!this.system.loop.isRunning) throw new Error('the process has ended');
-    for (const other of this.#database.connections) if (!other.system.loop.isRunning) other.close();
+    this.#database.closeAbandoned();
     this.#options.enter?.();
   }
 
@@ -119,6 +125,7 @@ export class SqliteConnection implements OpenConnection {
     if (execution.method === 'iterate' && / returning |database_list/.test(outline))
       unsupported('iterate() for this statement in SQLite', 'use all()');
     this.#enter();
+    this.#database.store.executing(execution.statement);
     let result: Untyped;
     try {
       result = call();
