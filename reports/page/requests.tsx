@@ -18,7 +18,8 @@ export function RequestsView({ table }: Props) {
         <Timeline table={table} />
       </section>
       <Code marks={table.marks} />
-      <Serial table={table} /><Changes table={table} />
+      <Serial table={table} />
+      <Changes table={table} />
     </>
   );
 }
@@ -187,9 +188,25 @@ function Changes({ table: { changes } }: Props) {
       <h2>The data</h2>
       {changes.map(({ place, before, serial, observed }, at) => (
         <table key={at} class="differences">
-          <caption><code>{place}</code></caption>
-          <thead><tr><th scope="col">Before</th><th scope="col">One at a time</th><th scope="col">In this run</th></tr></thead>
-          <tbody><tr>{[before, serial, observed].map((value, side) => (<td key={side}><code>{value}</code></td>))}</tr></tbody>
+          <caption>
+            <code>{place}</code>
+          </caption>
+          <thead>
+            <tr>
+              <th scope="col">Before</th>
+              <th scope="col">One at a time</th>
+              <th scope="col">In this run</th>
+            </tr>
+          </thead>
+          <tbody>
+            <tr>
+              {[before, serial, observed].map((value, side) => (
+                <td key={side}>
+                  <code>{value}</code>
+                </td>
+              ))}
+            </tr>
+          </tbody>
         </table>
       ))}
     </section>

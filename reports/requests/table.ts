@@ -36,8 +36,8 @@ export interface RequestTable {
     readonly serial: string;
   }[];
   /** The rows, keys, files and calls that differ: before the requests, after the closest order, and after this run. */
- readonly changes: readonly Readonly<Record<'place' | 'before' | 'serial' | 'observed', string>>[];
- readonly advice?: {
+  readonly changes: readonly Readonly<Record<'place' | 'before' | 'serial' | 'observed', string>>[];
+  readonly advice?: {
     readonly pattern: string;
     readonly about: string;
     readonly fix: string;
@@ -245,7 +245,8 @@ export function requestTable({ counterexample, sources = {}, guide }: Explainabl
     rows,
     marks,
     serial: serial === undefined ? [] : serialRows(serial, told, nameOf),
-    differences: (serial?.differences ?? []).map(differenceOf), changes: (serial?.changes ?? []).map(changeOf),
+    differences: (serial?.differences ?? []).map(differenceOf),
+    changes: (serial?.changes ?? []).map(changeOf),
     ...(pattern && {
       advice: {
         pattern,
@@ -341,13 +342,26 @@ function serialRows(
   });
 }
 
-function changeOf({ place, key = {}, before, serial, observed }: SerialEvidence['changes'][number]): RequestTable['changes'][number] {
+function changeOf({
+  place,
+  key = {},
+  before,
+  serial,
+  observed,
+}: SerialEvidence['changes'][number]): RequestTable['changes'][number] {
   const textOf = (value: unknown) => {
     const text = value === undefined ? '(none)' : withShortTokens(JSON.stringify(value));
     return text.length > rowLengthMax ? `${text.slice(0, rowLengthMax)}…` : text;
   };
-  const row = Object.entries(key).map(([column, value]) => `${column} = ${textOf(value)}`).join(' and ');
-  return { place: withShortTokens(place) + (row && ` where ${row}`), before: textOf(before), serial: textOf(serial), observed: textOf(observed) };
+  const row = Object.entries(key)
+    .map(([column, value]) => `${column} = ${textOf(value)}`)
+    .join(' and ');
+  return {
+    place: withShortTokens(place) + (row && ` where ${row}`),
+    before: textOf(before),
+    serial: textOf(serial),
+    observed: textOf(observed),
+  };
 }
 
 const rowLengthMax = 200;

@@ -13,7 +13,8 @@ const widthMin = 30;
 export function requestLines(table: RequestTable, style: Style): string[] {
   const paragraphs = [
     timeline(table, style),
-    comparison(table, style), dataLines(table, style),
+    comparison(table, style),
+    dataLines(table, style),
     markLines(table.marks, style),
     adviceLines(table, style),
   ];

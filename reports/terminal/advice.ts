@@ -10,9 +10,10 @@ const waiver = 'If that is intended, write atLeast: { operations: 0 }.';
 const proofAdvice: Partial<Record<SweepReason['type'], string>> = {
   'nothing-happened': `Add a workload, and make sure that the programs start their servers. ${waiver}`,
   'never-succeeded': `Check that the request has the path, body and credentials that the system expects. ${waiver}`,
-  'never-compared': 'Fix that finding, or remove the request that causes it from this scenario.',
+  'never-worked':
+    'Check the login and the bodies of the requests, or add a read that shows what they write. If a response means that a write has worked, say so with its status, as in status: 200.',
   interrupted: 'Give the sweep more time with --budget.',
-  'never-collided': `Add a request that writes, and use at least two clients and a few seeds. ${waiver}`,
+  'never-collided': `Add a request that writes, and use at least two clients. ${waiver}`,
   'never-read': `Add a request that reads what the others write. ${waiver}`,
 };
 

@@ -54,7 +54,9 @@ export function resultText(result: Result, style: Style): string {
           indented(line, style, at > 0 ? style.palette.faint : undefined),
         )
       : []),
-    ...(result.sweep.verdict === 'failed' ? idleLines(outcomes).map((line) => indented(line, style, style.palette.faint)) : notCompared(result, style)),
+    ...(result.sweep.verdict === 'failed'
+      ? idleLines(outcomes).map((line) => indented(line, style, style.palette.faint))
+      : notCompared(result, style)),
     ...outcomes.flatMap(({ idleFault }) =>
       idleFault ? [indented(idleFaultText(idleFault), style, style.palette.faint)] : [],
     ),

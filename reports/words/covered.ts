@@ -1,6 +1,6 @@
 /** What a sweep with `model: self` has tried, and what it has not. */
 import type { Outcome } from '../../sim/index.ts';
-import { counted, grouped } from '../numbers.ts';
+import { counted } from '../numbers.ts';
 import type { Result } from '../result.ts';
 
 const namesMax = 6;
@@ -11,7 +11,10 @@ const listed = (names: readonly string[], most = namesMax): string =>
 
 /** A line that begins with `covered:`, followed by what was not. Empty for other kinds of scenarios. */
 export function coveredLines({ sweep: { outcomes }, scenario, findings, replay }: Result): string[] {
-  const timings = outcomes.reduce((sum, { seed, schedules = 1 }) => sum + (seed.endsWith('+timing') ? schedules : 0), 0);
+  const timings = outcomes.reduce(
+    (sum, { seed, schedules = 1 }) => sum + (seed.endsWith('+timing') ? schedules : 0),
+    0,
+  );
   if (replay !== undefined) return [];
   if (timings > 1)
     return [`covered: the saved run, and ${counted(timings, 'other timing')} of its operations and faults`];
@@ -19,7 +22,8 @@ export function coveredLines({ sweep: { outcomes }, scenario, findings, replay }
   if (coverages.length === 0) return [];
   const { writes, unreached, pairs, parts } = coverages[0]!;
   const distinct = [...new Map(coverages.map((coverage) => [coverage.part, coverage])).values()];
-  const sum = (count: 'collisions' | 'faults') => distinct.reduce((total, coverage) => total + coverage[count], 0);
+  const sum = (count: 'collisions' | 'faults') =>
+    distinct.reduce((total, coverage) => total + coverage[count], 0);
   const collided = new Set(distinct.flatMap((coverage) => coverage.collided)).size;
   const idle = Object.keys(writes).filter((name) => !writes[name]);
   const all = Object.keys(writes).length + unreached.length;
@@ -36,7 +40,8 @@ export function coveredLines({ sweep: { outcomes }, scenario, findings, replay }
     scenario.nemesis === undefined && scenario.faults.length === 0
       ? 'crashes after each write (add nemesis: {})'
       : 'the data after random faults, except by invariants',
-    findings.some(({ accepted, cause }) => accepted && cause?.severity !== 'warning') && 'other bugs in collisions that already have an accepted finding',
+    findings.some(({ accepted, cause }) => accepted && cause?.severity !== 'warning') &&
+      'other bugs in collisions that already have an accepted finding',
     leftOut.length === 0 && 'routes that the scenario does not request',
   ];
   return [

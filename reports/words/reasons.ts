@@ -38,8 +38,10 @@ export function reasonText(reason: RunReason | SweepReason): string {
       return 'no seed was run';
     case 'interrupted':
       return 'the sweep did not finish';
-    case 'never-compared':
-      return 'every run ended at an accepted finding, which would hide any other';
+    case 'never-worked':
+      return reason.writes.length === 0
+        ? 'no request changes anything, so no race condition could occur'
+        : `no write has worked: ${reason.writes.join(', ')} changed no data, called no mock, and changed no later response`;
     case 'never-collided':
       return 'no two requests that change something ever overlapped, so no race condition could occur';
     case 'missing-shards': {

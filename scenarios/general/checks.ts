@@ -74,7 +74,7 @@ const isSeriallyEquivalent: Check = {
   kind: 'history',
   fits: ({ model }) => model === 'self',
   // It takes further runs, which `sim/races` performs.
- judge: () => passed,
+  judge: () => passed,
 };
 
 const makesProgress: Check = {

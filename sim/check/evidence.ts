@@ -76,7 +76,7 @@ export interface SerialEvidence {
   readonly finalRead?: SerialRow;
   /** The `place` of the wrong answer. */
   readonly wrongPlace: number;
-  
+
   /** The `call` of each operation to blame, the likeliest first. */
   readonly culprits: readonly number[];
   /** The conflicting accesses of those operations. */

@@ -35,6 +35,7 @@ export type {
   LeakEvidence,
   SerialEvidence,
 } from './evidence.ts';
+export { type ChangedData, type SerialRow, serialEquivalenceCheck } from './evidence.ts';
 export { formatFinding } from './formats/findings.ts';
 export { readHistory } from './formats/read.ts';
 export { operationLine } from './formats/write.ts';
@@ -120,7 +121,6 @@ export { setFull, stableLatenciesUs } from './jepsen/set-full.ts';
 export { uniqueIds } from './jepsen/unique-ids.ts';
 export { linearizable } from './linearizable/linearizable.ts';
 export { casRegister, illegal, kv, type Model, modelNamed, models, register } from './models/index.ts';
-export { type ChangedData, type SerialRow, serialEquivalenceCheck } from './evidence.ts';
 export { isolated } from './transactions/isolated.ts';
 export { isolationLevelNamed, isolationLevels } from './transactions/levels.ts';
 export type { MicroOperation } from './transactions/transaction.ts';

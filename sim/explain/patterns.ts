@@ -1,7 +1,8 @@
 /** Names the mistake behind a violation, from the statements that conflict. The name only selects advice; it never decides a verdict. */
-import { intersect } from '../world/programs/footprints.ts';
-import {  type SerialEvidence, type Violation } from '../check/index.ts';
+
+import type { SerialEvidence, Violation } from '../check/index.ts';
 import type { TraceEventOf } from '../world/events.ts';
+import { intersect } from '../world/programs/footprints.ts';
 import type { CounterexampleStep, StatementRole } from './candidates.ts';
 
 export type Pattern =
@@ -67,7 +68,10 @@ export function patternOf(
   }
 }
 
-function ofRace({ differences, changes: data, rows, wrongPlace }: SerialEvidence, statementsIn: StatementsIn): Pattern | undefined {
+function ofRace(
+  { differences, changes: data, rows, wrongPlace }: SerialEvidence,
+  statementsIn: StatementsIn,
+): Pattern | undefined {
   if (statementsIn().some(({ errorCode }) => errorCode === serializationFailureCode))
     return 'serialization failure';
   const [reads, changes, writes] = [
@@ -77,7 +81,9 @@ function ofRace({ differences, changes: data, rows, wrongPlace }: SerialEvidence
   ];
   // One at a time, a request would have been refused, or would have found that the thing exists.
   const isAnswerWrong = rows.some(({ place }) => place === wrongPlace);
- const isDecision = [...differences, ...(isAnswerWrong ? [] : data)].every(({ serial }) => serial === undefined);
+  const isDecision = [...differences, ...(isAnswerWrong ? [] : data)].every(
+    ({ serial }) => serial === undefined,
+  );
   if (writes.length === 0) {
     if (statementsIn('write').filter(({ connection }) => connection !== undefined).length > 2 && !isDecision)
       return 'missing transaction';

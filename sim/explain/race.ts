@@ -32,7 +32,8 @@ export function raceSteps(
 
   // Neither the set-up nor the reads of the final state are part of the race.
   const fromUs = Math.min(...operations.map(({ callUs = 0 }) => callUs));
-  const wrongUs = finalRead === undefined && changes.length === 0 ? Math.max(...all.map(({ returnUs }) => returnUs ?? 0)) : endUs;
+  const lastUs = Math.max(...all.map(({ returnUs }) => returnUs ?? 0));
+ const wrongUs = finalRead === undefined && changes.length === 0 ? lastUs : endUs;
   const recoveryUs = trace.find(({ type }) => type === 'recovery')?.atUs ?? endUs;
   const inside = trace.filter(({ atUs }) => atUs >= fromUs && atUs <= wrongUs);
   const sent = statementsOf(
@@ -70,7 +71,7 @@ export function raceSteps(
     .filter(({ name }) => statements.length === 0 || name !== 'stdout')
     .filter((log) => !repeats(log, statements))
     .filter(
-      ({ fields, atUs }) => !isOperation(fields, all) && (atUs <= recoveryUs || fields.method !== 'GET'),
+      ({ fields, atUs }) => !isOperation(fields, all) && (atUs <= lastUs || fields.method !== 'GET'),
     );
   const mostLogs = logsMax[statements.length > 0 ? 'withStatements' : 'alone'];
 

@@ -1,7 +1,7 @@
 /** Selects the SQL statements and Redis commands of a counterexample. */
-import { intersect } from '../world/programs/footprints.ts';
 
 import type { TraceEventOf } from '../world/events.ts';
+import { intersect } from '../world/programs/footprints.ts';
 import type { Candidate } from './candidates.ts';
 import type { Scene } from './scene.ts';
 

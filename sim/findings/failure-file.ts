@@ -15,7 +15,6 @@ import { sha256 } from '../program-hash.ts';
 import { causeOf } from '../run/judging/causes.ts';
 import type { Outcome } from '../run/outcome.ts';
 import type { Scenario } from '../scenario/scenario.ts';
-import { withoutAvoided } from '../search/seed.ts';
 import type { Shrunk } from '../search/shrink/shrink.ts';
 import type { Servers } from '../services/server-facts.ts';
 
@@ -227,11 +226,10 @@ export async function ownFailurePath(
   { name, file, hash, set, owner }: FailureSource,
   { seed: whole, violations }: Pick<Outcome, 'seed' | 'violations'>,
 ): Promise<string> {
-  // A run may show several bugs; all but the worst get a short hash in their name. 
+  // A run may show several bugs; all but the worst get a short hash in their name.
   const [cause, ...others] = violations.map(causeOf);
   const hasSeveral = others.some((other) => other.name !== cause!.name && bySeverity(other, cause!) <= 0);
-  const mark =
-    hasSeveral  ? `-${hashOf([whole, cause?.name]).slice(0, 4)}` : '';
+  const mark = hasSeveral ? `-${hashOf([whole, cause?.name]).slice(0, 4)}` : '';
   const seed = whole.replace(/(?=\+)|$/, mark);
   const specific = failurePath(name, seed, owner ?? [near(resolve(file)), set ?? hash]);
   if (owner !== undefined || set?.length) return specific;

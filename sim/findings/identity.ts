@@ -67,7 +67,9 @@ export function distinctIn({ scenario }: FindingSubject, { violations, scripts }
     ];
     const followsLeak = evidence?.type === 'hang' && earlier.some(({ kind }) => kind === 'connection leak');
     if (followsLeak || earlier.some(({ name }) => name === cause.name)) return false;
-    return scripts !== undefined || cause.name !== check || earlier.every((other) => bySeverity(cause, other) < 0);
+    return (
+      scripts !== undefined || cause.name !== check || earlier.every((other) => bySeverity(cause, other) < 0)
+    );
   });
 }
 

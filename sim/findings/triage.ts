@@ -120,11 +120,11 @@ async function findingsIn(
   };
   if (faults === undefined || subject.scenario.expect.verdict === 'failed') {
     const asFound = { outcome: first, ...identify(subject, { outcome: first }, baseline) };
-    
+
     return [
       {
         ...(asFound.accepted ? asFound : await examined(first)),
-        seeds: runs.length
+        seeds: runs.length,
       },
     ];
   }

@@ -49,9 +49,15 @@ export async function agendaOf(given: TestedSystem): Promise<Agenda> {
   const { requests, isRead } = system.support;
   const moves = new Moves(requests, system.scenario.workload.clients);
   const outcomes: Outcome[] = [];
-  const histories = requests.some(({ isChosen }) => isChosen) ? undefined : await watchClients(system, outcomes);
+  const histories = requests.some(({ isChosen }) => isChosen)
+    ? undefined
+    : await watchClients(system, outcomes);
   let watched: Meeting[] | undefined;
-  const surveyed = async (variant: number, remedies: Agenda['remedies'], more?: (survey: Survey) => Promise<void>) => {
+  const surveyed = async (
+    variant: number,
+    remedies: Agenda['remedies'],
+    more?: (survey: Survey) => Promise<void>,
+  ) => {
     const profiler = new Profiler(system, new Lab(system, '1', remedies, variant), variant > 0);
     try {
       system.announce('starting the system');
@@ -72,7 +78,9 @@ export async function agendaOf(given: TestedSystem): Promise<Agenda> {
   const { profiles, lab } = profiler;
 
   // A value that changes with each repetition is noise, unless it does exactly the same in a world with other times and random numbers.
-  const drifting = [...profiles].filter(([f, { drift }]) => drift.length > 0 && lab.remedies.get(f) !== freshStart);
+  const drifting = [...profiles].filter(
+    ([f, { drift }]) => drift.length > 0 && lab.remedies.get(f) !== freshStart,
+  );
   const twin = drifting.length > 0 ? await surveyed(7, new Map()) : undefined;
   for (const [f, { drift }] of drifting)
     if (twin!.profiles.get(f)?.drift.some((value) => drift.includes(value))) lab.remedies.set(f, freshStart);
@@ -83,37 +91,66 @@ export async function agendaOf(given: TestedSystem): Promise<Agenda> {
   const parts: AgendaItem[][] = [[]];
   let work = 0;
   for (const { state, round, probes, situations } of watched ?? meetingsOf(profiler, moves)) {
-    const name = round.map(({ f }) => f).sort().join(' × ');
+    const name = round
+      .map(({ f }) => f)
+      .sort()
+      .join(' × ');
     const remedy = lab.remedyFor(round);
     const accesses = situations.flatMap(({ call }) => call.footprint).length;
-    const usual = { ...situations[0]!, isRetried: requestOf(name)?.isRetried === true, usesMemory: remedy > 0 };
-    const schedules = round.length > 1 ? 2 + accesses / 2 : disturbances(round[0]!, usual, allowedIn(given.scenario)).length;
+    const usual = {
+      ...situations[0]!,
+      isRetried: requestOf(name)?.isRetried === true,
+      usesMemory: remedy > 0,
+    };
+    const schedules =
+      round.length > 1 ? 2 + accesses / 2 : disturbances(round[0]!, usual, allowedIn(given.scenario)).length;
     if (round.length > 1) pairs.add(name);
-    if (schedules === 0 || [...pairs].indexOf(name) >= (system.scenario.workload.rounds ?? pairs.size)) continue;
+    if (schedules === 0 || [...pairs].indexOf(name) >= (system.scenario.workload.rounds ?? pairs.size))
+      continue;
     if (work >= partWork) [work] = [0, parts.push([])];
-    work += (3 + schedules) * (accesses + probes.length + workOf[remedy === freshStart || round.length === 1 ? 'freshStart' : 'experiment']);
+    work +=
+      (3 + schedules) *
+      (accesses +
+        probes.length +
+        workOf[remedy === freshStart || round.length === 1 ? 'freshStart' : 'experiment']);
     const controls = situations.map(({ walk, call }) => ({
       experiment: profiler.experimentOf(walk.slice(0, -1), walk.slice(-1)),
       behaviour: behaviourOf(call),
     }));
-    parts.at(-1)!.push({ ...profiler.experimentOf(state, round, probes), name, isVariant: names.has(name), controls });
+    parts
+      .at(-1)!
+      .push({ ...profiler.experimentOf(state, round, probes), name, isVariant: names.has(name), controls });
     names.add(name);
   }
 
-  const footprint = [...profiles.values()].flatMap(({ situations }) => situations.flatMap(({ call }) => call.footprint));
+  const footprint = [...profiles.values()].flatMap(({ situations }) =>
+    situations.flatMap(({ call }) => call.footprint),
+  );
   const written = writtenBy(footprint);
-  const writes = [...profiles].filter(([, { hasEffect, situations }]) => hasEffect || !isRead(situations[0]!.walk.at(-1)!));
+  const writes = [...profiles].filter(
+    ([, { hasEffect, situations }]) => hasEffect || !isRead(situations[0]!.walk.at(-1)!),
+  );
   // The key of a heartbeat may contain the random name of its process.
   const widened = (place: string) =>
-    place.startsWith(`${kindOfData(place)}:`) && !written.map(kindOfData).includes(kindOfData(place)) ? `${kindOfData(place)}:*` : place;
+    place.startsWith(`${kindOfData(place)}:`) && !written.map(kindOfData).includes(kindOfData(place))
+      ? `${kindOfData(place)}:*`
+      : place;
   return {
     parts,
     pairs: pairs.size,
     remedies: lab.remedies,
-    ambient: [...new Set(profiler.ambient.filter((place) => place.includes('/') && !written.includes(place)).map(widened))],
+    ambient: [
+      ...new Set(
+        profiler.ambient.filter((place) => place.includes('/') && !written.includes(place)).map(widened),
+      ),
+    ],
     read: readBy(footprint.filter((access) => access.writes.length === 0)),
-    writes: Object.fromEntries(writes.map(([f, { hasEffect }]) => [f, hasEffect || requestOf(f)?.declaresSuccess === true])),
-    unreached: requests.flatMap((request) => (request.isChosen && !request.isRead && !profiles.has(request.name) ? request.name : [])),
+    writes: Object.fromEntries(
+      writes.map(([f, { hasEffect }]) => [f, hasEffect || requestOf(f)?.declaresSuccess === true]),
+    ),
+    unreached: requests.flatMap((request) =>
+      request.isChosen && !request.isRead && !profiles.has(request.name) ? request.name : [],
+    ),
     concerns: lab.concerns,
     outcomes,
   };

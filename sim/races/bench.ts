@@ -3,7 +3,7 @@
  * deterministic as the world itself.
  */
 import type { Host, HostId } from '../../protocols/host.ts';
-import { answerOf, type Operation } from '../check/index.ts';
+import type { Operation } from '../check/index.ts';
 import type { Run } from '../run/build.ts';
 import type { Driver } from '../run/driver.ts';
 import { Clients } from '../run/drivers/clients.ts';
@@ -14,8 +14,17 @@ import type { Gate } from '../scenario/interruption.ts';
 import { runsProcesses } from '../scenario/machines/spec.ts';
 import type { Machine } from '../world/machines/machine.ts';
 import { type Change, trackChanges } from '../world/programs/changes.ts';
-import { changedBy, publishes } from '../world/programs/footprints.ts';
-import { type Call, type Experiment, hangsUp, type Move, type Observation, type Round, roundUs, unscheduled } from './experiment.ts';
+import { publishes } from '../world/programs/footprints.ts';
+import {
+  type Call,
+  type Experiment,
+  hangsUp,
+  type Move,
+  type Observation,
+  type Round,
+  roundUs,
+  unscheduled,
+} from './experiment.ts';
 import type { Order } from './judge.ts';
 import type { TestedSystem } from './system.ts';
 
@@ -42,6 +51,8 @@ export interface InTurn {
 export const quietUs = 50_000;
 /** The longest wait for a request, a store, or work that keeps going. */
 const patienceUs = 30_000_000;
+/** How long a mock leaves a call without a response. */
+const silenceUs = 4_000_000;
 const busyUsMax = 1_000_000;
 /** Experiments begin no earlier than this. A protocol may have to elect a leader first. */
 const warmUpUs = { programs: 1_000_000, protocols: 3_000_000, workers: 5_000_000 };
@@ -94,7 +105,12 @@ export class Bench {
     this.#outcome = system.launch(system.scenario, seed, driver, (run) => {
       this.#run = run;
     });
-    this.#outcome.then((outcome) => new WorldEnded(outcome), (error) => error).then((error) => this.#abort(error));
+    this.#outcome
+      .then(
+        (outcome) => new WorldEnded(outcome),
+        (error) => error,
+      )
+      .then((error) => this.#abort(error));
   }
 
   /** All methods that let time pass reject with `WorldEnded` if the world ends first. */
@@ -114,14 +130,17 @@ export class Bench {
       await this.#ready;
       const { world, scenario } = this.#run;
       this.startUs = world.nowUs;
+      world.programs.disturbances.untilUs = () => world.nowUs + silenceUs;
       world.programs.accesses.subscribe((access, result) => {
-        if (access.task !== world.programs.accesses.background || publishes(access)) this.#activeUs = world.nowUs;
+        if (access.task !== world.programs.accesses.background || publishes(access))
+          this.#activeUs = world.nowUs;
         const letGo = this.#repetition > 0 && access.task.operation !== undefined && result.hold?.();
         if (letGo) world.at(world.nowUs + this.#repetition * slownessUs.access, letGo);
       });
       await this.#settle(warmUpUs[runsProcesses(scenario.machines) ? 'programs' : 'protocols'] - world.nowUs);
       // Workers may still have jobs from the logins, which would otherwise come back with each undo.
-      if (world.programs.accesses.log.some(({ atUs }) => atUs > this.startUs + quietUs)) await this.#settle(warmUpUs.workers);
+      if (world.programs.accesses.log.some(({ atUs }) => atUs > this.startUs + quietUs))
+        await this.#settle(warmUpUs.workers);
       if (lateUs > 0) {
         for (const { service } of world.machines) await service?.advanceSequences(sequenceShift);
         for (const store of world.programs.stores) store.skipIds?.(sequenceShift);
@@ -139,7 +158,8 @@ export class Bench {
       for (const round of rounds) {
         const nextUs = this.#run.world.nowUs + (round[0]!.restUs ?? roundUs);
         this.earlier = [...this.earlier, ...(await this.#together(round))];
-        await this.#settle(nextUs - this.#run.world.nowUs); this.#clients.interruptions.clear();
+        await this.#settle(nextUs - this.#run.world.nowUs);
+        this.#clients.interruptions.clear();
       }
       await this.#insist(() => this.#stores.save());
       this.#noteSaved();
@@ -148,7 +168,9 @@ export class Bench {
 
   #noteSaved(): void {
     this.#credentials.saved = this.#system.support.saveCredentials(this.#clients.context);
-    this.#effects = new Map(this.#run.world.serverMachines.map((machine) => [machine.id, this.#effectsOf(machine).length]));
+    this.#effects = new Map(
+      this.#run.world.serverMachines.map((machine) => [machine.id, this.#effectsOf(machine).length]),
+    );
   }
 
   /** Returns the stores and the clients to the saved state, or to the first one. False if that has not worked. */
@@ -173,7 +195,9 @@ export class Bench {
       log.length = 0;
       const played = await (inTurn ? this.#inTurn(round, inTurn, settleUs) : this.#together(round));
       await this.#settle(settleUs);
-      const calls = played.map((call) => call && { ...call, fault: this.#clients.interruptions.faultOf(call.operation.id) });
+      const calls = played.map(
+        (call) => call && { ...call, fault: this.#clients.interruptions.faultOf(call.operation.id) },
+      );
       this.#clients.interruptions.clear();
       const answers = await this.#probe(probes);
       const changes = [...(await this.#insist(() => this.#stores.changes())), ...this.#newEffects()];
@@ -186,7 +210,8 @@ export class Bench {
   /** The check that a whole run of the last experiment is likely to violate, if any. */
   get concern(): 'requests-answered' | 'connections-returned' | 'invariants' | undefined {
     const { world, invariants } = this.#run;
-    if (world.machines.some(({ service }) => service?.keptConnections().length)) return 'connections-returned';
+    if (world.machines.some(({ service }) => service?.keptConnections().length))
+      return 'connections-returned';
     return this.#hasOpenRequests ? 'requests-answered' : invariants.holdNow() ? undefined : 'invariants';
   }
 
@@ -200,7 +225,9 @@ export class Bench {
         const { operate } = context.session(host);
         return {
           operate: (...operation) =>
-            new Promise((resolve) => waiting.push(() => this.#clients.on(host.id, () => operate(...operation).then(resolve)))),
+            new Promise((resolve) =>
+              waiting.push(() => this.#clients.on(host.id, () => operate(...operation).then(resolve))),
+            ),
         };
       };
       const program = workload.program({ ...context, session, thinkUs: 0 }) as (host: Host<never>) => unknown;
@@ -244,10 +271,16 @@ export class Bench {
   }
 
   /** Only one copy of each worker runs meanwhile, so that jobs are done one at a time, too. */
-  async #inTurn(round: Round, { order, isPatient, repetition = 0 }: InTurn, settleUs: number): Promise<Observation['calls']> {
+  async #inTurn(
+    round: Round,
+    { order, isPatient, repetition = 0 }: InTurn,
+    settleUs: number,
+  ): Promise<Observation['calls']> {
     const calls: (Call | undefined)[] = round.map(() => undefined);
     const workers = this.#programs.filter(({ listened }) => listened.length === 0);
-    const spare = workers.filter((worker) => settleUs > 0 && workers.find(({ entry }) => entry === worker.entry) !== worker);
+    const spare = workers.filter(
+      (worker) => settleUs > 0 && workers.find(({ entry }) => entry === worker.entry) !== worker,
+    );
     for (const worker of spare) worker.pause();
     this.#repetition = repetition;
     for (const index of order) {
@@ -263,7 +296,8 @@ export class Bench {
   async #probe(probes: readonly Move[]): Promise<Call[]> {
     const { world } = this.#run;
     const fromUs = world.nowUs;
-    const dueUsOf = ({ f }: Move) => fromUs + (this.#system.support.requests.find(({ name }) => name === f)?.staleUs ?? 0);
+    const dueUsOf = ({ f }: Move) =>
+      fromUs + (this.#system.support.requests.find(({ name }) => name === f)?.staleUs ?? 0);
     const calls = new Map<Move, Call>();
     for (const probe of probes.toSorted((left, right) => dueUsOf(left) - dueUsOf(right))) {
       // After a fault, a service may need a while before it answers again.
@@ -273,7 +307,13 @@ export class Bench {
         const call = await this.#send(probe);
         calls.set(probe, call);
         const wasDisturbed = this.#run.faults.started.length + world.programs.disturbances.periods.length > 0;
-        if (call.operation.type === 'ok' || call.isUnsent || !wasDisturbed || world.nowUs > dueUsOf(probe) + 2 * patienceUs) break;
+        if (
+          call.operation.type === 'ok' ||
+          call.isUnsent ||
+          !wasDisturbed ||
+          world.nowUs > dueUsOf(probe) + 2 * patienceUs
+        )
+          break;
       }
     }
     if (probes.length > 0) await this.#settle(0);
@@ -298,15 +338,30 @@ export class Bench {
         return interruptions.during(id, interrupt, send);
       };
       const invocation = { f, ...(key !== undefined && { key }), ...(value !== undefined && { value }) };
-      const performed = perform({ ...invocation, isUndisturbed: !hangsUp(move) }, gate).then(() => this.#performers.set(client, perform));
+      const performed = perform({ ...invocation, isUndisturbed: !hangsUp(move) }, gate).then(() =>
+        this.#performers.set(client, perform),
+      );
       // Requests have their own timeouts, which the operations of a protocol may lack.
       await (id === undefined ? Promise.race([performed, this.#clients.sleep(patienceUs)]) : performed);
-      const operation = recorder.since(from).find((other) => other.client === client && other.f === f && other.id === id);
+      const operation = recorder
+        .since(from)
+        .find((other) => other.client === client && other.f === f && other.id === id);
       const isRead = support.isRead(move);
       if (operation === undefined)
-        return { operation: { process: 0, client, f, type: 'fail', call: -1, return: -1 }, footprint: [], isRead, isUnsent: true };
+        return {
+          operation: { process: 0, client, f, type: 'fail', call: -1, return: -1 },
+          footprint: [],
+          isRead,
+          isUnsent: true,
+        };
       const answer = world.programs.accesses.answers.get(id!);
-      return { operation, footprint: interruptions.footprintOf(id), isRead, ...answer, ...support.traitsOf(context, operation) };
+      return {
+        operation,
+        footprint: interruptions.footprintOf(id),
+        isRead,
+        ...answer,
+        ...support.traitsOf(context, operation),
+      };
     });
   }
 
@@ -345,7 +400,9 @@ export class Bench {
           this.#abort = () => {};
           const reasons = [{ type: 'check', check: 'serial-equivalence', text } as const];
           const outcome = await this.close();
-          throw new WorldEnded(outcome.verdict === 'failed' ? outcome : { ...outcome, verdict: 'inconclusive', reasons });
+          throw new WorldEnded(
+            outcome.verdict === 'failed' ? outcome : { ...outcome, verdict: 'inconclusive', reasons },
+          );
         }
       }
       await this.#clients.sleep(quietUs);
@@ -366,7 +423,9 @@ export class Bench {
   /** A protocol can expose its calls to the outside as `effects`, as a mock does. */
   #effectsOf(machine: Machine): readonly unknown[] {
     const { effects } = Object(machine.state());
-    return Array.isArray(effects) && this.#run.scenario.machines[machine.entry]?.kind !== 'mock' ? effects : [];
+    return Array.isArray(effects) && this.#run.scenario.machines[machine.entry]?.kind !== 'mock'
+      ? effects
+      : [];
   }
 
   #newEffects(): Change[] {

@@ -1,7 +1,16 @@
 /** Judges the schedules of one round, and performs only as many serial runs as that takes. */
 import type { InTurn } from './bench.ts';
 import { callsOf, hasSucceeded, type Observation, outlineOf, type Round } from './experiment.ts';
-import { closestOf, type Fit, fitOf, hasFault, type Order, ordersOf, type SerialRuns, serialRunsOf } from './judge.ts';
+import {
+  closestOf,
+  type Fit,
+  fitOf,
+  hasFault,
+  type Order,
+  ordersOf,
+  type SerialRuns,
+  serialRunsOf,
+} from './judge.ts';
 import { mismatches } from './noise.ts';
 import { finishesLater, type TestedSystem } from './system.ts';
 
@@ -47,7 +56,9 @@ export class Comparison {
   /** How well the closest serial order explains an observation. */
   async judge(seen: Observation): Promise<Fit> {
     const orders = ordersOf(seen);
-    const torn = callsOf(seen).find((call) => call.mayBePartial && call.fault && (call.wasRepeated || !hasSucceeded(call)));
+    const torn = callsOf(seen).find(
+      (call) => call.mayBePartial && call.fault && (call.wasRepeated || !hasSucceeded(call)),
+    );
     if (torn !== undefined) {
       const { runs: serial } = await this.#runsOf(orders[0]!);
       return { serial, deviations: [], omissions: [{ reason: 'partial', path: [torn.operation.f] }] };
@@ -70,14 +81,18 @@ export class Comparison {
       candidates.push(candidate);
     }
     // A request may notice that the work of the one before is pending. That is no race, as it needs no overlap.
-    for (const patient of this.#isPatient && !hasFault(seen) ? candidates.filter(({ runs }) => runs.order.length > 1) : []) {
+    for (const patient of this.#isPatient && !hasFault(seen)
+      ? candidates.filter(({ runs }) => runs.order.length > 1)
+      : []) {
       const hurried = await this.#runsOf(patient.runs.order, false);
       if (patient.repetitions === 0) await this.#repeat(patient);
       const { template, samples } = patient.runs;
       const isAlike =
         outlineOf(samples[0]!) === outlineOf(hurried.runs.samples[0]!) &&
         mismatches(template.answers, hurried.runs.results[0]!.answers).length === 0;
-      const differsInStores = fit(patient).deviations.every((wrong) => wrong.part === 'data' && (wrong.observed ?? wrong.serial)!.store === 'redis');
+      const differsInStores = fit(patient).deviations.every(
+        (wrong) => wrong.part === 'data' && (wrong.observed ?? wrong.serial)!.store === 'redis',
+      );
       if (!isAlike || differsInStores) candidates.push(hurried);
     }
     for (const candidate of candidates) if (await explains(candidate, repetitionsMax)) return fit(candidate);
@@ -90,7 +105,11 @@ export class Comparison {
     const key = JSON.stringify([order, isPatient]);
     if (!this.#sampled.has(key)) {
       const sample = await this.#sample({ order, isPatient, repetition: 0 });
-      this.#sampled.set(key, { isPatient, runs: serialRunsOf(order, [sample], this.#system), repetitions: 0 });
+      this.#sampled.set(key, {
+        isPatient,
+        runs: serialRunsOf(order, [sample], this.#system),
+        repetitions: 0,
+      });
     }
     return this.#sampled.get(key)!;
   }
@@ -99,7 +118,8 @@ export class Comparison {
     const { order, samples } = sampled.runs;
     const repetition = 1 + (sampled.repetitions++ % repetitionsMax);
     const sample = await this.#sample({ order, isPatient: sampled.isPatient, repetition });
-    if (outlineOf(sample) === outlineOf(samples[0]!)) sampled.runs = serialRunsOf(order, [...samples, sample], this.#system);
+    if (outlineOf(sample) === outlineOf(samples[0]!))
+      sampled.runs = serialRunsOf(order, [...samples, sample], this.#system);
     else this.isRepeatable = false;
   }
 }

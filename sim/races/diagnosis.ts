@@ -53,8 +53,10 @@ export function diagnose(seen: Observation, { broken, places, entries }: Symptom
   const calls = callsOf(seen);
   const struck = calls.find(({ wasRepeated }) => wasRepeated) ?? calls.find(({ fault }) => fault);
   const tasks = tasksIn(seen).filter(({ footprint }) => changedBy(footprint).length > 0);
-  if (struck !== undefined) return (!struck.wasRepeated && blameRepetition(struck, tasks, places, entries)) || disturbanceOf(struck);
-  if (broken && calls.some(({ footprint }) => footprint.some(({ error }) => error?.code === deadlockCode))) return deadlockOf(calls);
+  if (struck !== undefined)
+    return (!struck.wasRepeated && blameRepetition(struck, tasks, places, entries)) || disturbanceOf(struck);
+  if (broken && calls.some(({ footprint }) => footprint.some(({ error }) => error?.code === deadlockCode)))
+    return deadlockOf(calls);
   const race = raceOf(calls, broken, entries);
   const isClear = broken !== undefined || race.conflicts.some(({ role }) => role !== 'write');
   return (!isClear && blameTasks(tasks, entries)) || race;
@@ -63,19 +65,27 @@ export function diagnose(seen: Observation, { broken, places, entries }: Symptom
 /** Each webhook and each job of a worker as a call. A job has no route, and begins with a look at the data. */
 function tasksIn(seen: Observation): Call[] {
   const byTask = new Map<unknown, Access[]>();
-  for (const access of seen.background) addTo(byTask, access.task.name === 'background' ? access.host : access.task, access);
+  for (const access of seen.background)
+    addTo(byTask, access.task.name === 'background' ? access.host : access.task, access);
   const operation = { ...callsOf(seen)[0]!.operation, id: undefined };
   return [...byTask].flatMap(([key, all]) => {
-    if (typeof key !== 'string') return { operation, isRead: false, footprint: all, route: guessRoute(all[0]!.task) };
-    const starts = all.flatMap(({ reads, writes }, at) => (at === 0 || (reads.length > 0 && writes.length === 0) ? at : []));
-    return starts.map((start, at): Call => ({ operation, isRead: false, footprint: all.slice(start, starts[at + 1]) }));
+    if (typeof key !== 'string')
+      return { operation, isRead: false, footprint: all, route: guessRoute(all[0]!.task) };
+    const starts = all.flatMap(({ reads, writes }, at) =>
+      at === 0 || (reads.length > 0 && writes.length === 0) ? at : [],
+    );
+    return starts.map(
+      (start, at): Call => ({ operation, isRead: false, footprint: all.slice(start, starts[at + 1]) }),
+    );
   });
 }
 
 function disturbanceOf(call: Call): Diagnosis {
   const callsAgain = call.fault?.by === 'delay' || call.fault?.by === 'disconnect';
   const calls = writesOf(call).flatMap(({ store, writes }) => (store === 'call' ? writes : []));
-  const isRetry = call.footprint.some(({ repeatsUs }) => repeatsUs !== undefined) || (callsAgain && new Set(calls).size < calls.length);
+  const isRetry =
+    call.footprint.some(({ repeatsUs }) => repeatsUs !== undefined) ||
+    (callsAgain && new Set(calls).size < calls.length);
   const kind = call.wasRepeated || isRetry ? 'unsafe retry' : 'partial write';
   const committed = writesOf(call).filter(({ committedUs }) => committedUs !== undefined);
   const failed = writesOf(call).filter(
@@ -89,7 +99,12 @@ function disturbanceOf(call: Call): Diagnosis {
 }
 
 /** Undefined unless a fault has made a webhook come again or late, or a worker repeat its call. */
-function blameRepetition({ fault }: Call, tasks: readonly Call[], places: readonly string[], entries: Entries): Diagnosis | undefined {
+function blameRepetition(
+  { fault }: Call,
+  tasks: readonly Call[],
+  places: readonly string[],
+  entries: Entries,
+): Diagnosis | undefined {
   const blame = (name: string, accesses: Footprint): Diagnosis => ({
     cause: { name, severity: 'data', kind: 'unsafe retry' },
     conflicts: marked(tasks[0]!, accesses, 'committed'),
@@ -98,8 +113,15 @@ function blameRepetition({ fault }: Call, tasks: readonly Call[], places: readon
   const webhooks = tasks.filter(({ route }) => route !== undefined);
   if (webhooks.length > 1 || (webhooks.length > 0 && fault!.by === 'late'))
     return blame(`repeated or late ${routeOf(webhooks.at(-1)!)}`, webhooks.slice(-2).flatMap(writesOf));
-  const calls = tasks.flatMap(writesOf).filter(({ store, writes, committedUs }) => store === 'call' && committedUs !== undefined && intersect(writes, places));
-  return calls.length > 1 ? blame(`retried background call to ${dataNames(calls[0]!.writes, entries)}`, calls.slice(0, 2)) : undefined;
+  const calls = tasks
+    .flatMap(writesOf)
+    .filter(
+      ({ store, writes, committedUs }) =>
+        store === 'call' && committedUs !== undefined && intersect(writes, places),
+    );
+  return calls.length > 1
+    ? blame(`retried background call to ${dataNames(calls[0]!.writes, entries)}`, calls.slice(0, 2))
+    : undefined;
 }
 
 /** Undefined unless two tasks in the background have got in each other's way. */

@@ -38,8 +38,8 @@ export interface Call extends OperationTraits {
   /** The program has answered it without waiting for anything, so nothing can have got in between. */
   readonly isInstant?: boolean;
   /** The machine that has answered it. */
- readonly servedBy?: string | undefined;
- /** The fault that has struck it. */
+  readonly servedBy?: string | undefined;
+  /** The fault that has struck it. */
   readonly fault?: Interruption | undefined;
 }
 
@@ -69,7 +69,8 @@ export const isDisturbed = (round: Round): boolean =>
   round.length > 1 || round.some((move) => move.interrupt !== undefined || hangsUp(move));
 
 export const hangsUp = ({ value }: Move): boolean => Object(value).hangUpMs !== undefined;
-export const isFaulty = (move: Move): boolean => hangsUp(move) || (move.interrupt?.by ?? 'others') !== 'others';
+export const isFaulty = (move: Move): boolean =>
+  hangsUp(move) || (move.interrupt?.by ?? 'others') !== 'others';
 
 export function unscheduled({ interrupt: _, delayUs: __, ...move }: Move): Move {
   const { hangUpMs, ...value } = Object(move.value);
@@ -114,7 +115,8 @@ export function roundsOf(script: readonly ScriptedOperation[]): Round[] {
   for (const operation of script.toSorted((left, right) => left.atUs - right.atUs)) {
     const group = groups.at(-1) ?? [];
     const last = group.at(-1);
-    const isClose = last !== undefined && last.client !== operation.client && operation.atUs - last.atUs < togetherUs;
+    const isClose =
+      last !== undefined && last.client !== operation.client && operation.atUs - last.atUs < togetherUs;
     const { by, after, on } = last?.interrupt ?? {};
     const overtakes = by === 'others' && after !== undefined && on !== 'background';
     const isFree = group.every(({ client }) => client !== operation.client);
@@ -125,6 +127,11 @@ export function roundsOf(script: readonly ScriptedOperation[]): Round[] {
     const startUs = group[0]!.atUs;
     const restUs = (groups[at + 1]?.[0]!.atUs ?? startUs) - startUs;
     const turns = !isMarked && group.length > 1 && ({ interrupt: { by: 'others' } } as const);
-    return group.map(({ atUs, overlaps: _, ...move }) => ({ ...move, ...turns, delayUs: atUs - startUs, restUs }));
+    return group.map(({ atUs, overlaps: _, ...move }) => ({
+      ...move,
+      ...turns,
+      delayUs: atUs - startUs,
+      restUs,
+    }));
   });
 }

@@ -12,7 +12,10 @@ import type { ComparedResult } from './result.ts';
  */
 function columnOf([part, index, ...rest]: FieldPath): string | undefined {
   if (part === 'answers') return JSON.stringify([part, ...rest]);
-  const isAdded = part === 'probes' ? rest.includes('*') : rest[1] === 'added' || rest.slice(1).includes('*') || rest.join() === '*,key';
+  const isAdded =
+    part === 'probes'
+      ? rest.includes('*')
+      : rest[1] === 'added' || rest.slice(1).includes('*') || rest.join() === '*,key';
   return isAdded ? JSON.stringify([part, index, ...rest]) : undefined;
 }
 
@@ -32,7 +35,11 @@ const partsOf = (text: string): string[] => text.split(/[^\p{L}\p{N}]+/u);
  * apart, that the scenario captures it, or that answers return different values which a list then shows side by side.
  * @param template of at least two runs, of which `observation` and `result` are the first
  */
-export function idColumns(observation: Observation, result: ComparedResult, template: ComparedResult): Set<string> {
+export function idColumns(
+  observation: Observation,
+  result: ComparedResult,
+  template: ComparedResult,
+): Set<string> {
   const [all, stable] = [columnsOf(result), columnsOf(template)];
   const calls = callsOf(observation);
   const sent = scalarsIn(calls.map(({ sent, operation }) => [sent, operation.client]));
@@ -43,20 +50,29 @@ export function idColumns(observation: Observation, result: ComparedResult, temp
     const parts = store === 'redis' || store === 'file' ? partsOf(place) : [];
     for (const [at, part] of parts.entries()) addTo(keys, parts.with(at, '*').join(' '), part);
   }
-  const inPart = (part: string) => [...stable].flatMap(([column, values]) => (column.startsWith(`["${part}"`) ? [values] : []));
+  const inPart = (part: string) =>
+    [...stable].flatMap(([column, values]) => (column.startsWith(`["${part}"`) ? [values] : []));
   const captured = scalarsIn(calls.map((call) => call.captured));
   const returned = inPart('answers').filter((values) =>
-    [captured, ...(values.length > 1 ? inPart('probes') : [])].some((shown) => values.every((value) => shown.includes(value))),
+    [captured, ...(values.length > 1 ? inPart('probes') : [])].some((shown) =>
+      values.every((value) => shown.includes(value)),
+    ),
   );
   const families = [...[...keys.values()].filter(({ length }) => length > 1), ...returned].filter(
     (ids) => new Set(ids).size === ids.length && !ids.every((id) => sent.includes(id)),
   );
-  const has = (values: readonly string[], id: string) => values.some((value) => value === id || partsOf(value).includes(id));
+  const has = (values: readonly string[], id: string) =>
+    values.some((value) => value === id || partsOf(value).includes(id));
   // The parts of a varying value, such as a time, may be equal to an id by chance.
-  const shows = (column: string, id: string) => all.get(column)!.includes(id) || has(stable.get(column) ?? [], id);
+  const shows = (column: string, id: string) =>
+    all.get(column)!.includes(id) || has(stable.get(column) ?? [], id);
   // A single id may be equal to any other number, so it only counts where programs keep their data in memory.
   const isEvident = (ids: readonly string[]) => ids.length > 1 || observation.changes.length === 0;
-  return new Set([...all.keys()].filter((column) => families.some((ids) => isEvident(ids) && ids.every((id) => shows(column, id)))));
+  return new Set(
+    [...all.keys()].filter((column) =>
+      families.some((ids) => isEvident(ids) && ids.every((id) => shows(column, id))),
+    ),
+  );
 }
 
 export const withVaryingIds = (template: ComparedResult, columns: ReadonlySet<string>): ComparedResult =>
@@ -65,16 +81,25 @@ export const withVaryingIds = (template: ComparedResult, columns: ReadonlySet<st
   ) as ComparedResult;
 
 /** The ids that a result has twice, although they differ in each of the serial ones. Fields begin with the part of the result. */
-export function repeatedIds(seen: ComparedResult, serial: readonly ComparedResult[], columns: ReadonlySet<string>): Mismatch[] {
+export function repeatedIds(
+  seen: ComparedResult,
+  serial: readonly ComparedResult[],
+  columns: ReadonlySet<string>,
+): Mismatch[] {
   if (columns.size === 0) return [];
   const [observed, ...expected] = [seen, ...serial].map(columnsOf);
   const repeats = (values: readonly string[] = []) => values.length - new Set(values).size;
   return [...columns]
-    .filter((column) => expected.every((other) => repeats(observed!.get(column)) > repeats(other.get(column))))
+    .filter((column) =>
+      expected.every((other) => repeats(observed!.get(column)) > repeats(other.get(column))),
+    )
     .map((column) => {
-      const leavesIn = (result: ComparedResult) => leavesOf(result).filter(({ field }) => columnOf(field) === column);
+      const leavesIn = (result: ComparedResult) =>
+        leavesOf(result).filter(({ field }) => columnOf(field) === column);
       const [mine, theirs] = [leavesIn(seen), leavesIn(serial[0]!)];
-      const { field, value } = mine.findLast((leaf, at) => mine.findIndex((other) => `${other.value}` === `${leaf.value}`) < at)!;
+      const { field, value } = mine.findLast(
+        (leaf, at) => mine.findIndex((other) => `${other.value}` === `${leaf.value}`) < at,
+      )!;
       return { field, observed: value, serial: theirs.findLast((leaf) => leaf.value !== value)?.value };
     });
 }

@@ -8,7 +8,16 @@ import type { Change } from '../world/programs/changes.ts';
 import { changedBy, intersect, kindOfData, readBy, writtenBy } from '../world/programs/footprints.ts';
 import { type Call, callsOf, hasSucceeded, type Observation, statusOf } from './experiment.ts';
 import { idColumns, repeatedIds, withVaryingIds } from './ids.ts';
-import { type FieldPath, generalized, leavesOf, type Mismatch, mismatches, scalarsIn, unmatched, Varying } from './noise.ts';
+import {
+  type FieldPath,
+  generalized,
+  leavesOf,
+  type Mismatch,
+  mismatches,
+  scalarsIn,
+  unmatched,
+  Varying,
+} from './noise.ts';
 import { type ComparedResult, type Declarations, groupedChanges, resultOf } from './result.ts';
 
 /** The indexes of the moves of a round, in the order in which they are sent. It may leave some out. */
@@ -25,7 +34,11 @@ export interface SerialRuns {
   readonly noise: readonly Omission[];
 }
 
-export function serialRunsOf(order: Order, samples: readonly Observation[], declarations: Declarations): SerialRuns {
+export function serialRunsOf(
+  order: Order,
+  samples: readonly Observation[],
+  declarations: Declarations,
+): SerialRuns {
   const results = samples.map((sample) => resultOf(sample, declarations));
   const common = results.reduce<unknown>(generalized, results[0]) as ComparedResult;
   const ids = samples.length > 1 ? idColumns(samples[0]!, results[0]!, common) : new Set<string>();
@@ -55,7 +68,8 @@ export interface Fit {
   readonly omissions: readonly Omission[];
 }
 
-export const hasFault = (seen: Observation): boolean => callsOf(seen).some(({ fault, wasRepeated }) => fault ?? wasRepeated);
+export const hasFault = (seen: Observation): boolean =>
+  callsOf(seen).some(({ fault, wasRepeated }) => fault ?? wasRepeated);
 
 /** The orders that respect real time, the complete ones first. A request that has not succeeded may have had no effect. */
 export function ordersOf(seen: Observation): Order[] {
@@ -65,7 +79,12 @@ export function ordersOf(seen: Observation): Order[] {
   const extend = (order: Order, rest: Order): Order[] => [
     ...rest
       .filter((next) => !order.some((placed) => mustPrecede(next, placed)))
-      .flatMap((next) => extend([...order, next], rest.filter((other) => other !== next))),
+      .flatMap((next) =>
+        extend(
+          [...order, next],
+          rest.filter((other) => other !== next),
+        ),
+      ),
     ...(rest.some((index) => hasSucceeded(calls[index]!)) ? [] : [order]),
   ];
   return extend([], [...calls.keys()]).sort((left, right) => right.length - left.length);
@@ -87,11 +106,17 @@ export function fitOf(seen: Observation, serial: SerialRuns, context: JudgeConte
     const isAlike = other !== undefined && statusOf(call) === statusOf(other);
     const found = isAlike ? mismatches(serial.template[part][index], result[part][index]) : [];
     if (isAlike && found.length === 0) return;
-    const reason = part === 'answers' ? waiverOf(call, other, seen, context) : probeWaiverOf(call, other, seen);
+    const reason =
+      part === 'answers' ? waiverOf(call, other, seen, context) : probeWaiverOf(call, other, seen);
     if (reason !== undefined) return void omissions.push({ reason, path: [call.operation.f] });
     const isMild = part === 'answers' && !hasSucceeded(call);
     const isWarning = part === 'answers' && !isAlike && isHarmless(index, seen, serial, result);
-    deviations.push({ part, index, mismatches: found, severity: isMild ? 'error' : isWarning ? 'warning' : 'data' });
+    deviations.push({
+      part,
+      index,
+      mismatches: found,
+      severity: isMild ? 'error' : isWarning ? 'warning' : 'data',
+    });
   };
   for (const [index, call] of callsOf(seen).entries()) compare('answers', index, call, sample.calls[index]);
   for (const [index, probe] of seen.probes.entries()) compare('probes', index, probe, sample.probes[index]);
@@ -108,19 +133,30 @@ export function fitOf(seen: Observation, serial: SerialRuns, context: JudgeConte
     }
   }
 
-  for (const { field, ...values } of deviations.length > 0 ? [] : repeatedIds(result, serial.results, serial.ids)) {
+  for (const { field, ...values } of deviations.length > 0
+    ? []
+    : repeatedIds(result, serial.results, serial.ids)) {
     const [part, index = '', ...rest] = field as [Deviation['part'], ...string[]];
     const place =
       part === 'data'
         ? { part, observed: observed.get(index)!.at(-1), serial: expected.get(index)!.at(-1) }
         : { part, index: Number(index) };
-    deviations.push({ ...place, severity: 'data', mismatches: [{ field: part === 'data' ? rest.slice(1) : rest, ...values }] });
+    deviations.push({
+      ...place,
+      severity: 'data',
+      mismatches: [{ field: part === 'data' ? rest.slice(1) : rest, ...values }],
+    });
   }
   return { serial, deviations: deviations.sort(bySeverity), omissions };
 }
 
 /** Why an answer need not be that of the serial order. What its request has changed is compared in any case. */
-function waiverOf(call: Call, other: Call | undefined, seen: Observation, { consistency }: Declarations): Omission['reason'] | undefined {
+function waiverOf(
+  call: Call,
+  other: Call | undefined,
+  seen: Observation,
+  { consistency }: Declarations,
+): Omission['reason'] | undefined {
   const kind = answerOf(call.operation);
   if (!hasSucceeded(call)) {
     if (hasFault(seen)) return 'error';
@@ -136,10 +172,16 @@ function waiverOf(call: Call, other: Call | undefined, seen: Observation, { cons
   // Whatever its method is, a request that only makes several queries may see a part of a write.
   const onlyQueries = ({ footprint }: Call) => footprint.length > 1 && writtenBy(footprint).length === 0;
   if (call.isRead) return doesToo || changedBy(call.footprint).length === 0 ? 'overlap' : undefined;
-  return doesToo && onlyQueries(call) && onlyQueries(other) && seen.changes.length > 0 ? 'overlap' : undefined;
+  return doesToo && onlyQueries(call) && onlyQueries(other) && seen.changes.length > 0
+    ? 'overlap'
+    : undefined;
 }
 
-function probeWaiverOf(probe: Call, other: Call | undefined, seen: Observation): Omission['reason'] | undefined {
+function probeWaiverOf(
+  probe: Call,
+  other: Call | undefined,
+  seen: Observation,
+): Omission['reason'] | undefined {
   if ([probe, other].some((call) => call !== undefined && isThrottled(call.operation))) return 'refusal';
   return hasFault(seen) && answerOf(probe.operation) === 'rejected' ? 'rejected' : undefined;
 }
@@ -148,7 +190,12 @@ function probeWaiverOf(probe: Call, other: Call | undefined, seen: Observation):
  * Whether an idempotent request has succeeded where a serial order finds nothing left to do, and has given its client nothing by that.
  * A request is idempotent if its protocol says so, or if the same client has sent it twice and all that it does is to remove data.
  */
-function isHarmless(index: number, seen: Observation, { samples: [sample], template }: SerialRuns, result: ComparedResult): boolean {
+function isHarmless(
+  index: number,
+  seen: Observation,
+  { samples: [sample], template }: SerialRuns,
+  result: ComparedResult,
+): boolean {
   const [call, other] = [seen.calls[index]!, sample!.calls[index]];
   if (other === undefined || call.setsCookie) return false;
   const { idempotence, operation } = call;
@@ -156,9 +203,12 @@ function isHarmless(index: number, seen: Observation, { samples: [sample], templ
   const called = changedBy(call.footprint.filter(({ store }) => store === 'call'));
   if (called.some((machine) => !seen.changes.some(({ place }) => place === machine))) return false;
   if (hasSucceeded(other))
-    return idempotence !== undefined && mismatches(template.answers[index], result.answers[index]).length === 0;
+    return (
+      idempotence !== undefined && mismatches(template.answers[index], result.answers[index]).length === 0
+    );
   const twin = callsOf(seen).find(
-    (rival) => rival !== call && JSON.stringify(rival.operation.request) === JSON.stringify(operation.request),
+    (rival) =>
+      rival !== call && JSON.stringify(rival.operation.request) === JSON.stringify(operation.request),
   );
   const onlyRemoves = seen.changes.length > 0 && seen.changes.every(({ after }) => after === undefined);
   const kind = answerOf(other.operation);
@@ -171,9 +221,14 @@ function isHarmless(index: number, seen: Observation, { samples: [sample], templ
   if (idempotence !== undefined && given.some((text) => named.includes(text))) return isDone;
   const stored = scalarsIn([seen.changes.map(({ before }) => before), seen.earlier.map(({ sent }) => sent)]);
   // A field that also varies in the refusal, such as the id of the request, is no token.
-  const varyingIn = (answer: unknown) => leavesOf(answer).flatMap(({ field, value }) => (value instanceof Varying ? field.join() : []));
+  const varyingIn = (answer: unknown) =>
+    leavesOf(answer).flatMap(({ field, value }) => (value instanceof Varying ? field.join() : []));
   const usual = varyingIn(template.answers[index]);
-  const hasToken = idempotence === undefined && Object.values(template.answers).flatMap(varyingIn).some((field) => !usual.includes(field));
+  const hasToken =
+    idempotence === undefined &&
+    Object.values(template.answers)
+      .flatMap(varyingIn)
+      .some((field) => !usual.includes(field));
   return isDone && !hasToken && !given.some((text) => stored.includes(text));
 }
 
@@ -199,15 +254,22 @@ function severityOf(
   if (isFaulty || order.length < seen.calls.length) {
     // These are the traces of a request that did not get through: locks and counters that expire, times of last use, logs, and the
     // number of attempts that a worker has needed.
-    const expires = sides.every(({ before, after }) => store === 'redis' && Object(after ?? before).expires === true);
+    const expires = sides.every(
+      ({ before, after }) => store === 'redis' && Object(after ?? before).expires === true,
+    );
     const isNoise = (field: FieldPath) => noise.some(({ path }) => path.join() === [group, ...field].join());
     const isTouch = found
-      .flatMap(({ field, ...values }) => leavesOf(values.observed ?? values.serial).map((leaf) => [...field, ...leaf.field]))
+      .flatMap(({ field, ...values }) =>
+        leavesOf(values.observed ?? values.serial).map((leaf) => [...field, ...leaf.field]),
+      )
       .every(
         ([kind, ...field]) =>
-          (kind === 'key' && sides.length === 1) || (kind === 'set' && isNoise(field) && Object(sides[0]!.before)[field[0]!] !== null),
+          (kind === 'key' && sides.length === 1) ||
+          (kind === 'set' && isNoise(field) && Object(sides[0]!.before)[field[0]!] !== null),
       );
-    const ofWorkers = both.flatMap(({ background }) => changedBy(background.filter(({ task }) => task.name === 'background')));
+    const ofWorkers = both.flatMap(({ background }) =>
+      changedBy(background.filter(({ task }) => task.name === 'background')),
+    );
     const isTrace = store === 'file' || (isFaulty ? intersect(places, ofWorkers.map(kindOfData)) : isSurplus);
     if (expires || isTouch || (!isRead && isTrace)) return 'warning';
   }
@@ -216,8 +278,10 @@ function severityOf(
 
 /** The order that explains the most: first by the severity of what remains, then by the answers, then by the amount. */
 export function closestOf(fits: readonly Fit[]): Fit {
-  const weightOf = ({ deviations }: Fit) => deviations.reduce((sum, { mismatches }) => sum + 1 + mismatches.length / 100, 0);
+  const weightOf = ({ deviations }: Fit) =>
+    deviations.reduce((sum, { mismatches }) => sum + 1 + mismatches.length / 100, 0);
   // Next to a server error that no order gives, the complete orders say best what should have happened.
-  const compare = (left: Fit, right: Fit) => bySeverity(right.deviations[0]!, left.deviations[0]!) || weightOf(left) - weightOf(right);
+  const compare = (left: Fit, right: Fit) =>
+    bySeverity(right.deviations[0]!, left.deviations[0]!) || weightOf(left) - weightOf(right);
   return fits.find(({ deviations }) => deviations.length === 0) ?? fits.toSorted(compare)[0]!;
 }

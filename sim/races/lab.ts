@@ -47,7 +47,12 @@ export class Lab {
   #played: Round = [];
 
   /** @param variant from 1, all worlds have other random values, times and ids */
-  constructor(system: TestedSystem, seed: string, known: Iterable<readonly [string, number]> = [], variant = 0) {
+  constructor(
+    system: TestedSystem,
+    seed: string,
+    known: Iterable<readonly [string, number]> = [],
+    variant = 0,
+  ) {
     this.#system = system;
     this.#seed = seed;
     this.#variant = variant;
@@ -86,7 +91,10 @@ export class Lab {
     const note = (check: string) => {
       const sent = inTurn?.order.map((index) => [unscheduled(round[index]!)]) ?? [round];
       const rounds = [...state, ...sent];
-      this.concerns.push({ check, experiment: { ...experiment, state: rounds.slice(0, -1), round: rounds.at(-1) ?? [] } });
+      this.concerns.push({
+        check,
+        experiment: { ...experiment, state: rounds.slice(0, -1), round: rounds.at(-1) ?? [] },
+      });
     };
     try {
       const repetition = inTurn?.repetition ?? 0;
@@ -96,7 +104,8 @@ export class Lab {
         await this.#start(this.#variant + (needsFresh ? repetition : 0), repetition);
       const bench = this.#bench!;
       // A further read shows which values merely count requests.
-      const bystander = needsFresh && repetition > 1 && probes.find(({ f }) => round.every((move) => move.f !== f));
+      const bystander =
+        needsFresh && repetition > 1 && probes.find(({ f }) => round.every((move) => move.f !== f));
       const missing = [...state.slice(this.#state.length), ...(bystander ? [[bystander]] : [])];
       if (missing.length > 0) await bench.advance(missing);
       [this.#state, this.#played] = [state, round];
@@ -104,7 +113,8 @@ export class Lab {
       const { concern } = bench;
       if (concern !== undefined) note(concern);
       const isSpoilt = concern === 'connections-returned' && this.concerns.length % 2 === 0;
-      if (isSpoilt || callsOf(observation).some(({ fault }) => fault?.by === 'power-loss')) await this.close();
+      if (isSpoilt || callsOf(observation).some(({ fault }) => fault?.by === 'power-loss'))
+        await this.close();
       return observation;
     } catch (error) {
       if (!(error instanceof WorldEnded)) throw error;

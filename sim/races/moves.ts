@@ -9,7 +9,10 @@ type Values = Readonly<Record<string, unknown>>;
 type Pool = RequestVariable & { readonly source: 'pool' };
 
 export const valuesOf = ({ value }: Move): Values => Object(value);
-export const withValues = (move: Move, values: Values): Move => ({ ...move, value: { ...valuesOf(move), ...values } });
+export const withValues = (move: Move, values: Values): Move => ({
+  ...move,
+  value: { ...valuesOf(move), ...values },
+});
 export const labelOf = (move: Move): unknown => valuesOf(move).label;
 /** The label of the move from whose response a value comes. */
 export const sourceOf = (value: unknown): unknown => Object(value).from;
@@ -61,7 +64,9 @@ export class Moves {
       const used = walk.map(valuesOf).findLast((values) => name in values);
       return [name, used === undefined ? variable.values[place % variable.values.length] : used[name]];
     });
-    return entries.some(([, value]) => value === undefined) ? undefined : this.placed(walk, { client, f, value: Object.fromEntries(entries) });
+    return entries.some(([, value]) => value === undefined)
+      ? undefined
+      : this.placed(walk, { client, f, value: Object.fromEntries(entries) });
   }
 
   /** Gives a move the label and the fresh values for the place after a walk. */
@@ -74,7 +79,10 @@ export class Moves {
 
   /** Takes later values from some pools. By default, those that are not known to say which thing the request is about. */
   shifted(move: Move, pools = this.poolsOf(move).filter(({ isAddress }) => !isAddress), places = 1): Move {
-    const entries = pools.map(({ name, values }) => [name, values[(values.indexOf(valuesOf(move)[name]) + places) % values.length]]);
+    const entries = pools.map(({ name, values }) => [
+      name,
+      values[(values.indexOf(valuesOf(move)[name]) + places) % values.length],
+    ]);
     return withValues(move, Object.fromEntries(entries));
   }
 
@@ -90,18 +98,30 @@ export class Moves {
     const repeated = new Set<unknown>();
     for (const move of second) {
       const references = Object.entries(valuesOf(move)).filter(([, value]) => labels.has(sourceOf(value)));
-      const twin = [...unclaimed].find((other) => this.requestOf(other).signature === this.requestOf(move).signature);
-      if (repeats(move) || references.some(([, value]) => repeated.has(sourceOf(value)))) repeated.add(labelOf(move));
+      const twin = [...unclaimed].find(
+        (other) => this.requestOf(other).signature === this.requestOf(move).signature,
+      );
+      if (repeats(move) || references.some(([, value]) => repeated.has(sourceOf(value))))
+        repeated.add(labelOf(move));
       const isLast = move === second.at(-1);
       if (twin !== undefined && !isLast && !repeated.has(labelOf(move))) {
         unclaimed.delete(twin);
         labels.set(labelOf(move), labelOf(twin));
         continue;
       }
-      const moved = references.map(([name, value]) => [name, { ...Object(value), from: labels.get(sourceOf(value)) }]);
-      const copy = withValues({ ...move, client: this.clientAfter(move.client, places) }, Object.fromEntries(moved));
+      const moved = references.map(([name, value]) => [
+        name,
+        { ...Object(value), from: labels.get(sourceOf(value)) },
+      ]);
+      const copy = withValues(
+        { ...move, client: this.clientAfter(move.client, places) },
+        Object.fromEntries(moved),
+      );
       // A second thing of a kind usually needs another name.
-      const copies = isLast || Object.keys(this.requestOf(move).captures).length === 0 ? 0 : first.filter(({ f }) => f === move.f).length;
+      const copies =
+        isLast || Object.keys(this.requestOf(move).captures).length === 0
+          ? 0
+          : first.filter(({ f }) => f === move.f).length;
       walk.push(this.placed(walk, this.shifted(copy, undefined, copies)));
       labels.set(labelOf(move), labelOf(walk.at(-1)!));
     }
@@ -121,7 +141,8 @@ export class Moves {
       return taken.length > 0 ? taken : variable.values.slice(0, probedValuesMax);
     };
     const clients = hasUsers && round.length > 0 ? distinctBy(round.map(({ client }) => client)) : ['c1'];
-    const isRelated = ({ variables }: ListedRequest) => variables.some(({ name }) => round.some((move) => name in valuesOf(move)));
+    const isRelated = ({ variables }: ListedRequest) =>
+      variables.some(({ name }) => round.some((move) => name in valuesOf(move)));
     return [...this.#requests.values()]
       .filter(({ isRead }) => isRead)
       .sort((left, right) => Number(isRelated(right)) - Number(isRelated(left)))
@@ -130,7 +151,9 @@ export class Moves {
           .reduce<Values[]>(
             (all, variable) =>
               all
-                .flatMap((values) => distinctBy(choicesOf(variable)).map((choice) => ({ ...values, [variable.name]: choice })))
+                .flatMap((values) =>
+                  distinctBy(choicesOf(variable)).map((choice) => ({ ...values, [variable.name]: choice })),
+                )
                 .slice(0, probesPerReadMax),
             [{}],
           )

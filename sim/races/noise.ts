@@ -26,14 +26,22 @@ export class Varying {
     if (isLacking(value)) return this.mayLack;
     if (this.words === undefined) return true;
     const words = wordsOf(value);
-    return words?.length === this.words.length && this.words.every((word, at) => (word ?? words[at]) === words[at]);
+    return (
+      words?.length === this.words.length && this.words.every((word, at) => (word ?? words[at]) === words[at])
+    );
   }
 
   widened(value: unknown): Varying {
     const words = wordsOf(value);
     const common =
-      words?.length === this.words?.length ? words?.map((word, at) => (word === this.words![at] ? word : undefined)) : undefined;
-    return new Varying(this.sample, this.mayLack || isLacking(value), common?.some(Boolean) ? common : undefined);
+      words?.length === this.words?.length
+        ? words?.map((word, at) => (word === this.words![at] ? word : undefined))
+        : undefined;
+    return new Varying(
+      this.sample,
+      this.mayLack || isLacking(value),
+      common?.some(Boolean) ? common : undefined,
+    );
   }
 }
 
@@ -48,7 +56,9 @@ const unnamed = '*';
 
 function withUnnamed(fields: Fields, known: Fields): Fields {
   const entries = Object.entries(fields);
-  const others = entries.flatMap(([name, part]) => (name === unnamed ? part : Object.hasOwn(known, name) ? [] : [part]));
+  const others = entries.flatMap(([name, part]) =>
+    name === unnamed ? part : Object.hasOwn(known, name) ? [] : [part],
+  );
   return { ...Object.fromEntries(entries.filter(([name]) => Object.hasOwn(known, name))), [unnamed]: others };
 }
 
@@ -60,13 +70,18 @@ export function generalized(template: unknown, value: unknown): unknown {
   if (template instanceof Varying) return template.widened(value);
   if (Array.isArray(template) && Array.isArray(value) && template.length === value.length) {
     const partners = new Map(unmatched(template, value));
-    return template.map((part, at) => (partners.has(at) ? generalized(part, value[partners.get(at)!]) : part));
+    return template.map((part, at) =>
+      partners.has(at) ? generalized(part, value[partners.get(at)!]) : part,
+    );
   }
   if (!isFields(template) || !isFields(value))
     return new Varying(sampleOf(template), isLacking(template), wordsOf(template)).widened(value);
   const count = Object.keys(template).length;
-  const areRenamed = unnamed in template || (count === Object.keys(value).length && namesIn(template, value).length > count);
-  const [left, right] = areRenamed ? [withUnnamed(template, value), withUnnamed(value, template)] : [template, value];
+  const areRenamed =
+    unnamed in template || (count === Object.keys(value).length && namesIn(template, value).length > count);
+  const [left, right] = areRenamed
+    ? [withUnnamed(template, value), withUnnamed(value, template)]
+    : [template, value];
   return Object.fromEntries(namesIn(left, right).map((name) => [name, generalized(left[name], right[name])]));
 }
 
@@ -80,10 +95,15 @@ export interface Mismatch {
 export function mismatches(template: unknown, value: unknown, field: FieldPath = []): Mismatch[] {
   if (template === value || (template instanceof Varying && template.admits(value))) return [];
   if (Array.isArray(template) && Array.isArray(value))
-    return unmatched(template, value).flatMap(([left, right]) => mismatches(template[left], value[right], [...field, '*']));
-  if (!isFields(template) || !isFields(value)) return [{ field, serial: sampleOf(template), observed: value }];
+    return unmatched(template, value).flatMap(([left, right]) =>
+      mismatches(template[left], value[right], [...field, '*']),
+    );
+  if (!isFields(template) || !isFields(value))
+    return [{ field, serial: sampleOf(template), observed: value }];
   const fields = unnamed in template ? withUnnamed(value, template) : value;
-  return namesIn(template, fields).flatMap((name) => mismatches(template[name], fields[name], [...field, name]));
+  return namesIn(template, fields).flatMap((name) =>
+    mismatches(template[name], fields[name], [...field, name]),
+  );
 }
 
 /** Of the elements that are not simply equal, each is compared with at most so many, the nearest ones. */
@@ -93,18 +113,26 @@ const candidatesMax = 100;
  * The indexes of the elements that remain when as many values as possible have a template of their own (Kuhn's augmenting paths). They are
  * paired by their likeness, and -1 stands in for a missing partner.
  */
-export function unmatched(templates: readonly unknown[], values: readonly unknown[]): [template: number, value: number][] {
+export function unmatched(
+  templates: readonly unknown[],
+  values: readonly unknown[],
+): [template: number, value: number][] {
   const equal = new Map<string, number[]>();
   for (const [at, value] of values.entries()) {
     const text = JSON.stringify(value);
     equal.set(text, [...(equal.get(text) ?? []), at]);
   }
-  const open = [...templates.keys()].filter((at) => equal.get(JSON.stringify(templates[at]))?.shift() === undefined);
+  const open = [...templates.keys()].filter(
+    (at) => equal.get(JSON.stringify(templates[at]))?.shift() === undefined,
+  );
   const free = [...equal.values()].flat().sort((left, right) => left - right);
   const links = new Map(
     open.map((left, at) => {
       const near = free.slice(Math.max(0, at - candidatesMax / 2), at + candidatesMax / 2);
-      return [left, near.map((right) => ({ left, right, distance: mismatches(templates[left], values[right]).length }))];
+      return [
+        left,
+        near.map((right) => ({ left, right, distance: mismatches(templates[left], values[right]).length })),
+      ];
     }),
   );
   const owners = new Map<number, number>();
@@ -119,18 +147,27 @@ export function unmatched(templates: readonly unknown[], values: readonly unknow
   const lefts = new Set(open.filter((left) => !place(left, new Set())));
   const rights = new Set(free.filter((right) => !owners.has(right)));
   const pairs: [number, number][] = [];
-  for (const { left, right } of [...lefts].flatMap((at) => links.get(at)!).sort((one, other) => one.distance - other.distance))
+  for (const { left, right } of [...lefts]
+    .flatMap((at) => links.get(at)!)
+    .sort((one, other) => one.distance - other.distance))
     if (rights.has(right) && lefts.delete(left) && rights.delete(right)) pairs.push([left, right]);
   const [restLeft, restRight] = [[...lefts], [...rights]];
-  while (restLeft.length + restRight.length > 0) pairs.push([restLeft.shift() ?? -1, restRight.shift() ?? -1]);
+  while (restLeft.length + restRight.length > 0)
+    pairs.push([restLeft.shift() ?? -1, restRight.shift() ?? -1]);
   return pairs;
 }
 
 /** Replaces each part of some data that has no parts of its own. */
-export function mapLeaves(data: unknown, map: (leaf: unknown, field: FieldPath) => unknown, field: FieldPath = []): unknown {
+export function mapLeaves(
+  data: unknown,
+  map: (leaf: unknown, field: FieldPath) => unknown,
+  field: FieldPath = [],
+): unknown {
   if (Array.isArray(data)) return data.map((part) => mapLeaves(part, map, [...field, '*']));
   if (!isFields(data)) return map(data, field);
-  return Object.fromEntries(Object.entries(data).map(([name, part]) => [name, mapLeaves(part, map, [...field, name])]));
+  return Object.fromEntries(
+    Object.entries(data).map(([name, part]) => [name, mapLeaves(part, map, [...field, name])]),
+  );
 }
 
 export function leavesOf(data: unknown): { readonly field: FieldPath; readonly value: unknown }[] {
@@ -144,4 +181,6 @@ export const sampleOf = (template: unknown): unknown =>
 
 /** All texts and numbers in some data, as text. */
 export const scalarsIn = (data: unknown): string[] =>
-  leavesOf(data).flatMap(({ value }) => (typeof value === 'string' || typeof value === 'number' ? String(value) : []));
+  leavesOf(data).flatMap(({ value }) =>
+    typeof value === 'string' || typeof value === 'number' ? String(value) : [],
+  );

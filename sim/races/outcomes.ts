@@ -8,13 +8,24 @@ import type { TestedSystem } from './system.ts';
 
 /** Makes a run inconclusive, unless it has failed. */
 export const undecided = (outcome: Outcome, text: string): Outcome =>
-  outcome.verdict === 'failed' ? outcome : { ...outcome, verdict: 'inconclusive', reasons: [{ type: 'check', check: serialEquivalenceCheck, text }] };
+  outcome.verdict === 'failed'
+    ? outcome
+    : {
+        ...outcome,
+        verdict: 'inconclusive',
+        reasons: [{ type: 'check', check: serialEquivalenceCheck, text }],
+      };
 
 /** What the experiments have left out, together with what none of them compares. */
-export const notComparedIn = ({ scenario, support }: TestedSystem, omissions: readonly Omission[]): Omission[] =>
+export const notComparedIn = (
+  { scenario, support }: TestedSystem,
+  omissions: readonly Omission[],
+): Omission[] =>
   distinctBy([
     ...(scenario.workload.ignore ?? []).map((path): Omission => ({ reason: 'ignored', path: [path] })),
-    ...support.requests.flatMap(({ name, staleUs }): Omission[] => (staleUs === undefined ? [] : [{ reason: 'stale', path: [name] }])),
+    ...support.requests.flatMap(({ name, staleUs }): Omission[] =>
+      staleUs === undefined ? [] : [{ reason: 'stale', path: [name] }],
+    ),
     ...omissions,
     ...support.unrecorded.map((name): Omission => ({ reason: 'unrecorded', path: [name] })),
   ]);
@@ -39,14 +50,23 @@ export function totalOf(seed: string, worlds: readonly Outcome[], earlier: reado
   }
   const absences = distinctBy(worlds.flatMap((world) => world.absences ?? []));
   const { unhealthy } = worlds[0]!;
-  const reached = worlds.flatMap(({ sometimes }) => Object.entries(sometimes)).sort(([, left], [, right]) => Number(left) - Number(right));
+  const reached = worlds
+    .flatMap(({ sometimes }) => Object.entries(sometimes))
+    .sort(([, left], [, right]) => Number(left) - Number(right));
   return {
     seed,
     verdict: 'passed',
     violations: [],
     reasons: [],
     fingerprint: fingerprint.hex(),
-    ...sumOf(worlds.map(({ events, virtualUs, wallMs, processes }) => ({ events, virtualUs, wallMs, ...(processes && { processes }) }))),
+    ...sumOf(
+      worlds.map(({ events, virtualUs, wallMs, processes }) => ({
+        events,
+        virtualUs,
+        wallMs,
+        ...(processes && { processes }),
+      })),
+    ),
     faults: sumOf(worlds.map(({ faults }) => faults)),
     messages: sumOf(worlds.map(({ messages }) => messages)),
     operations: sumOf(worlds.map(({ operations }) => operations)),

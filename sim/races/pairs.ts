@@ -1,7 +1,16 @@
 /** Chooses which listed requests meet, in which states, and with which clients and values. */
 import { intersect, isSql } from '../world/programs/footprints.ts';
 import type { Move } from './experiment.ts';
-import { distinctBy, duplicateOf, labelOf, type Moves, sourceOf, valuesOf, type Walk, withValues } from './moves.ts';
+import {
+  distinctBy,
+  duplicateOf,
+  labelOf,
+  type Moves,
+  sourceOf,
+  valuesOf,
+  type Walk,
+  withValues,
+} from './moves.ts';
 import { affects, dataOf, type Profiler, type Situation, type UsedData } from './profiles.ts';
 
 /** One request or two, and the state from which they are sent. */
@@ -58,16 +67,29 @@ export function meetingsOf({ profiles, lab, system }: Profiler, moves: Moves): M
   const meetings: Meeting[] = [];
   for (const first of known.filter(({ isWrite }) => isWrite)) {
     meetings.push(meeting(first.situation.walk, [first.situation], ranks.alone));
-    for (const second of system.scenario.workload.clients > 1 ? known.filter(({ isSimplest }) => isSimplest) : []) {
+    for (const second of system.scenario.workload.clients > 1
+      ? known.filter(({ isSimplest }) => isSimplest)
+      : []) {
       const isTwin = signatureOf(first.situation.walk.at(-1)!) === signatureOf(second.situation.walk.at(-1)!);
       const shareMemory = first.usesMemory && second.usesMemory;
       const isSeen = affects(first.data, second.data) || first.shownBy.includes(second.f);
       const { footprint, isInstant } = second.situation.call;
       // A read may see a part of a write. But it can also break down over that, or leave it behind in a cache.
-      const mayBeHurt = !isInstant && (footprint.filter(({ reads }) => reads.length > 0).length > 1 || first.usesMemory);
-      if (second.isWrite ? !(isTwin || shareMemory || isSeen || affects(second.data, first.data)) : !(isSeen && mayBeHurt)) continue;
-      const isLikely = shareMemory || isUnguarded(first.data, second.data) || isUnguarded(second.data, first.data);
-      const rank = second.isWrite ? (isTwin ? ranks[isLikely ? 'unguardedTwin' : 'twin'] : ranks[isLikely ? 'unguardedPair' : 'pair']) : ranks.read;
+      const mayBeHurt =
+        !isInstant && (footprint.filter(({ reads }) => reads.length > 0).length > 1 || first.usesMemory);
+      if (
+        second.isWrite
+          ? !(isTwin || shareMemory || isSeen || affects(second.data, first.data))
+          : !(isSeen && mayBeHurt)
+      )
+        continue;
+      const isLikely =
+        shareMemory || isUnguarded(first.data, second.data) || isUnguarded(second.data, first.data);
+      const rank = second.isWrite
+        ? isTwin
+          ? ranks[isLikely ? 'unguardedTwin' : 'twin']
+          : ranks[isLikely ? 'unguardedPair' : 'pair']
+        : ranks.read;
       const walks = walksOf(first.situation.walk, second.situation.walk, moves, { isTwin, hasUsers });
       for (const [at, walk] of walks.slice(0, second.isWrite ? undefined : 1).entries())
         meetings.push(meeting(walk, [first.situation, second.situation], rank + Math.min(at, 9)));
@@ -76,51 +98,83 @@ export function meetingsOf({ profiles, lab, system }: Profiler, moves: Moves): M
   // Each meeting tries both orders, so two that differ in nothing else are the same.
   const keyOf = ({ state, round }: Meeting) => {
     const [one, other = one] = round.map(valuesOf) as [ReturnType<typeof valuesOf>];
-    const differing = Object.keys(one).filter((name) => name in other && JSON.stringify(one[name]) !== JSON.stringify(other[name]));
+    const differing = Object.keys(one).filter(
+      (name) => name in other && JSON.stringify(one[name]) !== JSON.stringify(other[name]),
+    );
     const twin = round[0]!.f === round.at(-1)!.f && round;
-    return [state.map(signatureOf).sort(), round.map(signatureOf).sort(), round[0]!.client === round[1]?.client, differing.sort(), twin];
+    return [
+      state.map(signatureOf).sort(),
+      round.map(signatureOf).sort(),
+      round[0]!.client === round[1]?.client,
+      differing.sort(),
+      twin,
+    ];
   };
-  return distinctBy(meetings.sort((left, right) => left.rank - right.rank), keyOf);
+  return distinctBy(
+    meetings.sort((left, right) => left.rank - right.rank),
+    keyOf,
+  );
 }
 
 /** Whether a request that writes has read, without a lock, what another one changes. */
-const isUnguarded = (reader: UsedData, writer: UsedData): boolean => reader.writes.length > 0 && intersect(reader.peeksAt, writer.writes);
+const isUnguarded = (reader: UsedData, writer: UsedData): boolean =>
+  reader.writes.length > 0 && intersect(reader.peeksAt, writer.writes);
 
 /** The ways in which the last moves of two walks can meet. Each is a walk that ends with both. */
-export function walksOf(first: Walk, second: Walk, moves: Moves, { isTwin, hasUsers }: { isTwin: boolean; hasUsers: boolean }): Walk[] {
+export function walksOf(
+  first: Walk,
+  second: Walk,
+  moves: Moves,
+  { isTwin, hasUsers }: { isTwin: boolean; hasUsers: boolean },
+): Walk[] {
   const [lead, usual] = [first.at(-1)!, second.at(-1)!];
   const { variables, predecessors } = moves.requestOf(usual);
   const pools = moves.poolsOf(usual);
 
   /** The second request is for the same things as the first, unless it has prepared its own. */
-  const walkWith = (places: number, change = (move: Move) => move, repeats?: (move: Move) => boolean): Walk => {
+  const walkWith = (
+    places: number,
+    change = (move: Move) => move,
+    repeats?: (move: Move) => boolean,
+  ): Walk => {
     const joined = moves.joined(first.slice(0, -1), second, repeats, places);
     const [state, rival] = [joined.slice(0, -1), joined.at(-1)!];
     const own = state.slice(first.length - 1).map(labelOf);
     const shared = variables.filter(
-      ({ name, source }) => source !== 'fresh' && name in valuesOf(lead) && !own.includes(sourceOf(valuesOf(rival)[name])),
+      ({ name, source }) =>
+        source !== 'fresh' && name in valuesOf(lead) && !own.includes(sourceOf(valuesOf(rival)[name])),
     );
     const client = isTwin && own.length === 0 ? moves.clientAfter(lead.client, places) : rival.client;
-    const adopted = withValues({ ...rival, client }, Object.fromEntries(shared.map(({ name }) => [name, valuesOf(lead)[name]])));
+    const adopted = withValues(
+      { ...rival, client },
+      Object.fromEntries(shared.map(({ name }) => [name, valuesOf(lead)[name]])),
+    );
     const walk = [...state, moves.placed(state, lead)];
     return [...walk, moves.placed(walk, change(adopted))];
   };
   // Without users, it does not matter who sends a request.
   const sameUser = hasUsers ? 0 : 1;
-  const withOtherData = (move: Move) => moves.shifted(move, pools.filter(({ name, isAddress }) => !isAddress && name in valuesOf(lead)));
+  const withOtherData = (move: Move) =>
+    moves.shifted(
+      move,
+      pools.filter(({ name, isAddress }) => !isAddress && name in valuesOf(lead)),
+    );
   const swaps = moves.requestOf(lead).variables.flatMap((mine) =>
     variables
-      .filter(({ name, domain, source }) => name !== mine.name && domain === mine.domain && source !== 'fresh')
+      .filter(
+        ({ name, domain, source }) => name !== mine.name && domain === mine.domain && source !== 'fresh',
+      )
       .map(({ name }) => (move: Move) => {
         const back = mine.name in valuesOf(move) && { [mine.name]: valuesOf(move)[name] };
         return withValues(move, { ...back, [name]: valuesOf(lead)[mine.name] });
       }),
   );
-  const producers = second.filter((move) => Object.values(valuesOf(usual)).some((value) => sourceOf(value) === labelOf(move)));
+  const producers = second.filter((move) =>
+    Object.values(valuesOf(usual)).some((value) => sourceOf(value) === labelOf(move)),
+  );
   const inFlow = ({ f }: Move) => predecessors.includes(f);
   const walks = [
-    walkWith(sameUser),
-    walkWith(1, undefined, inFlow),
+    ...(isTwin && second.length === 1 ? [walkWith(1)] : []), walkWith(sameUser), walkWith(1, undefined, inFlow),
     ...(isTwin ? [[...first, duplicateOf(lead)]] : []),
     walkWith(sameUser, withOtherData),
     // A deadlock needs two values to change places.

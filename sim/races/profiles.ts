@@ -1,8 +1,23 @@
 /** Learns what a request reads and writes, whether it has any effect, and what it takes to undo it. */
 import { entriesOf } from '../scenario/machines/spec.ts';
-import { changedBy, type Footprint, intersect, isSql, kindOfData, readBy, writtenBy } from '../world/programs/footprints.ts';
+import {
+  changedBy,
+  type Footprint,
+  intersect,
+  isSql,
+  kindOfData,
+  readBy,
+  writtenBy,
+} from '../world/programs/footprints.ts';
 import { quietUs } from './bench.ts';
-import { behaviourOf, type Call, type Experiment, hasSucceeded, type Move, type Observation } from './experiment.ts';
+import {
+  behaviourOf,
+  type Call,
+  type Experiment,
+  hasSucceeded,
+  type Move,
+  type Observation,
+} from './experiment.ts';
 import { freshStart, type Lab, unlessAbandoned } from './lab.ts';
 import type { Walk } from './moves.ts';
 import { generalized, mismatches } from './noise.ts';
@@ -56,7 +71,8 @@ export class Profiler {
   }
 
   async watchIdle(): Promise<void> {
-    const watch = (settleUs: number) => unlessAbandoned(this.lab.observe({ state: [], round: [], probes: [], settleUs }));
+    const watch = (settleUs: number) =>
+      unlessAbandoned(this.lab.observe({ state: [], round: [], probes: [], settleUs }));
     const first = await watch(this.system.scenario.recoveryUs);
     const idle = first?.background.length ? await watch(idleUs) : undefined;
     this.ambient = [...new Set(idle?.changes.map(({ place }) => place))];
@@ -68,13 +84,16 @@ export class Profiler {
   }
 
   experimentOf(state: Walk, round: Walk, probes: Walk = []): Experiment {
-    const rested = (move: Move) => (this.settleUsOf([move]) > 0 ? { ...move, restUs: this.settleUsOf([move]) } : move);
+    const rested = (move: Move) =>
+      this.settleUsOf([move]) > 0 ? { ...move, restUs: this.settleUsOf([move]) } : move;
     return { state: state.map((move) => [rested(move)]), round, probes, settleUs: this.settleUsOf(round) };
   }
 
   /** Sends the last move of a walk. Undefined unless it succeeds, and finds all that it captures. */
   async attempt(walk: Walk): Promise<Situation | undefined> {
-    const seen = await unlessAbandoned(this.lab.observe(this.experimentOf(walk.slice(0, -1), walk.slice(-1)), alone));
+    const seen = await unlessAbandoned(
+      this.lab.observe(this.experimentOf(walk.slice(0, -1), walk.slice(-1)), alone),
+    );
     return seen && this.#situationOf(walk, seen, this.settleUsOf(walk.slice(-1)) > 0);
   }
 
@@ -99,16 +118,24 @@ export class Profiler {
     const move = walk.at(-1)!;
     const experiment = this.experimentOf(walk.slice(0, -1), [move]);
     const read = async (repetition: number) =>
-      probes.length === 0 ? {} : resultOf(await lab.observe({ ...experiment, round: [], probes }, { order: [], repetition }), system).probes;
+      probes.length === 0
+        ? {}
+        : resultOf(await lab.observe({ ...experiment, round: [], probes }, { order: [], repetition }), system)
+            .probes;
     // Further reads move the counters that merely count requests.
     if (this.#isTwin) await read(0);
     const before = await read(0);
-    const first = await lab.observe({ ...experiment, settleUs: system.support.isRead(move) ? 0 : recoveryUs }, alone);
+    const first = await lab.observe(
+      { ...experiment, settleUs: system.support.isRead(move) ? 0 : recoveryUs },
+      alone,
+    );
     const call = first.calls[0]!;
     const isLate =
       finishesLater(system, move) ||
       call.footprint.some(({ committedUs = 0 }) => committedUs > call.operation.returnUs! + quietUs) ||
-      changedBy(first.background).some((place) => !this.ambient.includes(place) && first.changes.some((change) => change.place === place));
+      changedBy(first.background).some(
+        (place) => !this.ambient.includes(place) && first.changes.some((change) => change.place === place),
+      );
     const situation = this.#situationOf(walk, first, isLate);
     if (situation === undefined) return undefined;
     // Without a database, a fresh start is cheap, and a write that stores nothing has most likely changed some memory.
@@ -124,12 +151,23 @@ export class Profiler {
     );
     if (isInMemory && drift.length > 0) lab.remedies.set(move.f, freshStart);
     let usual: unknown = await read(1);
-    for (const repetition of [2, 3]) if (mismatches(usual, before).length > 0) usual = generalized(usual, await read(repetition));
-    const shownBy = mismatches(generalized(usual, before), other!.probes).map(({ field }) => probes[Number(field[0])]!.f);
+    for (const repetition of [2, 3])
+      if (mismatches(usual, before).length > 0) usual = generalized(usual, await read(repetition));
+    const shownBy = mismatches(generalized(usual, before), other!.probes).map(
+      ({ field }) => probes[Number(field[0])]!.f,
+    );
     const hasEffect = situation.changed.length + shownBy.length > 0;
     return {
-      profile: { situations: [situation], hasEffect, isLate, shownBy, drift: drift.map((each) => JSON.stringify(each)) },
-      isRestored: [slow, again].every(({ calls }) => behaviourOf(calls[0]!) === behaviourOf(call)) && mismatches(usual, before).length === 0,
+      profile: {
+        situations: [situation],
+        hasEffect,
+        isLate,
+        shownBy,
+        drift: drift.map((each) => JSON.stringify(each)),
+      },
+      isRestored:
+        [slow, again].every(({ calls }) => behaviourOf(calls[0]!) === behaviourOf(call)) &&
+        mismatches(usual, before).length === 0,
     };
   }
 
@@ -142,18 +180,26 @@ export class Profiler {
     };
     const afterItself = await answerIn([0, 1], 0);
     let usual: unknown = await answerIn([1], 0);
-    for (const repetition of [1, 2, 3]) if (mismatches(usual, afterItself).length > 0) usual = generalized(usual, await answerIn([1], repetition));
+    for (const repetition of [1, 2, 3])
+      if (mismatches(usual, afterItself).length > 0)
+        usual = generalized(usual, await answerIn([1], repetition));
     return mismatches(usual, afterItself).length > 0;
   }
 
-  #situationOf(walk: Walk, { calls: [call], changes, background }: Observation, isLate: boolean): Situation | undefined {
+  #situationOf(
+    walk: Walk,
+    { calls: [call], changes, background }: Observation,
+    isLate: boolean,
+  ): Situation | undefined {
     if (!hasSucceeded(call!) || call!.captured?.includes(undefined)) return undefined;
     const written = writtenBy(call!.footprint);
     const own = changes.filter(({ place }) => !this.ambient.includes(place) || written.includes(place));
     // A key may have expired again by now.
     const keys = changedBy(call!.footprint.filter(({ store }) => store === 'redis'));
     const changed = [...new Set([...own.map(({ place }) => place), ...keys])];
-    const appended = changed.filter((place) => own.every((change) => change.place !== place || change.before === undefined));
+    const appended = changed.filter((place) =>
+      own.every((change) => change.place !== place || change.before === undefined),
+    );
     return { walk, call: call!, background: isLate ? background : [], changed, appended };
   }
 }
@@ -162,7 +208,8 @@ export class Profiler {
 export function dataOf({ call, background, changed, appended }: Situation) {
   const footprint = [...call.footprint, ...background];
   const written = [...writtenBy(footprint), ...changed];
-  const isLog = (place: string) => appended.includes(place) && footprint.every((access) => isSql(access) || !access.writes.includes(place));
+  const isLog = (place: string) =>
+    appended.includes(place) && footprint.every((access) => isSql(access) || !access.writes.includes(place));
   const kinds = (places: readonly string[]) => [...new Set(places.map(kindOfData))];
   const unlocked = call.footprint.filter(({ writes, syntax }) => writes.length === 0 && !syntax?.takesLock);
   return {
@@ -175,4 +222,5 @@ export function dataOf({ call, background, changed, appended }: Situation) {
 
 export type UsedData = ReturnType<typeof dataOf>;
 
-export const affects = (writer: UsedData, other: UsedData): boolean => intersect(writer.writes, other.dependsOn);
+export const affects = (writer: UsedData, other: UsedData): boolean =>
+  intersect(writer.writes, other.dependsOn);

@@ -6,11 +6,18 @@ import type { Violation } from '../check/index.ts';
 import type { Omission, Outcome } from '../run/outcome.ts';
 import { Bench, type InTurn, WorldEnded } from './bench.ts';
 import { Comparison, repetitionsMax } from './comparison.ts';
-import { callsOf, type Experiment, isDisturbed, type Move, type Observation, outlineOf, type Round, roundsOf } from './experiment.ts';
+import {
+  type Experiment,
+  isDisturbed,
+  type Move,
+  type Observation,
+  outlineOf,
+  type Round,
+  roundsOf,
+} from './experiment.ts';
 import type { Fit } from './judge.ts';
 import { freshStart, Lab, unlessAbandoned } from './lab.ts';
 import { distinctBy, labelOf, Moves, withValues } from './moves.ts';
-import { scalarsIn } from './noise.ts';
 import { notComparedIn, undecided } from './outcomes.ts';
 import type { Launch, TestedSystem } from './system.ts';
 import { violationOf } from './violation.ts';
@@ -20,13 +27,18 @@ const probesMax = 60;
 const roundMax = 4;
 
 /** An experiment for each round of a script that overlaps or is interrupted, and the rounds after the last of them. */
-export function experimentsIn({ scenario, support }: TestedSystem): { experiments: Experiment[]; rest: Round[] } {
+export function experimentsIn({ scenario, support }: TestedSystem): {
+  experiments: Experiment[];
+  rest: Round[];
+} {
   const counts = new Map<string, number>();
   // The workload would number them in the order in which they are sent, and that differs between serial orders.
   const labelled = (move: Move) => {
     counts.set(move.client, (counts.get(move.client) ?? 0) + 1);
     const isListed = support.requests.some(({ name }) => name === move.f);
-    return isListed && labelOf(move) === undefined ? withValues(move, { label: `${move.client}.${counts.get(move.client)}` }) : move;
+    return isListed && labelOf(move) === undefined
+      ? withValues(move, { label: `${move.client}.${counts.get(move.client)}` })
+      : move;
   };
   const rounds = roundsOf(scenario.workload.script!).map((round) => round.map(labelled));
   const moves = new Moves(support.requests, scenario.workload.clients);
@@ -35,14 +47,22 @@ export function experimentsIn({ scenario, support }: TestedSystem): { experiment
   const experiments = rounds.flatMap((round, at): Experiment[] => {
     if (!isDisturbed(round) || (at < last && round.every(support.isRead))) return [];
     const state = rounds.slice(0, at);
-    const probes = [...(at === last ? rest.flat() : []), ...moves.probes(state.flat(), round, true).slice(0, probesMax)];
+    const probes = [
+      ...(at === last ? rest.flat() : []),
+      ...moves.probes(state.flat(), round, true).slice(0, probesMax),
+    ];
     return [{ state, round, probes, settleUs: scenario.recoveryUs }];
   });
   return { experiments, rest: last < 0 ? rest : [] };
 }
 
 /** @param launchMain performs the run of the script itself */
-export async function replayScript(system: TestedSystem, seed: string, launchMain: Launch): Promise<Outcome> {
+export async function replayScript(
+  system: TestedSystem,
+  seed: string,
+  launchMain: Launch,
+  isAlone = false,
+): Promise<Outcome> {
   const { experiments, rest } = experimentsIn(system);
   const watch = async (launch: Launch, experiment: Experiment | undefined, isJudged: boolean) => {
     const bench = new Bench({ ...system, launch }, seed, isJudged);
@@ -62,19 +82,30 @@ export async function replayScript(system: TestedSystem, seed: string, launchMai
   const main = await watch(launchMain, experiments.at(-1), true);
   const { outcome } = main;
   // A leak or a hang must not hide a race.
-  if (main.seen === undefined || outcome.violations.some(({ cause }) => cause?.severity !== 'error')) return outcome;
+  if (
+    isAlone ||
+    main.seen === undefined ||
+    outcome.violations.some(({ cause }) => cause?.severity !== 'error')
+  )
+    return outcome;
   if (experiments.some(({ round }) => round.length > roundMax))
-    return undecided(outcome, `a script can send at most ${roundMax} requests at once, because each order of them is tried`);
+    return undecided(
+      outcome,
+      `a script can send at most ${roundMax} requests at once, because each order of them is tried`,
+    );
 
   const violations: Violation[] = [];
   const omissions: Omission[] = [];
   try {
     for (const experiment of experiments) {
-      const { seen } = experiment === experiments.at(-1) ? main : await watch(system.launch, experiment, false);
+      const { seen } =
+        experiment === experiments.at(-1) ? main : await watch(system.launch, experiment, false);
       const fit = seen && (await unlessAbandoned(judgeAfresh(system, seed, experiment, seen)));
-      if (fit === undefined) return undecided(outcome, 'another check fails when the requests are sent one at a time');
+      if (fit === undefined)
+        return undecided(outcome, 'another check fails when the requests are sent one at a time');
       omissions.push(...fit.omissions);
-      if (fit.deviations.length > 0) violations.push({ ...violationOf(seen!, fit, main.entries), atUs: outcome.virtualUs });
+      if (fit.deviations.length > 0)
+        violations.push({ ...violationOf(seen!, fit, main.entries), atUs: outcome.virtualUs });
     }
   } catch (error) {
     if (!(error instanceof WorldEnded)) throw error;
@@ -89,15 +120,28 @@ export async function replayScript(system: TestedSystem, seed: string, launchMai
  * There are two ways to repeat an order, and each takes more for noise than it should: after an undo, whatever counts up in memory; with
  * another seed, the random ids of the state. So a result must be explained in both ways.
  */
-async function judgeAfresh(system: TestedSystem, seed: string, scripted: Experiment, seen: Observation): Promise<Fit> {
+async function judgeAfresh(
+  system: TestedSystem,
+  seed: string,
+  scripted: Experiment,
+  seen: Observation,
+): Promise<Fit> {
   // A script may leave the choice of some values to its clients.
-  const round = scripted.round.map((move, at) => ({ ...move, value: seen.calls[at]!.operation.value ?? move.value }));
+  const round = scripted.round.map((move, at) => ({
+    ...move,
+    value: seen.calls[at]!.operation.value ?? move.value,
+  }));
   const experiment = { ...scripted, round };
   const undoing = new Lab(system, seed);
-  const afresh = new Lab(system, seed, round.map(({ f }) => [f, freshStart]));
+  const afresh = new Lab(
+    system,
+    seed,
+    round.map(({ f }) => [f, freshStart]),
+  );
   const cache = new Map<string, Observation[]>();
   const remembered = async (key: unknown, lab: Lab, observe: () => Promise<Observation[]>) => {
-    if (!cache.has(JSON.stringify(key))) cache.set(JSON.stringify(key), await observe().finally(() => lab.close()));
+    if (!cache.has(JSON.stringify(key)))
+      cache.set(JSON.stringify(key), await observe().finally(() => lab.close()));
     return cache.get(JSON.stringify(key))!;
   };
   const afterUndo = ({ order, isPatient }: InTurn) =>
@@ -111,8 +155,13 @@ async function judgeAfresh(system: TestedSystem, seed: string, scripted: Experim
       return samples;
     });
   const withOtherSeed = async (inTurn: Required<InTurn>) =>
-    (await (inTurn.repetition === 0 ? afterUndo(inTurn) : remembered(inTurn, afresh, async () => [await afresh.observe(experiment, inTurn)])))[0]!;
-  const cheaply = async (inTurn: Required<InTurn>) => (await afterUndo(inTurn))[inTurn.repetition] ?? withOtherSeed(inTurn);
+    (
+      await (inTurn.repetition === 0
+        ? afterUndo(inTurn)
+        : remembered(inTurn, afresh, async () => [await afresh.observe(experiment, inTurn)]))
+    )[0]!;
+  const cheaply = async (inTurn: Required<InTurn>) =>
+    (await afterUndo(inTurn))[inTurn.repetition] ?? withOtherSeed(inTurn);
   const fit = await new Comparison(system, round, cheaply).judge(seen);
   if (fit.deviations[0]?.severity === 'data') return fit;
   const other = await new Comparison(system, round, withOtherSeed).judge(seen);

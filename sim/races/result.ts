@@ -25,12 +25,15 @@ export interface ComparedResult {
 export function resultOf(observation: Observation, declarations: Declarations): ComparedResult {
   const { consistency, ignore } = declarations;
   const outputOf = (call: Call | undefined) =>
-    call && parsed(withoutSelected(call.operation.f, call.operation.output, ignore), consistency === 'strict');
+    call &&
+    parsed(withoutSelected(call.operation.f, call.operation.output, ignore), consistency === 'strict');
   const groups = [...groupedChanges(observation, declarations)];
   return {
     answers: { ...observation.calls.map(outputOf) },
     probes: { ...observation.probes.map(outputOf) },
-    data: Object.fromEntries(groups.map(([group, changes]) => [group, changes.map((change) => entryOf(change, ignore))])),
+    data: Object.fromEntries(
+      groups.map(([group, changes]) => [group, changes.map((change) => entryOf(change, ignore))]),
+    ),
   };
 }
 
@@ -46,7 +49,10 @@ const isNamed = ({ store }: Change): boolean => store === 'redis' || store === '
 
 /** An entry such as `db/audit` or `cache/metrics:*` names whole places. */
 export const isIgnored = (place: string, ignore: readonly string[]): boolean =>
-  ignore.some((entry) => entry.includes('/') && (entry.endsWith('*') ? place.startsWith(entry.slice(0, -1)) : place === entry));
+  ignore.some(
+    (entry) =>
+      entry.includes('/') && (entry.endsWith('*') ? place.startsWith(entry.slice(0, -1)) : place === entry),
+  );
 
 /** Undefined if the scenario ignores all that has changed. */
 function entryOf(change: Change, ignore: readonly string[]): object | undefined {
@@ -56,7 +62,11 @@ function entryOf(change: Change, ignore: readonly string[]): object | undefined 
   const [before, after] = [change.before, change.after].map((side) => {
     const data = parsed(store === 'file' ? inLines(side) : side, false);
     // A short path that ignores a field of responses must not hide a whole table of the same name.
-    return withoutSelected(name, data, ignore.filter((path) => path !== name && !path.startsWith('$')));
+    return withoutSelected(
+      name,
+      data,
+      ignore.filter((path) => path !== name && !path.startsWith('$')),
+    );
   });
   const key = isNamed(change) ? name : isSql(change) ? change.key : undefined;
   if (before === undefined) return { ...(isNamed(change) && { key }), added: after };
@@ -67,7 +77,8 @@ function entryOf(change: Change, ignore: readonly string[]): object | undefined 
 
 /** Leaving out what has not changed tells a new random value from an old one that was written back. */
 function changedPart(before: unknown, after: unknown): unknown {
-  if (!isFields(before) || !isFields(after)) return JSON.stringify(before) === JSON.stringify(after) ? undefined : (after ?? null);
+  if (!isFields(before) || !isFields(after))
+    return JSON.stringify(before) === JSON.stringify(after) ? undefined : (after ?? null);
   const parts = Object.keys({ ...before, ...after })
     .map((name) => [name, changedPart(before[name], after[name])])
     .filter(([, part]) => part !== undefined);

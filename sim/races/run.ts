@@ -13,7 +13,7 @@ import { type Agenda, type AgendaItem, agendaOf } from './agenda.ts';
 import { quietUs, WorldEnded } from './bench.ts';
 import { type Experiment, isFaulty, type Round, scriptOf, unscheduled } from './experiment.ts';
 import { type Concern, freshStart, Lab } from './lab.ts';
-import { distinctBy, duplicateOf, labelOf, Moves, valuesOf, withValues } from './moves.ts';
+import { duplicateOf, Moves, valuesOf } from './moves.ts';
 import { notComparedIn, totalOf, undecided } from './outcomes.ts';
 import { experimentsIn, replayScript } from './replay.ts';
 import { allowedIn, allowedLike } from './schedules.ts';
@@ -31,16 +31,27 @@ export interface RaceHooks {
 type Options = RunControls & RunHooks & RaceHooks;
 
 /** Undefined if the seed is an ordinary run. */
-export function runExperiments(scenario: Scenario, seed: Seed, catalogue: Catalogue, pump: Pump, options: Options): Promise<Outcome> | undefined {
+export function runExperiments(
+  scenario: Scenario,
+  seed: Seed,
+  catalogue: Catalogue,
+  pump: Pump,
+  options: Options,
+): Promise<Outcome> | undefined {
   if (!isJudgedSerially(scenario) || options.driver !== undefined || options.isTrial) return undefined;
   if (hasAgenda(scenario) && !isPartOfAgenda(scenario, seed.text)) return undefined;
   if (!hasAgenda(scenario) && !isExperiment(scenario)) {
-    const text = 'a script cannot be compared under timed or random faults; remove them, and give one of its requests an interrupt';
+    const text =
+      'a script cannot be compared under timed or random faults; remove them, and give one of its requests an interrupt';
     return runScenario(scenario, seed, catalogue, pump, options).then((outcome) => undecided(outcome, text));
   }
   const startMs = pump.nowMs();
   const run = new RaceRun(scenario, seed, catalogue, pump, options);
-  const running = hasAgenda(scenario) ? run.part() : seed.strategy.name === 'timing' ? run.otherSchedules() : run.replay(scenario, options);
+  const running = hasAgenda(scenario)
+    ? run.part()
+    : seed.strategy.name === 'timing'
+      ? run.otherSchedules()
+      : run.replay(scenario, options);
   return running
     .catch((error) => {
       if (error instanceof WorldEnded) return error.outcome;
@@ -60,7 +71,10 @@ class RaceRun {
   readonly #options: Options;
   readonly #system: TestedSystem;
   /** By the name of their cause. */
-  readonly #findings = new Map<string, { readonly violation: Violation; readonly script: Scenario; readonly outcome: Outcome }>();
+  readonly #findings = new Map<
+    string,
+    { readonly violation: Violation; readonly script: Scenario; readonly outcome: Outcome }
+  >();
   /** By the name that the search has given a bug: how often it was replayed, or true once that has worked. */
   readonly #replays = new Map<string, number | true>();
 
@@ -75,7 +89,8 @@ class RaceRun {
 
   #launcher(options: Options): Launch {
     return async (scenario, seed, driver, watch) =>
-      (await runOnce(scenario, plainSeed(seed), this.#catalogue, this.#pump, { ...options, driver, watch })).outcome;
+      (await runOnce(scenario, plainSeed(seed), this.#catalogue, this.#pump, { ...options, driver, watch }))
+        .outcome;
   }
 
   #systemOf(scenario: Scenario): TestedSystem {
@@ -83,11 +98,14 @@ class RaceRun {
     const announce = (activity: string) => {
       this.#pump.heartbeat.activity = activity;
     };
-    return testedSystem(scenario, this.#catalogue, { launch: this.#launcher({ watchNondeterminism, watchUnsupported, watchConsole }), announce });
+    return testedSystem(scenario, this.#catalogue, {
+      launch: this.#launcher({ watchNondeterminism, watchUnsupported, watchConsole }),
+      announce,
+    });
   }
 
   replay(script: Scenario, options: Options): Promise<Outcome> {
-    return replayScript(this.#systemOf(script), this.#seed, this.#launcher(options));
+    return replayScript(this.#systemOf(script), this.#seed, this.#launcher(options), options.isAlone);
   }
 
   /** Seed n works through the n-th part of the agenda. After the last part, seeds begin again with other random values. */
@@ -96,16 +114,27 @@ class RaceRun {
     const agenda = this.#options.agendas?.get(scenario) ?? (await agendaOf(this.#system));
     this.#options.agendas?.set(scenario, agenda);
     const { parts, ambient, writes, unreached } = agenda;
-    const index = (/^[1-9]\d{0,14}$/.test(this.#seed) ? Number(this.#seed) - 1 : hashText(this.#seed) >>> 0) % parts.length;
+    const index =
+      (/^[1-9]\d{0,14}$/.test(this.#seed) ? Number(this.#seed) - 1 : hashText(this.#seed) >>> 0) %
+      parts.length;
     const ignore = [...this.#system.ignore, ...ambient];
-    const steady = { ...steadyScenario(scenario), workload: { ...scenario.workload, ...(ignore.length > 0 && { ignore }) } };
+    const steady = {
+      ...steadyScenario(scenario),
+      workload: { ...scenario.workload, ...(ignore.length > 0 && { ignore }) },
+    };
     const lab = new Lab(this.#systemOf(steady), this.#seed, agenda.remedies);
     if (index === 0) lab.concerns.push(...agenda.concerns);
     const search = new RaceSearch(this.#systemOf(steady), lab, allowedIn(scenario), agenda.read);
     const tried = await this.#workThrough(parts[index]!, search, lab, steady);
-    const names = [...tried].flatMap(([{ name, round }, { collisions }]) => (round.length > 1 && collisions > 0 ? name : []));
-    const sum = (count: 'collisions' | 'faults') => [...tried.values()].reduce((total, each) => total + each[count], 0);
-    const total = index === 0 ? totalOf(this.#seed, [...agenda.outcomes, ...lab.outcomes]) : totalOf(this.#seed, lab.outcomes, agenda.outcomes);
+    const names = [...tried].flatMap(([{ name, round }, { collisions }]) =>
+      round.length > 1 && collisions > 0 ? name : [],
+    );
+    const sum = (count: 'collisions' | 'faults') =>
+      [...tried.values()].reduce((total, each) => total + each[count], 0);
+    const total =
+      index === 0
+        ? totalOf(this.#seed, [...agenda.outcomes, ...lab.outcomes])
+        : totalOf(this.#seed, lab.outcomes, agenda.outcomes);
     const raceCoverage = {
       part: index + 1,
       parts: parts.length,
@@ -117,7 +146,13 @@ class RaceRun {
       unreached,
     };
     const omissions = ambient.map((place): Omission => ({ reason: 'ambient', path: [place] }));
-    return this.#concluded({ ...total, raceCoverage }, [...tried.values()], omissions, parts[index]![0], steady);
+    return this.#concluded(
+      { ...total, raceCoverage },
+      [...tried.values()],
+      omissions,
+      parts[index]![0],
+      steady,
+    );
   }
 
   /** Any change to a program moves its accesses, so the one schedule with which a bug was found says little about a fix. */
@@ -127,19 +162,45 @@ class RaceRun {
     const { experiments } = experimentsIn(system);
     if (experiments.length === 0) return this.replay(this.#scenario, this.#options);
     const items = experiments.map(
-      ({ round, ...rest }): AgendaItem => ({ ...rest, round: round.map(unscheduled), name: round.map(({ f }) => f).join(' × '), isVariant: false, controls: [] }),
+      ({ round, ...rest }): AgendaItem => ({
+        ...rest,
+        round: round.map(unscheduled),
+        name: round.map(({ f }) => f).join(' × '),
+        isVariant: false,
+        controls: [],
+      }),
     );
     const moves = experiments.flatMap(({ round }) => round);
-    const lab = new Lab(system, this.#seed, moves.map(({ f }) => [f, freshStart]));
-    const tried = [...(await this.#workThrough(items, new RaceSearch(system, lab, allowedLike(moves), []), lab, scenario)).values()];
+    const lab = new Lab(
+      system,
+      this.#seed,
+      moves.map(({ f }) => [f, freshStart]),
+    );
+    const tried = [
+      ...(
+        await this.#workThrough(items, new RaceSearch(system, lab, allowedLike(moves), []), lab, scenario)
+      ).values(),
+    ];
     if (lab.outcomes.length === 0) return this.replay(this.#scenario, this.#options);
     const schedules = tried.reduce((total, { collisions, faults }) => total + collisions + faults, 0);
-    return this.#concluded({ ...totalOf(this.#seed, lab.outcomes), schedules }, tried, [], items[0], scenario);
+    return this.#concluded(
+      { ...totalOf(this.#seed, lab.outcomes), schedules },
+      tried,
+      [],
+      items[0],
+      scenario,
+    );
   }
 
-  async #workThrough(items: readonly AgendaItem[], search: RaceSearch, lab: Lab, steady: Scenario): Promise<Map<AgendaItem, Tried>> {
+  async #workThrough(
+    items: readonly AgendaItem[],
+    search: RaceSearch,
+    lab: Lab,
+    steady: Scenario,
+  ): Promise<Map<AgendaItem, Tried>> {
     const all = new Map<AgendaItem, Tried>();
-    const isDamage = ({ violation }: { readonly violation: Violation }) => violation.cause!.severity === 'data';
+    const isDamage = ({ violation }: { readonly violation: Violation }) =>
+      violation.cause!.severity === 'data';
     const pending: Suspect[] = [];
     // Only one world runs at a time, so suspects wait for the end unless they may end the sweep.
     const confirm = async () => {
@@ -153,7 +214,9 @@ class RaceRun {
         const isUrgent = pending.some(isDamage) || lab.concerns.some(({ check }) => check === 'invariants');
         if (this.#options.stopsAtDamage && isUrgent && (await confirm())) break;
         all.set(item, await search.try(item));
-        pending.push(...all.get(item)!.suspects.filter(({ violation }) => this.#mayReplay(violation.cause!.name)));
+        pending.push(
+          ...all.get(item)!.suspects.filter(({ violation }) => this.#mayReplay(violation.cause!.name)),
+        );
       }
       await confirm();
     } finally {
@@ -177,7 +240,10 @@ class RaceRun {
     const [read] = new Moves(this.#system.support.requests, 1).probes(state.flat(), round, false);
     if (read === undefined || round.some(isFaulty)) return;
     const warmUp = round.map(({ client }, at) => duplicateOf({ ...read, client }, `w${at}`));
-    await this.#confirm(name, this.#scriptOf({ ...experiment, state: [...state, warmUp] }, { ...steady, recoveryUs }));
+    await this.#confirm(
+      name,
+      this.#scriptOf({ ...experiment, state: [...state, warmUp] }, { ...steady, recoveryUs }),
+    );
   }
 
   async #confirmConcern({ check, experiment }: Concern, steady: Scenario): Promise<void> {
@@ -186,46 +252,99 @@ class RaceRun {
     // An invariant may count on `{value}` and `{uuid}` being new in each request, which they are not in a duplicate.
     const fresh = moves.flatMap((move) => {
       const variables = this.#system.support.requests.find(({ name }) => name === move.f)?.variables ?? [];
-      return variables.flatMap(({ name, source }) => (source === 'fresh' ? `${name} ${valuesOf(move)[name]}` : []));
+      return variables.flatMap(({ name, source }) =>
+        source === 'fresh' ? `${name} ${valuesOf(move)[name]}` : [],
+      );
     });
     if (check === 'invariants' && new Set(fresh).size < fresh.length) return;
     // One connection may be kept on purpose.
-    const copies = check === 'connections-returned' ? ['x', 'y', 'z'].map((suffix) => round.map((move) => duplicateOf(move, suffix))) : [];
+    const copies =
+      check === 'connections-returned'
+        ? ['x', 'y', 'z'].map((suffix) => round.map((move) => duplicateOf(move, suffix)))
+        : [];
     const name = check === 'invariants' ? check : `${check} ${round.at(-1)?.f}`;
-    await this.#confirm(name, this.#scriptOf({ ...experiment, state: [...state, ...copies] }, steady, check), true);
+    await this.#confirm(
+      name,
+      this.#scriptOf({ ...experiment, state: [...state, ...copies] }, steady, check),
+      true,
+    );
   }
 
-  #scriptOf({ state, round, probes }: Experiment, steady: Scenario, check = serialEquivalenceCheck): Scenario {
+  #scriptOf(
+    { state, round, probes }: Experiment,
+    steady: Scenario,
+    check = serialEquivalenceCheck,
+  ): Scenario {
     const { requests } = this.#system.support;
     // The listed reads follow a disturbed round anyway.
-    const reads = probes.filter(({ f }) => requests.every(({ name }) => name !== f) || (check === 'no-uncaught-error' && round.length < 2));
-    const script = scriptOf([...state, round, ...reads.map((read): Round => [duplicateOf(read, 's')])].filter(({ length }) => length > 0));
+    const reads = probes.filter(
+      ({ f }) =>
+        requests.every(({ name }) => name !== f) || (check === 'no-uncaught-error' && round.length < 2),
+    );
+    const script = scriptOf(
+      [...state, round, ...reads.map((read): Round => [duplicateOf(read, 's')])].filter(
+        ({ length }) => length > 0,
+      ),
+    );
     const { rounds: _, ...workload } = steady.workload;
     const { warnings, about } = this.#scenario;
-    const whole = { ...steady, about, ...(warnings && { warnings }), workload: { ...workload, script }, seeds: [this.#seed] };
+    const whole = {
+      ...steady,
+      about,
+      ...(warnings && { warnings }),
+      workload: { ...workload, script },
+      seeds: [this.#seed],
+    };
     return { ...asRegression(whole, check, this.#catalogue), checks: steady.checks };
   }
 
   /** @param isHint whether the search has seen no violation, but only a sign of one */
   async #confirm(name: string, script: Scenario, isHint = false): Promise<void> {
     if (!this.#mayReplay(name)) return;
-    const { remember = (_, __, run) => run(), watchNondeterminism, watchUnsupported, watchConsole } = this.#options;
+    const {
+      remember = (_, __, run) => run(),
+      watchNondeterminism,
+      watchUnsupported,
+      watchConsole,
+    } = this.#options;
     this.#system.announce(`confirming from a fresh start: ${name}`);
-    const outcome = await remember(script, this.#seed, () => this.replay(script, { watchNondeterminism, watchUnsupported, watchConsole, record: 'full' }));
+    const outcome = await remember(script, this.#seed, () =>
+      this.replay(script, { watchNondeterminism, watchUnsupported, watchConsole, record: 'full' }),
+    );
     if (outcome.unsupported ?? outcome.nondeterminismSource) throw new WorldEnded(outcome);
-    this.#replays.set(name, outcome.verdict === 'failed' || Number(this.#replays.get(name) ?? 0) + (isHint ? 2 : 1));
+    this.#replays.set(
+      name,
+      outcome.verdict === 'failed' || Number(this.#replays.get(name) ?? 0) + (isHint ? 2 : 1),
+    );
     for (const violation of outcome.violations)
-      if (!this.#findings.has(violation.cause!.name)) this.#findings.set(violation.cause!.name, { violation, script, outcome });
+      if (!this.#findings.has(violation.cause!.name))
+        this.#findings.set(violation.cause!.name, { violation, script, outcome });
   }
 
-  async #concluded(total: Outcome, tried: readonly Tried[], omissions: readonly Omission[], first: AgendaItem | undefined, steady: Scenario): Promise<Outcome> {
-    const findings = [...this.#findings.values()].sort((left, right) => bySeverity(left.violation.cause!, right.violation.cause!));
+  async #concluded(
+    total: Outcome,
+    tried: readonly Tried[],
+    omissions: readonly Omission[],
+    first: AgendaItem | undefined,
+    steady: Scenario,
+  ): Promise<Outcome> {
+    const findings = [...this.#findings.values()].sort((left, right) =>
+      bySeverity(left.violation.cause!, right.violation.cause!),
+    );
     const unconfirmed = tried
       .flatMap(({ suspects }) => suspects.map(({ violation }) => violation.cause!.name))
-      .flatMap((name): Omission[] => (this.#replays.get(name) === true ? [] : [{ reason: 'unconfirmed', path: [name] }]));
-    const notCompared = notComparedIn(this.#system, [...omissions, ...tried.flatMap((each) => each.omissions), ...unconfirmed]);
+      .flatMap((name): Omission[] =>
+        this.#replays.get(name) === true ? [] : [{ reason: 'unconfirmed', path: [name] }],
+      );
+    const notCompared = notComparedIn(this.#system, [
+      ...omissions,
+      ...tried.flatMap((each) => each.omissions),
+      ...unconfirmed,
+    ]);
     // A seed has many worlds. Its record is that of its worst finding, or else of its first experiment.
-    const shown = () => findings[0]?.script ?? this.#scriptOf(first ?? { state: [], round: [], probes: [], settleUs: 0 }, steady);
+    const shown = () =>
+      findings[0]?.script ??
+      this.#scriptOf(first ?? { state: [], round: [], probes: [], settleUs: 0 }, steady);
     const { record } = this.#options.record === 'full' ? await this.replay(shown(), this.#options) : {};
     const passed = { ...total, notCompared, ...(record && { record }) };
     if (findings.length === 0) return passed;

@@ -9,7 +9,16 @@ import { callFaults, type Interruption } from '../scenario/interruption.ts';
 import type { Scenario } from '../scenario/scenario.ts';
 import { allowsFault } from '../world/faults/permissions.ts';
 import type { Access } from '../world/programs/accesses.ts';
-import { changedBy, type Footprint, intersect, isSql, kindOfData, publishes, readBy, writtenBy } from '../world/programs/footprints.ts';
+import {
+  changedBy,
+  type Footprint,
+  intersect,
+  isSql,
+  kindOfData,
+  publishes,
+  readBy,
+  writtenBy,
+} from '../world/programs/footprints.ts';
 import { type Call, type Move, type Round, roundUs } from './experiment.ts';
 import { distinctBy, withValues } from './moves.ts';
 
@@ -18,7 +27,8 @@ const silenceUs = 8_000;
 /** Such a request gets so many different head starts. */
 const headStarts = 5;
 
-const durationUsOf = ({ operation }: Call): number => (operation.returnUs ?? operation.callUs!) - operation.callUs!;
+const durationUsOf = ({ operation }: Call): number =>
+  (operation.returnUs ?? operation.callUs!) - operation.callUs!;
 
 /** Names an access by its table and its number there. */
 function pointOf(access: Access, counted: Footprint): Pick<Interruption, 'after' | 'on'> {
@@ -32,47 +42,82 @@ function pointOf(access: Access, counted: Footprint): Pick<Interruption, 'after'
  * @param rivals what the others do, in any order
  * @param usesMemory whether the requests may also meet in memory, so that each access is a chance to overtake
  */
-export function overtakings([first, ...others]: Round, lead: Call, rivals: Footprint, usesMemory: boolean): Round[] {
+export function overtakings(
+  [first, ...others]: Round,
+  lead: Call,
+  rivals: Footprint,
+  usesMemory: boolean,
+): Round[] {
   const { footprint, operation } = lead;
   const [read, written] = [readBy(rivals).map(kindOfData), writtenBy(rivals).map(kindOfData)];
   const conflicts = ({ reads, writes }: Access) =>
     intersect(writes.map(kindOfData), read) || intersect([...reads, ...writes].map(kindOfData), written);
   const answered = footprint.filter(({ atUs }) => atUs <= operation.returnUs!);
   // Between two accesses that the rival can neither notice nor affect, a switch gives nothing new. Nor does one after the last access.
-  const points = answered.filter((access) => usesMemory || ((conflicts(access) || access.isCommit) && access !== footprint.at(-1)));
+  const points = answered.filter(
+    (access) => usesMemory || ((conflicts(access) || access.isCommit) && access !== footprint.at(-1)),
+  );
   const moments = [operation.callUs!, ...answered.map(({ atUs }) => atUs), operation.returnUs!];
-  const isSilent = !lead.isInstant && (footprint.length === 0 || (usesMemory && moments.some((atUs, at) => atUs - (moments[at - 1] ?? atUs) > silenceUs)));
-  const delaysUs = Array.from({ length: isSilent ? headStarts : 0 }, (_, at) => Math.floor((durationUsOf(lead) * (at + 1)) / (headStarts + 1) / 1000) * 1000);
+  const isSilent =
+    !lead.isInstant &&
+    (footprint.length === 0 ||
+      (usesMemory && moments.some((atUs, at) => atUs - (moments[at - 1] ?? atUs) > silenceUs)));
+  const delaysUs = Array.from(
+    { length: isSilent ? headStarts : 0 },
+    (_, at) => Math.floor((durationUsOf(lead) * (at + 1)) / (headStarts + 1) / 1000) * 1000,
+  );
   return [
-    ...points.map((access): Round => [{ ...first!, interrupt: { by: 'others', ...pointOf(access, footprint) } }, ...others]),
-    ...[...new Set(delaysUs)].filter(Boolean).map((delayUs): Round => [first!, ...others.map((move) => ({ ...move, delayUs }))]),
+    ...points.map(
+      (access): Round => [
+        { ...first!, interrupt: { by: 'others', ...pointOf(access, footprint) } },
+        ...others,
+      ],
+    ),
+    ...[...new Set(delaysUs)]
+      .filter(Boolean)
+      .map((delayUs): Round => [first!, ...others.map((move) => ({ ...move, delayUs }))]),
   ];
 }
 
 /** The schedules without a head start: the requests take turns access by access, or run freely, so that single statements overlap. */
 export const simultaneous = (round: Round, footprint: Footprint): Round[] => [
-  ...(footprint.length > round.length ? [round.map((move): Move => ({ ...move, interrupt: { by: 'others' } }))] : []),
+  ...(footprint.length > round.length
+    ? [round.map((move): Move => ({ ...move, interrupt: { by: 'others' } }))]
+    : []),
   round,
 ];
 
 /** The faults that may strike the program or mock on a machine. */
 export type AllowedFaults = (host: string) => readonly Interruption['by'][];
 
-export const allowedIn = (scenario: Scenario): AllowedFaults => (host) => faultsOn(host, scenario);
+export const allowedIn =
+  (scenario: Scenario): AllowedFaults =>
+  (host) =>
+    faultsOn(host, scenario);
 
 /** The kinds of faults that some moves have, on any machine. */
-export const allowedLike = (moves: Round): AllowedFaults => () => moves.flatMap(({ interrupt }) => interrupt?.by ?? []);
+export const allowedLike =
+  (moves: Round): AllowedFaults =>
+  () =>
+    moves.flatMap(({ interrupt }) => interrupt?.by ?? []);
 
 function faultsOn(host: string, { nemesis, faults, without = [], machines }: Scenario): Interruption['by'][] {
   const spec = machines[host] ?? machines[entryNamedBy(host)];
   if (spec?.kind === 'mock') return callFaults.filter((by) => (spec.faults?.[by]?.[0] ?? 0) > 0);
   if (spec?.kind !== 'program') return [];
-  const hits = (targets: unknown) => (Array.isArray(targets) ? targets.includes(host) : targets !== 'one-client');
-  const timed = faults.map(({ fault }) => fault).filter((fault) => !('targets' in fault) || hits(fault.targets));
+  const hits = (targets: unknown) =>
+    Array.isArray(targets) ? targets.includes(host) : targets !== 'one-client';
+  const timed = faults
+    .map(({ fault }) => fault)
+    .filter((fault) => !('targets' in fault) || hits(fault.targets));
   const allows = (kind: (typeof without)[number], variant?: string) =>
     !without.includes(kind) &&
-    (timed.some((fault) => fault.kind === kind) || (nemesis?.targets.some(hits) === true && allowsFault(nemesis, kind, variant)));
-  const storage = [...(nemesis ? (nemesis.storage ?? ['torn']) : []), ...timed.flatMap((fault) => (fault.kind === 'kill' ? fault.storage : []))];
+    (timed.some((fault) => fault.kind === kind) ||
+      (nemesis?.targets.some(hits) === true && allowsFault(nemesis, kind, variant)));
+  const storage = [
+    ...(nemesis ? (nemesis.storage ?? ['torn']) : []),
+    ...timed.flatMap((fault) => (fault.kind === 'kill' ? fault.storage : [])),
+  ];
   const ways = {
     kill: allows('kill'),
     'power-loss': allows('kill') && storage.some((effect) => effect !== 'keep'),
@@ -91,37 +136,66 @@ export interface UsualCourse {
 }
 
 /** The ways to disturb a single request: the faults that the scenario allows, an impatient client, and a worker that is overtaken. */
-export function disturbances(move: Move, { call, background, isRetried, usesMemory }: UsualCourse, allowed: AllowedFaults): Move[] {
+export function disturbances(
+  move: Move,
+  { call, background, isRetried, usesMemory }: UsualCourse,
+  allowed: AllowedFaults,
+): Move[] {
   const writes = call.footprint.filter(isCrashPoint);
   const usesFiles = writes.some(({ store }) => store === 'file');
   const strikes = ({ host, store }: Access, point: Pick<Interruption, 'after' | 'on'>) => {
-    const fitting = ['kill', usesFiles && 'power-loss', store === 'call' && 'delay', store !== 'file' && store !== 'sqlite' && 'disconnect'];
-    return [...new Set(allowed(host))].filter((by) => fitting.includes(by)).map((by): Interruption => ({ by, ...point }));
+    const fitting = [
+      'kill',
+      usesFiles && 'power-loss',
+      store === 'call' && 'delay',
+      store !== 'file' && store !== 'sqlite' && 'disconnect',
+    ];
+    return [...new Set(allowed(host))]
+      .filter((by) => fitting.includes(by))
+      .map((by): Interruption => ({ by, ...point }));
   };
   // All crashes within one transaction leave the same. A lost connection does not, since the program goes on.
   const ofRequest = writes.flatMap((access) =>
     strikes(access, pointOf(access, writes)).filter(({ by }) => by === 'disconnect' || publishes(access)),
   );
-  const ofWorkers = background.filter(publishes).slice(0, 8).flatMap((access, at) => strikes(access, { on: 'background', after: at + 1 }));
-  
+  const ofWorkers = background
+    .filter(publishes)
+    .slice(0, 8)
+    .flatMap((access, at) => strikes(access, { on: 'background', after: at + 1 }));
+
   const afterResponse = (['kill', 'power-loss'] as const)
-    .filter((by) => (by === 'kill' ? usesMemory || writes.some(({ atUs }) => atUs > call.operation.returnUs!) : usesFiles))
+    .filter((by) =>
+      by === 'kill' ? usesMemory || writes.some(({ atUs }) => atUs > call.operation.returnUs!) : usesFiles,
+    )
     .filter((by) => call.servedBy !== undefined && allowed(call.servedBy).includes(by))
     .map((by): Interruption => ({ by, on: 'response' }));
-  const called = [...call.footprint, ...background].flatMap(({ store, reads }) => (store === 'call' ? reads : []));
+  const called = [...call.footprint, ...background].flatMap(({ store, reads }) =>
+    store === 'call' ? reads : [],
+  );
   const hasWebhook = background.some(({ task }) => task.name !== 'background') || usesMemory;
   const ofMocks = called.flatMap((on, at) => {
-    
     const after = called.slice(0, at + 1).filter((other) => other === on).length;
     return callFaults
-      .filter((by) => allowed(on).includes(by) && after <= 3 && (hasWebhook || by === 'error' || by === 'timeout'))
+      .filter(
+        (by) => allowed(on).includes(by) && after <= 3 && (hasWebhook || by === 'error' || by === 'timeout'),
+      )
       .map((by): Interruption => ({ by, on, after }));
   });
-  const takesJobs = intersect(readBy(background.filter(({ writes }) => writes.length === 0)), changedBy(call.footprint));
-  const ofRivals = takesJobs ? [1, 2].map((after): Interruption => ({ by: 'others', on: 'background', after })) : [];
-  const patiencesMs = isRetried ? [1, 2, 3, 4].map((part) => Math.max(1, Math.floor((durationUsOf(call) * part) / 4000) - 1)) : [];
+  const takesJobs = intersect(
+    readBy(background.filter(({ writes }) => writes.length === 0)),
+    changedBy(call.footprint),
+  );
+  const ofRivals = takesJobs
+    ? [1, 2].map((after): Interruption => ({ by: 'others', on: 'background', after }))
+    : [];
+  const patiencesMs = isRetried
+    ? [1, 2, 3, 4].map((part) => Math.max(1, Math.floor((durationUsOf(call) * part) / 4000) - 1))
+    : [];
   return distinctBy([
-    ...[...ofRivals, ...ofRequest, ...afterResponse, ...ofMocks, ...ofWorkers].map((interrupt) => ({ ...move, interrupt })),
+    ...[...ofRivals, ...ofRequest, ...afterResponse, ...ofMocks, ...ofWorkers].map((interrupt) => ({
+      ...move,
+      interrupt,
+    })),
     ...patiencesMs.map((hangUpMs) => withValues(move, { hangUpMs })),
   ]);
 }
@@ -129,8 +203,16 @@ export function disturbances(move: Move, { call, background, isRetried, usesMemo
 /** The schedules in which a second request follows while a message of the first is late, or is about to be repeated. */
 export function lateMessages([first, second]: Round, usual: UsualCourse, allowed: AllowedFaults): Round[] {
   const { footprint, operation } = usual.call;
-  const sendsLater = footprint.some(({ store, atUs }) => store === 'call' && atUs >= operation.returnUs! - 1000);
+  const sendsLater = footprint.some(
+    ({ store, atUs }) => store === 'call' && atUs >= operation.returnUs! - 1000,
+  );
   return disturbances(first!, usual, allowed)
-    .filter(({ interrupt }) => interrupt?.by === 'late' || interrupt?.by === 'twice' || (sendsLater && interrupt?.by === 'delay'))
-    .map((move) => [move, { ...second!, delayUs: roundUs * Math.ceil(1 + durationUsOf(usual.call) / roundUs) }]);
+    .filter(
+      ({ interrupt }) =>
+        interrupt?.by === 'late' || interrupt?.by === 'twice' || (sendsLater && interrupt?.by === 'delay'),
+    )
+    .map((move) => [
+      move,
+      { ...second!, delayUs: roundUs * Math.ceil(1 + durationUsOf(usual.call) / roundUs) },
+    ]);
 }

@@ -55,10 +55,15 @@ export class Survey {
       if (isStored && !(await this.#profiler.attempt(walk))?.changed.length) continue;
       const profile = await this.#profiler.profile(walk, reads);
       if (profile === undefined) continue;
-      if (!profile.hasEffect && idle === undefined && (!request.isRead || this.#profiler.lab.remedyFor(walk.slice(-1)) > 0))
+      if (
+        !profile.hasEffect &&
+        idle === undefined &&
+        (!request.isRead || this.#profiler.lab.remedyFor(walk.slice(-1)) > 0)
+      )
         profile.hasEffect = await this.#profiler.changesItsAnswer(walk, duplicateOf(walk.at(-1)!));
       // What a request has made in memory often shows only when its id is used.
-      if (profile.hasEffect || request.isRead || Object.keys(request.captures).length > 0) return this.#keep(request, profile);
+      if (profile.hasEffect || request.isRead || Object.keys(request.captures).length > 0)
+        return this.#keep(request, profile);
       idle ??= profile;
       left = Math.min(left, attemptsMax.idle);
     }
@@ -70,7 +75,9 @@ export class Survey {
     profiles.set(name, profile);
     const { walk } = profile.situations[0]!;
     const used = Object.values(valuesOf(walk.at(-1)!)).map((value) => Object(value).from);
-    for (const move of walk.filter((earlier) => used.includes(valuesOf(earlier).label) && !this.#moves.requestOf(earlier).isRead))
+    for (const move of walk.filter(
+      (earlier) => used.includes(valuesOf(earlier).label) && !this.#moves.requestOf(earlier).isRead,
+    ))
       profiles.get(move.f)!.hasEffect = true;
   }
 
@@ -85,8 +92,15 @@ export class Survey {
     let base = previous === undefined ? [] : this.#walkOf(previous);
     for (const variable of request.variables) {
       const gives = ({ captures }: ListedRequest) => variable.name in captures;
-      if (variable.source !== 'capture' || variable.initial !== undefined || base?.some((move) => gives(moves.requestOf(move)))) continue;
-      const producers = this.#requests.filter(gives).sort((left, right) => Number(left.isRead) - Number(right.isRead));
+      if (
+        variable.source !== 'capture' ||
+        variable.initial !== undefined ||
+        base?.some((move) => gives(moves.requestOf(move)))
+      )
+        continue;
+      const producers = this.#requests
+        .filter(gives)
+        .sort((left, right) => Number(left.isRead) - Number(right.isRead));
       const walk = producers.map(({ name }) => this.#walkOf(name)).find(Boolean);
       base = base && walk && moves.joined(base, walk);
     }
@@ -105,7 +119,9 @@ export class Survey {
 
     const at = this.#requests.indexOf(request);
     const nearest = [...this.#requests.slice(0, at).reverse(), ...this.#requests.slice(at + 1)];
-    const writes = nearest.filter(({ name }) => this.#profiler.profiles.get(name)?.hasEffect).map(({ name }) => this.#walkOf(name)!);
+    const writes = nearest
+      .filter(({ name }) => this.#profiler.profiles.get(name)?.hasEffect)
+      .map(({ name }) => this.#walkOf(name)!);
     const states = writes.slice(0, 2 * neighboursMax).map((walk) => moves.joined(base, walk));
     for (const state of states) yield* after(state);
     for (const state of states.slice(0, valuesMax)) yield* after(state, moves.clientAfter(client));
@@ -125,7 +141,11 @@ export class Survey {
     const move = walk.at(-1)!;
     return this.#moves
       .poolsOf(move)
-      .flatMap((pool) => pool.values.slice(1, valuesMax).map((_, at) => walk.with(-1, this.#moves.shifted(move, [pool], at + 1))));
+      .flatMap((pool) =>
+        pool.values
+          .slice(1, valuesMax)
+          .map((_, at) => walk.with(-1, this.#moves.shifted(move, [pool], at + 1))),
+      );
   }
 
   /** Adds the further situations of each write. */
@@ -137,8 +157,11 @@ export class Survey {
       system.announce(`looking for other states for ${name}`);
       const [first] = profile.situations as [Situation];
       const mayMatter = (other: Situation) =>
-        affects(used.get(other)!, used.get(first)!) || (other.changed.length === 0 && first.changed.length === 0);
-      const neighbours = [...used.keys()].filter((other) => other !== first && mayMatter(other)).slice(0, neighboursMax);
+        affects(used.get(other)!, used.get(first)!) ||
+        (other.changed.length === 0 && first.changed.length === 0);
+      const neighbours = [...used.keys()]
+        .filter((other) => other !== first && mayMatter(other))
+        .slice(0, neighboursMax);
       let found: Situation[] = [];
       await lab.untilRestored(first.walk.slice(-1), async () => {
         found = await this.#situationsNear(first, neighbours);
@@ -160,7 +183,9 @@ export class Survey {
     const others: Situation[] = [];
     const lasts: Situation[] = [];
     // One key is as good as another.
-    const starts = this.#withOtherValues(first.walk).filter((walk) => valuesOf(walk.at(-1)!).key === valuesOf(move).key);
+    const starts = this.#withOtherValues(first.walk).filter(
+      (walk) => valuesOf(walk.at(-1)!).key === valuesOf(move).key,
+    );
     for (const start of [first.walk, ...starts]) {
       let latest = start === first.walk ? first : await attempt(start);
       const isSought = mayRunOut(first) && lasts.length === 0;
@@ -188,26 +213,45 @@ export class Survey {
   #repetitionsOf({ walk }: Situation, first: Situation, keepsValues: boolean): Walk[] {
     const moves = this.#moves;
     const move = walk.at(-1)!;
-    const byOthers = [1, 2].map((places): Move => ({ ...move, client: moves.clientAfter(move.client, places) }));
-    const sameThing = [keepsValues ? move : moves.shifted(move), move, ...byOthers, moves.shifted(move, moves.poolsOf(move))];
+    const byOthers = [1, 2].map(
+      (places): Move => ({ ...move, client: moves.clientAfter(move.client, places) }),
+    );
+    const sameThing = [
+      keepsValues ? move : moves.shifted(move),
+      move,
+      ...byOthers,
+      moves.shifted(move, moves.poolsOf(move)),
+    ];
     const countsItsRows = intersect(first.appended, readBy(first.call.footprint));
-    const producer = first.walk.findLast((earlier) => earlier.f !== move.f && Object.keys(moves.requestOf(earlier).captures).length > 0);
+    const producer = first.walk.findLast(
+      (earlier) => earlier.f !== move.f && Object.keys(moves.requestOf(earlier).captures).length > 0,
+    );
     return distinctBy([
       ...sameThing.map((next) => [...walk, moves.placed(walk, next)]),
-      ...(countsItsRows && producer ? [moves.joined(walk, first.walk, (earlier) => earlier === producer)] : []),
+      ...(countsItsRows && producer
+        ? [moves.joined(walk, first.walk, (earlier) => earlier === producer)]
+        : []),
     ]);
   }
 }
 
 /** Whether a request looks at what it changes before it decides, or may do so in memory. */
 function mayRunOut({ call: { footprint }, changed }: Situation): boolean {
-  const queries = footprint.filter((access) => access.syntax?.command !== 'update' && access.syntax?.command !== 'delete');
+  const queries = footprint.filter(
+    (access) => access.syntax?.command !== 'update' && access.syntax?.command !== 'delete',
+  );
   return changed.length === 0 || !footprint.every(isSql) || intersect(readBy(queries), changed);
 }
 
 /** Is equal for situations in which a request sends the same kinds of statements, and adds or changes rows in the same tables. */
 function courseOf({ call, appended }: Situation): unknown {
-  const statements = call.footprint.map((access) => (isSql(access) ? [access.reads, access.writes].join(' ') : access.store));
+  const statements = call.footprint.map((access) =>
+    isSql(access) ? [access.reads, access.writes].join(' ') : access.store,
+  );
   const tables = call.footprint.filter(isSql).flatMap(({ writes }) => writes);
-  return [behaviourOf(call), [...new Set(statements)].sort(), appended.filter((place) => tables.includes(place)).map(kindOfData)];
+  return [
+    behaviourOf(call),
+    [...new Set(statements)].sort(),
+    appended.filter((place) => tables.includes(place)).map(kindOfData),
+  ];
 }

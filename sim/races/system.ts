@@ -11,7 +11,12 @@ import type { Scenario } from '../scenario/scenario.ts';
 import type { Declarations } from './result.ts';
 
 /** Performs one run. `watch` gets its parts before the first event. */
-export type Launch = (scenario: Scenario, seed: string, driver: Driver, watch: (run: Run) => void) => Promise<Outcome>;
+export type Launch = (
+  scenario: Scenario,
+  seed: string,
+  driver: Driver,
+  watch: (run: Run) => void,
+) => Promise<Outcome>;
 
 export interface TestedSystem extends Declarations {
   readonly scenario: Scenario;
@@ -33,14 +38,21 @@ const anyWorkload: TestedSystem['support'] = {
   saveCredentials: () => () => {},
 };
 
-export function testedSystem(scenario: Scenario, catalogue: Catalogue, means: Pick<TestedSystem, 'launch' | 'announce'>): TestedSystem {
+export function testedSystem(
+  scenario: Scenario,
+  catalogue: Catalogue,
+  means: Pick<TestedSystem, 'launch' | 'announce'>,
+): TestedSystem {
   const support = workloadOf(scenario.workload, catalogue).serial ?? anyWorkload;
   const { consistency = support.consistency, ignore = [] } = scenario.workload;
   return { scenario, support, consistency, ignore, ...means };
 }
 
 /** Whether the scenario says that a request goes on after its response. */
-export const finishesLater = ({ support, consistency }: TestedSystem, move: { readonly f: string }): boolean =>
+export const finishesLater = (
+  { support, consistency }: TestedSystem,
+  move: { readonly f: string },
+): boolean =>
   support.requests.some(({ name, isBackground }) => name === move.f && isBackground) ||
   (consistency === 'eventual' && !support.isRead(move));
 
@@ -57,6 +69,8 @@ export function steadyScenario(scenario: Scenario): Scenario {
     durationUs,
     workload,
     ...(invariants && { invariants }),
-    ...(latency.dist === 'lognormal' && { network: { ...steady.network, latency: { dist: 'constant', valueUs: latency.medianUs } } }),
+    ...(latency.dist === 'lognormal' && {
+      network: { ...steady.network, latency: { dist: 'constant', valueUs: latency.medianUs } },
+    }),
   };
 }

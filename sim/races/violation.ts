@@ -1,5 +1,12 @@
 /** Says what no serial order explains, in the words of the workload. */
-import { type ChangedData, type SerialEvidence, type SerialRow, serialEquivalenceCheck, shownByOperations, type Violation } from '../check/index.ts';
+import {
+  type ChangedData,
+  type SerialEvidence,
+  type SerialRow,
+  serialEquivalenceCheck,
+  shownByOperations,
+  type Violation,
+} from '../check/index.ts';
 import type { Change } from '../world/programs/changes.ts';
 import { isSql, readBy, writtenBy } from '../world/programs/footprints.ts';
 import { type Diagnosis, diagnose } from './diagnosis.ts';
@@ -13,15 +20,23 @@ type WrongAnswer = Exclude<Deviation, WrongData>;
 const shownMax = 4;
 
 /** @param entries the entry of each machine, such as `api` for `api2` */
-export function violationOf(seen: Observation, { deviations, serial }: Fit, entries: ReadonlyMap<string, string>): Violation {
+export function violationOf(
+  seen: Observation,
+  { deviations, serial }: Fit,
+  entries: ReadonlyMap<string, string>,
+): Violation {
   const [calls, sample] = [callsOf(seen), serial.samples[0]!];
   const { severity } = deviations[0]!;
   const telling = deviations.filter((wrong) => wrong.severity !== 'warning' || severity === 'warning');
-  const answerIn = (part: WrongAnswer['part']) => telling.find((wrong): wrong is WrongAnswer => wrong.part === part);
+  const answerIn = (part: WrongAnswer['part']) =>
+    telling.find((wrong): wrong is WrongAnswer => wrong.part === part);
   const [answer, probe] = [answerIn('answers'), answerIn('probes')];
   const data = telling.filter((wrong) => wrong.part === 'data');
   const broken = answer && !hasSucceeded(calls[answer.index]!) ? calls[answer.index] : undefined;
-  const places = [...data.map((wrong) => changeOf(wrong).place), ...(probe ? readBy(seen.probes[probe.index]!.footprint) : [])];
+  const places = [
+    ...data.map((wrong) => changeOf(wrong).place),
+    ...(probe ? readBy(seen.probes[probe.index]!.footprint) : []),
+  ];
   const diagnosis = diagnose(seen, { broken, places, entries });
   const { conflicts, culprits } = diagnosis;
 
@@ -32,11 +47,17 @@ export function violationOf(seen: Observation, { deviations, serial }: Fit, entr
   const leftText = data[0] ? dataText(data[0], seen, sample) : probe && readText(probe);
   const isWorse = broken !== undefined && severity === 'data';
   const message = answer
-    ? answerText(answer, calls, sample) + (isWorse && leftText ? `. It also leaves wrong data: ${leftText}` : '')
+    ? answerText(answer, calls, sample) +
+      (isWorse && leftText ? `. It also leaves wrong data: ${leftText}` : '')
     : `after ${occasionText(calls, diagnosis)}, ${leftText}`;
   const name =
     severity !== 'warning'
-      ? diagnosis.cause.name + (isWorse ? ', that leaves wrong data' : severity === 'error' && !broken ? ', that leaves an unread row' : '')
+      ? diagnosis.cause.name +
+        (isWorse
+          ? ', that leaves wrong data'
+          : severity === 'error' && !broken
+            ? ', that leaves an unread row'
+            : '')
       : answer
         ? `harmless race condition in ${routeOf(calls[answer.index]!)}`
         : `leftovers of ${routeOf(calls.find((call) => call.fault ?? !hasSucceeded(call)) ?? calls[0]!)}`;
@@ -44,59 +65,97 @@ export function violationOf(seen: Observation, { deviations, serial }: Fit, entr
   const earlier = seen.earlier.filter(({ isUnsent }) => !isUnsent);
   const rowOf = ({ operation, wasRepeated }: Call, other: Call | undefined, place: number): SerialRow => ({
     operation,
-    ...(other && { place, serial: { type: other.operation.type, answer: other.operation.answer, output: other.operation.output } }),
+    ...(other && {
+      place,
+      serial: { type: other.operation.type, answer: other.operation.answer, output: other.operation.output },
+    }),
     ...(wasRepeated && { wasRepeated }),
   });
-  const placeOf = (index: number) => (serial.order.includes(index) ? earlier.length + serial.order.indexOf(index) : -1);
+  const placeOf = (index: number) =>
+    serial.order.includes(index) ? earlier.length + serial.order.indexOf(index) : -1;
   const lastPlace = earlier.length + calls.length;
   const read = answer === undefined && data.length === 0 ? probe : undefined;
   const { mismatches = [] } = answer ?? read ?? {};
-  const machines = [...conflicts.flatMap(({ writes }) => writes), ...data.map((wrong) => changeOf(wrong).place)];
+  const machines = [
+    ...conflicts.flatMap(({ writes }) => writes),
+    ...data.map((wrong) => changeOf(wrong).place),
+  ];
   const evidence: SerialEvidence = {
     type: 'serial',
-    rows: [...earlier.map((call, at) => rowOf(call, call, at)), ...calls.map((call, at) => rowOf(call, sample.calls[at], placeOf(at)))],
+    rows: [
+      ...earlier.map((call, at) => rowOf(call, call, at)),
+      ...calls.map((call, at) => rowOf(call, sample.calls[at], placeOf(at))),
+    ],
     ...(read && { finalRead: rowOf(seen.probes[read.index]!, sample.probes[read.index], lastPlace) }),
     wrongPlace: answer ? placeOf(answer.index) : lastPlace,
     culprits: culprits.map(({ operation }) => operation.call),
     conflicts,
-    spansMachines: new Set([...machines, ...writtenBy(callsOf(sample).flatMap(({ footprint }) => footprint))].map((place) => place.split('/')[0])).size > 1,
+    spansMachines:
+      new Set(
+        [...machines, ...writtenBy(callsOf(sample).flatMap(({ footprint }) => footprint))].map(
+          (place) => place.split('/')[0],
+        ),
+      ).size > 1,
     differences: mismatches.slice(0, shownMax),
-    changes: data.slice(0, shownMax).flatMap(changedData),
+    changes: data.slice(0, shownMax).flatMap(changedData).map((change) => withReplacedRow(change, seen)),
   };
   const { about } = shownByOperations(calls.map(({ operation }) => operation));
-  return { check: serialEquivalenceCheck, message, about, evidence, cause: { ...diagnosis.cause, name, severity } };
+  return {
+    check: serialEquivalenceCheck,
+    message,
+    about,
+    evidence,
+    cause: { ...diagnosis.cause, name, severity },
+  };
 }
 
 const changeOf = ({ observed, serial }: WrongData): Change => (observed ?? serial)!;
 
 /** Whether both sides are about one row, key or file. New rows are, whatever their keys. */
 const isOneThing = ({ observed, serial }: WrongData): boolean =>
-  observed !== undefined && serial !== undefined && JSON.stringify(observed.before) === JSON.stringify(serial.before);
+  observed !== undefined &&
+  serial !== undefined &&
+  JSON.stringify(observed.before) === JSON.stringify(serial.before);
 
 /** Of a row that is there on both sides, only the columns that differ. */
 function changedData(wrong: WrongData): ChangedData[] {
   const { observed, serial, mismatches } = wrong;
   if (observed && serial && !isOneThing(wrong))
-    return [...changedData({ ...wrong, serial: undefined }), ...changedData({ ...wrong, observed: undefined })];
+    return [
+      ...changedData({ ...wrong, serial: undefined }),
+      ...changedData({ ...wrong, observed: undefined }),
+    ];
   const { place, key, before, store } = changeOf(wrong);
   const sides = [before, serial ? serial.after : before, observed ? observed.after : before];
   const [, one, other] = sides;
   const named = isOneThing(wrong) ? mismatches.map(({ field }) => field[1]) : [];
   const differs = (name: string) =>
-    !isFields(one) || !isFields(other) || (named.some(Boolean) ? named.includes(name) : JSON.stringify(one[name]) !== JSON.stringify(other[name]));
+    !isFields(one) ||
+    !isFields(other) ||
+    (named.some(Boolean) ? named.includes(name) : JSON.stringify(one[name]) !== JSON.stringify(other[name]));
   const [first, expected, got] = sides.map((side) => {
     if (!isFields(side) || store === 'call') return side;
     if (isSql({ store })) return Object.fromEntries(Object.entries(side).filter(([name]) => differs(name)));
     return named.includes('expires') ? side : (side.value ?? side.text ?? side);
   });
-  return [{ place, ...(key && before !== undefined && { key }), before: first, serial: expected, observed: got }];
+  return [
+    { place, ...(key && before !== undefined && { key }), before: first, serial: expected, observed: got },
+  ];
+}
+
+/** In a table without a primary key, an update removes one row and adds another. */
+function withReplacedRow(change: ChangedData, { changes }: Observation): ChangedData {
+  const [removed, other] = changes.filter(({ place, key, after }) => place === change.place && !key && after === undefined);
+  return removed && !other && change.before === undefined ? { ...change, before: removed.before } : change;
 }
 
 /** `db/account had balance: 5; one at a time, it has balance: 10`. */
 function dataText(wrong: WrongData, seen: Observation, sample: Observation): string {
   const change = changeOf(wrong);
   const { place, store } = change;
-  const added = [seen, sample].map(({ changes }) => changes.filter((other) => other.place === place && other.before === undefined).length);
+  const added = [seen, sample].map(
+    ({ changes }) => changes.filter((other) => other.place === place && other.before === undefined).length,
+  );
   const [{ serial, observed }] = changedData(wrong) as [ChangedData];
   if (added[0] !== added[1] && (isSql(change) || store === 'call')) {
     const noun = `${store === 'call' ? 'call' : 'new row'}${added[0] === 1 ? '' : 's'}`;
@@ -105,13 +164,21 @@ function dataText(wrong: WrongData, seen: Observation, sample: Observation): str
   const textOf = (side: unknown, other: unknown) => {
     if (side === undefined) return isSql(change) ? 'no such row' : 'nothing';
     const text = excerpt(side, other);
-    return isSql(change) && other !== undefined ? text.replace(/^\{|\}$/g, '').replace(/(^|,)"(\w+)":/g, (_, comma, name) => `${comma && ', '}${name}: `) : text;
+    return isSql(change) && other !== undefined
+      ? text
+          .replace(/^\{|\}$/g, '')
+          .replace(/(^|,)"(\w+)":/g, (_, comma, name) => `${comma && ', '}${name}: `)
+      : text;
   };
   return `${place} had ${textOf(observed, serial)}; one at a time, it has ${textOf(serial, observed)}`;
 }
 
 /** `two POST /bookings both got 201; one at a time, the second gets 409`. */
-function answerText({ index, mismatches: [mismatch] }: WrongAnswer, calls: readonly Call[], sample: Observation): string {
+function answerText(
+  { index, mismatches: [mismatch] }: WrongAnswer,
+  calls: readonly Call[],
+  sample: Observation,
+): string {
   const call = calls[index]!;
   const [got, gets] = sidesOf(call, sample.calls[index], mismatch);
   const serially = sample.calls[index] === undefined ? 'does not' : `gets ${gets}`;
@@ -120,10 +187,13 @@ function answerText({ index, mismatches: [mismatch] }: WrongAnswer, calls: reado
     (other) =>
       routeOf(other) === routeOf(call) &&
       statusOf(other) === statusOf(call) &&
-      mismatch?.field.reduce((value, name) => Object(value)[name], other.operation.output) === mismatch?.observed,
+      mismatch?.field.reduce((value, name) => Object(value)[name], other.operation.output) ===
+        mismatch?.observed,
   );
-  if (twin !== undefined) return `${namesOf(calls.filter((one) => one === call || one === twin))} both got ${got}; one at a time, the second ${serially}`;
-  const rivals = others.length === 1 && nameOf(others[0]!) === nameOf(call) ? `another ${routeOf(call)}` : namesOf(others);
+  if (twin !== undefined)
+    return `${namesOf(calls.filter((one) => one === call || one === twin))} both got ${got}; one at a time, the second ${serially}`;
+  const rivals =
+    others.length === 1 && nameOf(others[0]!) === nameOf(call) ? `another ${routeOf(call)}` : namesOf(others);
   return `${others.length > 0 ? `during ${rivals}, ` : ''}${nameOf(call)} got ${got}; one at a time, it ${serially}`;
 }
 
@@ -131,9 +201,17 @@ function occasionText(calls: readonly Call[], { culprits }: Diagnosis): string {
   const struck = calls.find(({ fault }) => fault);
   const repeated = calls.filter(({ wasRepeated }) => wasRepeated);
   if (repeated.length > 0) return `${namesOf(repeated)} had to be sent again`;
-  if (struck === undefined) return culprits.length === 0 || calls.length === 1 ? 'two background tasks ran at the same time' : `${namesOf(calls)} ran at the same time`;
+  if (struck === undefined)
+    return culprits.length === 0 || calls.length === 1
+      ? 'two background tasks ran at the same time'
+      : `${namesOf(calls)} ran at the same time`;
   const { by, on } = struck.fault!;
-  const when = on === 'response' ? 'right after' : on === 'background' ? 'in the background work of' : 'in the middle of';
+  const when =
+    on === 'response'
+      ? 'right after'
+      : on === 'background'
+        ? 'in the background work of'
+        : 'in the middle of';
   const faults = {
     others: `a delay ${when}`,
     kill: `a crash ${when}`,
@@ -169,14 +247,17 @@ function namesOf(calls: readonly Call[]): string {
 
 /** What a call has got, and what it gets one at a time: `409`, or `seats: 3`. */
 function sidesOf(call: Call, other: Call | undefined, mismatch: Mismatch | undefined): string[] {
-  const labelOf = (one: Call | undefined) => one?.operation.answer?.label ?? (one?.operation.type === 'ok' ? 'an answer' : 'no answer');
+  const labelOf = (one: Call | undefined) =>
+    one?.operation.answer?.label ?? (one?.operation.type === 'ok' ? 'an answer' : 'no answer');
   if (mismatch === undefined) return [labelOf(call) + errorText(call), labelOf(other)];
   const { observed, serial } = mismatch;
   const field = mismatch.field.filter((name) => name !== '*').join('.');
   const isEntry = mismatch.field.at(-1) === '*' && (observed === undefined || serial === undefined);
   const textOf = (value: unknown, opposite: unknown) => {
     if (value === undefined) return isEntry ? 'one entry less' : field === '' ? 'nothing' : `no ${field}`;
-    return isEntry ? `the further entry ${excerpt(value, opposite)}${field && ` in ${field}`}` : `${field && `${field}: `}${excerpt(value, opposite)}`;
+    return isEntry
+      ? `the further entry ${excerpt(value, opposite)}${field && ` in ${field}`}`
+      : `${field && `${field}: `}${excerpt(value, opposite)}`;
   };
   return [textOf(observed, serial), textOf(serial, observed)];
 }
@@ -184,7 +265,8 @@ function sidesOf(call: Call, other: Call | undefined, mismatch: Mismatch | undef
 /** The failed access behind a server error: ` (SQLSTATE 40P01: deadlock detected)`. */
 function errorText({ operation, footprint }: Call): string {
   // Later errors tend to follow from the first, as in a transaction that it has aborted.
-  const { error } = footprint.find((access) => access.error?.isSql) ?? footprint.find((access) => access.error) ?? {};
+  const { error } =
+    footprint.find((access) => access.error?.isSql) ?? footprint.find((access) => access.error) ?? {};
   if (operation.answer?.kind !== 'error' || error === undefined) return '';
   return ` (${error.isSql ? `SQLSTATE ${error.code}: ` : ''}${error.message})`;
 }

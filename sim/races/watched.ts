@@ -16,7 +16,10 @@ const reach = 9;
 const probesMax = 8;
 
 /** What the clients have done in a few runs, one operation at a time. */
-export async function watchClients(system: TestedSystem, outcomes: Outcome[]): Promise<(readonly Operation[])[]> {
+export async function watchClients(
+  system: TestedSystem,
+  outcomes: Outcome[],
+): Promise<(readonly Operation[])[]> {
   const histories: (readonly Operation[])[] = [];
   system.announce('watching what the clients send');
   for (let run = 1; run <= runs; run += 1) {
@@ -48,7 +51,11 @@ function isReadyAt(index: number, walk: Walk, move: Move): boolean {
 }
 
 /** Profiles each kind of operation where it first succeeds, and lets each operation meet those that could have overtaken it. */
-export async function watchedMeetings(histories: readonly (readonly Operation[])[], profiler: Profiler, moves: Moves): Promise<Meeting[]> {
+export async function watchedMeetings(
+  histories: readonly (readonly Operation[])[],
+  profiler: Profiler,
+  moves: Moves,
+): Promise<Meeting[]> {
   const { profiles, system } = profiler;
   const { isRead } = system.support;
   const places = histories
@@ -59,7 +66,10 @@ export async function watchedMeetings(histories: readonly (readonly Operation[])
           walk.filter((read) => isRead(read) && isReadyAt(at, walk, read)),
           (read) => withValues(read, { label: '' }),
         );
-        const probes = [...moves.probes([], [move], true), ...reads.slice(-probesMax).map((read) => duplicateOf(read, 'r'))];
+        const probes = [
+          ...moves.probes([], [move], true),
+          ...reads.slice(-probesMax).map((read) => duplicateOf(read, 'r')),
+        ];
         return { history, walk, move, at, probes };
       });
     })
@@ -68,7 +78,13 @@ export async function watchedMeetings(histories: readonly (readonly Operation[])
   for (const { history, walk, move, at, probes } of places) {
     const known = profiles.get(move.f);
     const count = attempts.get(move.f) ?? 0;
-    if (known?.hasEffect || (known && isRead(move)) || count === runs || (history[at]!.answer?.kind ?? 'success') !== 'success') continue;
+    if (
+      known?.hasEffect ||
+      (known && isRead(move)) ||
+      count === runs ||
+      (history[at]!.answer?.kind ?? 'success') !== 'success'
+    )
+      continue;
     attempts.set(move.f, count + 1);
     system.announce(`learning what ${move.f} does`);
     const profile = await profiler.profile(walk.slice(0, at + 1), isRead(move) ? [] : probes);
@@ -79,21 +95,36 @@ export async function watchedMeetings(histories: readonly (readonly Operation[])
 
   const isWrite = (move: Move) => profiles.has(move.f) && (!isRead(move) || profiles.get(move.f)!.hasEffect);
   const kindOf = ({ f, answer, output }: Operation) => [f, answer?.label ?? output === false];
-  const candidates = places.filter(({ move }) => isWrite(move)).flatMap(({ history, walk, move, at, probes }) => {
-    const lead = history[at]!;
-    const meeting = (key: unknown, rank: number, ...round: Move[]) => {
-      const situations = round.map(({ f }) => profiles.get(f)!.situations[0]!);
-      return { key: [kindOf(lead), key], state: walk.slice(0, at), round, probes, situations, rank };
-    };
-    const followers = history.slice(at + 1, at + 1 + reach).flatMap((operation) => {
-      const rival = moveOf(operation);
-      if (rival.client === move.client || !isWrite(rival) || !isReadyAt(at, walk, rival)) return [];
-      const likeness = [operation.key === lead.key, operation.request?.url === lead.request?.url, operation.title === lead.title];
-      return meeting([kindOf(operation), likeness], rival.f === move.f ? ranks.unguardedTwin : ranks.unguardedPair, move, rival);
+  const candidates = places
+    .filter(({ move }) => isWrite(move))
+    .flatMap(({ history, walk, move, at, probes }) => {
+      const lead = history[at]!;
+      const meeting = (key: unknown, rank: number, ...round: Move[]) => {
+        const situations = round.map(({ f }) => profiles.get(f)!.situations[0]!);
+        return { key: [kindOf(lead), key], state: walk.slice(0, at), round, probes, situations, rank };
+      };
+      const followers = history.slice(at + 1, at + 1 + reach).flatMap((operation) => {
+        const rival = moveOf(operation);
+        if (rival.client === move.client || !isWrite(rival) || !isReadyAt(at, walk, rival)) return [];
+        const likeness = [
+          operation.key === lead.key,
+          operation.request?.url === lead.request?.url,
+          operation.title === lead.title,
+        ];
+        return meeting(
+          [kindOf(operation), likeness],
+          rival.f === move.f ? ranks.unguardedTwin : ranks.unguardedPair,
+          move,
+          rival,
+        );
+      });
+      // The client of a protocol performs one operation at a time.
+      const hasDuplicate = labelOf(move) !== undefined && system.scenario.workload.clients > 1;
+      return [
+        ...followers,
+        ...(hasDuplicate ? [meeting('duplicate', ranks.twin, move, duplicateOf(move))] : []),
+        meeting('alone', ranks.alone, move),
+      ];
     });
-    // The client of a protocol performs one operation at a time.
-    const hasDuplicate = labelOf(move) !== undefined && system.scenario.workload.clients > 1;
-    return [...followers, ...(hasDuplicate ? [meeting('duplicate', ranks.twin, move, duplicateOf(move))] : []), meeting('alone', ranks.alone, move)];
-  });
   return distinctBy(candidates, ({ key }) => key).sort((left, right) => left.rank - right.rank);
 }

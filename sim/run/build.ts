@@ -3,7 +3,7 @@ import type { AnyProgram, Host } from '../../protocols/host.ts';
 import type { Violation } from '../check/index.ts';
 import { Choices, type ChoicesOptions } from '../kernel/choices.ts';
 import { limitsDefault } from '../kernel/loop.ts';
-import { type Catalogue, entryOf } from '../scenario/catalogue/catalogue.ts';
+import type { Catalogue } from '../scenario/catalogue/catalogue.ts';
 import type { FinishedRun } from '../scenario/catalogue/content.ts';
 import { changesMembers, hostsOf, operatorId, testHostId } from '../scenario/hosts.ts';
 import type { Scenario } from '../scenario/index.ts';
@@ -11,7 +11,6 @@ import type { Machines } from '../scenario/machines/spec.ts';
 import { type System, systemOf } from '../scenario/machines/system.ts';
 import { workloadOf } from '../scenario/notation/workload-model.ts';
 import { withoutOpenSettings } from '../scenario/open.ts';
-import { isComparedSerially, selfModel } from '../scenario/serial.ts';
 import type { TraceEvent } from '../world/events.ts';
 import { Faults } from '../world/faults/faults.ts';
 import { Nemesis } from '../world/faults/nemesis.ts';
@@ -20,9 +19,8 @@ import { HandlerSites } from '../world/machines/handler-sites.ts';
 import { Membership } from '../world/machines/membership.ts';
 import { World, type WorldMachine, type WorldObserver, type WorldSpec } from '../world/world.ts';
 import type { ActiveDriver, Driver, DriverContext } from './driver.ts';
-import { planRounds } from './drivers/rounds/plan.ts';
 import { scriptDriver } from './drivers/script.ts';
-import { roundsDriver, workloadDriver } from './drivers/workload.ts';
+import { workloadDriver } from './drivers/workload.ts';
 import { Assertions, uncaughtViolation } from './judging/assertions.ts';
 import { CheckRunner } from './judging/check-runner.ts';
 import { DataInvariants } from './judging/data-invariants.ts';
@@ -35,7 +33,7 @@ import { type ChosenSetting, withSettings } from './settings/chosen.ts';
 import { drawSettings } from './settings/draw.ts';
 import { drawIncident } from './settings/incidents.ts';
 import { type Timescales, withTimeToRecover } from './settings/timescales.ts';
-import { plainSeed, type Seed } from './strategy.ts';
+import type { Seed } from './strategy.ts';
 
 export interface BuildOptions {
   /** `full` adds `Outcome.record`. It does not change the run. */
@@ -65,8 +63,7 @@ export interface Run extends DriverContext {
 
 /** Every machine is about to boot, and no fault is scheduled yet. */
 export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, options: BuildOptions): Run {
-  
-  const { record, replay, driver =  driverOf(given), watchTrace } = options;
+  const { record, replay, driver = driverOf(given), watchTrace } = options;
   const choices = createChoices(seed, { record: record === 'full', ...(replay && { replay }) });
   const settings = settingsOf(given, seed, catalogue, options, choices);
   const system = systemOf(given, catalogue);
@@ -150,7 +147,6 @@ export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, opti
 
 /** Whether the log of accesses has a reader: the interruptions of a script, or the check for leaked connections. */
 const needsAccesses = ({ workload, machines }: Scenario): boolean =>
-  
   workload.script?.some(({ interrupt }) => interrupt !== undefined) === true ||
   Object.values(machines).some(({ kind }) => kind === 'service');
 
@@ -191,7 +187,7 @@ export function finishedRun(run: Run): FinishedRun {
   const { finalFaultsUs } = run.driving.report();
   return {
     isScripted: run.driver.isScripted,
-    
+
     history: run.recorder.history(),
     faultTimeline: { faults: [...faults, ...run.world.programs.disturbances.periods], endUs },
     shutdowns: run.world.machines.some(({ shutdowns }) => shutdowns.length > 0) ? shutdownsOf(run) : [],

@@ -1,6 +1,6 @@
 /** A driver tells the clients of a run what to do. `drivers/` has those for workloads, scripts and test bodies. */
 import type { AnyProgram } from '../../protocols/host.ts';
-import type { ConcurrentRun, Interruption, Operation, Verdict, Violation } from '../check/index.ts';
+import type { Verdict, Violation } from '../check/index.ts';
 import type { Catalogue } from '../scenario/catalogue/catalogue.ts';
 import type { ConfiguredWorkload, SetUpFailure } from '../scenario/catalogue/content.ts';
 import type { System } from '../scenario/machines/system.ts';
@@ -22,7 +22,7 @@ export interface Driver {
   /** Whether the operations are given rather than random, and may therefore be too few to show anything. */
   readonly isScripted: boolean;
   /** Whether it reads the log of accesses. */
- readonly followsRequests?: boolean;
+  readonly followsRequests?: boolean;
   /** Whether it needs a machine of its own, which is called `test` and which no fault affects. */
   readonly hasMachine?: boolean;
   /** Is called before the first event of a run. */
@@ -35,7 +35,7 @@ export interface ActiveDriver {
   readonly boot: AnyProgram;
   /** The step in which clients read the final state, after the recovery phase. Undefined if this run has none. */
   finalReads?(): Step | undefined;
-  
+
   /** The route of the operation with this id. */
   routeOf?(id: string): string | undefined;
   report(): DriverReport;
@@ -54,7 +54,6 @@ export interface DriverReport {
   readonly readBack?: ReadBackRecord | undefined;
   /** When servers were first restarted or cut off in the course of that. */
   readonly finalFaultsUs?: number | undefined;
-  
 }
 
 /** The parts of a run that a driver works with. */

@@ -3,13 +3,14 @@ import type { BuildOptions } from './build.ts';
 import type { TimescalesCache } from './fault-free-run.ts';
 import type { GuardHooks } from './judging/guard-reports.ts';
 import type { Probe } from './observing/probe.ts';
-import type { SerialCache } from './serial-comparison.ts';
 import type { Observer } from './strategy.ts';
 
 /** How far a run goes, and what its outcome contains. */
 export interface RunControls extends Omit<BuildOptions, 'driver' | 'watchTrace' | 'timescales'> {
+  /** Leaves out the serial orders that a script is compared with. The verdict then says nothing about that check. */
+  readonly isAlone?: boolean;
   /** Whether a seed that consists of many experiments ends at the first that damages data. */
- readonly stopsAtDamage?: boolean;
+  readonly stopsAtDamage?: boolean;
   /** Only sets the system up and tries the requests, without faults. A mistake becomes a reason of the type `set-up`. */
   readonly isTrial?: boolean;
   /** Measures how well clients were served by the operations of this function only. Default: by all. */
@@ -21,7 +22,7 @@ export interface RunControls extends Omit<BuildOptions, 'driver' | 'watchTrace' 
 /** Code that takes part in a run. */
 export interface RunHooks extends Pick<BuildOptions, 'driver' | 'watchTrace'>, GuardHooks {
   readonly observer?: Observer;
-  
+
   /** Saves the fault-free run that the settings of all seeds are scaled to. It must only be shared by runs of the same programs. */
   readonly timescalesCache?: TimescalesCache;
   /** Is called with everything that affects the run. */

@@ -1,7 +1,7 @@
 /** The results of runs, as plain data. */
 
 import type { HostId, Sketch } from '../../protocols/host.ts';
-import type { Availability, ClientGap, History, Interruption,  Violation } from '../check/index.ts';
+import type { Availability, ClientGap, History, Violation } from '../check/index.ts';
 import type { Tape } from '../kernel/choices.ts';
 import type { ReadBackKind, Scenario } from '../scenario/scenario.ts';
 import type { SourceLocation } from '../source-location.ts';
@@ -12,7 +12,6 @@ import type { Mishap } from '../world/network/network.ts';
 import type { Absence } from '../world/programs/absences.ts';
 import type { ListeningPlace } from '../world/programs/process-host.ts';
 import type { FaultKind } from '../world/spec.ts';
-import type { CutOut } from './cut-out.ts';
 import type { RunReason } from './judging/reason.ts';
 
 import type { ChosenSetting } from './settings/chosen.ts';
@@ -161,7 +160,20 @@ export interface Omission {
    * - `abandoned`: another check has ended one of a pair, so its other schedules were not tried.
    * - `unconfirmed`: no serial order explained it, but that did not happen again from a fresh start.
    */
-  readonly reason: 'ignored' | 'stale' | 'partial' | 'varying' | 'ambient' | 'overlap' | 'refusal' | 'error' | 'retry' | 'rejected' | 'unrecorded' | 'abandoned' | 'unconfirmed';
+  readonly reason:
+    | 'ignored'
+    | 'stale'
+    | 'partial'
+    | 'varying'
+    | 'ambient'
+    | 'overlap'
+    | 'refusal'
+    | 'error'
+    | 'retry'
+    | 'rejected'
+    | 'unrecorded'
+    | 'abandoned'
+    | 'unconfirmed';
   /** The name of a request or table, followed by its fields. `*` is any element of a list. */
   readonly path: readonly string[];
 }
@@ -213,7 +225,7 @@ export interface RunRecord {
   readonly trace: readonly TraceEvent[];
   /** The client operations, in the format that checkers receive. */
   readonly history: History;
-  
+
   /** The source line that responded to each request, keyed by operation id. */
   readonly responseLines?: Readonly<Record<string, SourceLocation>>;
   /** Describes the final reads. Absent if the run had none. */

@@ -16,7 +16,6 @@ import { attachProbe } from './observing/probe.ts';
 import type { RunControls, RunHooks } from './options.ts';
 import type { Measurements, Outcome } from './outcome.ts';
 import { settle } from './phases/settle.ts';
-import { comparedSerially } from './serial-comparison.ts';
 import { needsTimescales, type Timescales } from './settings/timescales.ts';
 import { plainSeed, type Seed } from './strategy.ts';
 
@@ -52,7 +51,10 @@ export async function runScenario(
 
 type SingleRunOptions = RunControls &
   BuildOptions &
-  Omit<RunHooks, 'observer'> & { readonly observer?: (run: Run) => () => unknown; readonly watch?: (run: Run) => void };
+  Omit<RunHooks, 'observer'> & {
+    readonly observer?: (run: Run) => () => unknown;
+    readonly watch?: (run: Run) => void;
+  };
 
 /** Runs one world. */
 export async function runOnce(
@@ -66,7 +68,8 @@ export async function runOnce(
   const run = buildRun(scenario, seed, catalogue, options);
   try {
     const checkedPump = run.assertions.watching(pump);
-    options.watch?.(run); const observed = options.observer?.(run);
+    options.watch?.(run);
+    const observed = options.observer?.(run);
     if (options.probe !== undefined) attachProbe(run.world, options.probe);
     const guardReports = watchGuards(run.world, options);
     schedule(run, options.untilUs);

@@ -57,7 +57,7 @@ export interface Seed {
   /** The part that decides all random choices: `17` in `17+events`. */
   readonly base: string;
   readonly strategy: Strategy;
-  
+
   /** Draws that have these values instead. */
   readonly changes: Tape;
   /** When choices are drawn anew, and from what; in the order of time. */
@@ -71,7 +71,7 @@ export const plainSeed = (base: string): Seed => ({
   text: base,
   base,
   strategy: noStrategy,
-  
+
   changes: new Map(),
   redraws: [],
 });

@@ -1,6 +1,5 @@
 /** Examines a failed run, and saves it as a failure file and a page. */
 
-import { asShrunk, scriptFor } from '../search/shrink/shrink.ts';
 import { mkdir } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import type { ReportedFinding } from '../../reports/index.ts';
@@ -13,6 +12,7 @@ import { buildFinding, withoutRecord } from '../index.ts';
 import type { Loaded } from '../load/load.ts';
 import { writeWhole } from '../modules/whole-file.ts';
 import { focusedOn } from '../run/judging/causes.ts';
+import { asShrunk, scriptFor } from '../search/shrink/shrink.ts';
 import { shellArguments, shellWord } from '../shell.ts';
 import type { Deadline } from './deadline.ts';
 import { runFully } from './one-run.ts';
@@ -79,7 +79,9 @@ async function repeat(
   if (script !== undefined) {
     const run = await runFully({ ...loaded, scenario: script }, script.seeds[0]!, options);
     const shrunk = asShrunk(script, outcome, run);
-    return shrunk ? buildFinding(loaded.scenario, outcome, loaded.catalogue.checks, shrunk) : { outcome, repeatedAs: run.fingerprint };
+    return shrunk
+      ? buildFinding(loaded.scenario, outcome, loaded.catalogue.checks, shrunk)
+      : { outcome, repeatedAs: run.fingerprint };
   }
   const recorded = outcome.record === undefined ? await runFully(loaded, outcome.seed, options) : outcome;
   // The recorded run was aborted, presumably because the record did not fit in memory.
@@ -141,7 +143,8 @@ async function save(
 ): ReturnType<Examiner['save']> {
   const { seed, verdict } = finding.outcome;
   // Without this option, `replay` would shrink the run and show something other than this report.
-  const asShown = shrink.what === 'nothing' && !loaded.isRealTime && finding.shrunk === undefined ? ' --no-shrink' : '';
+  const asShown =
+    shrink.what === 'nothing' && !loaded.isRealTime && finding.shrunk === undefined ? ' --no-shrink' : '';
   const unsaved = { replay: seedCommand(loaded, seed) + asShown, ...sourcesOf(finding) };
   const isRepeatable = verdict === 'failed' && finding.repeatedAs === undefined;
   if (loaded.scenario.regression !== undefined || !isRepeatable) return unsaved;

@@ -1,6 +1,5 @@
 /** Combines the results of several sweeps of the same scenarios into one. */
 
-import { dueSeeds } from '../search/batches.ts';
 import {
   byImportance,
   bySize,
@@ -15,8 +14,8 @@ import type { Baseline } from '../findings/baseline.ts';
 import { identify, isSameFinding } from '../findings/identity.ts';
 import { areAllAccepted, withSeedsOf } from '../findings/triage.ts';
 import { judgeSweep, type Nondeterminism, type Outcome, type Sweep, type SweepReason } from '../index.ts';
+import { dueSeeds } from '../search/batches.ts';
 import { combinedCoverage } from '../search/coverage.ts';
-import { withoutAvoided } from '../search/seed.ts';
 import { seedsOf } from '../search/seeds.ts';
 import { hasTimings } from '../search/timings.ts';
 import { SpillFile } from './spill-file.ts';
@@ -117,7 +116,14 @@ class MergedSweep {
     const { value: scenario, ...origin } = first!;
     const asked = distinct(sweeps.flatMap((sweep) => sweep.origin!.asked));
     const choices = distinct(asked.map(({ seeds }) => seeds));
-    const expected = new Set(choices.flatMap((choice) => { const seeds = seedsOf(choice, scenario); return dueSeeds(scenario, { seeds, whole: choice.kind === 'one' ? undefined : { seeds } }, [...this.#outcomes.values()]); }));
+    const expected = new Set(
+      choices.flatMap((choice) => {
+        const seeds = seedsOf(choice, scenario);
+        return dueSeeds(scenario, { seeds, whole: choice.kind === 'one' ? undefined : { seeds } }, [
+          ...this.#outcomes.values(),
+        ]);
+      }),
+    );
     // Adds the seeds of branches, which no command has asked for.
     for (const seed of [...this.#outcomes.keys()].filter((seed) => !expected.has(seed)).sort())
       expected.add(seed);

@@ -16,7 +16,6 @@ import type { Heartbeat } from '../kernel/heartbeat.ts';
 import type { Loaded } from '../load/load.ts';
 import { focusedOn } from '../run/judging/causes.ts';
 import { runsProcesses } from '../scenario/machines/spec.ts';
-import { isComparedSerially } from '../scenario/serial.ts';
 import { collectingReplies } from '../services/replies.ts';
 import { abortedOutcome } from './aborted.ts';
 import { runTwice } from './difference.ts';
@@ -39,7 +38,7 @@ export async function performJob(job: Job, program: Program, heartbeat?: Heartbe
   const runs = new JobRuns(job, program, heartbeat);
   const { scenario, realTime } = program;
   const { seed, settings, twice } = job;
- if (heartbeat !== undefined && runsProcesses(scenario.machines)) heartbeat.activity = '';
+  if (heartbeat !== undefined && runsProcesses(scenario.machines)) heartbeat.activity = '';
   if (job.recordsReplies) {
     const { outcome, replies = {} } = await runs.recorded();
     return { outcome: withoutRecord(outcome), replies };
@@ -120,8 +119,6 @@ class JobRuns {
     return isPlain && driver === undefined && runsProcesses(scenario.machines);
   }
 
-  
-
   readonly #remember: RunOptions['remember'] = async (scenario, seed, run) => {
     const record = () => collectingReplies(run).then(([outcome, replies]) => ({ outcome, replies }));
     return (await this.#memory.recall(scenario, seed, record)).outcome;
@@ -142,7 +139,8 @@ class JobRuns {
 
   simulate(scenario: Scenario, seed: string, options: () => RunOptions): Promise<Outcome> {
     const { catalogue, driver, realTime } = this.#program;
-    const all = () => Object.assign({}, this.#memory.caches, { remember: this.#remember }, driver && { driver }, options());
+    const all = () =>
+      Object.assign({}, this.#memory.caches, { remember: this.#remember }, driver && { driver }, options());
     return runGuarded(scenario, seed, catalogue, all, this.#heartbeat, realTime);
   }
 }

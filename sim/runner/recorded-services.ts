@@ -16,7 +16,9 @@ export async function withReplies(
 ): Promise<Servers | undefined> {
   if (loaded.services === undefined) return undefined;
   // A seed of many experiments is never replayed. The script of its finding stands alone.
- const runs = finding.outcome.scripts ? [] : [{ scenario: loaded.scenario, seed: finding.outcome.seed, outcome: finding.outcome }];
+  const runs = finding.outcome.scripts
+    ? []
+    : [{ scenario: loaded.scenario, seed: finding.outcome.seed, outcome: finding.outcome }];
   const recorded: Transcripts[] = [];
   for (const { scenario, seed, outcome } of finding.shrunk ? [...runs, finding.shrunk] : runs) {
     const result = await runOne({ ...loaded, scenario }, { seed, recordsReplies: true }, options).catch(

@@ -1,7 +1,5 @@
 /** Repeats a known failure with the program as it is now, and finds out what has become of it. */
-import { isExperiment } from '../races/sweep.ts';
-import { timingsIn } from '../search/timings.ts';
-import { asShrunk, scriptFor } from '../search/shrink/shrink.ts';
+
 import type { Replay } from '../../reports/index.ts';
 import { type Failure, type KeptShrunk, readFailure } from '../findings/failure-file.ts';
 import { showsOtherBug } from '../findings/identity.ts';
@@ -15,10 +13,12 @@ import {
 } from '../index.ts';
 import { version } from '../installation.ts';
 import type { Loaded } from '../load/load.ts';
+import { isExperiment } from '../races/sweep.ts';
 import { focusedOn } from '../run/judging/causes.ts';
 import { runsProcesses } from '../scenario/machines/spec.ts';
+import { asShrunk, scriptFor } from '../search/shrink/shrink.ts';
 import { hasOnlyWarnings } from '../search/sweep.ts';
-import { hasTimings } from '../search/timings.ts';
+import { hasTimings, timingsIn } from '../search/timings.ts';
 import { blamed } from './blame.ts';
 import { runFully } from './one-run.ts';
 import { sweep } from './sweep.ts';
@@ -43,7 +43,8 @@ export async function failingRun(loaded: Loaded, pool?: JobRunner): Promise<Load
   const run = (source: Loaded) =>
     runFully(source, source.scenario.seeds[0]!, { pool }).catch(() => undefined);
   const { original, file } = loaded;
-  if (original === undefined || isExperiment(loaded.scenario) || (await run(loaded))?.verdict === 'failed') return loaded;
+  if (original === undefined || isExperiment(loaded.scenario) || (await run(loaded))?.verdict === 'failed')
+    return loaded;
   const outcome = await run(original);
   return outcome?.verdict === 'failed' && !showsOtherBug(outcome, await readFailure(file))
     ? original
@@ -91,14 +92,16 @@ export async function reproduce(subject: NamedRun, options: ReproduceOptions): P
   const { loaded, seed, failure } = subject;
   const { signal } = options;
   const { checks } = loaded.catalogue;
-  
+
   const kept = failure?.shrunk;
   const small = kept && { ...loaded, scenario: kept.scenario };
   const again = kept && small && focusedOn(await runOnce(small, kept.seed, options), kept.violations[0]);
   // The script of an experiment stands alone, whereas its seed may be another part of the agenda by now.
- const standsAlone = again !== undefined && isExperiment(kept!.scenario);
- const original = standsAlone ? again : focusedOn(await runOnce(loaded, seed, options), failure?.violations[0]);
- const stored = kept && again && withOutcome(kept, again);
+  const standsAlone = again !== undefined && isExperiment(kept!.scenario);
+  const original = standsAlone
+    ? again
+    : focusedOn(await runOnce(loaded, seed, options), failure?.violations[0]);
+  const stored = kept && again && withOutcome(kept, again);
   const check = failure?.violations[0]?.check;
   // Warnings count as failures if the recorded failure was one. Otherwise they may be what remains after a fix.
   const warnings = failure?.violations[0]?.cause?.severity === 'warning' ? 'fail' : loaded.scenario.warnings;
@@ -138,7 +141,8 @@ export async function reproduce(subject: NamedRun, options: ReproduceOptions): P
     const failing = outcomes.find((outcome) => verdictOf(outcome) === 'failed');
     const [source, outcome] = failing
       ? [test, await runOnce(test, failing.seed, options)]
-      : hasOtherBug || standsAlone ? [test, again!]
+      : hasOtherBug || standsAlone
+        ? [test, again!]
         : [loaded, original];
     const doubts = signal.aborted ? [{ type: 'interrupted' } as const] : reasons;
     const timings = {
@@ -158,7 +162,11 @@ export async function reproduce(subject: NamedRun, options: ReproduceOptions): P
   const isWanted = options.shrunk === 'new' || (options.shrunk === 'any' && stored === undefined);
   const isPossible = original.verdict === 'failed' && original.record !== undefined && !loaded.isRealTime;
   const script = scriptFor(original);
- const fresh = script ? asShrunk(script, original, await runOnce({ ...loaded, scenario: script }, script.seeds[0]!, options)) : isWanted && isPossible ? await options.shrink(loaded, original) : undefined;
+  const fresh = script
+    ? asShrunk(script, original, await runOnce({ ...loaded, scenario: script }, script.seeds[0]!, options))
+    : isWanted && isPossible
+      ? await options.shrink(loaded, original)
+      : undefined;
   const shrunk = fresh ?? (options.shrunk === 'none' ? undefined : stored);
   const finding = buildFinding(loaded.scenario, original, checks, shrunk);
   return { ...facts, outcome: original, loaded, finding, isNewlyShrunk: fresh !== undefined };
@@ -183,7 +191,11 @@ function withOutcome({ draws, necessity, ...kept }: KeptShrunk, outcome: Outcome
 export const dependsOnOtherNode = ({ node }: Failure, { scenario }: Loaded): boolean =>
   node !== undefined && node !== process.versions.node && runsProcesses(scenario.machines);
 
-function differences({ failure, loaded }: NamedRun, original: Outcome | undefined, shrunk?: Outcome): Nondeterminism[] {
+function differences(
+  { failure, loaded }: NamedRun,
+  original: Outcome | undefined,
+  shrunk?: Outcome,
+): Nondeterminism[] {
   if (failure?.program.hash !== loaded.programHash || failure.version !== version()) return [];
   if (dependsOnOtherNode(failure, loaded)) return [];
   const pairs = [

@@ -3,8 +3,6 @@
  * Runs are deterministic, so it never changes a result.
  */
 import type { RunOptions, Scenario } from '../index.ts';
-import type { SerialCache } from '../run/serial-comparison.ts';
-import { ReplyCache } from '../services/replies.ts';
 import type { JobResult } from './job-data.ts';
 
 /** The original and the shrunk run of a failure, and a few that the sweep has come across meanwhile. */

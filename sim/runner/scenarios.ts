@@ -1,15 +1,12 @@
 /** The loop under `skerry run` and under every test: sweep the seeds, then examine, shrink and save the failures. */
 
-import { dueSeeds } from '../search/batches.ts';
-import { seedsOf } from '../search/seeds.ts';
 import { counted, type ReportedFinding, type Result } from '../../reports/index.ts';
 import { isUnexpected, looksTolerated } from '../findings/identity.ts';
 import { areAllAccepted, type TriageOptions, triage } from '../findings/triage.ts';
 import { judgeSweep, type Nondeterminism, type Outcome, type SeedRequest } from '../index.ts';
 import { expectsFailure, type Loaded } from '../load/load.ts';
-import { endsSweep } from '../search/batches.ts';
-import { withoutAvoided } from '../search/seed.ts';
-import { seedsForEvidence, seedsToFailure } from '../search/seeds.ts';
+import { dueSeeds, endsSweep } from '../search/batches.ts';
+import { seedsForEvidence, seedsOf, seedsToFailure } from '../search/seeds.ts';
 import { hasTimings, timingSeeds } from '../search/timings.ts';
 import { errorAsData } from '../threads/job.ts';
 import { abortedOutcome } from './aborted.ts';
@@ -28,8 +25,8 @@ export interface Target {
   /** The user has not chosen the seeds, so more may run until one fails, if the scenario expects that. */
   readonly hasDefaultSeeds?: boolean;
   /** Whether the user has named one particular run. */
- readonly isOneRun?: boolean;
- /** How the seeds were asked for, so that the reports of several commands can be merged. */
+  readonly isOneRun?: boolean;
+  /** How the seeds were asked for, so that the reports of several commands can be merged. */
   readonly asked?: SeedRequest;
 }
 
@@ -69,8 +66,8 @@ interface SweepListener {
   note(outcome: Outcome): void;
   /** Announces that this many runs of an exploration follow. */
   expect(runs: number): void;
- /** Says what is being tried within a seed. */
- show?(activity: string): void;
+  /** Says what is being tried within a seed. */
+  show?(activity: string): void;
   stop(): void;
 }
 
@@ -177,14 +174,22 @@ async function sweepScenario(
   const startMs = performance.now();
   const isTolerated = (outcome: Outcome) => looksTolerated(loaded, outcome, plan.baseline);
   let parts = 0;
- const options = {
+  const options = {
     ...plan,
     // Once an expected failure has been found, further seeds would only prove it again, unless they measure something.
     untilFailure: scenario.expect.verdict === 'failed' && !plan.coverage && !plan.checkDeterminism,
     isTolerated,
-    whole: asked === undefined ? (isOneRun ? undefined : { seeds }) : asked.seeds.kind === 'one' ? undefined : { seeds: seedsOf(asked.seeds, scenario), shard: asked.shard },
+    whole:
+      asked === undefined
+        ? isOneRun
+          ? undefined
+          : { seeds }
+        : asked.seeds.kind === 'one'
+          ? undefined
+          : { seeds: seedsOf(asked.seeds, scenario), shard: asked.shard },
     // An accepted finding must not end a part.
-    stopsAtDamage: scenario.expect.verdict === 'failed' || (plan.bail === true && !plan.baseline?.entries.length),
+    stopsAtDamage:
+      scenario.expect.verdict === 'failed' || (plan.bail === true && !plan.baseline?.entries.length),
     onActivity: progress?.show,
     triesTimings: asked === undefined ? hasDefaultSeeds || seeds.length > 1 : asked.seeds.kind !== 'one',
     ...(deadline && { signal: AbortSignal.any([deadline.endOfSweeps, signal ?? deadline.endOfSweeps]) }),
@@ -193,8 +198,9 @@ async function sweepScenario(
       progress?.note(
         outcome.verdict === 'failed' && isTolerated(outcome) ? { ...outcome, verdict: 'passed' } : outcome,
       );
-      if (outcome.raceCoverage !== undefined && parts++ === 0) progress?.expect(dueSeeds(scenario, { seeds, whole: options.whole }, [outcome]).length - 1);
- if (isUnexpected(scenario, outcome) && !isTolerated(outcome)) listener?.failed?.(loaded, outcome);
+      if (outcome.raceCoverage !== undefined && parts++ === 0)
+        progress?.expect(dueSeeds(scenario, { seeds, whole: options.whole }, [outcome]).length - 1);
+      if (isUnexpected(scenario, outcome) && !isTolerated(outcome)) listener?.failed?.(loaded, outcome);
       if (outcome.verdict === 'failed' && isWorthShrinking(loaded, outcome, plan.shrink))
         deadline?.reserveFor(loaded);
     },
@@ -226,7 +232,9 @@ async function sweepScenario(
   // A regression test has only passed after all of its timings.
   const needsTimings =
     options.triesTimings && hasTimings(scenario) && outcomes[0] !== undefined && result.verdict !== 'failed';
-  const due = needsTimings ? [...seeds, ...timingSeeds(scenario, outcomes)] : dueSeeds(scenario, { seeds, whole: options.whole }, outcomes);
+  const due = needsTimings
+    ? [...seeds, ...timingSeeds(scenario, outcomes)]
+    : dueSeeds(scenario, { seeds, whole: options.whole }, outcomes);
   const tried = new Set(outcomes.map(({ seed }) => seed));
   const seedsAsked =
     changesMax === undefined

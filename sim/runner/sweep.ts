@@ -1,8 +1,9 @@
 /** Turns the seeds of a sweep into jobs, and collects their outcomes. */
-import { isPartOfAgenda } from '../races/sweep.ts';
+
 import { availableParallelism } from 'node:os';
 import { type Difference, judgeSweep, type Outcome, type RunSettings, type Sweep } from '../index.ts';
 import type { Loaded } from '../load/load.ts';
+import { isPartOfAgenda } from '../races/sweep.ts';
 import { batchesOf, type SeedPlan } from '../search/batches.ts';
 import { Branches } from '../search/branching.ts';
 import { combinedCoverage } from '../search/coverage.ts';
@@ -21,8 +22,8 @@ interface JobOptions {
   /** Measure what the runs exercise. Needs workers that have not loaded the protocol yet, so `pool` is not used. */
   readonly coverage?: boolean;
   /** Whether a part of an agenda ends at its first finding that damages data. */
- readonly stopsAtDamage?: boolean;
- /** The settings of every run. */
+  readonly stopsAtDamage?: boolean;
+  /** The settings of every run. */
   readonly settings?: RunSettings;
   /**
    * Also run branches of the runs that have reached rare coverage points: up to one for every eight seeds, after the first 64. Which ones
@@ -43,8 +44,8 @@ export interface SweepOptions extends SeedPlan, JobOptions, OneRunOptions {
   around?(runner: JobRunner): JobRunner;
   /** Called as outcomes come in, in any order. */
   onOutcome?(outcome: Outcome): void;
- /** Called now and then with what a seed of many experiments is trying. */
- onActivity?(activity: string): void;
+  /** Called now and then with what a seed of many experiments is trying. */
+  onActivity?(activity: string): void;
 }
 
 /** The outcomes of a sweep and its verdict. */
@@ -105,13 +106,20 @@ async function runBatches(
   const outcomes: Outcome[] = [];
   for (const { seeds, isLast } of batchesOf(loaded.scenario, options, outcomes, branches)) {
     // The first ordinary run is repeated. A part of an agenda takes too long for that.
- const isOrdinary = (seed: string) => !isPartOfAgenda(loaded.scenario, seed);
- const first = outcomes.some(({ seed }) => isOrdinary(seed)) ? -1 : seeds.findIndex(isOrdinary);
- const batch: (JobResult | undefined)[] = seeds.map(() => undefined);
+    const isOrdinary = (seed: string) => !isPartOfAgenda(loaded.scenario, seed);
+    const first = outcomes.some(({ seed }) => isOrdinary(seed)) ? -1 : seeds.findIndex(isOrdinary);
+    const batch: (JobResult | undefined)[] = seeds.map(() => undefined);
     const observed: Outcome[] = [];
     let last = Number.POSITIVE_INFINITY;
     const how = await runner.run(loaded, {
-      jobs: seeds.map((seed, place) => isOrdinary(seed) ? jobOf(seed, place === first, options) : jobOf(seed, false, { ...options, settings: { ...options.settings, stopsAtDamage: options.stopsAtDamage } })),
+      jobs: seeds.map((seed, place) =>
+        isOrdinary(seed)
+          ? jobOf(seed, place === first, options)
+          : jobOf(seed, false, {
+              ...options,
+              settings: { ...options.settings, stopsAtDamage: options.stopsAtDamage },
+            }),
+      ),
       workers: options.jobs ?? availableParallelism(),
       onResult: (place, result) => {
         if (branches !== undefined) observed[place] = result.outcome;
@@ -123,8 +131,10 @@ async function runBatches(
         if (last < seeds.length - 1 && !batch.slice(0, last).includes(undefined)) ending.abort();
       },
       isLast: ({ outcome }) => isLast(outcome),
-      isFollowedUp: ({ outcome }) => outcome.verdict === 'failed' || (seeds.length === 1 && outcome.raceCoverage !== undefined),
-      onActivity: options.onActivity, signal: ending.signal,
+      isFollowedUp: ({ outcome }) =>
+        outcome.verdict === 'failed' || (seeds.length === 1 && outcome.raceCoverage !== undefined),
+      onActivity: options.onActivity,
+      signal: ending.signal,
       watchdogMs: options.watchdogMs,
     });
     for (const result of batch.slice(0, last + 1).filter((known) => known !== undefined)) {

@@ -3,7 +3,14 @@ import type { Reply } from './catalogue/session.ts';
 
 /** What a mock can do wrong with a call. */
 export const callFaults = ['error', 'timeout', 'late', 'twice'] as const;
-export const interruptionKinds = ['others', 'kill', 'power-loss', 'disconnect', 'delay', ...callFaults] as const;
+export const interruptionKinds = [
+  'others',
+  'kill',
+  'power-loss',
+  'disconnect',
+  'delay',
+  ...callFaults,
+] as const;
 
 /** What is done to an operation after one of its accesses, before the program learns the result. */
 export interface Interruption {

@@ -14,7 +14,7 @@ export const nothingRequired: Scenario['atLeast'] = { operations: 0, overlapping
  */
 export function asRegression(scenario: Scenario, check: string, catalogue: Catalogue): Scenario {
   const { checks } = catalogue;
-  
+
   return {
     ...withExistingHosts(scenario, systemOf(scenario, catalogue)),
     checks: scenario.checks.filter(({ name }) => name === check || checks.get(name)?.kind === 'always'),

@@ -2,7 +2,6 @@
 
 import type { HostId, Ratio } from '../../protocols/host.ts';
 import type { OptionValues } from '../../protocols/options.ts';
-import type { Interruption } from './interruption.ts';
 import type {
   BuggifySpec,
   ClockSpec,
@@ -13,6 +12,7 @@ import type {
   NetworkSpec,
   TimedFault,
 } from '../world/spec.ts';
+import type { Interruption } from './interruption.ts';
 import type { Machines } from './machines/spec.ts';
 import type { SerialSettings } from './serial.ts';
 
@@ -158,7 +158,6 @@ export interface ScriptedOperation {
   /** It does not wait for the previous operation of its client. */
   readonly overlaps?: boolean;
   readonly interrupt?: Interruption;
-  
 }
 
 export interface CheckSpec {

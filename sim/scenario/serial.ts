@@ -37,7 +37,8 @@ export const serialKeys = {
     .optional()
     .describe(
       'With `model: self`: the parts of responses and rows to ignore, as JSONPaths: `[views, author.rank, $.meta]`. A path ' +
-        'without `$` may begin anywhere in a response, or with the name of a request or table. ' + '`db/audit` and `cache/metrics:*` ignore whole tables, keys or files.',
+        'without `$` may begin anywhere in a response, or with the name of a request or table. ' +
+        '`db/audit` and `cache/metrics:*` ignore whole tables, keys or files.',
     ),
 };
 

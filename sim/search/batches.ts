@@ -1,12 +1,10 @@
 /** Decides which seeds a sweep runs next. The choice depends only on the batches before, and so never on the workers. */
 import { agendaSeeds, hasAgenda, partsAfterMildFinding } from '../races/sweep.ts';
-import type { Shard } from './seeds.ts';
 import { hasLostService } from '../run/judging/reason.ts';
 import type { Outcome } from '../run/outcome.ts';
 import type { Scenario } from '../scenario/index.ts';
-import { isComparedSerially } from '../scenario/serial.ts';
 import type { Branches } from './branching.ts';
-import { avoiding, parseSeed } from './seed.ts';
+import type { Shard } from './seeds.ts';
 import { hasOnlyWarnings, lacksEvidence } from './sweep.ts';
 import { hasTimings, timingSeeds } from './timings.ts';
 
@@ -26,7 +24,7 @@ export interface SeedPlan {
   /** Whether a failed run neither stops the sweep nor counts as the failure that the reserve looks for. Default: if it has only warnings. */
   isTolerated?(outcome: Outcome): boolean;
   /** The seeds of all shards, and this one. If the scenario has an agenda, all of its parts run, too. Without this, only `seeds` do. */
- readonly whole?: { readonly seeds: readonly string[]; readonly shard?: Shard | undefined } | undefined;
+  readonly whole?: { readonly seeds: readonly string[]; readonly shard?: Shard | undefined } | undefined;
   /** Whether other machines run the rest of the seeds; see `judgeSweep`. */
   readonly isPart?: boolean;
 }
@@ -78,7 +76,7 @@ export function* batchesOf(
   };
 
   for (const seeds of branches ? growing(plan.seeds) : [plan.seeds]) if (seeds.length > 0) yield batch(seeds);
- const forEvidence = [...(plan.forEvidence ?? [])];
+  const forEvidence = [...(plan.forEvidence ?? [])];
   while (forEvidence.length > 0 && lacksEvidence(scenario, outcomes))
     yield batch(forEvidence.splice(0, evidenceSeeds));
 
@@ -101,7 +99,11 @@ function* growing(seeds: readonly string[]): Generator<readonly string[]> {
 }
 
 /** The seeds that a sweep must run to be complete, as far as its outcomes tell. */
-export function dueSeeds(scenario: Scenario, { seeds, whole }: Pick<SeedPlan, 'seeds' | 'whole'>, outcomes: readonly Outcome[]): readonly string[] {
+export function dueSeeds(
+  scenario: Scenario,
+  { seeds, whole }: Pick<SeedPlan, 'seeds' | 'whole'>,
+  outcomes: readonly Outcome[],
+): readonly string[] {
   if (whole === undefined || !hasAgenda(scenario)) return seeds;
   const { index = 1, count = 1 } = whole.shard ?? {};
   const { parts, random } = agendaSeeds(scenario, whole.seeds, outcomes, count);
@@ -109,16 +111,32 @@ export function dueSeeds(scenario: Scenario, { seeds, whole }: Pick<SeedPlan, 's
 }
 
 /** The first part runs alone, since it tells how many there are. A sweep that should stop does so at once only for damaged data. */
-function* agendaBatches(scenario: Scenario, plan: SeedPlan, outcomes: readonly Outcome[]): Generator<SeedBatch> {
+function* agendaBatches(
+  scenario: Scenario,
+  plan: SeedPlan,
+  outcomes: readonly Outcome[],
+): Generator<SeedBatch> {
   const stops = (outcome: Outcome) => endsSweep(scenario, plan, outcome);
-  const isMild = ({ scripts, violations }: Outcome) => scripts !== undefined && !plan.untilFailure && violations[0]!.cause!.severity !== 'data';
+  const isMild = ({ scripts, violations }: Outcome) =>
+    scripts !== undefined && !plan.untilFailure && violations[0]!.cause!.severity !== 'data';
   // If one part cannot run, the others cannot either.
-  const isLast = (outcome: Outcome) => (stops(outcome) && !isMild(outcome)) || (outcome.verdict === 'inconclusive' && !outcome.seed.includes('+'));
+  const isLast = (outcome: Outcome) =>
+    (stops(outcome) && !isMild(outcome)) ||
+    (outcome.verdict === 'inconclusive' && !outcome.seed.includes('+'));
   for (;;) {
     const mild = outcomes.findIndex(stops);
-    const due = dueSeeds(scenario, plan, outcomes).filter((seed) => outcomes.every((outcome) => outcome.seed !== seed));
+    const due = dueSeeds(scenario, plan, outcomes).filter((seed) =>
+      outcomes.every((outcome) => outcome.seed !== seed),
+    );
     const parts = due.filter((seed) => !seed.includes('+'));
-    const most = outcomes.length === 0 ? 1 : mild >= 0 ? mild + 1 + partsAfterMildFinding - outcomes.length : plan.bail && parts.length > 0 ? 1 + partsAfterMildFinding : due.length;
+    const most =
+      outcomes.length === 0
+        ? 1
+        : mild >= 0
+          ? mild + 1 + partsAfterMildFinding - outcomes.length
+          : plan.bail && parts.length > 0
+            ? 1 + partsAfterMildFinding
+            : due.length;
     const seeds = (mild >= 0 ? parts : due).slice(0, most);
     if (seeds.length === 0) return;
     yield { seeds, isLast };

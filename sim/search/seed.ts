@@ -49,6 +49,4 @@ export function describeUnknownStrategy(text: string): string | undefined {
 }
 
 /** The seed of a run that is equal to that of `seed` before this time. */
-export const branchSeed = (seed: string, atUs: number, number: number): string =>
-  `${seed}~${atUs}.${number}`;
-
+export const branchSeed = (seed: string, atUs: number, number: number): string => `${seed}~${atUs}.${number}`;

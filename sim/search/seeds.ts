@@ -4,7 +4,6 @@ import type { SearchSubject, Strategy } from '../run/strategy.ts';
 import { runsProcesses } from '../scenario/machines/spec.ts';
 import { isOpen } from '../scenario/open.ts';
 import { failsWithinDefault, type Scenario } from '../scenario/scenario.ts';
-import { isComparedSerially } from '../scenario/serial.ts';
 import { formatSuffix } from './seed.ts';
 import { rotations, strategies } from './strategies/index.ts';
 

@@ -1,6 +1,7 @@
 /** Runs a seed that is given as text, with the strategy that it names. */
-import { type RaceHooks, runExperiments } from '../races/run.ts';
+
 import type { Pump } from '../kernel/loop.ts';
+import { type RaceHooks, runExperiments } from '../races/run.ts';
 import type { RunControls, RunHooks } from '../run/options.ts';
 import type { Outcome } from '../run/outcome.ts';
 import { runScenario } from '../run/run.ts';
@@ -38,8 +39,8 @@ export async function simulate(
   const observer = observe && { observer: observers[observe] };
   const parsed = parseSeed(seed);
   const experiments = runExperiments(scenario, parsed, catalogue, pump, options);
- if (experiments !== undefined) return experiments;
- const [played, chosen] =
+  if (experiments !== undefined) return experiments;
+  const [played, chosen] =
     parsed.strategy === timing ? retimed(scenario, parsed, catalogue) : [scenario, parsed];
   return runScenario(played, chosen, catalogue, pump, Object.assign(options, observer));
 }

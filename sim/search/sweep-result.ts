@@ -83,7 +83,7 @@ export interface Medians {
 export type SweepReason =
   | { readonly type: 'no-seeds' }
   /** With `model: self`: no write has changed a store, called a mock or changed a later response. */
- | { readonly type: 'never-worked'; readonly writes: readonly string[] }
+  | { readonly type: 'never-worked'; readonly writes: readonly string[] }
   /** A signal has stopped the sweep, or the budget has stopped a regression test. */
   | { readonly type: 'interrupted' }
   /** With `model: self`: no two operations that change something have overlapped in any run. */

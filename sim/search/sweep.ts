@@ -1,13 +1,12 @@
 /** Combines the runs of a scenario into one verdict. */
 
-import { isPartOfAgenda } from '../races/sweep.ts';
 import type { Violation } from '../check/index.ts';
+import { isPartOfAgenda } from '../races/sweep.ts';
 import { hasLostService } from '../run/judging/reason.ts';
 import type { Outcome } from '../run/outcome.ts';
 import type { Scenario } from '../scenario/index.ts';
 import { isMaelstromNode, protocolsOf } from '../scenario/machines/spec.ts';
 import { isOpen } from '../scenario/open.ts';
-import { isComparedSerially } from '../scenario/serial.ts';
 import type { FaultKind } from '../world/spec.ts';
 import { combinedAvailability, median, metricsOf } from './statistics.ts';
 import type { Medians, Sweep, SweepReason } from './sweep-result.ts';
@@ -85,7 +84,8 @@ export function lacksEvidence(scenario: Scenario, outcomes: readonly Outcome[]):
 /** Runs that end at an accepted finding have no chance to show much.  Experiments go on after one. */
 function despiteAccepted(
   reasons: SweepReason[],
-  outcomes: readonly Outcome[], ended: readonly Outcome[],
+  outcomes: readonly Outcome[],
+  ended: readonly Outcome[],
 ): SweepReason[] {
   const cutShort = ended.filter(({ scripts }) => scripts === undefined);
   return 2 * cutShort.length <= outcomes.length
@@ -115,7 +115,9 @@ function inconclusiveReasons(
   const inconclusive = outcomes.filter((outcome) => outcome.verdict === 'inconclusive');
   const notShown = unproven(scenario, outcomes);
   // No other seed makes up for a part of an agenda.
- const refused = inconclusive.find(({ unsupported, seed }) => unsupported !== undefined || isPartOfAgenda(scenario, seed));
+  const refused = inconclusive.find(
+    ({ unsupported, seed }) => unsupported !== undefined || isPartOfAgenda(scenario, seed),
+  );
   const isFew = seeds < rareSeedsMin;
   // A few runs cannot show how often a run is uneventful, so it is enough that one of them was eventful.
   const isUnlucky = isFew && inconclusive.length < seeds && inconclusive.every(isUneventful);

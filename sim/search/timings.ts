@@ -2,14 +2,14 @@
  * Runs a regression test with other timings. Any change to a program moves its events, so the one timing with which a bug was found says
  * little about whether it still exists. Each seed `N+timing` has the same operations and faults, at other times or in another interleaving.
  */
-import { isExperiment } from '../races/sweep.ts';
+
 import { Choices, type RandomStream } from '../kernel/choices.ts';
+import { isExperiment } from '../races/sweep.ts';
 import type { Outcome } from '../run/outcome.ts';
 import type { Seed, Strategy } from '../run/strategy.ts';
 import type { Catalogue } from '../scenario/catalogue/catalogue.ts';
-import type { Scenario, ScriptedOperation } from '../scenario/index.ts';
+import type { Scenario } from '../scenario/index.ts';
 import { runsProcesses } from '../scenario/machines/spec.ts';
-import { isComparedSerially } from '../scenario/serial.ts';
 
 export const timing: Strategy = {
   name: 'timing',
@@ -27,27 +27,33 @@ const ofProtocols = { events: 1_000_000, min: 20, max: 2_000 };
 export const hasTimings = ({ regression, nemesis, workload, faults }: Scenario): boolean =>
   regression !== undefined && nemesis === undefined && (workload.script !== undefined || faults.length > 0);
 
-
-
 /**
  * The seeds that must pass before the bug of a regression test counts as fixed.
- * @param outcomes its runs so far, at least one. 
+ * @param outcomes its runs so far, at least one.
  */
 export function timingSeeds(scenario: Scenario, outcomes: readonly Outcome[]): string[] {
   const { min, max, events } = ofProtocols;
-  const fitting = runsProcesses(scenario.machines) ? ofPrograms : Math.min(max, Math.max(min, Math.floor(events / outcomes[0]!.events)));
-  return Array.from({ length: isExperiment(scenario) ? 1 : fitting }, (_, index) => `${index + 1}+${timing.name}`);
+  const fitting = runsProcesses(scenario.machines)
+    ? ofPrograms
+    : Math.min(max, Math.max(min, Math.floor(events / outcomes[0]!.events)));
+  return Array.from(
+    { length: isExperiment(scenario) ? 1 : fitting },
+    (_, index) => `${index + 1}+${timing.name}`,
+  );
 }
 
 /** How many other timings some runs have tried. */
 export const timingsIn = (outcomes: readonly Outcome[]): number =>
-  outcomes.reduce((sum, { seed, schedules = 1 }) => sum + (seed.endsWith(`+${timing.name}`) ? schedules : 0), 0);
+  outcomes.reduce(
+    (sum, { seed, schedules = 1 }) => sum + (seed.endsWith(`+${timing.name}`) ? schedules : 0),
+    0,
+  );
 
 /** The scenario and the random choices that a seed `N+timing` stands for. */
 export function retimed(scenario: Scenario, seed: Seed, { checks }: Catalogue): [Scenario, Seed] {
   const number = Number(seed.base) || 1;
   const random = new Choices(seed.text).stream('timing');
-  
+
   // A check of rates says nothing about faults of other lengths.
   if (checks.get(scenario.regression ?? '')?.needsLoad) return [scenario, seed];
   // With the pinned seed, the same server is likely to lead, so that the faults strike the right one.

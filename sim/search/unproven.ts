@@ -18,7 +18,8 @@ export function unproven(scenario: Scenario, outcomes: readonly Outcome[]): Swee
   for (const { exercised } of outcomes) {
     isIdle &&= exercised?.isIdle === true;
     readsBack.add(exercised?.readsBack);
-    for (const [f, counts] of Object.entries(exercised?.kinds ?? {})) kinds.set(f, sumOfCounts(counts, kinds.get(f)));
+    for (const [f, counts] of Object.entries(exercised?.kinds ?? {}))
+      kinds.set(f, sumOfCounts(counts, kinds.get(f)));
   }
   if (isIdle) return [{ type: 'nothing-happened' }];
   const unsuccessful = [...kinds].flatMap(([f, counts]) => withoutSuccess(f, counts));
@@ -28,7 +29,9 @@ export function unproven(scenario: Scenario, outcomes: readonly Outcome[]): Swee
   if (coverages.length === 0) return [];
   const { writes } = coverages[0]!;
   if (!Object.values(writes).includes(true)) return [{ type: 'never-worked', writes: Object.keys(writes) }];
-  return coverages.some(({ collisions, faults }) => collisions + faults > 0) ? [] : [{ type: 'never-collided' }];
+  return coverages.some(({ collisions, faults }) => collisions + faults > 0)
+    ? []
+    : [{ type: 'never-collided' }];
 }
 
 /** A regression test for a race tests nothing once one of its requests can no longer succeed, as when the route was renamed. */
@@ -37,7 +40,9 @@ function outdated(
   outcomes: readonly Outcome[],
 ): SweepReason[] {
   if (faults.length > 0 || outcomes.length < 2) return [];
-  const racing = script.filter(({ interrupt }, at) => interrupt !== undefined || script[at + 1]?.overlaps).map(({ f }) => f);
+  const racing = script
+    .filter(({ interrupt }, at) => interrupt !== undefined || script[at + 1]?.overlaps)
+    .map(({ f }) => f);
   return [...new Set(racing)].flatMap((f) => {
     const counts = outcomes.flatMap(({ exercised }) => exercised?.kinds[f] ?? []);
     return counts.length === 0
@@ -48,7 +53,6 @@ function outdated(
         );
   });
 }
-
 
 function withoutSuccess(f: string, counts: KindCounts): SweepReason[] {
   const { ended, succeeded, afterFaults, succeededAfterFaults, lastAnswer, lastOutput } = counts;

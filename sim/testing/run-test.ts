@@ -240,17 +240,27 @@ function sweepSeeds(
   const jobs = countWorkers(input, options);
   return withWorkerPool(jobs === 0 ? callingThread : undefined, async (pool) => {
     const hasDefaultSeeds = (options.seed ?? options.seeds ?? seedInFocus()) === undefined;
-    const results = runScenarios([{ loaded: input.loaded, seeds, hasDefaultSeeds }], {
-      ...plan,
-      pool,
-      jobs,
-      bail: options.bail ?? false,
-      budgetMs: options.budgetMs,
-      checkDeterminism: options.twice ?? false,
-      runsOnce: options.twice === false,
-      shrink: { what: options.shrink === false ? 'nothing' : 'unexpected', budget: shrinkBudget },
-      skipsExpected: true,
-    });
+    const results = runScenarios(
+      [
+        {
+          loaded: input.loaded,
+          seeds,
+          hasDefaultSeeds,
+          isOneRun: (options.seed ?? seedInFocus()) !== undefined,
+        },
+      ],
+      {
+        ...plan,
+        pool,
+        jobs,
+        bail: options.bail ?? false,
+        budgetMs: options.budgetMs,
+        checkDeterminism: options.twice ?? false,
+        runsOnce: options.twice === false,
+        shrink: { what: options.shrink === false ? 'nothing' : 'unexpected', budget: shrinkBudget },
+        skipsExpected: true,
+      },
+    );
     const { value } = await results.next().catch(asScenarioError);
     options.signal?.throwIfAborted();
     return value.result;

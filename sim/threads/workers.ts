@@ -41,8 +41,8 @@ export interface Batch<Job, Result> {
   /** Whether later batches will build on a result. They prefer the worker of the first such job, which may remember some of it. */
   isFollowedUp?(result: Result): boolean;
   /** Called now and then with the `activity` in the heartbeat of a busy worker. */
- onActivity?: ((activity: string) => void) | undefined;
- /** Returns the result of a job that ended without one. If it throws, the batch fails. */
+  onActivity?: ((activity: string) => void) | undefined;
+  /** Returns the result of a job that ended without one. If it throws, the batch fails. */
   onAborted(index: number, abort: AbortedJob): Result;
   /** Ends the batch within a moment. Unfinished jobs are not reported. */
   readonly signal?: AbortSignal | undefined;
@@ -373,7 +373,7 @@ class Run<Job, Result> {
     const residentBytes = process.memoryUsage.rss();
     const busy = [...this.#members].filter(({ jobs }) => jobs.length > 0);
     this.#batch.onActivity?.(busy.map(({ heartbeat }) => heartbeat.activity).find(Boolean) ?? '');
- for (const member of busy) {
+    for (const member of busy) {
       const { event, isInSlice, arrayBufferBytes, job } = member.heartbeat;
       if (!member.jobs.includes(job)) continue;
       const [seen, now] = [member.seen, sight(member.heartbeat)];

@@ -106,11 +106,14 @@ function createListener(terminal: Terminal): ScenarioListener {
     sweeping({ seeds, ...facts }) {
       const tally = new Tally(seeds);
       let activity = '';
- const progress = new Progress(terminal, () => ({ ...facts, activity, ...tally.standing() }));
+      const progress = new Progress(terminal, () => ({ ...facts, activity, ...tally.standing() }));
       return {
         note: (outcome) => tally.note(outcome),
         expect: (runs) => tally.expect(runs),
-        show(now) { activity = now; }, stop: () => progress.stop(),
+        show(now) {
+          activity = now;
+        },
+        stop: () => progress.stop(),
       };
     },
     shrinking: ({ name }, seed) => shrinkingLine(terminal, name, seed),

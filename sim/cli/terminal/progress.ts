@@ -21,8 +21,8 @@ export interface Standing {
   readonly elapsedMs: number;
   /** The limit of real time, if there is one. */
   readonly limitMs?: number;
- /** What is being tried within a seed. */
- readonly activity?: string;
+  /** What is being tried within a seed. */
+  readonly activity?: string;
 }
 
 /** One line of at most `columns` characters. To fit, it drops the rate, then the bar, then the start of the name. */

@@ -22,7 +22,6 @@ export function requestIssues(spec: WorkloadSpec, machines: readonly string[]): 
     ...planIssues(plan, machines),
     ...[...steps, ...plan.observe].flatMap((step) => designIssues(step, spec)),
   ];
-  
 }
 
 /** Declarations of an accepted design that would have no effect. */

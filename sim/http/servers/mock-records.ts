@@ -1,6 +1,11 @@
 import type { RecordedCall } from '../../scenario/catalogue/content.ts';
 import type { Change, Store } from '../../world/programs/store.ts';
 
+/** The sizes of the collections that only grow, and a copy of the other one. */
+interface SavedRecords extends Record<'effects' | 'responses' | 'fetchedMail', number> {
+  readonly unansweredUs: readonly [string, number][];
+}
+
 /** What a mock remembers. It outlasts a restart of its machine. */
 export class MockRecords implements Store {
   readonly isAvailable = true;
@@ -14,6 +19,7 @@ export class MockRecords implements Store {
   unansweredUs = new Map<string, number>();
   readonly #machine: string;
   #saved = this.#state();
+  #first: SavedRecords | undefined;
   #lastId = 0;
 
   constructor(machine: string) {
@@ -43,9 +49,19 @@ export class MockRecords implements Store {
 
   save(): void {
     this.#saved = this.#state();
+    this.#first ??= this.#saved;
   }
 
-  #state() {
+  reset(): boolean {
+    this.#saved = this.#first!;
+    return this.undo();
+  }
+
+  skipIds(count: number): void {
+    this.#lastId += count;
+  }
+
+  #state(): SavedRecords {
     return {
       effects: this.effects.length,
       responses: this.responses.size,

@@ -230,6 +230,11 @@ class Mock {
 
   #announce(webhook: Announcement, name: string): void {
     const { random, run } = this.#host;
+    if (run.disturbances.isScripted?.(this.#host.id, 'late'))
+      return void this.#deliver(webhook, `${name}, late`, webhooks.lateMsMax);
+    // A script gets both cases below.
+    const copiesMs = run.disturbances.isScripted?.(this.#host.id, 'twice') ? [0, webhooks.lateMsMax] : [];
+    for (const delayMs of copiesMs) void this.#deliver(webhook, `${name}, again`, delayMs);
     const lateMs = () => run.disturbances.begin(random.below(webhooks.lateMsMax, 'webhook delay'));
     const [isLate, isRepeated] = [this.#strikes('late'), this.#strikes('twice')];
     const firstMs = isLate ? lateMs() : 0;
@@ -257,6 +262,8 @@ class Mock {
   #strikes(fault: MockFault): boolean {
     const odds = this.#spec.faults[fault];
     const { random, run } = this.#host;
+    if ((fault === 'error' || fault === 'timeout') && run.disturbances.isScripted?.(this.#host.id, fault))
+      return true;
     return odds !== undefined && run.disturbances.areAllowed && random.chance(odds, fault);
   }
 }

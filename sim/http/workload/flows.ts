@@ -1,14 +1,12 @@
 /** What clients do with the requests that a scenario lists. */
 
-import type { ScriptedInvocation, WorkloadContext } from '../../scenario/catalogue/content.ts';
+import type { WorkloadContext } from '../../scenario/catalogue/content.ts';
 import type { Invocation } from '../../scenario/catalogue/session.ts';
 import { think } from '../../scenario/catalogue/think.ts';
-import type { ClientAction, Turn } from '../../scenario/rounds.ts';
-import type { Flow, RequestPlan, RequestTemplate } from '../requests/plan.ts';
-import { variablesIn } from '../template.ts';
-import { type Bindings, createMemory } from './memory.ts';
-import { credentialsOf, isSuccess, type Sent, type User } from './user.ts';
-import { lasting, Variables } from './variables.ts';
+import type { Flow, RequestTemplate } from '../requests/plan.ts';
+import type { Bindings } from './memory.ts';
+import { isSuccess, type Sent, type User } from './user.ts';
+import { lasting } from './variables.ts';
 
 /** Flows at the rate of the scenario, as operations on keys with numbers as values. */
 export async function runAtRate(context: WorkloadContext, user: User): Promise<void> {
@@ -48,9 +46,8 @@ export async function runAtRate(context: WorkloadContext, user: User): Promise<v
 async function runFlow(
   user: User,
   steps: Flow['steps'],
-  
+
   invocationOf: (request: RequestTemplate) => Invocation,
-  
 ) {
   let bindings: Bindings = {};
   let sent: Sent | undefined;
@@ -73,4 +70,3 @@ function choose({ host }: User, flows: readonly Flow[]): Flow | undefined {
     return drawn < 0;
   });
 }
-

@@ -1,15 +1,10 @@
-/** Workloads that users write as plain functions with `fetch`. */
-
-import type { History } from '../../check/index.ts';
-import type { ScriptedInvocation, SetUpFailure } from '../../scenario/catalogue/content.ts';
-import type { Gate, Turn } from '../../scenario/rounds.ts';
+import type { SetUpFailure } from '../../scenario/catalogue/content.ts';
 import { parseStack } from '../../source-location.ts';
 import { encodeBody } from '../client/body.ts';
 import type { Outgoing, Received } from '../messages.ts';
-import { isReadRequest } from '../requests/graphql.ts';
-import type { Identity, Memory } from './memory.ts';
+import type { Identity } from './memory.ts';
 import { sendUnrecorded } from './set-up.ts';
-import { credentialsOf, type Described, isSuccess, type User, unlisted } from './user.ts';
+import { isSuccess, type User, unlisted } from './user.ts';
 
 /**
  * The argument passed to the functions in a `workload.run` module.
@@ -125,7 +120,7 @@ export async function runTurns(
   const { host, references } = user;
   for (;;) {
     await think();
- const labels: string[] = [];
+    const labels: string[] = [];
     let hasFailed = false;
     const exchange = async (outgoing: Outgoing): Promise<Exchanged> => {
       const f = nameOf(outgoing);
@@ -149,11 +144,9 @@ export async function runTurns(
     } catch (error) {
       if (!hasFailed) throw error;
     }
-    
   }
 }
 
 /** `DELETE /orders/*`. */
 const nameOf = ({ method, url }: Outgoing): string =>
   `${method} ${new URL(url).pathname.replace(/(?<=\/)(?!v\d+\/)[^/]*\d[^/]*/g, '*')}`.slice(0, 100);
-

@@ -1,7 +1,6 @@
 /** What the clients of one run have learned from responses. It outlasts their restarts, as a browser's storage does. */
 import type { HostId } from '../../../protocols/host.ts';
 import type { OperationTraits } from '../../scenario/catalogue/serial-support.ts';
-import { stepsOf } from '../../scenario/json-path.ts';
 import { CookieJar } from '../client/cookies.ts';
 import type { Received } from '../messages.ts';
 import { findAgain, likenessAt } from '../responses/captures.ts';
@@ -42,18 +41,17 @@ export interface Identity {
 /** What has become of an operation. */
 export interface Note extends Pick<OperationTraits, 'sent' | 'route' | 'idempotence'> {
   readonly label: string;
-  
+
   readonly url: string;
   readonly isRead: boolean;
-  
+
   /** It belongs to `setup` or `login`. */
   readonly isSetUp?: true;
   /** The cookies that it has sent, and those that it has received. */
   readonly jar?: CookieJar;
   response?: Received;
-  
+
   wasRepeated?: boolean;
-  
 }
 
 export class Memory {
@@ -64,7 +62,6 @@ export class Memory {
   /** By variable: each capture with the bindings that belong to it, the latest last. */
   readonly #captures = new Map<string, Bindings[]>();
   readonly #identities = new Map<HostId, Identity>();
-  
 
   identityOf(client: HostId): Identity {
     if (!this.#identities.has(client)) this.#identities.set(client, newIdentity());
@@ -73,19 +70,24 @@ export class Memory {
 
   /** Returns a function that gives all clients their present cookies and tokens again. */
   saveCredentials(): () => void {
-    const saved = [...this.#identities.values()].map((identity) => ({ identity, jar: identity.jar.copy(), renewed: { ...identity.renewed } }));
+    const saved = [...this.#identities.values()].map((identity) => ({
+      identity,
+      jar: identity.jar.copy(),
+      renewed: { ...identity.renewed },
+    }));
     return () => {
-      for (const { identity, jar, renewed } of saved) Object.assign(identity, { jar: jar.copy(), renewed: { ...renewed } });
+      for (const { identity, jar, renewed } of saved)
+        Object.assign(identity, { jar: jar.copy(), renewed: { ...renewed } });
     };
   }
 
   /** @param from the label of an operation that has a response */
   referenceTo(from: string, at: string): Reference {
     const like = likenessAt(at, this.notes.get(from)!.response!);
- return like === undefined ? { from, at } : { from, at, like };
- }
+    return like === undefined ? { from, at } : { from, at, like };
+  }
 
- /** The cookies of a client if it has only got the responses to these operations. */
+  /** The cookies of a client if it has only got the responses to these operations. */
   jarAfter({ firstJar, jar: present }: Identity, labels: readonly string[]): CookieJar {
     const jar = (firstJar ?? present).copy();
     for (const label of labels) {

@@ -1,6 +1,10 @@
 /** Describes the requests of a scenario for `model: self`. */
 import type { WorkloadContext } from '../../scenario/catalogue/content.ts';
-import type { ListedRequest, RequestVariable, SerialSupport } from '../../scenario/catalogue/serial-support.ts';
+import type {
+  ListedRequest,
+  RequestVariable,
+  SerialSupport,
+} from '../../scenario/catalogue/serial-support.ts';
 import { keyNames } from '../../scenario/hosts.ts';
 import type { WorkloadSpec } from '../../scenario/scenario.ts';
 import { isReadRequest } from '../requests/graphql.ts';
@@ -39,14 +43,18 @@ export function serialSupportOf(plan: RequestPlan, spec: WorkloadSpec): SerialSu
     unrecorded: ['headers'],
     checks: ['connections-returned', 'requests-answered', 'graceful-shutdown'],
     requests,
-    hasUsers: plan.login.length > 0 || [...templates.values()].some(({ variables }) => variables.includes('client')),
+    hasUsers:
+      plan.login.length > 0 || [...templates.values()].some(({ variables }) => variables.includes('client')),
     isRead: ({ f, value }) => templates.get(f)?.isRead ?? isReadRequest((value as Described).request!),
     traitsOf(context, { id, f }) {
-      const { route, idempotence, wasRepeated, sent, response } = context.shared!(createMemory).notes.get(id!)!;
+      const { route, idempotence, wasRepeated, sent, response } = context.shared!(createMemory).notes.get(
+        id!,
+      )!;
       const { capture = {}, accepted } = templates.get(f) ?? {};
       const captured = Object.values(capture).map((query) => response && find(query, response)?.[0]?.value);
       const setsCookie =
-        response?.changesCookies === true && response.headers.getSetCookie().some((cookie) => /^[^=]*=[^;]/.test(cookie));
+        response?.changesCookies === true &&
+        response.headers.getSetCookie().some((cookie) => /^[^=]*=[^;]/.test(cookie));
       return { route, idempotence, wasRepeated, sent, captured, setsCookie, ...accepted };
     },
     saveCredentials: (context) => context.shared!(createMemory).saveCredentials(),
@@ -72,7 +80,13 @@ function variableOf(
   const pool = name === 'key' ? keyNames(keys) : pools[name];
   if (pool !== undefined) {
     const values = Array.isArray(pool) ? pool : valuesIn(pool);
-    return { name, domain: JSON.stringify(pool), source: 'pool', values, isAddress: variablesIn(url).includes(name) };
+    return {
+      name,
+      domain: JSON.stringify(pool),
+      source: 'pool',
+      values,
+      isAddress: variablesIn(url).includes(name),
+    };
   }
   const [producer, first] = [flows.flatMap(({ steps }) => steps).find(captures), setup.findLast(captures)];
   if (producer === undefined) return undefined;
@@ -81,5 +95,7 @@ function variableOf(
 }
 
 const valuesIn = ({ min, max }: { readonly min: number; readonly max: number }): number[] => [
-  ...new Set(Array.from({ length: Math.min(max - min + 1, rangeValuesMax) }, (_, at) => min + at).toSpliced(2, 0, max)),
+  ...new Set(
+    Array.from({ length: Math.min(max - min + 1, rangeValuesMax) }, (_, at) => min + at).toSpliced(2, 0, max),
+  ),
 ];

@@ -5,19 +5,18 @@ import { hashText } from '../../../protocols/hash.ts';
 import type { Host } from '../../../protocols/host.ts';
 import type { WorkloadContext } from '../../scenario/catalogue/content.ts';
 import type { Invocation, Reply, Session } from '../../scenario/catalogue/session.ts';
-import type { Gate, TurnCue } from '../../scenario/interruption.ts';
+import type { Gate } from '../../scenario/interruption.ts';
 import { drawHangUpMs, type Sender, sendWithRetries } from '../client/exchange.ts';
 import { bodyText, type Outgoing, type Received } from '../messages.ts';
 import { fill, type Template } from '../requests/fill.ts';
 import { isGraphQl, isReadRequest } from '../requests/graphql.ts';
-import { namesLogout } from '../requests/logout.ts';
 import type { RequestPlan, RequestTemplate } from '../requests/plan.ts';
 import { find } from '../responses/captures.ts';
 import { modelReply, wholeReply } from '../responses/replies.ts';
 import { variablesIn } from '../template.ts';
 import { type Bindings, createMemory, type Identity, type Memory, type Note } from './memory.ts';
 import { References } from './references.ts';
-import { contextOf, fresh, lasting, Variables } from './variables.ts';
+import { contextOf, Variables } from './variables.ts';
 
 /** The value of an operation that says everything about its request. */
 export type Described = Bindings & {
@@ -68,15 +67,12 @@ interface UserOptions {
 interface SendOptions {
   /** What a function has given to `fetch`. It is sent as it is, and the template only serves to repeat it. */
   readonly original?: Outgoing;
-  
+
   readonly gate?: Gate | undefined;
 }
 
 /** What a client has received since its login and sends with a request that has these variables: cookies, and renewed tokens. */
-function credentialsOf(
-  { jar: { sources }, renewed }: Identity,
-  variables: readonly string[],
-): Described {
+function credentialsOf({ jar: { sources }, renewed }: Identity, variables: readonly string[]): Described {
   const tokens = Object.entries(renewed).filter(([name]) => variables.includes(name));
   return { cookiesFrom: sources, ...Object.fromEntries(tokens) };
 }
@@ -167,8 +163,16 @@ export class User {
     const jar = memory.jarAfter(identity, cookiesFrom);
     const { f } = invocation;
     const [route, idempotence] = [routeOf(request, outgoing), idempotenceOf(outgoing)];
-    const note: Note = { label, route, idempotence, url: outgoing.url, isRead, jar, sent: Object.values(values) };
- memory.notes.set(label, note);
+    const note: Note = {
+      label,
+      route,
+      idempotence,
+      url: outgoing.url,
+      isRead,
+      jar,
+      sent: Object.values(values),
+    };
+    memory.notes.set(label, note);
 
     const isWhole = this.#recordsResponses || described.request !== undefined;
     const recorded = isWhole
@@ -208,7 +212,7 @@ export class User {
     };
     const reply = await gate(label, () => this.#record(recorded, exchange));
     const { response, error } = result;
-    if (response === undefined ) return { label, bindings: chosen, error };
+    if (response === undefined) return { label, bindings: chosen, error };
     note.response = response;
     identity.jar.adopt(jar, label);
     const captured = isSuccess(response) ? this.#capture(request, label, chosen, note) : {};
@@ -216,8 +220,7 @@ export class User {
   }
 
   #describeNew({ retries, isRead, variables }: RequestTemplate, { isUndisturbed }: Invocation): Described {
-    const hangUpMs =
-      retries > 0 && !isRead && !isUndisturbed ? drawHangUpMs(this.host) : undefined;
+    const hangUpMs = retries > 0 && !isRead && !isUndisturbed ? drawHangUpMs(this.host) : undefined;
     return {
       label: `${this.host.id}.${this.#identity.operations}`,
       ...credentialsOf(this.#identity, variables),
@@ -307,6 +310,6 @@ function routeOf({ name, method, url, path }: RequestTemplate, outgoing: Outgoin
 /** See RFC 9110, §9.2.2 and §13.1. */
 function idempotenceOf({ method, headers }: Outgoing): Note['idempotence'] {
   if (Object.keys(headers).some((name) => /^if-/i.test(name))) return undefined;
-  
+
   return method === 'PUT' ? 'replaces' : method === 'DELETE' ? 'removes' : undefined;
 }

@@ -9,7 +9,6 @@ import { type Bindings, createMemory, isReference, type Memory } from './memory.
 /** Requests choose among so many of the latest captures. */
 const latestCaptures = 2;
 
-
 /** Variables with a new value in every request. */
 export const freshVariables = ['value', 'to', 'from', 'uuid'];
 /** The bindings of the variables that keep their values throughout a flow. */
@@ -49,7 +48,7 @@ export class Variables {
    * The bindings of a request, besides the client's own values. Undefined if something was not captured yet.
    * @param given those that are chosen already
    */
- bind(request: RequestTemplate, given: Bindings, host: Host<never>): Bindings | undefined {
+  bind(request: RequestTemplate, given: Bindings, host: Host<never>): Bindings | undefined {
     const names = this.#chosenIn(request, host.id);
     let bindings = given;
     // The later of two ids in a URL is that of the child, which implies its parent.

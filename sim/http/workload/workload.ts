@@ -1,28 +1,22 @@
 /** The workload `http`: clients send requests to the programs of machines, and record them as operations. */
-import { serialSupportOf } from './serial-support.ts';
+
 import { type ProgramClient, programClients } from '../../../protocols/clients.ts';
 import type { Host } from '../../../protocols/host.ts';
 import { duration } from '../../../protocols/options.ts';
-import type {
-  ConfiguredWorkload,
-  SerialSupport,
-  Workload,
-  WorkloadContext,
-} from '../../scenario/catalogue/content.ts';
+import type { ConfiguredWorkload, Workload, WorkloadContext } from '../../scenario/catalogue/content.ts';
 import { think } from '../../scenario/catalogue/think.ts';
-import { anyAction } from '../../scenario/rounds.ts';
 import type { WorkloadSpec } from '../../scenario/scenario.ts';
 import { isComparedSerially } from '../../scenario/serial.ts';
 import { patientAnswers } from '../checks.ts';
-import type { Received } from '../messages.ts';
 import { requestIssues } from '../requests/issues.ts';
 import { type RequestSettings, requestKeys } from '../requests/notation.ts';
 import { planRequests, type RequestPlan } from '../requests/plan.ts';
-import { actionsOf, listedReads, runAtRate, runInRounds } from './flows.ts';
-import { prepare, repeatedReads, runTurns, type WorkloadFunctions } from './functions.ts';
+import { runAtRate } from './flows.ts';
+import { prepare, runTurns, type WorkloadFunctions } from './functions.ts';
 import { createMemory } from './memory.ts';
+import { serialSupportOf } from './serial-support.ts';
 import { awaitPrograms, sendInOrder, tryCaptures } from './set-up.ts';
-import { type Described, User } from './user.ts';
+import { User } from './user.ts';
 
 type Context = WorkloadContext<ProgramClient>;
 
@@ -66,7 +60,8 @@ function configure(
   const hasSetUp = recordsResponses || (settings.setup ?? settings.login ?? settings.run) !== undefined;
   const functionsOf = (context: Context) => instantiate && context.shared!(instantiate);
 
-  return { ...unconfigured,
+  return {
+    ...unconfigured,
     ...(steps.length > 0 && {
       operations: [...steps, ...plan.observe].map(({ name }) => name),
       mustReadBack: spec.model === undefined,
@@ -93,11 +88,10 @@ function configure(
       const user = userOn(context, host);
       return (invocation, gate) => user.repeat(invocation, gate);
     },
-    routeOf: (context, id) => context.shared!(createMemory).notes.get(id)?.route, ...(recordsResponses && { serial: serialSupportOf(plan, spec) }),
+    routeOf: (context, id) => context.shared!(createMemory).notes.get(id)?.route,
+    ...(recordsResponses && { serial: serialSupportOf(plan, spec) }),
   };
 }
-
-
 
 /** The first client waits for the programs and sends `setup`. Then each client sends `login`. */
 async function setUp(user: User, plan: RequestPlan, functions: WorkloadFunctions | undefined) {

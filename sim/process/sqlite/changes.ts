@@ -37,11 +37,17 @@ function succeeds(task: () => void): boolean {
   }
 }
 
+interface SavedDatabase {
+  readonly schema: string;
+  readonly path: string | undefined;
+}
+
 export class SqliteStore implements Store {
   readonly #database: TrackedDatabase;
   readonly #tables = new Map<string, SavedTable>();
   /** Undefined until a state has been saved. */
-  #saved: { readonly schema: string; readonly path: string | undefined } | undefined;
+  #saved: SavedDatabase | undefined;
+  #first: SavedDatabase | undefined;
   /** Empty if the database no longer exists. */
   #schema = '';
   /** `stale`: a statement has run. `blind`: triggers may be missing, so all rows must be read. */
@@ -93,8 +99,15 @@ export class SqliteStore implements Store {
 
   save(): void {
     this.#refresh();
-    for (const table of this.#tables.values()) table.save();
+    for (const table of this.#tables.values()) table.save(this.#first === undefined);
     this.#saved = { schema: this.#schema, path: this.#database.path };
+    this.#first ??= this.#saved;
+  }
+
+  reset(): boolean {
+    for (const table of this.#tables.values()) table.unsave();
+    this.#saved = this.#first;
+    return this.undo();
   }
 
   #refresh(): void {

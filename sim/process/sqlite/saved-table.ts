@@ -39,6 +39,8 @@ export class SavedTable {
   /** The following are all by the text of an address. */
   readonly #saved = new Map<string, Row>();
   readonly #changed = new Map<string, Row | undefined>();
+  /** What the first state had in place of the rows that were saved later. */
+  readonly #first = new Map<string, Row | undefined>();
   readonly #written = new Map<string, readonly unknown[]>();
 
   constructor(name: string) {
@@ -108,8 +110,20 @@ export class SavedTable {
     ]);
   }
 
-  save(): void {
+  /** Makes the first state the saved one. */
+  unsave(): void {
+    for (const [id, first] of this.#first) {
+      const row = (this.#changed.has(id) ? this.#changed : this.#saved).get(id);
+      if (first === undefined) this.#saved.delete(id);
+      else this.#saved.set(id, first);
+      this.#compare(id, row);
+    }
+    this.#first.clear();
+  }
+
+  save(isFirst: boolean): void {
     for (const [id, row] of this.#changed) {
+      if (!isFirst && !this.#first.has(id)) this.#first.set(id, this.#saved.get(id));
       if (row === undefined) this.#saved.delete(id);
       else this.#saved.set(id, row);
     }

@@ -51,10 +51,11 @@ export function followRequest(
     ended(response.statusCode >= 500 ? 'failed' : response.statusCode >= 400 ? 'rejected' : 'succeeded');
     accesses.open.delete(task);
     if (operation === undefined || !accesses.isFollowing) return;
-    if (sender === undefined) accesses.answers.set(operation, { servedBy: host.id, isInstant: host.run.nowUs === sinceUs });
+    if (sender === undefined)
+      accesses.answers.set(operation, { servedBy: host.id, isInstant: host.run.nowUs === sinceUs });
     const [line] = host.run.isTraced ? callersHere()() : [];
     if (line !== undefined) accesses.responseLines[operation] = line;
-    
+
     accesses.taskAnsweredUs.set(task, host.run.nowUs);
   });
   if (sender === undefined) return;

@@ -1,13 +1,12 @@
 /** The clients of a run, as all drivers that use the scenario's workload need them. */
-import { keyNames } from '../../scenario/hosts.ts';
+
 import type { AnyProgram, Host, HostId } from '../../../protocols/host.ts';
 import type { Reader, SetUpFailure, WorkloadContext } from '../../scenario/catalogue/content.ts';
-import { clientIds, hostsOf } from '../../scenario/hosts.ts';
+import { clientIds, hostsOf, keyNames } from '../../scenario/hosts.ts';
 import { alarm } from '../../world/machines/host.ts';
 import type { Incarnation } from '../../world/machines/incarnation.ts';
 import type { DriverContext } from '../driver.ts';
 import { Interruptions } from './interruptions.ts';
-import { disturbanceKey } from './rounds/avoided.ts';
 
 export const slowSetUp: SetUpFailure = {
   path: ['duration'],
@@ -109,7 +108,7 @@ export class Clients {
         const { incarnation } = world.machine(id);
         if (incarnation !== undefined) this.readers.set(incarnation, reader);
       },
-      
+
       fresh: () => {
         values += 1;
         return values;
@@ -118,4 +117,3 @@ export class Clients {
     };
   }
 }
-

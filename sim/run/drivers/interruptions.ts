@@ -1,8 +1,8 @@
 /** Steps into operations between two of their accesses: to let other operations go ahead, or to cut them off. */
 import { callFaults, type Interruption } from '../../scenario/interruption.ts';
-import { changedBy, intersect, publishes } from '../../world/programs/footprints.ts';
 import type { Faults } from '../../world/faults/faults.ts';
 import type { Access, PendingResult } from '../../world/programs/accesses.ts';
+import { changedBy, intersect, publishes } from '../../world/programs/footprints.ts';
 import type { World } from '../../world/world.ts';
 
 /** The label of the kills. Scripts leave them out, because their operations bring them about again. */
@@ -23,7 +23,8 @@ const delayUs = 5_000_000;
 export const isCrashPoint = ({ writes, isCommit = false }: Access): boolean => writes.length > 0 || isCommit;
 
 /** Whether an access counts for an interruption that names this table, or none. */
-export const isOn = ({ reads, writes }: Access, on: string | undefined): boolean => on === undefined || reads.includes(on) || writes.includes(on);
+export const isOn = ({ reads, writes }: Access, on: string | undefined): boolean =>
+  on === undefined || reads.includes(on) || writes.includes(on);
 
 interface Running {
   readonly interruption: Interruption | undefined;
@@ -33,7 +34,6 @@ interface Running {
 }
 
 export class Interruptions {
-  
   /** Resolves when the last operation that is to be held after a given access has got there, or has ended. Undefined from then on. */
   awaited: Promise<void> | undefined;
   readonly #world: World;
@@ -54,7 +54,7 @@ export class Interruptions {
   constructor(world: World, faults: Faults) {
     this.#world = world;
     this.#faults = faults;
- world.programs.disturbances.isScripted = this.#strikesCall.bind(this);
+    world.programs.disturbances.isScripted = this.#strikesCall.bind(this);
     world.programs.accesses.subscribe((access, result) => {
       const { operation } = access.task;
       if (operation === undefined) this.#accessedInBackground(access, result);
@@ -78,11 +78,7 @@ export class Interruptions {
   }
 
   /** Performs an operation. Those without an interruption must come through here, too, because held ones wait for them. */
-  async during<T>(id: string,
-    interruption: Interruption | undefined,
-    perform: () => Promise<T>,
-  ): Promise<T> {
-    
+  async during<T>(id: string, interruption: Interruption | undefined, perform: () => Promise<T>): Promise<T> {
     const isHold = interruption?.by === 'others' && interruption.on !== 'background';
     const running: Running = { interruption: isHold ? interruption : undefined, heldUs: 0, reach() {} };
     this.#footprints.set(id, []);
@@ -104,7 +100,8 @@ export class Interruptions {
       this.#running.delete(id);
       running.reach();
       const { servedBy } = this.#world.programs.accesses.answers.get(id) ?? {};
-      if (interruption?.on === 'response' && servedBy !== undefined) this.#strike(id, servedBy, { hold: () => () => {} });
+      if (interruption?.on === 'response' && servedBy !== undefined)
+        this.#strike(id, servedBy, { hold: () => () => {} });
       this.#unseen = this.#held.size > 0 ? this.#pendingForBackground() : [];
       if (this.#unseen.length === 0) this.#releaseAll();
     }
@@ -122,7 +119,8 @@ export class Interruptions {
     const { reads, writes, host } = access;
     for (const [id, { interruption }] of this.#pending) {
       const findsJob = () => writes.length === 0 && intersect(reads, changedBy(this.footprintOf(id)));
-      const counts = interruption.on === 'background' && (interruption.by === 'others' ? findsJob() : publishes(access));
+      const counts =
+        interruption.on === 'background' && (interruption.by === 'others' ? findsJob() : publishes(access));
       if (counts && this.#isDue(id)) return this.#strike(id, host, result);
     }
     if (!this.#world.programs.setUp.isUnderWay) for (const name of reads) this.#polled.add(name);
@@ -138,7 +136,13 @@ export class Interruptions {
     footprint.push(access);
     this.#progressUs = this.#world.nowUs;
     const { by, on: place } = this.#pending.get(id)?.interruption ?? {};
-    if (by !== undefined && !callFaults.includes(by as never) && isCrashPoint(access) && isOn(access, place) && this.#isDue(id))
+    if (
+      by !== undefined &&
+      !callFaults.includes(by as never) &&
+      isCrashPoint(access) &&
+      isOn(access, place) &&
+      this.#isDue(id)
+    )
       this.#strike(id, access.host, result);
     const running = this.#running.get(id);
     if (running?.interruption === undefined) return;
@@ -186,7 +190,10 @@ export class Interruptions {
   }
 
   #strikesCall(mock: string, fault: string): boolean {
-    const [id, pending] = [...this.#pending].find(([, { interruption }]) => interruption.by === fault && interruption.on === mock) ?? [];
+    const [id, pending] =
+      [...this.#pending].find(
+        ([, { interruption }]) => interruption.by === fault && interruption.on === mock,
+      ) ?? [];
     if (id === undefined || !this.#isDue(id)) return false;
     this.#struck.set(id, pending!.interruption);
     return true;
@@ -202,10 +209,14 @@ export class Interruptions {
     if (by === 'disconnect' || by === 'delay') world.programs.disturbances.begin(0);
     if (by === 'disconnect') return result.disconnect!();
     const letGo = result.hold?.();
-    if (by === 'others' || by === 'delay') return world.at(world.nowUs + (by === 'delay' ? delayUs : workerHeldUs), () => letGo?.());
+    if (by === 'others' || by === 'delay')
+      return world.at(world.nowUs + (by === 'delay' ? delayUs : workerHeldUs), () => letGo?.());
     const kill = () => {
       const storage = by === 'power-loss' ? 'lose-all' : 'keep';
-      this.#faults.start({ kind: 'kill', targets: [host], storage }, { label: interruptionLabel, forUs: restartUs });
+      this.#faults.start(
+        { kind: 'kill', targets: [host], storage },
+        { label: interruptionLabel, forUs: restartUs },
+      );
       letGo?.();
     };
     // After a synchronous call, the program would go on at once.

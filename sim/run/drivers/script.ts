@@ -2,9 +2,7 @@
 import type { Host } from '../../../protocols/host.ts';
 import type { ScriptedOperation } from '../../scenario/index.ts';
 import type { Gate } from '../../scenario/interruption.ts';
-import { isComparedSerially } from '../../scenario/serial.ts';
 import { alarm } from '../../world/machines/host.ts';
-import type { World } from '../../world/world.ts';
 import type { Driver } from '../driver.ts';
 import { Clients } from './clients.ts';
 import { driveClients } from './workload.ts';
@@ -21,7 +19,7 @@ export const scriptDriver = (script: readonly ScriptedOperation[]): Driver => ({
       throw new TypeError(`workload "${workload.name}" does not support scripts`);
     const clients = new Clients(run);
     const { interruptions } = clients;
-    
+
     let finished = 0;
     // A program may have become slower since its regression test was kept.
     if (
@@ -40,7 +38,7 @@ export const scriptDriver = (script: readonly ScriptedOperation[]): Driver => ({
       for (const { client, atUs, overlaps, interrupt, ...invocation } of script) {
         if (client !== host.id || atUs < fromUs) continue;
         for (const earlier of overlaps ? [] : running.splice(0)) await earlier;
-        
+
         // An alarm goes by the time of the run, whereas the clock of the client may be wrong.
         if (atUs > world.nowUs) await alarm(incarnation!, atUs - world.nowUs);
         if (interruptions.awaited !== undefined)
@@ -53,4 +51,3 @@ export const scriptDriver = (script: readonly ScriptedOperation[]): Driver => ({
     });
   },
 });
-

@@ -14,7 +14,9 @@ export const trialDriver = ({ durationUs, regression }: Scenario): Driver => ({
     const clients = new Clients(run);
     const tryOut = async () => {
       clients.setUpFailure =
-        world.nowUs >= durationUs && regression === undefined ? slowSetUp : await clients.on('c1', (host) => workload.tryOut?.(clients.context, host));
+        world.nowUs >= durationUs && regression === undefined
+          ? slowSetUp
+          : await clients.on('c1', (host) => workload.tryOut?.(clients.context, host));
       world.loop.stop();
     };
     return { boot: clients.afterSetUp(tryOut), report: () => ({ setUpFailure: clients.setUpFailure }) };

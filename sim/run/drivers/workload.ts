@@ -1,17 +1,8 @@
 /** The driver that lets each client run the program of the scenario's workload. */
 import type { AnyProgram, Host } from '../../../protocols/host.ts';
-import type { ConcurrentRun } from '../../check/index.ts';
-import { isComparedSerially } from '../../scenario/serial.ts';
 import type { ActiveDriver, Driver } from '../driver.ts';
 import { Clients } from './clients.ts';
-import { hasFinalState, readFinalState } from './final-state.ts';
 import { ReadBack } from './read-back.ts';
-import { playCollisions } from './rounds/collisions.ts';
-import { playCrashes } from './rounds/crashes.ts';
-import type { RoundsPlan } from './rounds/plan.ts';
-import { playUnderFaults } from './rounds/random.ts';
-import { Rounds } from './rounds/rounds.ts';
-import { serialSupportOf } from './serial-support.ts';
 
 export const workloadDriver: Driver = {
   controlsRun: false,
@@ -32,6 +23,10 @@ export function driveClients(clients: Clients, program: AnyProgram): ActiveDrive
     boot: clients.hasSetUp ? clients.afterSetUp(begin, program) : program,
     finalReads: () => (readBack.isWanted ? () => readBack.start() : undefined),
     routeOf: (id) => clients.run.workload.routeOf?.(clients.context, id),
-    report: () => ({ setUpFailure: clients.setUpFailure, readBack: readBack.record, finalFaultsUs: readBack.finalFaultsUs }),
+    report: () => ({
+      setUpFailure: clients.setUpFailure,
+      readBack: readBack.record,
+      finalFaultsUs: readBack.finalFaultsUs,
+    }),
   };
 }

@@ -88,7 +88,6 @@ function vacuity({ scenario, workload, seed, driver, recorder, script }: Run): R
     (scenario.atLeast.operations === 0 && (driver.isScripted || !hasQuorum(scenario.machines))) ||
     // For a workload without operations, the sweep decides whether anything was tested.
     workload.operations?.length === 0 ||
-    
     // An exploration needs successful operations in its first run only.
     seed.changes.size > 0;
   if (recorder.ok === 0 && !mayFail) return [{ type: 'no-operations' }];

@@ -18,25 +18,19 @@ const faultFreeUsMin = 1_000_000;
 export function exercisedIn(run: Run): Exercised {
   const finished = finishedRun(run);
   const { history, model } = finished;
-  const readsBack = model !== undefined
-        ? leavesInitialState(history, model)
-        : run.workload.mustReadBack
-          ? returnsWrittenValue(history)
-          : undefined;
+  const readsBack =
+    model !== undefined
+      ? leavesInitialState(history, model)
+      : run.workload.mustReadBack
+        ? returnsWrittenValue(history)
+        : undefined;
   const listedKinds = run.driver.controlsRun ? [] : (run.workload.requiredOperations ?? []);
   return {
-    kinds: countKinds(
-      history,
-      listedKinds,
-      faultFreeSinceUs(run, finished),
-      run.recorder.errorOutputs,
-    ),
+    kinds: countKinds(history, listedKinds, faultFreeSinceUs(run, finished), run.recorder.errorOutputs),
     ...(readsBack !== undefined && { readsBack }),
     ...(isIdle(run) && { isIdle: true }),
   };
 }
-
-
 
 /** When the last fault ended; infinite if there was none, or if the run does not promise that anything works afterwards. */
 function faultFreeSinceUs(run: Run, { faultTimeline, recoveryUs }: FinishedRun): number {
@@ -145,4 +139,3 @@ export const sumOfCounts = (added: KindCounts, other: KindCounts | undefined): K
         afterFaults: added.afterFaults + other.afterFaults,
         succeededAfterFaults: added.succeededAfterFaults + other.succeededAfterFaults,
       };
-

@@ -5,7 +5,7 @@ import { runsProcesses } from '../../scenario/machines/spec.ts';
 import type { World } from '../../world/world.ts';
 import { finishedRun, type Run } from '../build.ts';
 import { unhealthyIn } from '../judging/unhealthy.ts';
-import type { Judgement, Measurements, Outcome, RunRecord } from '../outcome.ts';
+import type { Judgement, Measurements, Outcome } from '../outcome.ts';
 import { measureRunAvailability } from './availability.ts';
 import { exercisedIn } from './exercised.ts';
 import { numbersIn } from './exposed.ts';
@@ -36,13 +36,10 @@ export function describeRun(
         core: scenario.core,
         phases: run.phases.lengths,
         ...(readBack && { readBack }),
-        
       }),
     }),
   };
 }
-
-
 
 /**
  * Measures what the workload and the faults have done. Call it before the final reads, which would distort the numbers.

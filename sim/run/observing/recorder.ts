@@ -126,7 +126,9 @@ export class Recorder {
   since(position: number): History {
     const begun = new Set<number>();
     const events = this.#events.slice(position).map((event, at) => ({ time: position + at, ...event }));
-    return historyOf(events.filter(({ type, process }) => (type === 'invoke' ? begun.add(process) : begun.has(process))));
+    return historyOf(
+      events.filter(({ type, process }) => (type === 'invoke' ? begun.add(process) : begun.has(process))),
+    );
   }
 
   /** The operations recorded so far. */

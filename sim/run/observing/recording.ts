@@ -53,10 +53,7 @@ export class Recording {
   finish(
     world: World,
     { started }: Faults,
-    known: Pick<
-      RunRecord,
-      'history' | 'interruptions' | 'readBack' | 'settings' | 'phases' | 'checks' | 'core'
-    >,
+    known: Pick<RunRecord, 'history' | 'readBack' | 'settings' | 'phases' | 'checks' | 'core'>,
   ): RunRecord {
     const { responseLines } = world.programs.accesses;
     return {

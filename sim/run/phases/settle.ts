@@ -1,7 +1,6 @@
 /** What follows the safety phase. One loop takes step after step, until nothing is left to wait for or something ends the run. */
 import type { Pump, Stop } from '../../kernel/loop.ts';
 import { runsProcesses } from '../../scenario/machines/spec.ts';
-import { isComparedSerially } from '../../scenario/serial.ts';
 import { finishedRun, type Run } from '../build.ts';
 import type { Step } from '../driver.ts';
 import { endWhenRecovered } from './early-end.ts';

@@ -6,24 +6,21 @@ import type { AnyProgram, Host, HostId } from '../../../protocols/host.ts';
 import type { Option, OptionTable, OptionValues } from '../../../protocols/options.ts';
 import type { Protocol } from '../../../protocols/protocol.ts';
 import type {
-  Consistency,
   CoveragePoint,
   FaultTimeline,
   FinalInvariant,
   History,
   Invariant,
   Model,
-  Operation,
-  OperationTraits,
   Verdict,
 } from '../../check/index.ts';
 import type { Shutdown } from '../../world/machines/shutdown.ts';
 import type { KeptConnection } from '../../world/programs/accesses.ts';
+import type { Gate } from '../interruption.ts';
 import type { MachineKind } from '../machines/kind.ts';
 import type { Issue, Path } from '../problem.ts';
-import type { Gate } from '../interruption.ts';
-import type { SerialSupport } from './serial-support.ts';
 import type { WorkloadSpec } from '../scenario.ts';
+import type { SerialSupport } from './serial-support.ts';
 import type { Invocation, Reply, Session } from './session.ts';
 
 /** The exports of such a module. */
@@ -103,15 +100,15 @@ export interface ConfiguredWorkload<Client = unknown> extends Workload<Client> {
   /** Whether a sweep must show that written data is read back, for a workload that has no model to check this. */
   readonly mustReadBack?: boolean;
   /** Whether its operations may use up their data, and so need not succeed again after the faults. */
- readonly mayRunDry?: boolean;
- /** Prepares a client. It is called for one client at a time, and no fault begins until all are done. */
+  readonly mayRunDry?: boolean;
+  /** Prepares a client. It is called for one client at a time, and no fault begins until all are done. */
   setUp?(context: WorkloadContext<Client>, host: Host<never>): Promise<SetUpFailure | undefined>;
   /** Looks for mistakes in the scenario that only the system's answers show. It is called once before a sweep, on the first client. */
   tryOut?(context: WorkloadContext<Client>, host: Host<never>): Promise<SetUpFailure | undefined>;
   /** The route of the operation with this id, without concrete values: `POST /orders/{order}`. */
   routeOf?(context: WorkloadContext<Client>, id: string): string | undefined;
   /** Without it, `model: self` watches what clients do, and takes the operations `get` and `read` for reads. */
- readonly serial?: SerialSupport<WorkloadContext<Client>>;
+  readonly serial?: SerialSupport<WorkloadContext<Client>>;
 }
 
 /** Defines the final reads, in which one client reads back the data that was acknowledged to all clients during the run. */
@@ -131,8 +128,6 @@ export interface FinalReads {
   /** Performs an operation once. Resolves with the reply if the outcome is `ok`, and with `undefined` otherwise. */
   attempt(invocation: Invocation): Promise<Reply | undefined>;
 }
-
-
 
 /** Why a workload cannot begin: a mistake at this path in the scenario. */
 export interface SetUpFailure {
@@ -161,7 +156,7 @@ export interface WorkloadContext<Client = unknown> {
    * in simulations.
    */
   offerReader?(host: Host<never>, reader: Reader): void;
-  
+
   /** The options of the workload. */
   readonly options: OptionValues;
   /** Creates a client of the kind that the workload needs. */
@@ -247,7 +242,6 @@ export interface FinishedRun {
   readonly isScripted?: boolean;
   /** Whether the recovery phase ended early because every client and every kind of operation had succeeded again. */
   readonly hasRecovered?: boolean;
-  
 }
 
 /**

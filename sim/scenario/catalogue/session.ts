@@ -15,7 +15,7 @@ export interface Invocation {
   readonly title?: string;
   /** Identifies the request that is actually sent. A server's log may contain some of the same fields. */
   readonly request?: Readonly<Record<string, string>>;
-  
+
   /**
    * Whether the operation is meant to show how the system behaves when nothing goes wrong. If so, the client must not disturb it,
    * for example by disconnecting early.

@@ -238,7 +238,8 @@ class Resolver {
     const isClientless = found.operations?.length === 0 && system && Object.keys(system.clients).length === 0;
     const spec: WorkloadSpec = {
       type: found.name,
-      clients: 'clients' in given ? clients : isClientless ? 0 : isSmall ? 3 : clients, rate: isSmall && !('rate' in given) ? 4 : rate,
+      clients: 'clients' in given ? clients : isClientless ? 0 : isSmall ? 3 : clients,
+      rate: isSmall && !('rate' in given) ? 4 : rate,
       keys: isSmall && !('keys' in given) ? 2 : keys,
       ...specific,
       ...(script && { script }),

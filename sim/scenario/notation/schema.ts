@@ -2,7 +2,7 @@
  * The schema of a scenario file. It checks files, gives `ScenarioFile` its type, and becomes the JSON Schema for editors
  * and the reference in docs/scenarios.md. `resolve.ts` checks what depends on the catalogue or on several sections.
  */
-import { interruptionKinds } from '../interruption.ts';
+
 import { z } from 'zod';
 import type { BuggifySpec, ClockSpec, DiskSpec, TimeServiceSpec } from '../../world/spec.ts';
 import type { Catalogue } from '../catalogue/catalogue.ts';
@@ -10,6 +10,7 @@ import type { workloadKeys } from '../catalogue/validation.ts';
 import { faultKind } from '../faults/kinds.ts';
 import { nemesis } from '../faults/nemesis.ts';
 import { timedFault } from '../faults/timed-fault.ts';
+import { interruptionKinds } from '../interruption.ts';
 import { invariants } from '../invariants.ts';
 import { machinesSection } from '../machines/section.ts';
 import {
@@ -152,18 +153,27 @@ const scriptedOperation = map({
   interrupt: map({
     by: nameOf('interruption', interruptionKinds).describe(
       'How the request is interrupted. `others` holds back the result while other requests proceed, `kill` kills and ' +
-        'restarts the program, `power-loss` also discards its unsynced files, `disconnect` resets the connection, and `delay` makes ' + 'the result five seconds late. `error`, `timeout`, `late` and `twice` are faults of the mock that `on` names.',
+        'restarts the program, `power-loss` also discards its unsynced files, `disconnect` resets the connection, and `delay` makes ' +
+        'the result five seconds late. `error`, `timeout`, `late` and `twice` are faults of the mock that `on` names.',
     ),
     after: whole(1, 100_000)
       .optional()
       .describe(
-        'The step after which the request is interrupted, counting from 1. For a fault, only writes and ' + 'commits count. Default: after every step.'),
-    on: text(200).optional().describe('Counts only the steps on this table or mock, such as `db/account`. `background` counts the steps of workers instead, and ' + '`response` interrupts when the request has ended.'),
+        'The step after which the request is interrupted, counting from 1. For a fault, only writes and ' +
+          'commits count. Default: after every step.',
+      ),
+    on: text(200)
+      .optional()
+      .describe(
+        'Counts only the steps on this table or mock, such as `db/account`. `background` counts the steps of workers instead, and ' +
+          '`response` interrupts when the request has ended.',
+      ),
   })
     .optional()
     .describe(
       'For HTTP requests: interrupts the request after one of its steps (a statement, command, file operation or ' +
-        'call), before the program receives the result. With `model: self`, if a script has no `interrupt` and no ' + '`overlaps`, all of its requests use `by: others`.',
+        'call), before the program receives the result. With `model: self`, if a script has no `interrupt` and no ' +
+        '`overlaps`, all of its requests use `by: others`.',
     ),
 }).transform(whenValid(({ at, ...value }): ScriptedOperation => ({ ...value, atUs: at })));
 

@@ -17,7 +17,12 @@ export function workloadOf(spec: WorkloadSpec, { workloads }: Catalogue): Config
   const { model } = spec;
   if (model === undefined) return workload;
   if (!isComparedSerially(spec)) return { ...workload, model, checks: ['linearizable', ...workload.checks] };
-  return { ...workload, model, mayRunDry: true, checks: [serialEquivalenceCheck, ...(workload.serial?.checks ?? [])] };
+  return {
+    ...workload,
+    model,
+    mayRunDry: true,
+    checks: [serialEquivalenceCheck, ...(workload.serial?.checks ?? [])],
+  };
 }
 
 /**

@@ -33,7 +33,8 @@ const processEventCost = 5;
 const processCost = 3000;
 
 /** The work of a run, in events. */
-const costOf = ({ events, processes }: Outcome): number => processes === undefined ? events : events * processEventCost + processes * processCost;
+const costOf = ({ events, processes }: Outcome): number =>
+  processes === undefined ? events : events * processEventCost + processes * processCost;
 
 export class Spending {
   runs = 0;

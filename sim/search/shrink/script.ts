@@ -3,15 +3,12 @@
  * is the same run, because all other random choices keep their labels.
  */
 import type { Operation } from '../../check/index.ts';
-import type { ScriptedOperation } from '../../scenario/scenario.ts';
 import { interruptionLabel } from '../../run/drivers/interruptions.ts';
 import { isFinalFault } from '../../run/drivers/read-back.ts';
-import { planRounds } from '../../run/drivers/rounds/plan.ts';
 import type { Outcome } from '../../run/outcome.ts';
 import { type ChosenSetting, withSettings } from '../../run/settings/chosen.ts';
 import type { Scenario } from '../../scenario/index.ts';
-import { isComparedSerially } from '../../scenario/serial.ts';
-import { parseSeed } from '../seed.ts';
+import type { ScriptedOperation } from '../../scenario/scenario.ts';
 
 /**
  * @param includesOperations false if the workload does not support scripts; its operations then stay random
@@ -26,13 +23,11 @@ export function toScript(
 ): Scenario {
   const { record } = outcome;
   if (record === undefined) throw new TypeError('only a recorded run can be written as a script');
-  
+
   const { nemesis: _, shortRunEvents: __, killsOutsideCore: ___, ...rest } = withSettings(scenario, settings);
   const { workload } = rest;
   const { readBack } = record;
-  const operations = record.history
-    .slice(0, readBack?.operationsBefore)
-    ;
+  const operations = record.history.slice(0, readBack?.operationsBefore);
   return {
     ...rest,
     ...record.phases,
@@ -51,4 +46,7 @@ export function toScript(
   };
 }
 
-const scripted = ({ client, callUs, f, key, value }: Operation): ScriptedOperation[] => client === undefined || callUs === undefined ? [] : [{ client, atUs: callUs, f, ...(key !== undefined && { key }), ...(value !== undefined && { value }) }];
+const scripted = ({ client, callUs, f, key, value }: Operation): ScriptedOperation[] =>
+  client === undefined || callUs === undefined
+    ? []
+    : [{ client, atUs: callUs, f, ...(key !== undefined && { key }), ...(value !== undefined && { value }) }];

@@ -4,11 +4,9 @@
  * does not change the random choices of the others.
  */
 
-import { isExperiment } from '../../races/sweep.ts';
 import type { Violation } from '../../check/index.ts';
 import type { ChoicesOptions, Tape } from '../../kernel/choices.ts';
-import { type CutOut, withCutOut } from '../../run/cut-out.ts';
-import { planRounds } from '../../run/drivers/rounds/plan.ts';
+import { isExperiment } from '../../races/sweep.ts';
 import { causeOf, focusedOn } from '../../run/judging/causes.ts';
 import type { Outcome } from '../../run/outcome.ts';
 import type { ChosenSetting } from '../../run/settings/chosen.ts';
@@ -120,9 +118,18 @@ export async function shrink(
 ): Promise<Shrunk | undefined> {
   const check = outcome.violations[0]?.check;
   if (check === undefined) return undefined;
-  const small = scriptFor(outcome) ?? (isExperiment(scenario) ? { ...asRegression(scenario, check, options.catalogue), checks: scenario.checks, seeds: [outcome.seed] } : undefined);
- if (small !== undefined) return asShrunk(small, outcome, await trial(small, small.seeds[0]!, 'full'));
- const { checks } = options.catalogue; const { script } = scenario.workload;
+  const small =
+    scriptFor(outcome) ??
+    (isExperiment(scenario)
+      ? {
+          ...asRegression(scenario, check, options.catalogue),
+          checks: scenario.checks,
+          seeds: [outcome.seed],
+        }
+      : undefined);
+  if (small !== undefined) return asShrunk(small, outcome, await trial(small, small.seeds[0]!, 'full'));
+  const { checks } = options.catalogue;
+  const { script } = scenario.workload;
   const search = (scriptsOperations: boolean) =>
     new Search(scenario, outcome, { check, scriptsOperations }, trial, options).run();
   const isScriptable =
@@ -133,7 +140,8 @@ export async function shrink(
 }
 
 /** The script that a seed of many experiments has made for its first violation. */
-export const scriptFor = ({ scripts, violations: [first] }: Outcome): Scenario | undefined => first && scripts?.[causeOf(first).name];
+export const scriptFor = ({ scripts, violations: [first] }: Outcome): Scenario | undefined =>
+  first && scripts?.[causeOf(first).name];
 
 /**
  * The script of one experiment, which has nothing to remove. Undefined if it has not failed.
@@ -143,9 +151,21 @@ export function asShrunk(script: Scenario, original: Outcome, recorded: Outcome)
   const outcome = focusedOn(recorded, original.violations[0]);
   if (outcome.verdict !== 'failed' || outcome.record === undefined) return undefined;
   const after = sizeOf(script, outcome);
-  const before = { ...after, operations: original.scripts === undefined ? after.operations : original.operations.invoked };
+  const before = {
+    ...after,
+    operations: original.scripts === undefined ? after.operations : original.operations.invoked,
+  };
   const effort = { runs: 1, wallMs: outcome.wallMs, isCutShort: false, ranOutOfTime: false };
-  return { scenario: script, seed: outcome.seed, outcome, check: outcome.violations[0]!.check, before, after, necessity: [], ...effort };
+  return {
+    scenario: script,
+    seed: outcome.seed,
+    outcome,
+    check: outcome.violations[0]!.check,
+    before,
+    after,
+    necessity: [],
+    ...effort,
+  };
 }
 
 /** More seeds are tried if only the operations in evidence are left, since such a run is short. */
@@ -168,7 +188,7 @@ class Search {
   readonly #before: Size;
   readonly #check: string;
   readonly #kind: string;
-  
+
   /** Whether the check judges rates. */
   readonly #needsLoad: boolean;
   /** Whether the check belongs to the recovery phase. */
@@ -229,7 +249,7 @@ class Search {
   }
 
   async run(): Promise<Shrunk | undefined> {
-    // The first run does not depend on the budget: it shows whether the script is the same run. 
+    // The first run does not depend on the budget: it shows whether the script is the same run.
     const first = await this.#attempt(this.#best, this.#seed);
     if (!this.#isSame(first)) return undefined;
     this.#accept(this.#best, this.#seed, first);
@@ -245,7 +265,7 @@ class Search {
     await this.#removeEntries();
     this.#part = 1;
     // A failure needs several coincidences. In a shorter run, another seed may provide them.
-    for (const otherSeeds of  this.#isCostly ? [2] : [6, 12]) {
+    for (const otherSeeds of this.#isCostly ? [2] : [6, 12]) {
       this.#otherSeeds = otherSeeds;
       let size = -1;
       while (size !== complexityOf(this.#best) && !this.#isOver) {
@@ -261,7 +281,7 @@ class Search {
     await this.#softenReadBack();
     const necessity = await (isProtocol(this.#best) ? this.#necessityWithTimings() : this.#necessity());
     const outcome = await this.#trial(this.#best, this.#seed, 'full');
-    
+
     const draws = isCutShort || this.#isCostly ? undefined : await this.#decisiveDraws(outcome);
     const { runs, wallMs, ranOutOfTime } = this.#spending;
     return {
@@ -510,7 +530,8 @@ const sum = (counts: Readonly<Record<string, number>>): number =>
  */
 function kindOf({ evidence, about, cause }: Violation): string {
   const isShownBy = [about.operations, about.hosts, about.ids].map((some) => (some?.length ?? 0) > 0);
-  return JSON.stringify([cause?.name,
+  return JSON.stringify([
+    cause?.name,
     cause?.severity,
     isShownBy,
     evidence?.type === 'error' ? evidence : evidence?.type,

@@ -19,6 +19,9 @@ export const installation = `
   -- An entry without a relation says that the schema may have changed.
   create table ${own}_log (relation oid, count int, address tid, literal text collate "C", data text collate "C");
   alter table ${own}_log replica identity full;
+  -- The entries between the first state and the saved one.
+  create table ${own}_earlier (like ${own}_log);
+  alter table ${own}_earlier replica identity full;
 
   create view ${own}_net as
     select relation, literal, min(data) as data, sum(count) as count, array_agg(address) as addresses, min(address) as address
@@ -102,6 +105,9 @@ export const installation = `
       ) using t.literals, t.counts, t.addresses;
     end loop;
     if exists (select from ${own}_net where (select true from pg_class where oid = relation)) then return false; end if;
+    -- Rows of the saved state have new addresses.
+    insert into ${own}_earlier select relation, 0, address, literal, data from ${own}_log
+      where count > 0 and literal in (select literal from ${own}_earlier);
     delete from ${own}_log;
     return true;
   end $$;

@@ -25,11 +25,16 @@ interface Log {
 const entriesPerVacuum = 500;
 const undefinedFunction = '42883';
 
+const undoing = `set local session_replication_role = replica; set local enable_seqscan = off; select ${own}_undo() as value`;
+const moving = (from: string, to: string): string =>
+  `with moved as (delete from ${own}_${from} returning *) insert into ${own}_${to} select * from moved`;
+
 export class PostgresStore implements Store {
   readonly #service: TrackedService;
   readonly #main: TrackedDatabase;
   #all: TrackedDatabase[];
   #savedNames = '';
+  #firstNames: string | undefined;
 
   constructor(service: TrackedService) {
     this.#service = service;
@@ -46,8 +51,17 @@ export class PostgresStore implements Store {
   }
 
   undo(): boolean {
+    return this.#returnBy('undo');
+  }
+
+  reset(): boolean {
+    this.#savedNames = this.#firstNames!;
+    return this.#returnBy('reset');
+  }
+
+  #returnBy(method: 'undo' | 'reset'): boolean {
     return succeeds(() => {
-      const failed = this.#existing().filter((database) => !succeeds(() => database.undo()));
+      const failed = this.#existing().filter((database) => !succeeds(() => database[method]()));
       return failed.length === 0 && this.#main.log().databases.join() === this.#savedNames;
     });
   }
@@ -65,6 +79,7 @@ export class PostgresStore implements Store {
     }
     for (const database of this.#all) database.save();
     this.#savedNames = databases.join();
+    this.#firstNames ??= this.#savedNames;
   }
 
   #existing(): TrackedDatabase[] {
@@ -80,6 +95,9 @@ class TrackedDatabase {
   #schema: string | undefined;
   /** Undefined if the saved state is lost, as after a wipe. */
   #savedSchema: string | undefined;
+  #firstSchema: string | undefined;
+  /** Whether rows have changed between the first state and the saved one. */
+  #hasMovedOn = false;
   #deadEntries = 0;
   readonly #tablesWithDeadRows = new Set<number>();
 
@@ -128,19 +146,28 @@ class TrackedDatabase {
   }
 
   undo(): boolean {
-    const undo = `set local session_replication_role = replica; set local enable_seqscan = off; select ${own}_undo() as value`;
-    return this.#emptyLog(undo) && this.#schema === this.#savedSchema;
+    return this.#emptyLog(undoing) && this.#schema === this.#savedSchema;
+  }
+
+  reset(): boolean {
+    const isUndone = this.#emptyLog(`${moving('earlier', 'log')}; ${undoing}`, this.#hasMovedOn);
+    this.#hasMovedOn = !isUndone;
+    this.#savedSchema &&= this.#firstSchema;
+    return isUndone && this.#schema === this.#savedSchema;
   }
 
   save(): void {
-    this.#emptyLog(`delete from ${own}_log; select true as value`);
+    const isFirst = this.#firstSchema === undefined;
+    this.#hasMovedOn ||= !isFirst && this.log().entries > 0;
+    this.#emptyLog(`${isFirst ? `delete from ${own}_log` : moving('log', 'earlier')}; select true as value`);
     this.#savedSchema = this.#schema;
+    this.#firstSchema ??= this.#schema;
   }
 
   /** @param statements their value is whether they have emptied the log */
-  #emptyLog(statements: string): boolean {
+  #emptyLog(statements: string, evenIfEmpty = false): boolean {
     const log = this.log();
-    if (log.entries === 0) return true;
+    if (log.entries === 0 && !evenIfEmpty) return true;
     const { activity } = this.#known!;
     this.#known = undefined;
     if (!this.#write(statements)) return false;
@@ -166,7 +193,7 @@ class TrackedDatabase {
       this.#value(`vacuum (skip_locked, truncate false, parallel 0) ${names}`);
       this.#write(updates!);
     }
-    this.#value(`vacuum (skip_locked) ${own}_log`);
+    this.#value(`vacuum (skip_locked) ${own}_log, ${own}_earlier`);
   }
 
   /** The commit is sent separately, so statements that have to wait for a lock never take effect. */

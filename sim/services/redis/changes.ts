@@ -56,6 +56,8 @@ export class RedisStore implements Store {
   readonly #saved = new Map<KeyId, Entry>();
   /** How long each saved key that expires had left to live. */
   readonly #lifetimesMs = new Map<KeyId, number>();
+  /** What the first state had in place of the keys that were saved later. Undefined until there is one. */
+  #first: Map<KeyId, readonly [entry: Entry | undefined, lifetimeMs: number | undefined]> | undefined;
   readonly #withGroups = new Set<KeyId>();
   /** What the keys hold that may differ from the saved ones. */
   readonly #current = new Map<KeyId, Entry | undefined>();
@@ -109,14 +111,28 @@ export class RedisStore implements Store {
     this.#refresh();
     for (const id of new Set([...this.#current.keys(), ...this.#lifetimesMs.keys()])) {
       const entry = this.#alive((this.#current.has(id) ? this.#current : this.#saved).get(id));
-      for (const index of [this.#saved, this.#lifetimesMs, this.#withGroups]) index.delete(id);
-      if (entry === undefined) continue;
-      this.#saved.set(id, entry);
-      if (entry.hasGroups) this.#withGroups.add(id);
-      if (Number.isFinite(entry.expiresMs))
-        this.#lifetimesMs.set(id, entry.expiresMs - this.#service.wallMs());
+      if (!this.#first?.has(id)) this.#first?.set(id, [this.#saved.get(id), this.#lifetimesMs.get(id)]);
+      this.#keep(id, entry, entry && entry.expiresMs - this.#service.wallMs());
     }
     this.#current.clear();
+    this.#first ??= new Map();
+  }
+
+  reset(): boolean {
+    for (const [id, first] of this.#first ?? []) {
+      if (!this.#current.has(id)) this.#current.set(id, this.#saved.get(id));
+      this.#keep(id, ...first);
+    }
+    this.#first?.clear();
+    return this.undo();
+  }
+
+  #keep(id: KeyId, entry: Entry | undefined, lifetimeMs: number | undefined): void {
+    for (const index of [this.#saved, this.#lifetimesMs, this.#withGroups]) index.delete(id);
+    if (entry === undefined) return;
+    this.#saved.set(id, entry);
+    if (entry.hasGroups) this.#withGroups.add(id);
+    if (Number.isFinite(lifetimeMs)) this.#lifetimesMs.set(id, lifetimeMs!);
   }
 
   #restoring(id: KeyId, entry: Entry | undefined): [KeyId, Command][] {

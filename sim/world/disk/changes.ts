@@ -17,14 +17,17 @@ export class DiskStore implements Store {
   readonly #name: string;
   readonly #files: StoredFiles;
   readonly #databasePaths: () => string[];
-  readonly #saved = new Map<string, SavedFile>();
+  #saved = new Map<string, SavedFile>();
+  #first: Map<string, SavedFile> | undefined;
 
   /** @param databasePaths the files that belong to other stores */
   constructor(name: string, files: StoredFiles, databasePaths: () => string[]) {
     this.#name = name;
     this.#files = files;
     this.#databasePaths = databasePaths;
-    files.onInstall = (path, file) => this.#saved.set(path, { file, copy: file.copy() });
+    files.onInstall = (path, file) => {
+      for (const state of [this.#saved, this.#first]) state?.set(path, { file, copy: file.copy() });
+    };
   }
 
   /** Folders are not listed. */
@@ -55,6 +58,12 @@ export class DiskStore implements Store {
       if (file === undefined) this.#saved.delete(path);
       else this.#saved.set(path, { file, copy: file.copy() });
     }
+    this.#first ??= new Map(this.#saved);
+  }
+
+  reset(): boolean {
+    this.#saved = new Map(this.#first);
+    return this.undo();
   }
 
   /** The sorted names that may differ from the saved state. */

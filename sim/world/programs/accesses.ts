@@ -194,10 +194,10 @@ export class Accesses {
   /** In the order in which they were carried out. */
   readonly log: Access[] = [];
   /** For each operation: the machine that has answered its client, and whether it did so at the instant of its arrival. */
- readonly answers = new Map<string, { readonly servedBy: HostId; readonly isInstant: boolean }>();
- /** When the response of each task has ended. An operation has several if it is retried, or if one program calls another. */
+  readonly answers = new Map<string, { readonly servedBy: HostId; readonly isInstant: boolean }>();
+  /** When the response of each task has ended. An operation has several if it is retried, or if one program calls another. */
   readonly taskAnsweredUs = new WeakMap<Task, number>();
-  
+
   /** The line of the user's code that has ended the response to each operation. Only in recorded runs. */
   readonly responseLines: Record<string, SourceLocation> = {};
   /** The task of all that no request has caused. */

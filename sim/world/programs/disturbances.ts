@@ -5,8 +5,8 @@ export class Disturbances {
   /** The time by which all disturbances must be over. */
   untilUs: () => number = () => 0;
   /** Asked for each call that a mock could disturb in some way. Returns whether a script wants that. */
- isScripted: ((mock: string, fault: string) => boolean) | undefined;
- readonly #nowUs: () => number;
+  isScripted: ((mock: string, fault: string) => boolean) | undefined;
+  readonly #nowUs: () => number;
 
   constructor(nowUs: () => number) {
     this.#nowUs = nowUs;

@@ -11,20 +11,26 @@ const covers = (name: string, other: string): boolean =>
 export const intersect = (names: readonly string[], others: readonly string[]): boolean =>
   names.some((name) => others.some((other) => covers(name, other) || covers(other, name)));
 
-export const readBy = (footprint: Footprint): string[] => [...new Set(footprint.flatMap(({ reads }) => reads))];
+export const readBy = (footprint: Footprint): string[] => [
+  ...new Set(footprint.flatMap(({ reads }) => reads)),
+];
 
 /** What it has asked to change, whether or not it did. */
-export const writtenBy = (footprint: Footprint): string[] => [...new Set(footprint.flatMap(({ writes }) => writes))];
+export const writtenBy = (footprint: Footprint): string[] => [
+  ...new Set(footprint.flatMap(({ writes }) => writes)),
+];
 
 /** What it has changed for good. */
 export const changedBy = (footprint: Footprint): string[] =>
   writtenBy(footprint.filter(({ committedUs }) => committedUs !== undefined));
 
 /** Whether others could see a change as soon as this access was carried out. */
-export const publishes = ({ atUs, committedUs, isCommit = false }: Access): boolean => isCommit || committedUs === atUs;
+export const publishes = ({ atUs, committedUs, isCommit = false }: Access): boolean =>
+  isCommit || committedUs === atUs;
 
 /** The same operation has other keys and files for other things. `cache/user:7` becomes `cache/user`, and a file its folder. */
 export const kindOfData = (name: string): string =>
   name.replace(/(?<=\/.*)(:.*|\/[^/]*)$/, '').replace(/(?<=\/.*)[\da-f-]*\d[\da-f-]*/g, '#');
 
-export const isSql = ({ store }: Pick<Access, 'store'>): boolean => store === 'postgres' || store === 'sqlite';
+export const isSql = ({ store }: Pick<Access, 'store'>): boolean =>
+  store === 'postgres' || store === 'sqlite';

@@ -29,12 +29,16 @@ export interface ChangeLog {
    * @throws Error with a `code`: a store is not available, or a lock is held; a later attempt may succeed
    */
   save(): void;
+  /** Like `undo`, but returns to the first state that was saved, and makes that the saved one again. */
+  reset(): boolean;
 }
 
 /** Tracking begins with the first `save`. */
 export interface Store extends ChangeLog {
   /** Whether `changes` can be used now. */
   readonly isAvailable: boolean;
+  /** Leaves out some of the ids that it would hand out next. */
+  skipIds?(count: number): void;
 }
 
 /** Treats several stores as one. If one of them cannot be undone, the others still are. */
@@ -44,6 +48,7 @@ export const combinedStore = (stores: () => readonly Store[]): Store => ({
   },
   changes: () => stores().flatMap((store) => store.changes()),
   undo: () => stores().filter((store) => !store.undo()).length === 0,
+  reset: () => stores().filter((store) => !store.reset()).length === 0,
   save() {
     for (const store of stores()) store.save();
   },
