@@ -105,10 +105,8 @@ const layers: readonly Layer[] = [
     mayImport: ['sim/kernel', 'sim/world', 'sim/check', 'sim/scenario', ...interfaces],
     isPortable: true,
   },
-  {
-    name: 'sim/search',
-    at: ['sim/search/'],
-    mayImport: ['sim/kernel', 'sim/world', 'sim/check', 'sim/scenario', 'sim/run'],
+  { name: 'sim/races', at: ['sim/races/'], mayImport: ['sim/kernel', 'sim/world', 'sim/check', 'sim/scenario', 'sim/run'], mayImportTypes: interfaces, isPortable: true },
+{ name: 'sim/search', at: ['sim/search/'], mayImport: ['sim/races', 'sim/kernel', 'sim/world', 'sim/check', 'sim/scenario', 'sim/run'],
     mayImportTypes: interfaces,
     isPortable: true,
   },

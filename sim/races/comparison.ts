@@ -64,7 +64,7 @@ export class Comparison {
       return { serial, deviations: [], omissions: [{ reason: 'partial', path: [torn.operation.f] }] };
     }
     const candidates: Sampled[] = [];
-    const fit = ({ runs }: Sampled) => {
+    const fit = ({ runs }: Pick<Sampled, 'runs'>) => {
       const noise = [...this.#sampled.values()].flatMap((other) => other.runs.noise);
       return fitOf(seen, runs, { ...this.#system, read: this.#read, noise });
     };
@@ -75,8 +75,12 @@ export class Comparison {
       }
       return true;
     };
-    for (const order of orders) {
-      const candidate = await this.#runsOf(order);
+    // The orders that were repeated already cost nothing more.
+    for (const { runs } of [...this.#sampled.values()].filter(({ isPatient, runs }) => isPatient === this.#isPatient && orders.some((order) => `${order}` === `${runs.order}`))) {
+      const known = fit({ runs });
+      if (known.deviations.length === 0) return known;
+    }
+    for (const order of orders) { const candidate = await this.#runsOf(order);
       if (await explains(candidate, 1)) return fit(candidate);
       candidates.push(candidate);
     }
@@ -98,7 +102,10 @@ export class Comparison {
     for (const candidate of candidates) if (await explains(candidate, repetitionsMax)) return fit(candidate);
     // How severe the differences are also depends on which of them are noise.
     for (const candidate of candidates) if (candidate.repetitions === 0) await this.#repeat(candidate);
-    return closestOf(candidates.map(fit));
+    const closest = closestOf(candidates.map(fit));
+    const { order } = closest.serial;
+    const complete = candidates.find(({ runs }) => order.every((index, at) => runs.order[at] === index));
+    return { ...closest, completed: complete!.runs };
   }
 
   async #runsOf(order: Order, isPatient = this.#isPatient): Promise<Sampled> {

@@ -63,7 +63,9 @@ export type Deviation = { readonly severity: Severity; readonly mismatches: read
 
 export interface Fit {
   readonly serial: SerialRuns;
-  /** The worst first. Empty if the order explains everything. */
+  /** The same order, followed by the requests that it leaves out. */
+ readonly completed?: SerialRuns;
+ /** The worst first. Empty if the order explains everything. */
   readonly deviations: readonly Deviation[];
   readonly omissions: readonly Omission[];
 }
@@ -109,7 +111,7 @@ export function fitOf(seen: Observation, serial: SerialRuns, context: JudgeConte
     const reason =
       part === 'answers' ? waiverOf(call, other, seen, context) : probeWaiverOf(call, other, seen);
     if (reason !== undefined) return void omissions.push({ reason, path: [call.operation.f] });
-    const isMild = part === 'answers' && !hasSucceeded(call);
+    const isMild = part === 'answers' && answerOf(call.operation) === 'error';
     const isWarning = part === 'answers' && !isAlike && isHarmless(index, seen, serial, result);
     deviations.push({
       part,
@@ -276,11 +278,11 @@ function severityOf(
   return !isRead && isSurplus ? 'error' : 'data';
 }
 
-/** The order that explains the most: first by the severity of what remains, then by the answers, then by the amount. */
+/** The order that explains the most: first by the severity of what remains, and then by the amount. */
 export function closestOf(fits: readonly Fit[]): Fit {
   const weightOf = ({ deviations }: Fit) =>
     deviations.reduce((sum, { mismatches }) => sum + 1 + mismatches.length / 100, 0);
-  // Next to a server error that no order gives, the complete orders say best what should have happened.
+  
   const compare = (left: Fit, right: Fit) =>
     bySeverity(right.deviations[0]!, left.deviations[0]!) || weightOf(left) - weightOf(right);
   return fits.find(({ deviations }) => deviations.length === 0) ?? fits.toSorted(compare)[0]!;

@@ -75,23 +75,28 @@ export function meetingsOf({ profiles, lab, system }: Profiler, moves: Moves): M
       const isSeen = affects(first.data, second.data) || first.shownBy.includes(second.f);
       const { footprint, isInstant } = second.situation.call;
       // A read may see a part of a write. But it can also break down over that, or leave it behind in a cache.
-      const mayBeHurt =
-        !isInstant && (footprint.filter(({ reads }) => reads.length > 0).length > 1 || first.usesMemory);
+      const { changed, appended } = first.situation;
+      const queries = footprint.filter(({ reads }) => intersect(reads, changed)).length;
+      const mayBeHurt = !isInstant && (first.usesMemory || queries > 1 || (queries > 0 && footprint.length > 1 && appended.length < changed.length));
+      // If only one of the two changes what the other uses, and only adds rows, they can hardly get in each other's way.
+      const onlyAdds = (writer: typeof first, other: typeof first) =>
+        !affects(other.data, writer.data) && writer.situation.changed.length === 1 && writer.situation.appended.length === 1;
+      const isRemote = !second.isWrite || (!isTwin && !shareMemory && (onlyAdds(first, second) || onlyAdds(second, first)));
+      if (isRemote && !first.isSimplest) continue;
       if (
         second.isWrite
           ? !(isTwin || shareMemory || isSeen || affects(second.data, first.data))
           : !(isSeen && mayBeHurt)
       )
         continue;
-      const isLikely =
-        shareMemory || isUnguarded(first.data, second.data) || isUnguarded(second.data, first.data);
+      const isLikely = !isRemote && (shareMemory || isUnguarded(first.data, second.data) || isUnguarded(second.data, first.data));
       const rank = second.isWrite
         ? isTwin
           ? ranks[isLikely ? 'unguardedTwin' : 'twin']
           : ranks[isLikely ? 'unguardedPair' : 'pair']
         : ranks.read;
       const walks = walksOf(first.situation.walk, second.situation.walk, moves, { isTwin, hasUsers });
-      for (const [at, walk] of walks.slice(0, second.isWrite ? undefined : 1).entries())
+      for (const [at, walk] of walks.slice(0, isRemote ? 1 : undefined).entries())
         meetings.push(meeting(walk, [first.situation, second.situation], rank + Math.min(at, 9)));
     }
   }

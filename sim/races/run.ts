@@ -17,7 +17,7 @@ import { duplicateOf, Moves, valuesOf } from './moves.ts';
 import { notComparedIn, totalOf, undecided } from './outcomes.ts';
 import { experimentsIn, replayScript } from './replay.ts';
 import { allowedIn, allowedLike } from './schedules.ts';
-import { RaceSearch, type Suspect, type Tried } from './search.ts';
+import { type SearchContext, type Suspect, type TriedItem, tryItem } from './search.ts';
 import { hasAgenda, isExperiment, isJudgedSerially, isPartOfAgenda } from './sweep.ts';
 import { type Launch, steadyScenario, type TestedSystem, testedSystem } from './system.ts';
 
@@ -124,8 +124,8 @@ class RaceRun {
     };
     const lab = new Lab(this.#systemOf(steady), this.#seed, agenda.remedies);
     if (index === 0) lab.concerns.push(...agenda.concerns);
-    const search = new RaceSearch(this.#systemOf(steady), lab, allowedIn(scenario), agenda.read);
-    const tried = await this.#workThrough(parts[index]!, search, lab, steady);
+    const context = { system: this.#systemOf(steady), lab, allowed: allowedIn(scenario), read: agenda.read };
+ const tried = await this.#workThrough(parts[index]!, context);
     const names = [...tried].flatMap(([{ name, round }, { collisions }]) =>
       round.length > 1 && collisions > 0 ? name : [],
     );
@@ -178,7 +178,7 @@ class RaceRun {
     );
     const tried = [
       ...(
-        await this.#workThrough(items, new RaceSearch(system, lab, allowedLike(moves), []), lab, scenario)
+        await this.#workThrough(items, { system, lab, allowed: allowedLike(moves), read: [] })
       ).values(),
     ];
     if (lab.outcomes.length === 0) return this.replay(this.#scenario, this.#options);
@@ -194,11 +194,9 @@ class RaceRun {
 
   async #workThrough(
     items: readonly AgendaItem[],
-    search: RaceSearch,
-    lab: Lab,
-    steady: Scenario,
-  ): Promise<Map<AgendaItem, Tried>> {
-    const all = new Map<AgendaItem, Tried>();
+    context: SearchContext): Promise<Map<AgendaItem, TriedItem>> {
+ const [{ lab }, steady] = [context, context.system.scenario];
+    const all = new Map<AgendaItem, TriedItem>();
     const isDamage = ({ violation }: { readonly violation: Violation }) =>
       violation.cause!.severity === 'data';
     const pending: Suspect[] = [];
@@ -213,7 +211,7 @@ class RaceRun {
       for (const item of items) {
         const isUrgent = pending.some(isDamage) || lab.concerns.some(({ check }) => check === 'invariants');
         if (this.#options.stopsAtDamage && isUrgent && (await confirm())) break;
-        all.set(item, await search.try(item));
+        all.set(item, await tryItem(item, context));
         pending.push(
           ...all.get(item)!.suspects.filter(({ violation }) => this.#mayReplay(violation.cause!.name)),
         );
@@ -323,7 +321,7 @@ class RaceRun {
 
   async #concluded(
     total: Outcome,
-    tried: readonly Tried[],
+    tried: readonly TriedItem[],
     omissions: readonly Omission[],
     first: AgendaItem | undefined,
     steady: Scenario,

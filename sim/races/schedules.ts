@@ -36,27 +36,31 @@ function pointOf(access: Access, counted: Footprint): Pick<Interruption, 'after'
   return { after: counted.filter((other) => isOn(other, on)).indexOf(access) + 1, ...(on && { on }) };
 }
 
+/** The accesses after which a rival can get in between two that it would notice or affect. A switch anywhere else gives nothing new. */
+export function switchPoints(footprint: Footprint, rivals: Footprint): Footprint {
+  const [read, written] = [readBy(rivals).map(kindOfData), writtenBy(rivals).map(kindOfData)];
+  const conflicts = ({ reads, writes }: Access) => intersect(writes.map(kindOfData), read) || intersect([...reads, ...writes].map(kindOfData), written);
+ // Foreign keys and triggers let any later write depend on what was read.
+  const isFollowed = (at: number) => footprint.slice(at + 1).some((later) => conflicts(later) || later.writes.length > 0 || later.isCommit);
+  return footprint.filter((access, at) => (conflicts(access) || access.isCommit || access.syntax?.takesLock) && isFollowed(at));
+}
+
 /**
- * The schedules in which the first move of a round has a head start.
+ * The schedules in which the first move of a round has a head start, in groups. Within a group, that move gets further and further into
+ * one transaction, so once a rival has had to wait for it, the rest of the group would show the same.
  * @param lead what that move does when it comes first
  * @param rivals what the others do, in any order
  * @param usesMemory whether the requests may also meet in memory, so that each access is a chance to overtake
  */
-export function overtakings(
-  [first, ...others]: Round,
-  lead: Call,
-  rivals: Footprint,
-  usesMemory: boolean,
-): Round[] {
+export function overtakings([first, ...others]: Round, lead: Call, rivals: Footprint, usesMemory: boolean): Round[][] {
   const { footprint, operation } = lead;
-  const [read, written] = [readBy(rivals).map(kindOfData), writtenBy(rivals).map(kindOfData)];
-  const conflicts = ({ reads, writes }: Access) =>
-    intersect(writes.map(kindOfData), read) || intersect([...reads, ...writes].map(kindOfData), written);
   const answered = footprint.filter(({ atUs }) => atUs <= operation.returnUs!);
-  // Between two accesses that the rival can neither notice nor affect, a switch gives nothing new. Nor does one after the last access.
-  const points = answered.filter(
-    (access) => usesMemory || ((conflicts(access) || access.isCommit) && access !== footprint.at(-1)),
-  );
+  const points = usesMemory ? answered : switchPoints(footprint, rivals);
+  const groups: Round[][] = [[]];
+  for (const access of answered) {
+    if (!isSql(access) || publishes(access) || access.syntax?.command === 'end') groups.push([]);
+    if (points.includes(access)) groups.at(-1)!.push([{ ...first!, interrupt: { by: 'others', ...pointOf(access, footprint) } }, ...others]);
+  }
   const moments = [operation.callUs!, ...answered.map(({ atUs }) => atUs), operation.returnUs!];
   const isSilent =
     !lead.isInstant &&
@@ -66,17 +70,15 @@ export function overtakings(
     { length: isSilent ? headStarts : 0 },
     (_, at) => Math.floor((durationUsOf(lead) * (at + 1)) / (headStarts + 1) / 1000) * 1000,
   );
-  return [
-    ...points.map(
-      (access): Round => [
-        { ...first!, interrupt: { by: 'others', ...pointOf(access, footprint) } },
-        ...others,
-      ],
-    ),
-    ...[...new Set(delaysUs)]
-      .filter(Boolean)
-      .map((delayUs): Round => [first!, ...others.map((move) => ({ ...move, delayUs }))]),
-  ];
+  const delayed = [...new Set(delaysUs)].filter(Boolean).map((delayUs): Round[] => [[first!, ...others.map((move) => ({ ...move, delayUs }))]]);
+  return [...groups, ...delayed];
+}
+
+/** Whether a rival has got stuck while the lead was held, for much longer than it ever pauses by itself. */
+export function hasWaited(rival: Call, usually: readonly Call[]): boolean {
+  const longestUs = ({ footprint, operation }: Call) =>
+    Math.max(0, ...footprint.map(({ atUs }, at) => atUs - (footprint[at - 1]?.atUs ?? operation.callUs!)));
+  return longestUs(rival) > roundUs + Math.max(...usually.map(longestUs));
 }
 
 /** The schedules without a head start: the requests take turns access by access, or run freely, so that single statements overlap. */

@@ -4,22 +4,21 @@ import type { Omission } from '../run/outcome.ts';
 import { changedBy } from '../world/programs/footprints.ts';
 import type { AgendaItem } from './agenda.ts';
 import { Comparison } from './comparison.ts';
-import {
-  behaviourOf,
-  callsOf,
-  type Experiment,
-  hasSucceeded,
-  isFaulty,
-  type Observation,
-  outlineOf,
-  type Round,
-} from './experiment.ts';
-import type { Fit } from './judge.ts';
+import { behaviourOf, callsOf, type Experiment, hasSucceeded, isFaulty, type Observation, outlineOf, type Round } from './experiment.ts';
+import type { Fit, Order } from './judge.ts';
 import { freshStart, type Lab, unlessAbandoned } from './lab.ts';
-import { withValues } from './moves.ts';
-import { type AllowedFaults, disturbances, lateMessages, overtakings, simultaneous } from './schedules.ts';
+import { distinctBy, withValues } from './moves.ts';
+import { type AllowedFaults, disturbances, hasWaited, lateMessages, overtakings, simultaneous } from './schedules.ts';
 import type { TestedSystem } from './system.ts';
 import { violationOf } from './violation.ts';
+
+export interface SearchContext {
+  readonly system: TestedSystem;
+  readonly lab: Lab;
+  readonly allowed: AllowedFaults;
+  /** The tables and keys that some request reads. */
+  readonly read: readonly string[];
+}
 
 export interface Suspect {
   readonly experiment: Experiment;
@@ -28,8 +27,8 @@ export interface Suspect {
   readonly mayFade: boolean;
 }
 
-export interface Tried {
-  /** The numbers of schedules without a fault, and with one. */
+export interface TriedItem {
+  /** The number of schedules without a fault. */
   collisions: number;
   faults: number;
   readonly suspects: Suspect[];
@@ -41,169 +40,125 @@ const repairUs = 65_000_000;
 /** Once so many schedules of an item have damaged data, the others would only show the same. */
 const suspectsMax = 2;
 
-export class RaceSearch {
-  readonly #system: TestedSystem;
-  readonly #lab: Lab;
-  readonly #allowed: AllowedFaults;
-  readonly #read: readonly string[];
+/** @throws WorldEnded the system cannot be simulated */
+export async function tryItem(item: AgendaItem, context: SearchContext): Promise<TriedItem> {
+  context.system.announce(`${item.round.length > 1 ? 'colliding' : 'disturbing'} ${item.name}`);
+  let search!: ItemSearch;
+  const finished = context.lab.untilRestored(item.round, () => {
+    search = new ItemSearch(item, context);
+    return search.run();
+  });
+  if (!(await unlessAbandoned(finished.then(() => true)))) search.tried.omissions.push({ reason: 'abandoned', path: [item.name] });
+  return search.tried;
+}
 
-  /** @param read the tables and keys that some request reads */
-  constructor(system: TestedSystem, lab: Lab, allowed: AllowedFaults, read: readonly string[]) {
-    this.#allowed = allowed;
-    this.#system = system;
-    this.#lab = lab;
-    this.#read = read;
-  }
+class ItemSearch {
+  readonly tried: TriedItem = { collisions: 0, faults: 0, suspects: [], omissions: [] };
+  readonly #item: AgendaItem;
+  readonly #context: SearchContext;
+  /** Whether each experiment begins with a fresh start, so that there is nothing to check. */
+  readonly #isExact: boolean;
+  readonly #usesMemory: boolean;
+  readonly #comparisons = new Map<number, Comparison>();
+  /** For each move that may get a head start: the order that begins with it, and what that order does. */
+  readonly #serial = new Map<Order, Observation>();
 
-  async try(item: AgendaItem): Promise<Tried> {
-    this.#system.announce(`${item.round.length > 1 ? 'colliding' : 'disturbing'} ${item.name}`);
-    let tried!: Tried;
-    const finished = this.#lab.untilRestored(item.round, () => {
-      tried = { collisions: 0, faults: 0, suspects: [], omissions: [] };
-      return this.#try(item, tried);
-    });
-    if (!(await unlessAbandoned(finished.then(() => true))))
-      tried.omissions.push({ reason: 'abandoned', path: [item.name] });
-    return tried;
+  constructor(item: AgendaItem, context: SearchContext) {
+    this.#item = item;
+    this.#context = context;
+    this.#isExact = context.lab.remedyFor(item.round) === freshStart;
+    this.#usesMemory = context.lab.remedyFor(item.round) > 0;
   }
 
   /** Resolves with false as soon as a state turns out not to be restored. */
-  async #try(item: AgendaItem, tried: Tried): Promise<boolean> {
-    const lab = this.#lab;
-    const { round } = item;
-    const isExact = lab.remedyFor(round) === freshStart;
-    const comparisons = new Map<number, Comparison>();
-    const comparisonAt = (settleUs: number) => {
-      if (!comparisons.has(settleUs))
-        comparisons.set(
-          settleUs,
-          new Comparison(
-            this.#system,
-            round,
-            (inTurn) => lab.observe({ ...item, settleUs }, inTurn),
-            this.#read,
-          ),
-        );
-      return comparisons.get(settleUs)!;
-    };
-    const usual = comparisonAt(item.settleUs);
-    const isSymmetric =
-      new Set(round.map((move) => JSON.stringify(withValues(move, { label: '' })))).size === 1;
+  async run(): Promise<boolean> {
+    const { round, controls, isVariant, settleUs } = this.#item;
+    const usual = this.#comparisonAt(settleUs);
     const indexes = [...round.keys()];
-    const orders = indexes
-      .slice(0, isSymmetric ? 1 : undefined)
-      .map((lead) => [lead, ...indexes.filter((other) => other !== lead)]);
-    const serial: Observation[] = [];
-    for (const order of orders) serial.push(await usual.serial(order));
+    const leads = distinctBy(indexes, (index) => withValues(round[index]!, { label: '' }));
+    const orders = leads.map((lead) => [lead, ...indexes.filter((other) => other !== lead)]);
+    for (const order of orders) this.#serial.set(order, await usual.serial(order));
 
     // A request that has stopped working agrees with itself in every order, so this cannot wait for a suspect.
-    for (const [index, { experiment, behaviour }] of item.controls.entries()) {
-      const calls = serial.flatMap((seen) => (isSymmetric ? callsOf(seen) : seen.calls[index]!));
-      if (
-        calls.some(
-          (call) =>
-            behaviourOf(call) === behaviour || (hasSucceeded(call) && changedBy(call.footprint).length > 0),
-        )
-      )
-        continue;
-      const isSound = async () =>
-        isExact || behaviourOf((await lab.observe(experiment, { order: [0] })).calls[0]!) === behaviour;
-      if (calls.some(({ isUnsent }) => isUnsent) || (item.isVariant && !calls.some(hasSucceeded)))
-        return isSound();
-      return (await isSound()) && this.#try({ ...item, controls: [] }, tried);
+    const callsAt = (index: number) => [...this.#serial.values()].map(({ calls }) => calls[index]!);
+    const works = (index: number) =>
+      callsAt(index).some((call) => behaviourOf(call) === controls[index]!.behaviour || (hasSucceeded(call) && changedBy(call.footprint).length > 0));
+    const idle = controls.length === 0 ? [] : leads.filter((index) => !works(index));
+    const isPointless = (index: number) => callsAt(index).every((call) => call.isUnsent || (isVariant && !hasSucceeded(call)));
+    if (!idle.some(isPointless)) {
+      if (!this.#isExact && !(await usual.repeat(orders[0]!))) return false;
+      for (const order of orders) for (const group of this.#schedules(order)) if (!(await this.#tryGroup(order, group))) return false;
     }
-    if (!isExact && !(await usual.repeat(orders[0]!))) return false;
+    for (const { experiment, behaviour } of this.#isExact ? [] : idle.map((index) => controls[index]!))
+      if (behaviourOf((await this.#context.lab.observe(experiment, { order: [0] })).calls[0]!) !== behaviour) return false;
+    return this.#isExact || usual.isRepeatable;
+  }
 
-    for (const [at, order] of orders.entries()) {
-      for (const scheduled of this.#schedules(
-        order.map((index) => round[index]!),
-        order,
-        serial,
-        at,
-      )) {
-        const hasFault = scheduled.some(isFaulty);
-        const recoveryUs = this.#system.scenario.recoveryUs + Math.ceil(lab.startUs / 1e6) * 1e6;
-        let last!: { seen: Observation; fit: Fit; experiment: Experiment };
-        for (const settleUs of hasFault ? [recoveryUs, repairUs] : [item.settleUs]) {
-          const experiment = { state: item.state, probes: item.probes, round: scheduled, settleUs };
-          const played = await lab.observe(experiment);
-          const seen = { ...played, calls: indexes.map((index) => played.calls[order.indexOf(index)]) };
-          // What a program has lost in a crash must not be missing from the serial runs.
-          if (
-            hasFault &&
-            !isExact &&
-            outlineOf(await lab.observe(item, { order })) !== outlineOf(serial[at]!)
-          ) {
-            await lab.close();
-            lab.remedies.set(round[0]!.f, freshStart);
-            return this.#try(item, Object.assign(tried, { collisions: 0, faults: 0 }));
-          }
-          last = { seen, fit: await comparisonAt(settleUs).judge(seen), experiment };
-          if (last.fit.deviations.length === 0) break;
-        }
-        const { seen, fit, experiment } = last;
-        const hasRefusals =
-          !hasFault &&
-          !serial.some((one) => outlineOf(one) === outlineOf(seen)) &&
-          fit.omissions.some(({ reason }) => reason === 'refusal');
-        if (
-          !isExact &&
-          hasRefusals &&
-          outlineOf(await lab.observe(item, { order })) !== outlineOf(serial[at]!)
-        )
-          return false;
-        if (!isExact && !usual.isRepeatable) return false;
-        tried[hasFault ? 'faults' : 'collisions'] += 1;
-        tried.omissions.push(...fit.omissions);
-        if (fit.deviations.length === 0) continue;
-        const mayFade = fit.deviations.every((wrong) =>
-          wrong.part === 'data'
-            ? [wrong.observed, wrong.serial].some((change) => Object(change?.after).expires === true)
-            : wrong.part === 'probes',
-        );
-        tried.suspects.push({ experiment, violation: violationOf(seen, fit, lab.entries), mayFade });
-        if (
-          tried.suspects.filter(({ violation }) => violation.cause!.severity === 'data').length ===
-          suspectsMax
-        )
-          return true;
-      }
+  #comparisonAt(settleUs: number): Comparison {
+    const { system, lab, read } = this.#context;
+    const experiment = { ...this.#item, settleUs };
+    if (!this.#comparisons.has(settleUs))
+      this.#comparisons.set(settleUs, new Comparison(system, experiment.round, (inTurn) => lab.observe(experiment, inTurn), read));
+    return this.#comparisons.get(settleUs)!;
+  }
+
+  /** In groups, as `overtakings` returns them. Their rounds have the moves in the given order. */
+  #schedules(order: Order): Round[][] {
+    const { system, allowed } = this.#context;
+    const round = order.map((index) => this.#item.round[index]!);
+    const [seen, all] = [this.#serial.get(order)!, [...this.#serial.values()]];
+    const isRetried = system.support.requests.some((request) => request.name === round[0]!.f && request.isRetried);
+    const usual = { call: seen.calls[order[0]!]!, background: seen.background, isRetried, usesMemory: this.#usesMemory };
+    if (round.length === 1) return disturbances(round[0]!, usual, allowed).map((move) => [[move]]);
+    const rivals = all.flatMap((one) => callsOf(one).filter((_, index) => all.length === 1 || index !== order[0])).flatMap(({ footprint }) => footprint);
+    // Triggers and cascades write to tables that no statement names.
+    const named = changedBy(all.flatMap(callsOf).flatMap(({ footprint }) => footprint));
+    const writes = all.flatMap(({ changes }) => changes.map(({ place }) => place)).filter((place) => !named.includes(place));
+    const others = [
+      ...(seen === all[0] ? simultaneous(round, callsOf(seen).flatMap(({ footprint }) => footprint)) : []),
+      ...lateMessages(round, usual, allowed),
+    ];
+    const implied = rivals.slice(0, 1).map((access) => ({ ...access, writes }));
+    return [...overtakings(round, usual.call, [...rivals, ...implied], this.#usesMemory), ...others.map((one) => [one])];
+  }
+
+  /** Resolves with whether the states were restored. */
+  async #tryGroup(order: Order, group: readonly Round[]): Promise<boolean> {
+    const { system, lab } = this.#context;
+    const { suspects, omissions } = this.tried;
+    const usualCalls = [...this.#serial.values()].flatMap(callsOf);
+    for (const round of group) {
+      if (suspects.filter(({ violation }) => violation.cause!.severity === 'data').length === suspectsMax) break;
+      const hasFault = round.some(isFaulty);
+      const restartUs = system.scenario.recoveryUs + Math.ceil(lab.startUs / 1e6) * 1e6;
+      let judged = await this.#judge(order, round, hasFault ? restartUs : this.#item.settleUs);
+      if (hasFault && judged?.fit.deviations.length) judged = await this.#judge(order, round, repairUs);
+      if (judged === undefined) return false;
+      const { experiment, seen, fit } = judged;
+      this.tried[hasFault ? 'faults' : 'collisions'] += 1;
+      omissions.push(...fit.omissions);
+      if (fit.deviations.length > 0) suspects.push({ experiment, violation: violationOf(seen, fit, lab.entries), mayFade: mayFade(fit) });
+      if (order.length === 2 && hasWaited(seen.calls[order[1]!]!, usualCalls)) break;
     }
     return true;
   }
 
-  /** @param round in the order of `serial[at]` */
-  #schedules(
-    round: Round,
-    [lead, ...others]: readonly number[],
-    serial: readonly Observation[],
-    at: number,
-  ): Round[] {
-    const { support } = this.#system;
-    const { calls, background } = serial[at]!;
-    const usesMemory = this.#lab.remedyFor(round) > 0;
-    const isRetried = support.requests.some((request) => request.name === round[0]!.f && request.isRetried);
-    const usual = { call: calls[lead!]!, background, isRetried, usesMemory };
-    if (round.length === 1) return disturbances(round[0]!, usual, this.#allowed).map((move) => [move]);
-    const rivals = serial.flatMap((seen) =>
-      serial.length === 1 ? callsOf(seen) : others.map((index) => seen.calls[index]!),
-    );
-    const footprint = rivals.flatMap((call) => call.footprint);
-    // Triggers and cascades write to tables that no statement names.
-    const [model] = footprint.filter(({ writes }) => writes.length > 0);
-    const named = serial.flatMap(callsOf).flatMap((call) => changedBy(call.footprint));
-    const writes = serial
-      .flatMap(({ changes }) => changes.map(({ place }) => place))
-      .filter((place) => !named.includes(place));
-    return [
-      ...overtakings(round, usual.call, model ? [...footprint, { ...model, writes }] : footprint, usesMemory),
-      ...(at === 0
-        ? simultaneous(
-            round,
-            callsOf(serial[0]!).flatMap((call) => call.footprint),
-          )
-        : []),
-      ...lateMessages(round, usual, this.#allowed),
-    ];
+  /** Undefined if the state turns out not to be restored. */
+  async #judge(order: Order, round: Round, settleUs: number) {
+    const { lab } = this.#context;
+    const { state, probes } = this.#item;
+    const experiment = { state, round, probes, settleUs };
+    const played = await lab.observe(experiment);
+    const seen = { ...played, calls: order.map((_, index) => played.calls[order.indexOf(index)]) };
+    // A refusal is accepted, so it must not be due to a used-up rate limit. And a crash may have lost what no undo brings back.
+    const isUsual = [...this.#serial.values()].some((one) => outlineOf(one) === outlineOf(seen));
+    const isInDoubt = round.some(isFaulty) || (!isUsual && !callsOf(seen).every(hasSucceeded));
+    if (isInDoubt && !this.#isExact && outlineOf(await lab.observe(this.#item, { order })) !== outlineOf(this.#serial.get(order)!)) return undefined;
+    return { experiment, seen, fit: await this.#comparisonAt(settleUs).judge(seen) };
   }
 }
+
+const mayFade = ({ deviations }: Fit): boolean =>
+  deviations.every((wrong) =>
+    wrong.part === 'data' ? [wrong.observed, wrong.serial].some((change) => Object(change?.after).expires === true) : wrong.part === 'probes',
+  );

@@ -22,17 +22,20 @@ const shownMax = 4;
 /** @param entries the entry of each machine, such as `api` for `api2` */
 export function violationOf(
   seen: Observation,
-  { deviations, serial }: Fit,
+  fit: Fit,
   entries: ReadonlyMap<string, string>,
 ): Violation {
-  const [calls, sample] = [callsOf(seen), serial.samples[0]!];
+  const [calls, { deviations }] = [callsOf(seen), fit];
   const { severity } = deviations[0]!;
   const telling = deviations.filter((wrong) => wrong.severity !== 'warning' || severity === 'warning');
   const answerIn = (part: WrongAnswer['part']) =>
     telling.find((wrong): wrong is WrongAnswer => wrong.part === part);
   const [answer, probe] = [answerIn('answers'), answerIn('probes')];
   const data = telling.filter((wrong) => wrong.part === 'data');
-  const broken = answer && !hasSucceeded(calls[answer.index]!) ? calls[answer.index] : undefined;
+  const broken = answer && calls[answer.index]!.operation.answer?.kind === 'error' ? calls[answer.index] : undefined;
+ // A request that has broken down may fit best if it is left out, but people want to know what it should have got.
+ const serial = (broken && severity === 'error' && fit.completed) || fit.serial;
+ const sample = serial.samples[0]!;
   const places = [
     ...data.map((wrong) => changeOf(wrong).place),
     ...(probe ? readBy(seen.probes[probe.index]!.footprint) : []),

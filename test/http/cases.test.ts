@@ -1,6 +1,6 @@
 /** Small services whose requests or responses were once changed or misread, from the scenario to the verdict. */
 import { join } from 'node:path';
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { check, type ScenarioValue } from '../../sim/main.ts';
 import { projectOf } from '../process/projects.ts';
 
@@ -35,7 +35,7 @@ test.each(['number', 'id', 'updatedAt'])(
     const { failure } = await check(serving(handler, workload), { seeds: 20, bail: true });
     expect(failure?.outcome.violations[0]).toMatchObject({
       check: 'serial-equivalence',
-      evidence: { field: [field] },
+      evidence: { differences: [{ field: [field] }] },
     });
     expect(failure?.shrunk?.after.operations).toBe(2);
   },
@@ -59,7 +59,7 @@ test('ids that skip are accepted under any name, and the outcome says so', async
   };
   const { verdict, outcomes } = await check(serving(handler, workload), { seeds: 2 });
   expect(verdict).toBe('passed');
-  expect(outcomes[0]!.notCompared).toContainEqual({ reason: 'id', path: ['add', 'total'] });
+  expect(outcomes[0]!.notCompared).toContainEqual({ reason: 'varying', path: ['add', 'total'] });
 });
 
 test('a GraphQL service that refuses every mutation proves nothing', async () => {
@@ -75,9 +75,27 @@ test('a GraphQL service that refuses every mutation proves nothing', async () =>
   });
 });
 
+test('a service that turns down every write with the status 200 proves nothing', async () => {
+  const workload = { model: 'self', requests: { deposit: 'POST /', balance: 'GET /' } };
+  const { reasons } = await check(serving('return { success: false, id: Math.random() };', workload), { seeds: 1 });
+  expect(reasons).toEqual([{ type: 'never-worked', writes: ['deposit'] }]);
+});
+
+describe('what a program keeps in memory is not taken for noise, although its files are put back', () => {
+  test.each([
+    ['a counter', 'const old = state.count; await save(old + 1); state.count = old + 1;'],
+    ['a flag', 'if (state.count > 0) return; await save(1); state.count = 1; return "first";'],
+    ['a limit', 'if (state.count >= 5) return; await save(Math.random()); state.count += 1; return "in time";'],
+  ])('%s', async (_, code) => {
+    const handler = `const save = async (n) => (await import('node:fs/promises')).writeFile('/count', String(n)); ${code}`;
+    const { findings } = await check(serving(handler, { model: 'self', requests: { add: 'POST /' } }), { seeds: 1, bail: true });
+    expect(findings).toMatchObject([{ severity: 'data' }]);
+  });
+});
+
 test('a capture may search the whole response', async () => {
   const setup = [{ request: 'GET /', capture: { item: '$..id' } }];
-  const workload = { model: 'self', setup, requests: { read: 'GET /{item}', write: 'PUT /{item}' } };
+  const workload = { model: 'self', setup, requests: { read: 'GET /{item}', write: { request: 'PUT /{item}', status: 200 } } };
   expect((await check(serving('return { items: [{ id: 1 }] };', workload), { seeds: 1 })).verdict).toBe(
     'passed',
   );

@@ -12,9 +12,7 @@ const program = `
     bonus() { count += 10; },
     async fail() { if (isBusy) return 500; isBusy = true; await sleep(10); isBusy = false; },
     async corrupt() { if (isBusy) count = -1; return actions.fail(); },
-    async logout() { if (count > 0) return 401; await sleep(10); count = 1; },
-    async signout() { if (count > 0) return 401; await sleep(10); count += 1; },
-    redeem: () => actions.logout(),
+    async logout() { if (count > 0) return 404; await sleep(10); count = 1; },
     async refund() { if (count > 0) return 404; await fetch('http://other/?bonus', { method: 'POST' }); count = 1; },
   };
   const server = require('node:http').createServer(async ({ method, url }, response) => {
@@ -58,9 +56,9 @@ test('a server error that also leaves wrong data is a worse finding than one tha
   expect(await findingsOf(['corrupt', 'corrupt'])).toEqual([expect.stringMatching(/^data: /)]);
 });
 
-test('a second logout is harmless, unless it changes more than the first', async () => {
-  for (const [action, severity] of Object.entries({ logout: 'warning', signout: 'data', redeem: 'data' }))
-    expect(await findingsOf([action, action])).toEqual([expect.stringMatching(`^${severity}: `)]);
+test('a second success is only harmless if its method says so, whatever it is called', async () => {
+  expect(await findingsOf(['logout', 'logout'])).toEqual([expect.stringMatching(/^data: /)]);
+  expect(await findingsOf(['logout', 'logout'], { method: 'DELETE' })).toEqual([expect.stringMatching(/^warning: /)]);
 });
 
 test('a second deletion that calls another program again is not harmless', async () => {
@@ -92,7 +90,7 @@ test('a worker that retries an unanswered call is blamed for it, and not the req
     workload: {
       model: 'self',
       requests: { order: { request: 'POST http://api/', background: true } },
-      script: ['c1', 'c2'].map((client) => ({ client, at: '1s', f: 'order' })),
+      
     },
   };
   const { findings, text } = await check(scenario as ScenarioValue, {

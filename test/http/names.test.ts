@@ -1,6 +1,6 @@
 /** What skerry guesses from the words of a URL. */
 import { expect, test } from 'vitest';
-import { namesLogout } from '../../sim/http/requests/logout.ts';
+import { namesLogout } from '../../sim/learn/requests/names.ts';
 import { withoutIds } from '../../sim/world/programs/path-ids.ts';
 
 test.each([

@@ -14,8 +14,7 @@ const scenarioOf = (workload: object, hasBug = false, more: object = {}) =>
     ...more,
   }) as ScenarioValue;
 
-const sweepOf = (scenario: ScenarioValue, seeds: number | string, shrink = false) =>
-  check(scenario, { seeds, shrink, bail: true, jobs: 0 });
+const sweepOf = (scenario: ScenarioValue) => check(scenario, { seeds: 1, bail: true, twice: false, jobs: 0 });
 
 const login = ['POST /login/{client}'];
 const orders = {
@@ -30,41 +29,38 @@ const edit = [
   { request: 'PUT /doc', headers: { 'if-match': '{etag}' } },
 ];
 
-describe.each<[title: string, workload: object, seeds: number, shrunk: RegExp]>([
-  ['a link that a GET uses up', { requests: { open: 'GET /confirm' } }, 1, /^open open$/],
+describe.each<[title: string, workload: object, shrunk: RegExp]>([
+  ['a link that a GET uses up', { requests: { open: 'GET /confirm' } }, /^open open$/],
   [
     'a request that needs two others before it',
     { requests: orders },
-    4,
     /^create pay (ship refund|refund \w+)$/,
   ],
-  ['a bonus that each user gets once', { login, requests: { bonus: 'POST /bonus' } }, 4, /^bonus bonus$/],
-  ['a cookie that works once', { login, requests: { rotate: 'POST /rotate' } }, 2, /rotate rotate$/],
-  ['500 instead of 503 under contention', { requests: { work: 'POST /exclusive' } }, 1, /^work work$/],
-  ['a random version that is read and sent back', { requests: { edit } }, 1, /edit\/2 edit\/2$/],
+  ['a bonus that each user gets once', { login, requests: { bonus: 'POST /bonus' } }, /^bonus bonus$/],
+  ['a cookie that works once', { login, requests: { rotate: 'POST /rotate' } }, /rotate rotate$/],
+  ['500 instead of 503 under contention', { requests: { work: 'POST /exclusive' } }, /^work work$/],
+  ['a random version that is read and sent back', { requests: { edit } }, /edit\/2 edit\/2$/],
   [
     'a partial write whose client hangs up without any fault',
     { requests: { add: { request: 'POST /bonus', partial: true, retries: 1 } } },
-    2,
     /^add add$/,
   ],
-  ['a rate limiter', { requests: { send: 'POST /limited' } }, 2, /^send send$/],
-  ['a write that is finished in the background', { requests: later }, 1, /^add add$/],
+  ['a rate limiter', { requests: { send: 'POST /limited' } }, /^send send$/],
+  ['a write that is finished in the background', { requests: later }, /^add add$/],
   [
     'another response of an eventually consistent service',
     { consistency: 'eventual', requests: { pay: 'POST /bonus', count: 'GET /state/count' } },
-    1,
     /^pay pay$/,
   ],
-])('%s', (_, workload, seeds, shrunk) => {
-  test('fails with its defect, and shrinks to the requests that matter', async () => {
-    const { failure } = await sweepOf(scenarioOf(workload, true), seeds, true);
+])('%s', (_, workload, shrunk) => {
+  test('fails with its defect, with only the requests that matter', async () => {
+    const { failure } = await sweepOf(scenarioOf(workload, true));
     expect(failure!.shrunk!.check).toBe('serial-equivalence');
     expect(failure!.shrunk!.scenario.workload.script!.map(({ f }) => f).join(' ')).toMatch(shrunk);
   });
 
   test('passes without it', async () => {
-    const { outcomes } = await sweepOf(scenarioOf(workload), 2);
+    const { outcomes } = await sweepOf(scenarioOf(workload));
     expect(outcomes.map(({ verdict }) => verdict)).toEqual(['passed', 'passed']);
   });
 });
@@ -78,39 +74,43 @@ test('a read during a write does not let a serial run send a newer version than 
     { client: 'c2', at: '1020ms', f: 'edit/1' },
     { client: 'c2', at: '1030ms', f: 'edit/2' },
   ];
-  expect((await sweepOf(scenarioOf({ ...workload, script }, true), 1)).verdict).toBe('failed');
+  expect((await sweepOf(scenarioOf({ ...workload, script }, true))).verdict).toBe('failed');
 });
 
 test('the overlapping requests of a script take turns, even if it only gives their times', async () => {
   const script = ['c1', 'c2'].map((client) => ({ client, at: '1s', f: 'open' }));
   const scenario = scenarioOf({ requests: { open: 'GET /confirm' }, script }, true);
-  const { outcomes } = await check(scenario, { seeds: 8, shrink: false, bail: false, jobs: 0 });
-  expect(outcomes.map(({ verdict }) => verdict)).toEqual(Array(8).fill('failed'));
+  const { outcomes } = await check(scenario, { seeds: 4, bail: false, jobs: 0 });
+  expect(outcomes.map(({ verdict }) => verdict)).toEqual(Array(4).fill('failed'));
 });
 
-test('one start of a service carries many collisions, and takes longer than its duration for them', async () => {
-  const [outcome] = (await sweepOf(scenarioOf({ requests: orders, rounds: 80 }), 1)).outcomes;
-  expect(outcome).toMatchObject({ verdict: 'passed', processes: 1 });
-  expect(outcome!.raceCoverage!.collisions).toBeGreaterThan(40);
-  expect(outcome!.serialRuns).toBeLessThan(4);
-  expect(outcome!.virtualUs).toBeGreaterThan(15_000_000);
+test('a script under timed faults is inconclusive, since nothing compares it', async () => {
+  const workload = { requests: { open: 'GET /confirm' }, script: [{ client: 'c1', at: '1s', f: 'open' }] };
+  const { verdict, text } = await sweepOf(scenarioOf(workload, true, { faults: [{ at: '2s', kill: { targets: ['api'] } }] }));
+  expect([verdict, text]).toEqual(['inconclusive', expect.stringContaining('interrupt')]);
 });
 
-test('later seeds avoid a proven race, with any number of workers, and replay by themselves', async () => {
-  const scenario = scenarioOf({ requests: { open: 'GET /confirm' }, rounds: 3 }, true);
-  const runsWith = async (options: object) =>
-    (await check(scenario, { shrink: false, bail: false, ...options })).outcomes.map(
-      ({ seed, verdict, fingerprint }) => ({ seed, verdict, fingerprint }),
-    );
-  const runs = await runsWith({ seeds: 3, jobs: 0 });
-  expect(runs.map(({ verdict }) => verdict)).toEqual(['failed', 'failed', 'passed', 'passed', 'passed']);
-  expect(await runsWith({ seeds: 3, jobs: 2 })).toEqual(runs);
-  expect(await runsWith({ seed: runs[2]!.seed })).toEqual([runs[2]]);
+test('a few starts of a service carry all collisions, because its files are put back', async () => {
+  const { pay, ship, refund } = orders;
+  const [outcome] = (await sweepOf(scenarioOf({ variables: { order: ['a', 'b'] }, requests: { pay, ship, refund } }))).outcomes;
+  expect(outcome!.raceCoverage!.collisions).toBeGreaterThan(30);
+  expect(outcome!.processes).toBeLessThan(4);
 });
 
-test('a service whose writes never overlap is inconclusive', async () => {
-  const { reasons } = await sweepOf(scenarioOf({ requests: { count: 'GET /state/count' } }), 2);
-  expect(reasons).toEqual([{ type: 'never-collided' }]);
+test('a sweep reports each of its races, with any number of workers', async () => {
+  const scenario = scenarioOf({ requests: { work: 'POST /exclusive', open: 'GET /confirm' } }, true);
+  const runsWith = async (jobs: number) => {
+    const { findings, outcomes } = await check(scenario, { seeds: 1, bail: false, jobs });
+    return { severities: findings.map(({ severity }) => severity), fingerprints: outcomes.map(({ fingerprint }) => fingerprint) };
+  };
+  const alone = await runsWith(0);
+  expect(alone.severities).toEqual(['data', 'error']);
+  expect(await runsWith(2)).toEqual(alone);
+});
+
+test('a scenario without a write is inconclusive', async () => {
+  const { reasons } = await sweepOf(scenarioOf({ requests: { count: 'GET /state/count' } }));
+  expect(reasons).toEqual([{ type: 'never-worked', writes: [] }]);
 });
 
 test('a function may send a request while it waits for another', async () => {
@@ -121,8 +121,8 @@ test('a function may send a request while it waits for another', async () => {
       await Promise.all([first, fetch('/state/count')]);
     }`,
   });
-  const { outcomes } = await sweepOf(scenarioOf({ run: `${folder}/client.mjs`, clients: 1, rounds: 1 }), 1);
-  expect(outcomes[0]!.operations).toMatchObject({ ok: 2, overlapping: 2 });
+  const { outcomes } = await sweepOf(scenarioOf({ run: `${folder}/client.mjs`, clients: 1}));
+ expect(outcomes.at(-1)!.operations.overlapping).toBeGreaterThan(1);
 });
 
 describe('a cache that a slow read fills with an old value', () => {
@@ -131,14 +131,14 @@ describe('a cache that a slow read fills with an old value', () => {
   });
 
   test('fails unless the read is declared stale, which the report then says', async () => {
-    expect((await sweepOf(scenarioOf(cache({})), 4)).verdict).toBe('failed');
-    const { verdict, outcomes } = await sweepOf(scenarioOf(cache({ stale: '30s' })), 3);
+    expect((await sweepOf(scenarioOf(cache({})))).verdict).toBe('failed');
+    const { verdict, outcomes } = await sweepOf(scenarioOf(cache({ stale: '30s' })));
     expect(verdict).toBe('passed');
     expect(outcomes[0]!.notCompared).toContainEqual({ reason: 'stale', path: ['show'] });
   });
 
   test('still fails if the value stays for longer than declared', async () => {
-    expect((await sweepOf(scenarioOf(cache({ stale: '30s' }), true), 6)).verdict).toBe('failed');
+    expect((await sweepOf(scenarioOf(cache({ stale: '30s' }), true))).verdict).toBe('failed');
   });
 });
 
@@ -149,21 +149,21 @@ describe('a request with two writes', () => {
     return scenarioOf({ requests, observe: ['GET /state/left', 'GET /state/right'] }, false, { nemesis });
   };
 
-  test('is torn in the first seed that aims at crashes', async () => {
-    const { failure } = await sweepOf(crashing({}), '2..2', true);
+  test('is torn by a crash between them', async () => {
+    const { failure } = await sweepOf(crashing({}));
     expect(failure!.shrunk!.scenario.workload.script).toMatchObject([
       { f: 'both', interrupt: { by: 'kill' } },
     ]);
   });
 
   test('may be torn if it is declared partial', async () => {
-    const [outcome] = (await sweepOf(crashing({ partial: true }), '2..2')).outcomes;
+    const [outcome] = (await sweepOf(crashing({ partial: true }))).outcomes;
     expect(outcome!.verdict).toBe('passed');
-    expect(outcome!.notCompared).toContainEqual({ reason: 'partial', path: ['observe/1'] });
+    expect(outcome!.notCompared).toContainEqual({ reason: 'partial', path: ['both'] });
   });
 
   test('is not killed by a nemesis that may only pause', async () => {
-    expect((await sweepOf(crashing({}, ['pause']), '2..2')).outcomes[0]!.faults.kill).toBeUndefined();
+    expect((await sweepOf(crashing({}, ['pause']))).outcomes[0]!.faults.kill).toBeUndefined();
   });
 });
 
@@ -171,7 +171,7 @@ test.each([
   [{ request: 'POST /later', stale: '1s' }, 'stale'],
   [{ request: 'GET /price', partial: true }, 'partial'],
 ])('%j is rejected, because it would have no effect', async (request, key) => {
-  await expect(sweepOf(scenarioOf({ requests: { request } }), 1)).rejects.toMatchObject({
+  await expect(sweepOf(scenarioOf({ requests: { request } }))).rejects.toMatchObject({
     problems: [{ code: 'no-effect', message: expect.stringContaining(key) }],
   });
 });

@@ -1,5 +1,5 @@
 /** The requests that provoke each race of docs/races in the programs of scenarios/packages/races. */
-import type { Interruption } from '../../sim/check/index.ts';
+import type { Interruption } from '../../sim/scenario/interruption.ts';
 import type { Pattern } from '../../sim/index.ts';
 import type { ScenarioValue } from '../../sim/main.ts';
 import { inPackages } from './installed.ts';

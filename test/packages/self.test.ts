@@ -25,7 +25,7 @@ describe.runIf(hasPackages)(`model: self (${withoutPackages})`, { timeout: 300_0
       expect((await check(scenario('serializable'), { seeds: 3 })).verdict).toBe('passed');
     });
 
-    test('finds out which number comes from a sequence, although a read shows one in place of another', async () => {
+    test('accepts a sequence that skips', async () => {
       const folder = projectOf({
         'schema.sql': 'create table post (n serial primary key)',
         'api.cjs': `
@@ -57,9 +57,7 @@ describe.runIf(hasPackages)(`model: self (${withoutPackages})`, { timeout: 300_0
         { seeds: 1 },
       );
       expect(verdict).toBe('passed');
-      expect(outcomes[0]!.notCompared!.filter(({ reason }) => reason === 'id')).toEqual([
-        { reason: 'id', path: ['observe/1', 'latest'] },
-      ]);
+      expect(outcomes[0]!.notCompared).toContainEqual({ reason: 'varying', path: ['db/post', 'n'] });
     });
   });
 });

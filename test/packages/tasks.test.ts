@@ -40,8 +40,8 @@ describe.skipIf(!hasPackages || !hasServers)(`tasks (${withoutPackages}; ${witho
       .filter((event) => event.type === 'statement')
       // Some client libraries ask for the version or the types on a new connection.
       .filter(({ stage, text }) => stage === 'done' && !/version\(\)|pg_catalog/.test(text));
-    expect(world.programs.accesses.answeredUs.size).toBeGreaterThan(5);
-    for (const operation of world.programs.accesses.answeredUs.keys()) {
+    expect(world.programs.accesses.answers.size).toBeGreaterThan(5);
+    for (const operation of world.programs.accesses.answers.keys()) {
       const own = statements.filter(({ task }) => task.operation === operation);
       const named = own.flatMap(({ text, parameters }) => parameters?.[0] ?? /\d$/.exec(text)?.[0] ?? []);
       expect([own.length, ...new Set(named)]).toEqual([count, operation[1]]);

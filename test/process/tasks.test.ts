@@ -47,7 +47,7 @@ test('an operation is followed through a balancer and two programs, but not into
   const { log, world, trace, outcome } = await run({ record: true });
   const touchedBy = (operation?: string) =>
     log.filter(({ task }) => task.operation === operation).flatMap(({ reads }) => reads);
-  const operations = [...world.programs.accesses.answeredUs.keys()];
+  const operations = [...world.programs.accesses.answers.keys()];
   expect(operations.length).toBeGreaterThan(3);
   for (const id of operations) expect(touchedBy(id)).toEqual(['pay', `store/${id.slice(0, 2)}`, 'store']);
   expect(new Set(touchedBy())).toEqual(new Set(['api/started', 'api/hooks']));
@@ -72,8 +72,8 @@ test('the results of files and calls can be held, and those of calls can be lost
   const hold = (world: World) =>
     world.programs.accesses.subscribe((_, { hold }) => hold && world.at(world.nowUs + 50_000, hold()));
   const { log, world } = await run({ prepare: hold });
-  const [operation, answeredUs] = [...world.programs.accesses.answeredUs][0]!;
-  expect(answeredUs - log.find(({ task }) => task.operation === operation)!.atUs).toBeGreaterThan(150_000);
+  const { task, atUs } = log.find((access) => access.task.operation !== undefined)!;
+ expect(world.programs.accesses.taskAnsweredUs.get(task)! - atUs).toBeGreaterThan(150_000);
   const lose = ({ programs }: World) =>
     programs.accesses.subscribe(({ writes }, result) => writes.includes('pay') && result.disconnect!());
   expect((await run({ prepare: lose })).world.machine('api').output.stdout).toContain('lost');

@@ -4,8 +4,9 @@ import { expect, test } from 'vitest';
 import { plainStyle } from '../../reports/style.ts';
 import { counterexampleLines, violationText } from '../../reports/terminal/counterexample.ts';
 import { omissionLines } from '../../reports/words/omissions.ts';
-import { type Call, serialEquivalence } from '../../sim/check/index.ts';
-import type { Failed } from '../../sim/check/verdict.ts';
+import type { Call } from '../../sim/races/experiment.ts';
+import { violationOf } from '../../sim/races/violation.ts';
+import { access, call, judged, row, seen } from '../races/observations.ts';
 import { buildCounterexample, type Outcome } from '../../sim/index.ts';
 
 const booking = (client: number): Call => {
@@ -13,14 +14,9 @@ const booking = (client: number): Call => {
   const title = 'POST /bookings';
   return {
     isRead: false,
-    id: `c${client}.1`,
     route: title,
     footprint: statements.flatMap(([connection, , , line], seq) => {
-      const [atUs, writes] = [2_000 + 1_000 * seq, line === 13 ? ['db/booking'] : []];
-      return connection === client
-        ? { reads: ['db/booking'], writes, atUs, ...(line === 13 && { committedUs: atUs }) }
-        : [];
-    }),
+      return connection === client ? access(`${line === 13 ? 'w' : 'r'} db/booking`, 2_000 + 1_000 * seq, { reads: ['db/booking'] }) : []; }),
     operation: {
       process: client,
       client: `c${client}`,
@@ -41,24 +37,11 @@ const statements = [
   [1, 'insert into booking default values', 'INSERT 1', 13],
 ] as const;
 
-test('says who collided, with their statements side by side and the serial order', async () => {
+test('says who collided, with their statements side by side, the serial order, and the rows before and after', async () => {
   const calls = [booking(1), booking(2)];
-  const run = {
-    calls,
-    finalReads: [],
-    faults: [],
-    consistency: 'relaxed',
-    hasHarshConditions: false,
-    endUs: 20_000,
-  } as const;
-  const { violations } = (await serialEquivalence(
-    run,
-    async () => [
-      { type: 'ok', answer: { kind: 'success', label: '201' } },
-      { type: 'ok', answer: { kind: 'conflict', label: '409' } },
-    ],
-    9,
-  )) as Failed;
+  const sold = (count: number) => [row('show', { id: 4, sold: 0 }, { id: 4, sold: count })];
+ const collision = seen(calls, sold(2));
+ const violations = [{ ...violationOf(collision, await judged(collision, () => seen([call(201), call(409)], sold(1))), new Map()), atUs: 20_000 }];
   const trace = statements.map(([connection, text, result, line], seq) => ({
     ...{ seq, event: seq, cause: -1, atUs: 2_000 + 1_000 * seq, type: 'statement', stage: 'done' },
     ...{ host: 'db', client: 'api', connection, text, result, where: { file: 'api.ts', line } },
@@ -99,8 +82,13 @@ test('says who collided, with their statements side by side and the serial order
       0.010s                                         │ responds 201
 
       One at a time, in the order that comes closest:
-        B: POST /bookings → 201
-      ≠ A: POST /bookings → 409, where this run got 201
+        A: POST /bookings → 201
+      ≠ B: POST /bookings → 409, where this run got 201
+
+      db/show where id = 4
+        before         {"sold":0}
+        one at a time  {"sold":1}
+        in this run    {"sold":2}
 
       <1> A reads data that is about to change: api.ts:12
       <2> B changes that data: api.ts:13
@@ -117,17 +105,16 @@ test('says who collided, with their statements side by side and the serial order
 test('lists what the runs of a sweep have not compared, each part once', () => {
   const first = [
     { reason: 'unrecorded', path: ['headers'] },
-    { reason: 'time', path: ['list', '*', 'at'] },
+    { reason: 'varying', path: ['list', '*', 'at'] },
   ] as const;
   const second = [
     ...first,
-    { reason: 'time', path: ['book', 'at'] },
+    { reason: 'varying', path: ['book', 'at'] },
     { reason: 'overlap', path: ['list'] },
-    { reason: 'token', path: ['GET /carts/*', 'tag'] },
+    { reason: 'varying', path: ['GET /carts/*', 'tag'] },
   ] as const;
   expect(omissionLines([{ notCompared: first }, {}, { notCompared: second }])).toEqual([
-    'times: book.at, list.*.at',
-    'tokens: GET /carts/* → tag',
+    'values that also vary one at a time, such as new ids and times: GET /carts/* → tag, book.at, list.*.at',
     'reads during a write: list',
     'headers',
   ]);

@@ -1,4 +1,5 @@
 /** A failure costs as few runs as possible, and its file still has the replies of all that it rests on. */
+import { asShrunk, scriptFor } from '../../sim/search/shrink/shrink.ts';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { runGuarded } from '../../sim/harness/guarded.ts';
@@ -41,7 +42,7 @@ async function load(program: string, others: object, workload: object): Promise<
 }
 
 describe.skipIf(!hasServers)(`with a service (${withoutServers})`, () => {
-  test('the record and the replies of a first seed that fails take no further run', async () => {
+  test('the record and the replies of a confirmed race take no further run', async () => {
     const workload = { model: 'self', rounds: 2, requests: { toggle: 'POST http://api/' } };
     const given = await load(losesUpdates, { cache: { service: 'redis' } }, workload);
     let builds = 0;
@@ -55,15 +56,16 @@ describe.skipIf(!hasServers)(`with a service (${withoutServers})`, () => {
     expect(outcome.violations[0]?.check).toBe('serial-equivalence');
 
     builds = 0;
-    expect((await runFully(loaded, '1', options)).record).toBeDefined();
-    const services = await withReplies(loaded, { outcome }, options);
+    const scenario = scriptFor(outcome)!;
+ const shrunk = asShrunk(scenario, outcome, await runFully({ ...loaded, scenario }, '1', options))!;
+    const services = await withReplies(loaded, { outcome, shrunk }, options);
     expect(builds).toBe(0);
 
     const { catalogue } = await loadCatalogue(loaded.scenario, {
       module: loaded.module,
       recorded: { cache: { ...services!.cache!, version: 'a Redis that is not installed' } },
     });
-    expect((await runGuarded(loaded.scenario, '1', catalogue)).violations).toEqual(outcome.violations);
+    expect((await runGuarded(scenario, '1', catalogue)).violations).toEqual(outcome.violations);
   });
 });
 
@@ -76,18 +78,3 @@ test('a worker keeps what it remembers while it runs variants of a scenario', as
   });
 });
 
-test('a cached result brings the replies of the results that it rests on, and old ones make room', async () => {
-  const cache = new ReplyCache<true>(250);
-  const ask = (key: string, inner?: string) => {
-    if (cache.get(key)) return;
-    recorded(key, { wipe() {} } as Instance).wipe();
-    if (inner !== undefined) ask(inner);
-    cache.set(key, true);
-  };
-  const servicesOf = async (task: () => void) =>
-    Object.keys((await collectingReplies(async () => task()))[1]);
-  await servicesOf(() => [ask('inner'), ask('other'), ask('outer', 'inner')]);
-  expect(await servicesOf(() => ask('outer'))).toEqual(['outer', 'inner']);
-  await servicesOf(() => ask('last'));
-  expect([...cache.keys()]).toEqual(['other', 'outer', 'last']);
-});

@@ -1,0 +1,112 @@
+/** Which requests meet, with which schedules, and in which seeds. */
+import { describe, expect, test } from 'vitest';
+import { planRequests } from '../../sim/http/requests/plan.ts';
+import { serialSupportOf } from '../../sim/http/workload/serial-support.ts';
+import type { Outcome, Scenario } from '../../sim/index.ts';
+import { type Round, roundsOf, scriptOf } from '../../sim/races/experiment.ts';
+import { Moves, valuesOf, type Walk } from '../../sim/races/moves.ts';
+import { meetingsOf, walksOf } from '../../sim/races/pairs.ts';
+import type { Profiler } from '../../sim/races/profiles.ts';
+import { disturbances, overtakings } from '../../sim/races/schedules.ts';
+import type { Interruption } from '../../sim/scenario/interruption.ts';
+import { batchesOf, type SeedPlan } from '../../sim/search/batches.ts';
+import { writtenBy } from '../../sim/world/programs/footprints.ts';
+import { call, footprintOf } from './observations.ts';
+
+const workload = { clients: 3, keys: 2 } as Scenario['workload'];
+const supportOf = (settings: Parameters<typeof planRequests>[0]) => serialSupportOf(planRequests(settings), workload);
+
+describe('requests meet', () => {
+  /** All writes to `db/log` are appends. */
+  function pairsOf(footprints: Record<string, string[]>): string[] {
+    const support = supportOf({ requests: Object.fromEntries(Object.keys(footprints).map((name) => [name, `POST /${name}`])) });
+    const moves = new Moves(support.requests, 3);
+    const profiles = Object.entries(footprints).map(([f, texts]) => {
+      const footprint = footprintOf(...texts);
+      const changed = writtenBy(footprint);
+      const situation = { walk: [moves.next([], f)], call: call(200, 0, { footprint }), background: [], changed, appended: changed.filter((place) => place === 'db/log') };
+      return [f, { situations: [situation], hasEffect: true, shownBy: [] }] as const;
+    });
+    const profiler = { profiles: new Map(profiles), lab: { remedyFor: () => 0 }, system: { support, scenario: { workload } } };
+    const rounds = meetingsOf(profiler as unknown as Profiler, moves).filter(({ round }) => round.length > 1);
+    return [...new Set(rounds.map(({ round }) => round.map(({ f }) => f).sort().join(' ')))];
+  }
+
+  test('only themselves if all that they share is a log', () => {
+    expect(pairsOf({ a: ['w db/a', 'w db/log'], b: ['w db/b', 'w db/log'] })).toEqual(['a a', 'b b']);
+  });
+
+  test('first where one reads without a lock and then writes', () => {
+    expect(pairsOf({ blind: ['w db/a'], careless: ['r db/a', 'w db/a'] })).toEqual(['careless careless', 'blind careless', 'blind blind']);
+  });
+
+  test('as exact duplicates, with swapped values, with another thing, and from another client', () => {
+    const { requests } = supportOf({
+      variables: { payer: [1, 2], payee: [1, 2] },
+      requests: { make: { request: 'POST /', capture: { id: '$.id' } }, pay: 'POST /{id}/{payer}/{payee}/{value}' },
+    });
+    const moves = new Moves(requests, 3);
+    const made = [moves.next([], 'make')!];
+    const walk = [...made, moves.next(made, 'pay')!];
+    const rivalOf = (all: Walk) => {
+      const [lead, { id, payer, payee, value }] = [valuesOf(all.at(-2)!), valuesOf(all.at(-1)!)];
+      return `${all.at(-1)!.client} ${Object(id).from} ${payer}→${payee}${value === lead.value ? ' again' : ''}`;
+    };
+    expect(walksOf(walk, walk, moves, { isTwin: true, hasUsers: true }).map(rivalOf)).toEqual(
+      expect.arrayContaining(['c1 c1.1 1→2 again', 'c1 c1.1 2→1', 'c1 c1.2 1→2', 'c2 c1.1 1→2', 'c2 c2.2 1→2']),
+    );
+  });
+});
+
+describe('schedules', () => {
+  const round: Round = ['c1', 'c2'].map((client) => ({ client, f: 'buy' }));
+  const lead = call(200, 0, { footprint: footprintOf('r db/user', 'r db/stock', 't db/stock', 'c', 'w bank') });
+  const textOf = ({ by, on = '', after }: Interruption) => `${by} ${on}#${after}`;
+
+  test('hold a request only where its rival matters, and name the place by its table', () => {
+    const groups = overtakings(round, lead, footprintOf('w db/stock'), false).filter(({ length }) => length > 0);
+    expect(groups.map((group) => group.map(([first]) => textOf(first!.interrupt!)))).toEqual([['others db/stock#1', 'others db/stock#2'], ['others #4']]);
+  });
+
+  test('have only the faults that are allowed, and one crash for each transaction', () => {
+    const usual = { call: lead, background: [], isRetried: false, usesMemory: false };
+    const faults = disturbances(round[0]!, usual, (host) => (host === 'api' ? ['kill'] : ['timeout']));
+    expect(faults.map(({ interrupt }) => textOf(interrupt!))).toEqual(['kill #2', 'kill #3', 'timeout bank#1']);
+    expect(disturbances(round[0]!, usual, () => [])).toEqual([]);
+  });
+
+  test('survive being written as a script', () => {
+    const rounds: Round[] = [[{ ...round[0]!, restUs: 5_000_000 }], [round[1]!], [round[0]!, { ...round[0]!, delayUs: 300_000 }]];
+    expect(roundsOf(scriptOf(rounds))).toMatchObject(rounds);
+  });
+});
+
+describe('a sweep with an agenda of nine parts', () => {
+  const scenario = { checks: [{ name: 'serial-equivalence' }], workload, faults: [], machines: {}, seeds: [] } as unknown as Scenario;
+
+  function seedsRun(plan: Partial<SeedPlan>, severities: Record<string, string> = {}): string {
+    const outcomes: Outcome[] = [];
+    for (const { seeds, isLast } of batchesOf(scenario, { seeds: ['1', '2'], whole: { seeds: ['1', '2'] }, ...plan }, outcomes)) {
+      for (const seed of seeds) {
+        const failure = seed in severities && { verdict: 'failed', scripts: {}, violations: [{ cause: { severity: severities[seed] } }] };
+        outcomes.push({ seed, verdict: 'passed', reasons: [], raceCoverage: { parts: 9 }, ...failure } as unknown as Outcome);
+        if (isLast(outcomes.at(-1)!)) return outcomes.map(({ seed }) => seed).join(' ');
+      }
+    }
+    return outcomes.map(({ seed }) => seed).join(' ');
+  }
+
+  test('runs all of them however few seeds were asked for, and then one random run', () => {
+    expect(seedsRun({})).toBe('1 2 3 4 5 6 7 8 9 1+random');
+  });
+
+  test('deals them out to shards', () => {
+    expect([1, 2].map((index) => seedsRun({ whole: { seeds: ['1', '2'], shard: { index, count: 2 } } }))).toEqual(['1 3 5 7 9 1+random', '2 4 6 8']);
+  });
+
+  test('bails at damaged data, and looks a little further after a milder finding', () => {
+    expect(seedsRun({ bail: true }, { 2: 'data' })).toBe('1 2');
+    expect(seedsRun({ bail: true }, { 1: 'error' })).toBe('1 2 3 4');
+    expect(seedsRun({ bail: true }, { 1: 'error', 3: 'data' })).toBe('1 2 3');
+  });
+});

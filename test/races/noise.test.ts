@@ -1,0 +1,45 @@
+/** What two runs of one order teach about noise. */
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { generalized, mismatches } from '../../sim/races/noise.ts';
+
+test.each<[title: string, first: unknown, second: unknown, admitted: unknown, refused: unknown]>([
+  ['a field that differs', { n: 1, at: 5 }, { n: 1, at: 6 }, { n: 1, at: 7 }, { n: 2, at: 5 }],
+  ['a field that always has some value', { at: 5 }, { at: 6 }, { at: 'x' }, { at: null }],
+  ['a field that is sometimes missing', { n: 1 }, { n: 1, at: 6 }, { n: 1 }, { at: 6 }],
+  ['the new element of a list', [{ id: 1 }, { id: 7 }], [{ id: 8 }, { id: 1 }], [{ id: 9 }, { id: 1 }], [{ id: 9 }, { id: 2 }]],
+  ['one word of a text', 'sold 2 at 10:01', 'sold 2 at 10:02', 'sold 2 at 10:09', 'sold 3 at 10:01'],
+  ['the name of a field', { old: 1, k7: 2 }, { old: 1, k8: 2 }, { old: 1, k9: 2 }, { old: 1, k9: 3 }],
+])('%s may vary, and nothing else', (_, first, second, admitted, refused) => {
+  const template = generalized(first, second);
+  expect(mismatches(template, admitted)).toEqual([]);
+  expect(mismatches(template, refused)).not.toEqual([]);
+});
+
+test('a value that looks like a time or a token is compared if it does not vary', () => {
+  const value = { at: '2025-01-01T00:00:01Z', token: '9f86d081884c7d659a2f' };
+  expect(mismatches(generalized(value, { ...value }), { at: '2025-01-01T00:00:02Z', token: '0' })).toHaveLength(2);
+});
+
+test('a wider element of a template leaves a narrower one its only partner', () => {
+  const template = [generalized({ a: 1, b: 1 }, { a: 2, b: 2 }), generalized({ a: 5, b: 1 }, { a: 5, b: 2 })];
+  expect(mismatches(template, [{ a: 5, b: 9 }, { a: 6, b: 9 }])).toEqual([]);
+});
+
+test('a template admits all values that it was made from', () => {
+  const { data } = fc.letrec((tie) => ({
+    data: fc.oneof(
+      { maxDepth: 3 },
+      fc.constantFrom<unknown>(null, 1, 2, 'a b', 'a c'),
+      fc.array(tie('data'), { maxLength: 3 }),
+      fc.dictionary(fc.constantFrom('x', 'y', 'z'), tie('data')),
+    ),
+  }));
+  fc.assert(
+    fc.property(fc.array(data, { minLength: 2, maxLength: 4 }), (values) => {
+      const template = values.reduce(generalized);
+      expect(values.flatMap((value) => mismatches(template, value))).toEqual([]);
+    }),
+    { numRuns: 3000 },
+  );
+});

@@ -1,0 +1,67 @@
+/** Observations as plain data, written in a few words each. */
+import { classify } from '../../sim/http/responses/classify.ts';
+import { Comparison } from '../../sim/races/comparison.ts';
+import type { Call, Observation } from '../../sim/races/experiment.ts';
+import type { Fit } from '../../sim/races/judge.ts';
+import type { TestedSystem } from '../../sim/races/system.ts';
+import type { Access } from '../../sim/world/programs/accesses.ts';
+import type { Change } from '../../sim/world/programs/changes.ts';
+
+/** `r db/seat` reads, `w db/seat` writes and commits, `t db/seat` writes in a transaction, and `c` commits that. */
+export function access(text: string, atUs = 0, more: Partial<Access> = {}): Access {
+  const [kind, place = 'db/'] = text.split(' ');
+  const store = place.startsWith('cache/') ? 'redis' : place.includes('/') ? 'postgres' : 'call';
+  return {
+    task: { name: 'background' },
+    host: 'api',
+    store,
+    atUs,
+    reads: kind === 'r' || store === 'call' ? [place] : [],
+    writes: kind === 'w' || kind === 't' ? [place] : [],
+    committedUs: kind === 'w' ? atUs : kind === 't' ? 99_000 : undefined,
+    isCommit: kind === 'c',
+    ...more,
+  };
+}
+
+export const footprintOf = (...texts: string[]): Access[] => texts.map((text, at) => access(text, 1000 * (at + 1)));
+
+/** A request that overlaps all others. */
+export function call(status: number, output?: unknown, more: Partial<Call> = {}): Call {
+  const { route = 'POST /things' } = more;
+  const answer = classify({ method: 'POST', url: '', headers: {} }, { status, headers: new Headers(), body: null });
+  const times = { call: 0, return: 9, callUs: 0, returnUs: 9_000 };
+  const operation = { process: 0, client: 'c1', f: route, title: route, answer, output, ...times };
+  return { operation: { ...operation, type: status < 500 ? 'ok' : 'info' }, route, footprint: [], isRead: false, ...more };
+}
+
+export const row = (table: string, before: object | undefined, after: object | undefined): Change => ({
+  store: 'postgres',
+  place: `db/${table}`,
+  key: { id: Object(before ?? after).id ?? 1 },
+  before,
+  after,
+});
+
+export const seen = (calls: Observation['calls'], changes: Change[] = [], more: Partial<Observation> = {}): Observation => ({
+  calls,
+  changes,
+  probes: [],
+  background: [],
+  earlier: [],
+  ...more,
+});
+
+/** What a system does with so many equal requests, one at a time. Its calls are in the order in which they are sent. */
+export type SerialBehaviour = (count: number, repetition: number) => Observation;
+
+export function judged(observation: Observation, behave: SerialBehaviour, declared: Partial<TestedSystem> = {}): Promise<Fit> {
+  const system = { consistency: 'relaxed', ignore: [], support: { requests: [] }, ...declared } as TestedSystem;
+  const round = observation.calls.map(() => ({ client: 'c1', f: 'request' }));
+  return new Comparison(system, round, async ({ order, repetition }) => {
+    const { calls, ...rest } = behave(order.length, repetition);
+    return { ...rest, calls: round.map((_, index) => calls[order.indexOf(index)]) };
+  }).judge(observation);
+}
+
+export const verdictOf = async (...given: Parameters<typeof judged>) => (await judged(...given)).deviations[0]?.severity ?? 'passed';
