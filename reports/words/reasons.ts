@@ -92,7 +92,7 @@ function abortedText({ cause, text, where }: Extract<RunReason, { type: 'aborted
     case 'hang':
       return 'its checks did not finish, or its protocol could not be set up';
     case 'memory':
-      return 'its checks ran out of memory';
+      return 'it needed more memory than skerry gives to a run and its checks on this computer';
     case 'exit':
       return `its worker thread ended: ${text}`;
   }

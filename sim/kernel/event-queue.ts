@@ -156,6 +156,11 @@ export class EventQueue {
     return fresh;
   }
 
+  /** The payloads of all waiting events, in no order and with gaps. */
+  get payloads(): readonly unknown[] {
+    return this.#payloads;
+  }
+
   #release(slot: number): void {
     this.#payloads[slot] = undefined;
     this.#generations[slot] = this.#generations[slot]! + 1;

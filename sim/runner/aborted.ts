@@ -8,6 +8,7 @@ import type { Loaded } from '../load/load.ts';
 import { settingsOf } from '../run/build.ts';
 import { withSettings } from '../run/settings/chosen.ts';
 import { hostsOf } from '../scenario/hosts.ts';
+import { runsProcesses } from '../scenario/machines/spec.ts';
 import { systemOf } from '../scenario/machines/system.ts';
 import { parseSeed } from '../search/seed.ts';
 import { locationText } from '../source-location.ts';
@@ -15,12 +16,12 @@ import type { AbortedJob } from '../threads/workers.ts';
 
 /**
  * A program that hangs, uses up the memory or ends its thread has failed. Anything else is inconclusive: the run
- * could not be prepared or judged.
+ * could not be prepared or judged. So is a lack of memory with ordinary programs, since all their processes share one limit with skerry.
  */
 export function abortedOutcome(seed: string, abort: AbortedJob, loaded: Loaded): Outcome {
-  const violation = abort.isInProgram
-    ? buildViolation(abort, hostIn(loaded, seed, abort.machine))
-    : undefined;
+  const isOwnLimit = abort.cause === 'memory' && runsProcesses(loaded.scenario.machines);
+  const violation =
+    abort.isInProgram && !isOwnLimit ? buildViolation(abort, hostIn(loaded, seed, abort.machine)) : undefined;
   return {
     seed,
     verdict: violation === undefined ? 'inconclusive' : 'failed',

@@ -1,21 +1,15 @@
 /** Keeps workers between scenarios, with all code loaded and optimized. */
 
-import { availableParallelism, totalmem } from 'node:os';
 import { runsFromSource } from '../installation.ts';
 import type { Loaded } from '../load/load.ts';
 import { runsProcesses } from '../scenario/machines/spec.ts';
 import { type Batch, WorkerError, Workers } from '../threads/workers.ts';
 import { abortedOutcome } from './aborted.ts';
 import type { Job, JobResult, Shared } from './job-data.ts';
-
-/**
- * The memory limit of a worker, which is far more than any run needs. With a higher limit, a program that never frees
- * memory would take minutes to fail.
- */
-const memoryMb = Math.min(1024, Math.floor(totalmem() / 2 ** 21 / availableParallelism()));
+import { memoryMbOf } from './memory-limit.ts';
 
 /** Workers that run simulations. */
-export const startWorkers = (): Workers =>
+export const startWorkers = (memoryMb = memoryMbOf.protocols): Workers =>
   new Workers(new URL(runsFromSource ? './job.ts' : './job.js', import.meta.url), { memoryMb });
 
 /** Jobs of one scenario. A job that ends without a result has the outcome of an aborted run. */
@@ -46,6 +40,7 @@ export interface JobRunner {
 export class WorkerPool implements JobRunner {
   #workers: Workers | undefined;
   #module: string | undefined;
+  #memoryMb = 0;
   /** The shared data of the last batch. A worker that gets the same object again need not load the protocol again. */
   #shared: Shared | undefined;
   /** Each loading of a scenario has a catalogue of its own, and may have found other files than the one before. */
@@ -54,9 +49,12 @@ export class WorkerPool implements JobRunner {
 
   async run(loaded: Loaded, batch: JobBatch): Promise<'finished' | 'aborted'> {
     const { scenario, module, services } = loaded;
-    if (this.#workers !== undefined && this.#module !== module) await this.close();
+    const memoryMb = memoryMbOf[runsProcesses(scenario.machines) ? 'programs' : 'protocols'];
+    if (this.#workers !== undefined && (this.#module !== module || this.#memoryMb !== memoryMb))
+      await this.close();
+    this.#memoryMb = memoryMb;
     this.#module = module;
-    this.#workers ??= startWorkers();
+    this.#workers ??= startWorkers(memoryMb);
     if (
       this.#shared?.scenario !== scenario ||
       this.#shared.module !== module ||

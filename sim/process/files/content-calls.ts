@@ -49,7 +49,7 @@ export function contentCalls(tree: FileTree, descriptors: Descriptors) {
       return found.length;
     });
 
-  const readRest = (fd: number) => descriptors.read(fd, descriptors.entry(fd).inode.size, null);
+  const readRest = (fd: number) => descriptors.read(fd, descriptors.entry(fd).inode.size, null).slice();
 
   /** Runs `use` with a file that is open already, or with one that is closed afterwards. */
   function* opened<T>(

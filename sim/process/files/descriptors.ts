@@ -104,7 +104,10 @@ export class Descriptors {
     return open !== undefined && open.device === undefined && (open.flags & O_DSYNC) !== 0;
   }
 
-  /** @param at null: where the last read or write ended */
+  /**
+   * The result may be a view of the file, so the caller must copy it at once.
+   * @param at null: where the last read or write ended
+   */
   read(fd: number, length: number, at: number | null): Uint8Array {
     const open = this.entry(fd);
     if ((open.flags & accessMode) === O_WRONLY) throw errno('EBADF');
@@ -115,7 +118,7 @@ export class Descriptors {
     const bytes =
       open.path === ''
         ? open.inode.file.current.read(offset, length)
-        : this.#disk.read(open.path, offset, length);
+        : this.#disk.view(open.path, offset, length);
     if (at === null) open.position += bytes.length;
     return bytes;
   }

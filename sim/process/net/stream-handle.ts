@@ -1,6 +1,6 @@
 /** What the handles of TCP and Unix sockets have in common: a stream of libuv on a socket of the world. */
 
-import type { AccessOrigin, Dialled } from '../../world/programs/accesses.ts';
+import type { AccessOrigin, Claim, Dialled } from '../../world/programs/accesses.ts';
 import type { ListeningSocket, SocketErrorCode, StreamSocket } from '../../world/sockets/api.ts';
 import { noteRefusedConnection } from '../missing.ts';
 import { nodeInternals } from '../node-library.ts';
@@ -235,7 +235,7 @@ export abstract class StreamHandle extends LoopHandle {
     const { writes } = socket.notes;
     if (isNeeded && (writes.at(-1)?.origin !== origin || batch !== undefined)) {
       const bytes = run.isTraced ? new Uint8Array(written) : undefined;
-      writes.push({ offset: this.bytesWritten, origin, claims: batch?.splice(0), bytes });
+      writes.push({ offset: this.bytesWritten, origin, claims: batch?.splice(0).map(detached), bytes });
     }
     this.#asker =
       task === run.accesses.background && batch === undefined ? loop.tasks.background : { task, batch };
@@ -332,4 +332,10 @@ export abstract class StreamHandle extends LoopHandle {
     if (this.isShuttingDown) this.socket!.end();
     this.#endWrites(status);
   }
+}
+
+/** A copy that does not keep the objects of the client library, and with them the process, in memory. */
+function detached({ key, origin }: Claim): Claim {
+  const text = key();
+  return { key: () => text, origin };
 }

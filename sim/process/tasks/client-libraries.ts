@@ -84,6 +84,9 @@ export class ClientLibraries {
   /** Notes who has borrowed each connection. The wire does not show that. */
   #noteLoans(prototype: Untyped): void {
     const { queued } = this.#tasks;
+    // An entry of the pool as a key would keep a killed process in memory.
+    const keys = new WeakMap<object, object>();
+    const dequeue = (entry: object) => queued.delete(keys.get(entry)!);
     const note = (client: Untyped, borrower?: Task) => {
       const socket = socketBelow(client?.connection?.stream ?? {});
       if (socket !== undefined) socket.notes.borrower = borrower;
@@ -93,16 +96,18 @@ export class ClientLibraries {
       const result = connect.apply(pool, args);
       const waiting = pool._pendingQueue?.at(-1);
       if (waiting !== undefined) this.#remember(waiting);
-      if (this.#origins.has(waiting)) queued.set(waiting, this.#origins.get(waiting)!);
+      if (!this.#origins.has(waiting)) return result;
+      if (!keys.has(waiting)) keys.set(waiting, {});
+      queued.set(keys.get(waiting)!, this.#origins.get(waiting)!);
       return result;
     });
     wrap(prototype, 'newClient', (open, pool, args) => {
-      queued.delete(args[0]);
+      dequeue(args[0]);
       this.#remember(args[0]);
       return this.#tasks.bind(open, this.#origins.get(args[0])).apply(pool, args);
     });
     wrap(prototype, '_acquireClient', (acquire, pool, args) => {
-      queued.delete(args[1]);
+      dequeue(args[1]);
       note(args[0], pool._release && this.#origins.get(args[1])?.task);
       return acquire.apply(pool, args);
     });

@@ -4,7 +4,7 @@
  */
 import type { Storage } from '../spec.ts';
 import { Directory, type Draw, type LostName } from './directory.ts';
-import type { Change } from './file-content.ts';
+import { type Change, FileContent } from './file-content.ts';
 import { type FileLoss, losePower } from './power-loss.ts';
 import type { StoredFile, SyncOutcome } from './stored-file.ts';
 
@@ -57,11 +57,11 @@ export class StoredFiles {
     return this.#directory.lost;
   }
 
-  /** Adds a file that was there before the run, and is therefore durable. */
+  /** Adds a file that was there before the run, and is therefore durable. The caller must not change the bytes. */
   install(name: string, bytes: Uint8Array): void {
     const file = this.#directory.install(name);
-    file.change({ offset: 0, bytes: new Uint8Array(bytes) });
-    file.beginSync()('honest');
+    file.current = FileContent.sharing(bytes);
+    file.durable = file.current.copy();
     file.installedAs = name;
     this.onInstall?.(name, file);
   }

@@ -13,12 +13,29 @@ const noBytes = new Uint8Array(0);
 export class FileContent {
   length = 0;
   /** The content before the pending changes. It is zero from `#bufferLength` on. */
-  #buffer = noBytes;
+  #buffer: Uint8Array = noBytes;
+  /** Whether others use the buffer too, so that it must be copied before it is changed. */
+  #isShared = false;
   #bufferLength = 0;
   #pending: Change[] = [];
 
+  /** @param bytes are neither copied nor changed, so the files of a project are in memory only once for all machines and runs */
+  static sharing(bytes: Uint8Array): FileContent {
+    const content = new FileContent();
+    content.length = content.#bufferLength = bytes.length;
+    // The method `slice` of a subclass may not copy.
+    content.#buffer = new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length);
+    content.#isShared = true;
+    return content;
+  }
+
   read(offset: number, length: number): Uint8Array {
     return this.#bytes().slice(Math.min(offset, this.length), Math.min(offset + length, this.length));
+  }
+
+  /** Like `read`, without a copy. The result must not be changed, and is valid until the file changes. */
+  view(offset: number, length: number): Uint8Array {
+    return this.#bytes().subarray(Math.min(offset, this.length), Math.min(offset + length, this.length));
   }
 
   apply(change: Change): void {
@@ -29,13 +46,15 @@ export class FileContent {
 
   /** Like a write that cannot extend the file: what would be beyond its end is ignored. */
   overwrite(offset: number, bytes: Uint8Array): void {
+    this.#own();
     if (offset < this.length) this.#bytes().set(bytes.subarray(0, this.length - offset), offset);
   }
 
   copy(): FileContent {
     const copy = new FileContent();
     copy.length = this.length;
-    copy.#buffer = this.#buffer.slice(0, this.#bufferLength);
+    copy.#buffer = this.#buffer;
+    copy.#isShared = this.#isShared = true;
     copy.#bufferLength = this.#bufferLength;
     copy.#pending = [...this.#pending];
     return copy;
@@ -44,6 +63,7 @@ export class FileContent {
   /** The buffer with all changes. */
   #bytes(): Uint8Array {
     if (this.#pending.length === 0) return this.#buffer;
+    this.#own();
     for (const change of this.#pending) {
       if ('bytes' in change) {
         this.#resize(Math.max(this.#bufferLength, change.offset + change.bytes.length));
@@ -52,6 +72,11 @@ export class FileContent {
     }
     this.#pending = [];
     return this.#buffer;
+  }
+
+  #own(): void {
+    if (this.#isShared) this.#buffer = this.#buffer.slice(0, this.#bufferLength);
+    this.#isShared = false;
   }
 
   #resize(length: number): void {

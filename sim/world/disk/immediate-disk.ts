@@ -41,6 +41,12 @@ export class ImmediateDisk {
     return bytes;
   }
 
+  /** Like `read`, but the result is only valid as `FileContent.view` says. */
+  view(name: string, offset: number, length: number): Uint8Array {
+    const file = this.#faults.length === 0 ? this.files.file(name) : undefined;
+    return file?.current.view(offset, length) ?? this.read(name, offset, length);
+  }
+
   /** @throws DiskError `full`, after writing as much as fits, like POSIX `write` */
   write(name: string, offset: number, bytes: Uint8Array): void {
     this.#incarnation.machine.world.fingerprint.addBytes(bytes);

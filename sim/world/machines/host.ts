@@ -411,7 +411,7 @@ function sendFrozen(
 /** A timer of a program, and the payload of its event. */
 export class SimulatedTimer implements Timer {
   readonly incarnation: Incarnation;
-  readonly task: () => void;
+  task: () => void;
   /** When the timer is due, by the monotonic clock of the machine. */
   readonly dueUs: number;
   handle: EventHandle = 0;
@@ -443,6 +443,16 @@ export class SimulatedTimer implements Timer {
     this.isCancelled = true;
     this.incarnation.machine.world.loop.queue.cancel(this.handle);
   }
+}
+
+const nothing = () => {};
+
+/** Lets go of the code of a process that has ended. Its sockets and timers outlast it, and would keep all its memory. */
+export function forgetProcess(incarnation: Incarnation): void {
+  incarnation.onTurn = incarnation.onUncaught = incarnation.shutdownPolicy = undefined;
+  incarnation.views.length = incarnation.stopTasks.length = incarnation.handlers.length = 0;
+  for (const payload of incarnation.machine.world.loop.queue.payloads)
+    if (payload instanceof SimulatedTimer && payload.incarnation === incarnation) payload.task = nothing;
 }
 
 /** Resolves after `delayUs` of virtual time, whatever the clocks of the machine show. */

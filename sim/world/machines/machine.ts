@@ -26,7 +26,7 @@ import type { Service } from '../programs/service.ts';
 import type { Storage } from '../spec.ts';
 import { MachineClock } from './clock.ts';
 import { eventKind, type MachineContext, type WorldContext } from './context.ts';
-import { handleMessage, replyFailure, type SimulatedTimer, startProgram } from './host.ts';
+import { forgetProcess, handleMessage, replyFailure, type SimulatedTimer, startProgram } from './host.ts';
 import { Incarnation } from './incarnation.ts';
 import type { Shutdown } from './shutdown.ts';
 import { orderAfterStall, type Ready } from './stall-order.ts';
@@ -398,6 +398,7 @@ export class Machine implements MachineContext {
     }
     this.#held = [];
     network.stackOf(this.index).endProgram();
+    if (incarnation.onTurn !== undefined) forgetProcess(incarnation);
   }
 
   /** Frees the processor, and returns the events that have waited for it. */

@@ -205,7 +205,7 @@ export class Accesses {
   readonly background: Task = { name: 'background' };
   readonly dialled: Dialled[] = [];
   readonly open = new Map<Task, OpenRequest>();
-  /** Who waits for a connection of a pool, by the pool's entry. */
+  /** Who waits for a connection of a pool, by an object that stands for the pool's entry. */
   readonly queued = new Map<object, AccessOrigin>();
   readonly #listeners: AccessListener[] = [];
 

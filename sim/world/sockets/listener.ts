@@ -15,7 +15,8 @@ export class TcpListener implements ListeningSocket, BoundSocket, Waiter {
   readonly #path: SegmentPath;
   readonly #stack: NetworkStack;
   readonly #owner: SocketOwner;
-  readonly #accept: (socket: StreamSocket) => void;
+  /** Undefined once it is closed, so that its connections do not keep the program in memory. */
+  #accept: ((socket: StreamSocket) => void) | undefined;
   /** Connections that wait for the program. */
   readonly #queue: TcpSocket[] = [];
 
@@ -49,6 +50,7 @@ export class TcpListener implements ListeningSocket, BoundSocket, Waiter {
 
   close(): void {
     this.#stack.open.delete(this);
+    this.#accept = undefined;
     for (const socket of this.#queue.splice(0)) socket.reset();
   }
 
@@ -56,7 +58,7 @@ export class TcpListener implements ListeningSocket, BoundSocket, Waiter {
     const socket = this.#queue.shift();
     if (socket === undefined) return false;
     socket.accept();
-    this.#owner.run(() => this.#accept(socket));
+    this.#owner.run(() => this.#accept!(socket));
     return true;
   }
 

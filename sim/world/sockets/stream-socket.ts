@@ -237,6 +237,8 @@ export class TcpSocket extends Tcp implements StreamSocket {
 
   #release(): void {
     this.#isHeld = false;
+    // The socket may stay in the records of the run, and must not keep its program in memory.
+    this.handler = noHandler;
     this.#awaitsRoom = false;
     this.stack.open.delete(this);
     this.#keepAlive?.stop();
