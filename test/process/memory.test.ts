@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { expect, test } from 'vitest';
+import { unguarded } from '../../sim/guards/guards.ts';
 import { loadScenario } from '../../sim/load/load.ts';
 import { abortedOutcome } from '../../sim/runner/aborted.ts';
 import { StoredFiles } from '../../sim/world/disk/disk.ts';
@@ -21,7 +22,9 @@ test('a run does not keep killed processes through their sockets and timers', as
   const { world } = await run({
     prepare(world) {
       const app = world.machine('app');
-      world.programs.inspectors.push({ started: ({ global }) => void globals.push(new WeakRef(global)) });
+      world.programs.inspectors.push({
+        started: ({ global }) => void globals.push(unguarded(() => new WeakRef(global))),
+      });
       for (let kill = 1; kill <= 20; kill++)
         world.at(kill * 100_000, () => {
           app.kill('keep');
