@@ -200,7 +200,10 @@ export class Bench {
       );
       this.#clients.interruptions.clear();
       const answers = await this.#probe(probes);
-      const changes = [...(await this.#insist(() => this.#stores.changes())), ...this.#newEffects()];
+      const stored = await this.#insist(() => this.#stores.changes());
+      // What a protocol has on its disk is its own business.
+      const disks = ['shared', ...this.#programs.map(({ id }) => id)];
+      const changes = [...stored.filter(({ store, place }) => store !== 'file' || disks.includes(place.split('/')[0]!)), ...this.#newEffects()];
       this.#repetition = 0;
       const background = log.filter(({ task }) => task.operation === undefined);
       return { calls, probes: answers, changes, background, earlier: this.earlier };

@@ -105,7 +105,7 @@ export class Comparison {
     const closest = closestOf(candidates.map(fit));
     const { order } = closest.serial;
     const complete = candidates.find(({ runs }) => order.every((index, at) => runs.order[at] === index));
-    return { ...closest, completed: complete!.runs };
+    return { ...closest, completed: complete!.runs, omissions: [...closest.omissions, ...candidates.flatMap(({ runs }) => runs.noise)] };
   }
 
   async #runsOf(order: Order, isPatient = this.#isPatient): Promise<Sampled> {

@@ -208,7 +208,7 @@ function staleReadOf(call: Call, rival: Call, hasBrokenDown: boolean): Interfere
   // A write that has found nothing left to change may still be what the answer rests on.
   const acts = attempts.length > 0 ? attempts : hasBrokenDown ? footprint.slice(-1) : writesOf(call);
   const endUsOf = ({ atUs, committedUs = atUs }: Access) => committedUs;
-  const endUs = Math.max(...acts.map(endUsOf));
+  const endUs = Math.max(...[...acts, ...writesOf(call)].map(endUsOf));
   const outdates = ({ writes, committedUs = -1 }: Access, read: Access) =>
     read.atUs <= committedUs && committedUs <= endUs && intersect(writes, read.reads);
   const plainReads = footprint.filter(({ writes }) => writes.length === 0);

@@ -109,11 +109,14 @@ export function scriptOf(rounds: readonly Round[]): ScriptedOperation[] {
 }
 
 /** The inverse of `scriptOf`. If a script marks no overlap and no interruption, the operations of each round take turns. */
-export function roundsOf(script: readonly ScriptedOperation[]): Round[] {
+export function roundsOf(script: readonly ScriptedOperation[], isRead: (move: Move) => boolean): Round[] {
   const isMarked = script.some(({ interrupt, overlaps }) => interrupt !== undefined || overlaps);
   const groups: ScriptedOperation[][] = [];
   for (const operation of script.toSorted((left, right) => left.atUs - right.atUs)) {
     const group = groups.at(-1) ?? [];
+    // A client that reads and then writes during the request of another is after a collision of the two writes.
+    const own = group.findIndex((other) => other.client === operation.client && isRead(other));
+    if (!isMarked && own > 0 && !isRead(operation) && operation.atUs - group[0]!.atUs < togetherUs) groups.splice(-1, 0, group.splice(own, 1));
     const last = group.at(-1);
     const isClose =
       last !== undefined && last.client !== operation.client && operation.atUs - last.atUs < togetherUs;

@@ -1,4 +1,5 @@
 /** Brings the system to the state of each experiment as cheaply as its requests allow, and starts it afresh when it must. */
+import { entriesOf } from '../scenario/machines/spec.ts';
 import type { Outcome } from '../run/outcome.ts';
 import { Bench, type InTurn, WorldEnded } from './bench.ts';
 import { callsOf, type Experiment, type Observation, type Round, unscheduled } from './experiment.ts';
@@ -45,6 +46,8 @@ export class Lab {
   /** The rounds of the saved state, and the last one that was played from it. */
   #state: readonly Round[] = [];
   #played: Round = [];
+ /** The two together as JSON, if another experiment may go on from there. */
+ #reached: string | undefined;
 
   /** @param variant from 1, all worlds have other random values, times and ids */
   constructor(
@@ -65,6 +68,8 @@ export class Lab {
   }
 
   remedyFor(moves: Round): number {
+ // Nothing tells what a protocol keeps in memory, and what on its disk.
+ if (entriesOf(this.#system.scenario.machines, 'protocol').length > 0) return freshStart;
     return Math.max(0, ...moves.map(({ f }) => this.remedies.get(f) ?? 0));
   }
 
@@ -83,10 +88,11 @@ export class Lab {
   }
 
   /**
-   * @throws Abandoned
+   * @param mayGoOn whether the state need not be exactly that of other experiments, so that it may build on the last one
+ * @throws Abandoned
    * @throws WorldEnded the system cannot be simulated
    */
-  async observe(experiment: Experiment, inTurn?: InTurn): Promise<Observation> {
+  async observe(experiment: Experiment, inTurn?: InTurn, mayGoOn = false): Promise<Observation> {
     const { state, round, probes } = experiment;
     const note = (check: string) => {
       const sent = inTurn?.order.map((index) => [unscheduled(round[index]!)]) ?? [round];
@@ -100,14 +106,17 @@ export class Lab {
       const repetition = inTurn?.repetition ?? 0;
       // Random values that a program has drawn in advance cannot be changed, so a repetition from a fresh start takes another seed.
       const needsFresh = this.remedyFor(round) === freshStart;
-      if (needsFresh || !(await this.#return(state, repetition > 0 ? repetitionUs : 0)))
+      const goesOn = mayGoOn && this.#bench !== undefined && this.#reached === JSON.stringify(state);
+ this.#reached = mayGoOn ? JSON.stringify([...state, round]) : undefined;
+ if (goesOn) this.#state = state;
+ else if (needsFresh || !(await this.#return(state, repetition > 0 ? repetitionUs : 0)))
         await this.#start(this.#variant + (needsFresh ? repetition : 0), repetition);
       const bench = this.#bench!;
       // A further read shows which values merely count requests.
       const bystander =
         needsFresh && repetition > 1 && probes.find(({ f }) => round.every((move) => move.f !== f));
       const missing = [...state.slice(this.#state.length), ...(bystander ? [[bystander]] : [])];
-      if (missing.length > 0) await bench.advance(missing);
+      if (goesOn || missing.length > 0) await bench.advance(missing);
       [this.#state, this.#played] = [state, round];
       const observation = await bench.observe(experiment, inTurn);
       const { concern } = bench;

@@ -77,7 +77,7 @@ export function meetingsOf({ profiles, lab, system }: Profiler, moves: Moves): M
       // A read may see a part of a write. But it can also break down over that, or leave it behind in a cache.
       const { changed, appended } = first.situation;
       const queries = footprint.filter(({ reads }) => intersect(reads, changed)).length;
-      const mayBeHurt = !isInstant && (first.usesMemory || queries > 1 || (queries > 0 && footprint.length > 1 && appended.length < changed.length));
+      const mayBeHurt = ((first.usesMemory && (!isInstant || changed.length > 0)) || queries > 1 || (queries > 0 && footprint.length > 1 && appended.length < changed.length));
       // If only one of the two changes what the other uses, and only adds rows, they can hardly get in each other's way.
       const onlyAdds = (writer: typeof first, other: typeof first) =>
         !affects(other.data, writer.data) && writer.situation.changed.length === 1 && writer.situation.appended.length === 1;

@@ -92,9 +92,7 @@ export class Profiler {
   /** Sends the last move of a walk. Undefined unless it succeeds, and finds all that it captures. */
   async attempt(walk: Walk): Promise<Situation | undefined> {
     const seen = await unlessAbandoned(
-      this.lab.observe(this.experimentOf(walk.slice(0, -1), walk.slice(-1)), alone),
-    );
-    return seen && this.#situationOf(walk, seen, this.settleUsOf(walk.slice(-1)) > 0);
+      this.lab.observe(this.experimentOf(walk.slice(0, -1), walk.slice(-1)), alone, true)); return seen && this.#situationOf(walk, seen, this.settleUsOf(walk.slice(-1)) > 0);
   }
 
   /**
@@ -120,7 +118,7 @@ export class Profiler {
     const read = async (repetition: number) =>
       probes.length === 0
         ? {}
-        : resultOf(await lab.observe({ ...experiment, round: [], probes }, { order: [], repetition }), system)
+        : resultOf(await lab.observe({ ...experiment, probes }, { order: [], repetition }), system)
             .probes;
     // Further reads move the counters that merely count requests.
     if (this.#isTwin) await read(0);
@@ -151,8 +149,7 @@ export class Profiler {
     );
     if (isInMemory && drift.length > 0) lab.remedies.set(move.f, freshStart);
     let usual: unknown = await read(1);
-    for (const repetition of [2, 3])
-      if (mismatches(usual, before).length > 0) usual = generalized(usual, await read(repetition));
+    for (const repetition of lab.remedyFor([move]) === freshStart ? [] : [2, 3]) if (mismatches(usual, before).length > 0) usual = generalized(usual, await read(repetition));
     const shownBy = mismatches(generalized(usual, before), other!.probes).map(
       ({ field }) => probes[Number(field[0])]!.f,
     );

@@ -40,7 +40,7 @@ export function experimentsIn({ scenario, support }: TestedSystem): {
       ? withValues(move, { label: `${move.client}.${counts.get(move.client)}` })
       : move;
   };
-  const rounds = roundsOf(scenario.workload.script!).map((round) => round.map(labelled));
+  const rounds = roundsOf(scenario.workload.script!, support.isRead).map((round) => round.map(labelled));
   const moves = new Moves(support.requests, scenario.workload.clients);
   const last = rounds.findLastIndex(isDisturbed);
   const rest = rounds.slice(last + 1);

@@ -31,7 +31,7 @@ export function violationOf(
   const answerIn = (part: WrongAnswer['part']) =>
     telling.find((wrong): wrong is WrongAnswer => wrong.part === part);
   const [answer, probe] = [answerIn('answers'), answerIn('probes')];
-  const data = telling.filter((wrong) => wrong.part === 'data');
+  const data = telling.filter((wrong) => wrong.part === 'data').map((wrong) => withoutNoise(wrong, fit));
   const broken = answer && calls[answer.index]!.operation.answer?.kind === 'error' ? calls[answer.index] : undefined;
  // A request that has broken down may fit best if it is left out, but people want to know what it should have got.
  const serial = (broken && severity === 'error' && fit.completed) || fit.serial;
@@ -113,6 +113,18 @@ export function violationOf(
 }
 
 const changeOf = ({ observed, serial }: WrongData): Change => (observed ?? serial)!;
+
+/** Leaves out the columns that vary anyway, unless nothing else is wrong with a row. */
+function withoutNoise(wrong: WrongData, { omissions }: Fit): WrongData {
+  const { place } = changeOf(wrong);
+  const isNoise = (column: unknown) => omissions.some(({ reason, path }) => reason === 'varying' && path.join() === [place, column].join());
+  const [observed, serial] = [wrong.observed, wrong.serial].map((change) => {
+    if (!isFields(change?.before) || !isFields(change.after) || !isSql(change)) return change;
+    const after = { ...change.after, ...Object.fromEntries(Object.entries(change.before).filter(([column]) => isNoise(column))) };
+    return JSON.stringify(after) === JSON.stringify(change.before) ? change : { ...change, after };
+  });
+  return isOneThing(wrong) ? wrong : { ...wrong, observed, serial };
+}
 
 /** Whether both sides are about one row, key or file. New rows are, whatever their keys. */
 const isOneThing = ({ observed, serial }: WrongData): boolean =>
@@ -257,9 +269,9 @@ function sidesOf(call: Call, other: Call | undefined, mismatch: Mismatch | undef
   const field = mismatch.field.filter((name) => name !== '*').join('.');
   const isEntry = mismatch.field.at(-1) === '*' && (observed === undefined || serial === undefined);
   const textOf = (value: unknown, opposite: unknown) => {
-    if (value === undefined) return isEntry ? 'one entry less' : field === '' ? 'nothing' : `no ${field}`;
+    if (value === undefined) return isEntry ? 'no such entry' : field === '' ? 'nothing' : `no ${field}`;
     return isEntry
-      ? `the further entry ${excerpt(value, opposite)}${field && ` in ${field}`}`
+      ? `the extra entry ${excerpt(value, opposite)}${field && ` in ${field}`}`
       : `${field && `${field}: `}${excerpt(value, opposite)}`;
   };
   return [textOf(observed, serial), textOf(serial, observed)];

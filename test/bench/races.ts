@@ -1,4 +1,4 @@
-/** `npm run bench -- races`: how many collisions `model: self` checks per second, and how long a race takes from the command to its report. */
+/** `npm run bench -- races`: how many distinct interleavings `model: self` checks per second of processor time, and how long a race takes from the command to its report. */
 import { execFileSync, spawnSync } from 'node:child_process';
 import { cpSync, existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
@@ -33,14 +33,14 @@ export async function races(other: string | undefined, rounds: number): Promise<
     for (const build of builds) processorSeconds(build, [`${name}/race.yaml`, '--seeds', '1', '--no-shrink']);
     show(
       `${name}, seconds to the minimal report`,
-      medianSeconds([`${name}/race.yaml`, '--bail'], /serial equivalence.*shrunk:/s),
+      medianSeconds([`${name}/race.yaml`, '--bail'], /Race condition.*shrunk:/s),
     );
   }
-  const seconds = medianSeconds(['shop/ok.yaml', '--seeds', String(seeds)], /1 as expected/);
+  const seconds = medianSeconds(['shop/ok.yaml', '--seeds', String(seeds)], /1 passed/);
   const rates: number[] = [];
-  for (const [at, build] of builds.entries()) rates.push((await countCollisions(build)) / seconds[at]!);
-  show(`shop, seconds for ${seeds} seeds`, seconds);
-  show('shop, checked collisions with a successful write per second', rates);
+  for (const [at, build] of builds.entries()) rates.push((await countInterleavings(build)) / seconds[at]!);
+  show('shop, seconds for a whole sweep', seconds);
+  show('shop, distinct interleavings per second', rates);
 }
 
 /** The processor time of `skerry run` and of all its child processes, the database among them. */
@@ -55,18 +55,30 @@ function processorSeconds(build: string, words: readonly string[], expected = /^
   return stderr.split(' ').reduce((sum, seconds) => sum + Number(seconds), 0);
 }
 
-/** Counts in the histories of the same seeds, so that the figure means the same for every build. */
-async function countCollisions(build: string): Promise<number> {
-  const { loadScenario, sweep }: Skerry = await import(join(build, 'main.js'));
-  const loading = await loadScenario(join(folder, 'shop/ok.yaml'));
+/**
+ * An interleaving is a pair of requests, their statuses, and the order of their statements. An agenda never repeats one, and counts them
+ * itself. For a build without an agenda, they are read from the traces of the same seeds.
+ */
+async function countInterleavings(build: string): Promise<number> {
+  const { check, loadScenario, sweep }: Skerry = await import(join(build, 'main.js'));
+  const file = join(folder, 'shop/ok.yaml');
+  const parts = (await check(file, { seeds: 1 })).outcomes.flatMap(({ raceCoverage }) => (raceCoverage?.parts ? raceCoverage : []));
+  if (parts.length > 0) return parts.reduce((sum, { collisions }) => sum + collisions, 0);
+  const loading = await loadScenario(file);
   if (!loading.ok) throw new Error('the shop cannot be loaded');
   const { outcomes } = await sweep(loading.loaded, {
     seeds: Array.from({ length: seeds }, (_, index) => String(index + 1)),
     settings: { record: 'full', isAlone: true },
   });
-  const hasWritten = ({ request, answer }: Operation) =>
-    request?.method !== 'GET' && answer?.kind === 'success';
-  return outcomes
-    .flatMap(({ record }) => groupsOf(record!.history.map((operation) => ({ operation, isRead: false }))))
-    .filter((group) => group.length > 1 && group.some(({ operation }) => hasWritten(operation))).length;
+  const hasWritten = ({ request, answer }: Operation) => request?.method !== 'GET' && answer?.kind === 'success';
+  const interleavings = outcomes.flatMap(({ record }) =>
+    record!.history.flatMap((first, at) => {
+      const pair = [first, record!.history[at + 1]!];
+      if (pair[1] === undefined || pair[1].call > first.return! || !pair.some(hasWritten)) return [];
+      const turns = record!.trace.map((event) => (event.type === 'statement' ? pair.findIndex(({ id }) => id === event.task.operation) : -1));
+      const likeness = [first.client === pair[1].client, first.title === pair[1].title];
+      return JSON.stringify([pair.map(({ f, answer }) => [f, answer]), likeness, turns.filter((turn) => turn >= 0)]);
+    }),
+  );
+  return new Set(interleavings).size;
 }

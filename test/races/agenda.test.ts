@@ -77,7 +77,7 @@ describe('schedules', () => {
 
   test('survive being written as a script', () => {
     const rounds: Round[] = [[{ ...round[0]!, restUs: 5_000_000 }], [round[1]!], [round[0]!, { ...round[0]!, delayUs: 300_000 }]];
-    expect(roundsOf(scriptOf(rounds))).toMatchObject(rounds);
+    expect(roundsOf(scriptOf(rounds), () => false)).toMatchObject(rounds);
   });
 });
 
