@@ -3,6 +3,7 @@ import { createHash } from 'node:crypto';
 import { describe, expect, test } from 'vitest';
 import { Choices } from '../../sim/kernel/choices.ts';
 import { QueryError } from '../../sim/services/dialect.ts';
+import { censor } from '../../sim/services/redis/engine.ts';
 import { freshService, hasServers, withoutServers } from './servers.ts';
 
 type Below = (limit: number) => number;
@@ -70,6 +71,19 @@ function fingerprint(name: 'postgres' | 'redis', seed: number): string {
   release();
   return hash.digest('hex');
 }
+
+test.each([
+  ['$', ''],
+  ['=', 'txt:'],
+])("Redis's list of clients does not reveal the real length of earlier replies (type %s)", (type, format) => {
+  const reply = (sent: number) => {
+    const clients = [4, 5].map((id) => `id=${id} addr=10.0.0.9:1 tot-net-out=${sent} tot-cmds=16\n`);
+    const text = format + clients.join('');
+    return `${type}${text.length}\r\n${text}\r\n`;
+  };
+  const value = '$14\r\n tot-net-out=7\r\n';
+  expect(String(censor(Buffer.from(reply(11_033) + value)))).toBe(reply(0) + value);
+});
 
 describe.skipIf(!hasServers)(`a real server (${withoutServers})`, () => {
   test.for(['postgres', 'redis'] as const)(

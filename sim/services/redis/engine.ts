@@ -56,22 +56,27 @@ function configuration({ settings, user, password }: ServiceSpec): string {
     .join('');
 }
 
-/** The start of a reply to INFO, in RESP2 or RESP3. */
-const infoReply = /([$=])(\d+)\r\n(?=(?:txt:)?# [A-Z]\w+\r\n)/g;
+/** The start of a reply to INFO, CLIENT LIST or CLIENT INFO, in RESP2 or RESP3. */
+const infoReply = /([$=])(\d+)\r\n(?=(?:txt:)?(?:# [A-Z]\w+\r\n|id=\d+ addr=))/g;
 /** Fields of INFO that depend on the real machine, its paths or its allocator, or on the length of such fields. */
 const realField =
   /^(os|executable|config_file|total_system_memory\w*|used_memory\w*|allocator_\w+|rss_\w+|mem_(?!allocator)\w+|\w+_cow_(?:size|peak)|total_net_\w+|instantaneous_\w+_kbps|client_recent_max_\w+):.*/gm;
+/** The number of bytes sent to a client includes its replies to INFO at their real length. */
+const sentBytes = /(?<= tot-net-out=)\d+/g;
 
-/** Removes what a reply to INFO shows of the real machine. Clients send INFO whenever they connect. */
-function censor(reply: Buffer): Buffer {
-  if (!reply.includes('# ')) return reply;
+/** Removes what a reply shows of the real machine. Clients send INFO whenever they connect. */
+export function censor(reply: Buffer): Buffer {
+  if (!reply.includes('# ') && !reply.includes(' tot-net-out=')) return reply;
   const text = reply.toString('latin1');
   let result = '';
   let done = 0;
   for (const { 0: header, 1: type, 2: size, index } of text.matchAll(infoReply)) {
     const end = index + header.length + Number(size);
     if (index < done || end > text.length) continue;
-    const info = text.slice(index + header.length, end).replace(realField, '$1:0');
+    const info = text
+      .slice(index + header.length, end)
+      .replace(realField, '$1:0')
+      .replace(sentBytes, '0');
     result += `${text.slice(done, index)}${type}${info.length}\r\n${info}`;
     done = end;
   }
