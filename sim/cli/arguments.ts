@@ -1,5 +1,5 @@
 /** Parses option values. Errors say what was expected. */
-import { cpus } from 'node:os';
+import { availableParallelism } from 'node:os';
 import { joinPath } from '../paths.ts';
 import { nearest } from '../scenario/nearest.ts';
 import { parseDuration } from '../scenario/notation/units.ts';
@@ -76,12 +76,12 @@ export function parseShard(text: string | undefined): Shard | undefined {
 
 /** How many runs at a time. Default: one per processor. */
 export function jobCount(text: string | undefined): number {
-  if (text === undefined) return Math.max(1, cpus().length);
+  if (text === undefined) return availableParallelism();
   const count = /^\d{1,9}$/.test(text) ? Number(text) : 0;
   if (count >= 1 && count <= jobsMax) return count;
   throw new UsageError(
     `--jobs ${quoted(text)} is not a whole number from 1 to ${jobsMax}`,
-    `Leave it out to use one per processor (${cpus().length} here).`,
+    `Leave it out to use one per processor (${availableParallelism()} here).`,
   );
 }
 

@@ -1,3 +1,4 @@
+import { availableParallelism } from 'node:os';
 import { describe, expect, test } from 'vitest';
 import {
   jobCount,
@@ -68,7 +69,8 @@ describe('jobs and times', () => {
   });
 
   test('--jobs 3', () => expect(jobCount('3')).toBe(3));
-  test('as many jobs as processors', () => expect(jobCount(undefined)).toBeGreaterThan(0));
+  test('as many jobs as the processors that this process may use', () =>
+    expect(jobCount(undefined)).toBe(availableParallelism()));
   test('--budget 1.5s', () => expect(milliseconds('budget', '1.5s')).toBe(1500));
 
   test.each(['5', '0s', '-5s', '5 s', 'soon'])('--budget %s is refused', (text) =>
