@@ -173,7 +173,8 @@ async function sweepScenario(
   const options = {
     ...plan,
     // Once an expected failure has been found, further seeds would only prove it again, unless they measure something.
-    untilFailure: scenario.expect.verdict === 'failed' && !plan.coverage && !plan.checkDeterminism,
+    untilFailure:
+      scenario.expect.verdict === 'failed' && plan.bail !== false && !plan.coverage && !plan.checkDeterminism,
     isTolerated,
     goesOn: scenario.expect.verdict === 'passed',
     triesTimings: asked === undefined ? hasDefaultSeeds || seeds.length > 1 : asked.seeds.kind !== 'one',

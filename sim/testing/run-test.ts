@@ -51,7 +51,7 @@ export interface TestOptions extends SeedOptions {
    * skerry also branches from runs that reached rare coverage points.
    */
   readonly budgetMs?: number;
-  /** Whether to stop at the first failing seed. */
+  /** Whether to stop at the first failing seed. By default, `check` only stops at a failure that the scenario expects. */
   readonly bail?: boolean;
   /**
    * Controls the determinism check, which runs a seed twice and compares the runs. Use `true` to check every seed, or `false` to
@@ -244,7 +244,7 @@ function sweepSeeds(
       ...plan,
       pool,
       jobs,
-      bail: options.bail ?? false,
+      ...(options.bail !== undefined && { bail: options.bail }),
       budgetMs: options.budgetMs,
       checkDeterminism: options.twice ?? false,
       runsOnce: options.twice === false,

@@ -117,6 +117,12 @@ describe('check', () => {
     expect((await check(split, { seeds: 5_000, budgetMs: 1 })).outcomes.length).toBeLessThan(5_000);
   });
 
+  test('stops at an expected failure, unless bail is false', async () => {
+    const known: ScenarioValue = { ...partitioned, expect: { verdict: 'failed', by: 'linearizable' } };
+    expect((await check(known, { seeds: 3 })).outcomes).toHaveLength(1);
+    expect((await check(known, { seeds: 3, bail: false })).outcomes).toHaveLength(3);
+  });
+
   test('an expected failure passes, and its absence does not', async () => {
     const expects: Partial<ScenarioValue> = {
       seeds: [17],

@@ -112,7 +112,7 @@ function buildPlan(given: ParsedArgs): CommandPlan {
     named: given.positional,
     changesMax: changesMax(given),
     jobs: jobCount(given.text('jobs')),
-    bail: given.flag('bail'),
+    ...(given.flag('bail') && { bail: true }),
     budgetMs,
     ...(isTotal && { totalMs: budgetMs }),
     watchdogMs: milliseconds('budget event', given.text('budget event')),
