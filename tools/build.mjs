@@ -87,10 +87,17 @@ async function bundlePackage() {
       sandbox: 'sim/learn/recording/sandbox.ts',
       'judging-job': 'sim/histories/judging-job.ts',
     },
-    // Every command needs this package, and Node takes 70 ms to load its 41 files.
-    alias: Object.fromEntries([jsonPath, `${jsonPath}/parser`].map((name) => [name, fileOf(name)])),
-    // `skerry init` generates values in projects that have no fast-check. Everything else must use the project's copy.
+    // Every thread that simulates needs these packages, and Node takes a quarter of a second to load their 200 files.
+    alias: {
+      ...Object.fromEntries(
+        [jsonPath, `${jsonPath}/parser`, 'zod', 'zod/v3'].map((name) => [name, fileOf(name)]),
+      ),
+      // Its build for Node calls `require`, which ES modules lack.
+      yaml: './node_modules/yaml/browser/index.js',
+    },
     plugins: [
+      { name: 'English only', setup: leaveOutLocales },
+      // `skerry init` generates values in projects that have no fast-check. Everything else must use the project's copy.
       {
         name: 'fast-check for init',
         setup: ({ onResolve }) =>
@@ -107,7 +114,7 @@ async function bundlePackage() {
     sourcemap: 'external',
     sourcesContent: false,
   });
-  for (const name of [jsonPath, 'fast-check', 'pure-rand'])
+  for (const name of [jsonPath, 'zod', 'yaml', 'fast-check', 'pure-rand'])
     copyFileSync(`node_modules/${name}/LICENSE`, `dist/LICENSE.${name}`);
   for (const file of Object.values(manifest.bin)) chmodSync(file, 0o755);
 }
@@ -212,7 +219,7 @@ async function familiesByName(families) {
   );
 }
 
-/** Zod's messages in all other languages would be in every page. */
+/** Zod's messages in all other languages would be in every bundle. */
 function leaveOutLocales(building) {
   building.onLoad({ filter: /zod[/\\]v4[/\\]locales[/\\]index\.js$/ }, () => ({
     contents: "export { default as en } from './en.js';",
