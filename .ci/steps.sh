@@ -49,7 +49,7 @@ readme_on_node() {
 # In CI, a skipped test is a failure, so this installs all that any test needs. The three downloads run side by side.
 install_all() {
   local package missing='' debian published
-  for package in chromium redis-server postgresql gcc libc6-dev iproute2; do
+  for package in chromium-headless-shell redis-server postgresql gcc libc6-dev iproute2; do
     dpkg -s $package >/dev/null 2>&1 || missing+=" $package"
   done
   { [ -z "$missing" ] || { apt-get update -qq && DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends $missing; }; } >/dev/null &
