@@ -1,6 +1,7 @@
 import { availableParallelism } from 'node:os';
 import { defineConfig } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
+import { plainExports } from './test/plain-exports.ts';
 import { SkippedReporter } from './test/skipped-reporter.ts';
 
 const isLong = process.env.SKERRY_LONG === '1';
@@ -117,6 +118,7 @@ const others = [
 ].filter((path) => !(isLong && path.startsWith('test/zoo/')));
 
 export default defineConfig({
+  plugins: [plainExports],
   test: {
     include: patternsOf(onlyPrograms ? programs : ['test/']),
     exclude: [
@@ -127,6 +129,8 @@ export default defineConfig({
     setupFiles: ['test/fixed-seed.ts', ...(isLong ? [] : ['test/one-processor.cjs'])],
     // Not threads: a simulation drains the microtask queue of a main thread, and replaces globals while it does.
     pool: 'forks',
+    // Most runs then end before their objects have to be moved to the old generation.
+    execArgv: ['--min-semi-space-size=64', '--max-semi-space-size=64'],
     // Files share the modules of a process: no module keeps state, and loading them again takes a third of the time.
     isolate: false,
     server: { deps: { external: [/\/dist\/[^/]+\.js$/] } },
