@@ -1,12 +1,12 @@
-/** Every exit code, with what the JSON report says about it. */
+/** Every exit code, with what the JSON report says about it. A real process ends with each code at least once. */
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { releaseTest } from '../release.ts';
 import { withEnoughTime } from './enough-time.ts';
-import { failureIn, fixture, scenario, skerryHere, workplace } from './skerry.ts';
+import { failureIn, fixture, scenario, workplace } from './skerry.ts';
 
-const { folder, write, skerry, reported, start } = workplace('built');
+const { folder, write, skerry, reported, reportedByProcess, start } = workplace();
 const slow = { timeout: 60_000 };
 
 write('sound.yaml', scenario(fixture('sound')));
@@ -18,7 +18,7 @@ write('long.yaml', scenario('raft', { nodes: '3', duration: '5s' }));
 
 describe('0: as expected', slow, () => {
   test('a scenario passes', async () => {
-    const { code, error, report } = await reported('run', 'sound.yaml', '--seeds', '2');
+    const { code, error, report } = await reportedByProcess('run', 'sound.yaml', '--seeds', '2');
     expect({ code, error }).toEqual({ code: 0, error: '' });
     expect(report).toMatchObject({ tool: 'skerry', ok: true });
     expect(report.results).toHaveLength(2);
@@ -54,10 +54,10 @@ describe('0: as expected', slow, () => {
       ['help', 'replay'],
       ['list', '-h'],
     ]) {
-      const { code, out, error } = await skerryHere(...words);
+      const { code, out, error } = await skerry(...words);
       expect({ code, error, prints: out.trim() !== '' }).toEqual({ code: 0, error: '', prints: true });
     }
-    expect((await skerry('--version')).out).toMatch(/^\d+\.\d+\.\d+\n$/);
+    expect((await start(['--version']).ended).out).toMatch(/^\d+\.\d+\.\d+\n$/);
   });
 
   releaseTest('the files that init writes work and are not overwritten', async () => {
@@ -71,20 +71,20 @@ describe('0: as expected', slow, () => {
 describe('1: a violation', slow, () => {
   test.each([
     ['zero-time-loop', 'no-livelock', ''],
-    ['endless-loop', 'no-livelock', ' on n'],
-    ['endless-loop', 'no-livelock', 'endless-loop.ts:'],
+    ['endless-loop', 'no-livelock', ' on n', 'endless-loop.ts:'],
     ['endless-await', 'no-livelock', 'endless-await.ts:'],
     ['leak', 'memory-bounded', ' on n'],
     ['throwing-handler', 'no-uncaught-error', 'the map is upside down'],
     ['throwing-program', 'no-uncaught-error', 'no map to be found'],
     ['unhandled-rejection', 'no-uncaught-error', 'nobody was listening'],
-  ])('%s', async (name, check, thrown) => {
+  ])('%s', async (name, check, ...parts) => {
     const file = write(`${name}.yaml`, scenario(fixture(name)));
     // Only endless loops should run into the watchdog, however long the other programs take.
     const budget = name.startsWith('endless') ? 'event=1s' : 'event=1m';
-    const { code, error, report } = await reported('run', file, '--seed', '1', '--budget', budget);
+    const { code, error, report } = await reportedByProcess('run', file, '--seed', '1', '--budget', budget);
     const [violation] = report.results[0]!.violations;
-    expect(violation).toMatchObject({ check, message: expect.stringContaining(thrown) });
+    expect(violation).toMatchObject({ check });
+    for (const part of parts) expect(violation!.message).toContain(part);
     expect(violation!.message, 'no stack trace').not.toContain('\n');
     expect({ code, error }).toEqual({ code: 1, error: '' });
   });
@@ -128,7 +128,7 @@ describe('1: a violation', slow, () => {
 
 describe('2 and 3: no verdict', slow, () => {
   test('2: a run did too little', async () => {
-    const { code, report } = await reported('run', 'idle.yaml', '--seeds', '2');
+    const { code, report } = await reportedByProcess('run', 'idle.yaml', '--seeds', '2');
     expect(report.sweeps).toMatchObject([
       { verdict: 'inconclusive', reasons: [{ type: 'too-few', of: 'operations', required: 100_000 }] },
     ]);
@@ -136,7 +136,7 @@ describe('2 and 3: no verdict', slow, () => {
   });
 
   test('3: a program reads the real clock', async () => {
-    const { code, report } = await reported('run', 'real-time.yaml', '--seeds', '2');
+    const { code, report } = await reportedByProcess('run', 'real-time.yaml', '--seeds', '2');
     expect(report.results[0]!.nondeterminismSource).toMatchObject({
       what: 'Date.now',
       host: 'n1',
@@ -242,9 +242,11 @@ describe('replay', slow, () => {
     const program = readFileSync(fixture('throwing-handler'), 'utf8').replace('./store.ts', fixture('store'));
     write('mine.ts', program);
     write('mine.yaml', scenario('./mine.ts'));
-    const path = failureIn((await reported('run', 'mine.yaml', '--seed', '5', '--no-shrink')).report);
+    const path = failureIn(
+      (await reportedByProcess('run', 'mine.yaml', '--seed', '5', '--no-shrink')).report,
+    );
     write('mine.ts', program.replace("throw new Error('the map is upside down');", ''));
-    const { code, error, report } = await reported('replay', path);
+    const { code, error, report } = await reportedByProcess('replay', path);
     expect(error).toContain('program has changed');
     expect(report.results).toMatchObject([{ verdict: 'passed' }]);
     expect(code).toBe(0);

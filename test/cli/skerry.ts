@@ -34,6 +34,8 @@ const saidIfSlow = [
 ];
 const withoutProgress = (text: string) => saidIfSlow.reduce((rest, lines) => rest.replace(lines, ''), text);
 
+const withReport = (ended: Ended) => ({ ...ended, report: JSON.parse(ended.out) });
+
 export interface Workplace {
   readonly folder: string;
   /** Writes a file and returns its name. */
@@ -41,6 +43,8 @@ export interface Workplace {
   skerry(...words: readonly string[]): Promise<Ended>;
   /** The same for `run` and `replay`, with their report as data. */
   reported(...words: readonly string[]): Promise<Ended & { readonly report: JsonReport }>;
+  /** Like `reported`, but always in a process of its own. */
+  reportedByProcess: Workplace['reported'];
   /** Starts the program and returns the running process. */
   start(
     words: readonly string[],
@@ -88,10 +92,8 @@ export function workplace(how: 'here' | 'built' = 'here'): Workplace {
       return name;
     },
     skerry,
-    reported: async (...words) => {
-      const ended = await skerry(...words, '--reporter', 'json');
-      return { ...ended, report: JSON.parse(ended.out) };
-    },
+    reported: (...words) => skerry(...words, '--reporter', 'json').then(withReport),
+    reportedByProcess: (...words) => start([...words, '--reporter', 'json']).ended.then(withReport),
     start,
   };
 }
