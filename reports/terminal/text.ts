@@ -104,7 +104,7 @@ function found(result: Result, style: Style): string {
   const { palette } = style;
   const [first] = result.findings;
   const sign = palette.doubt('●');
-  if (first === undefined) return `${sign} ${summary(result, style)}`;
+  if (first === undefined) return lines(`${sign} ${summary(result, style)}`, cutShort(result, style));
   const [violation] = violationsOf(first);
   const head = `${name(result, style)}  fails as expected in ${palette.strong(`seed ${first.outcome.seed}`)}: `;
   const used = style.nameWidth + `fails as expected in seed ${first.outcome.seed}: `.length + 4;
@@ -114,6 +114,7 @@ function found(result: Result, style: Style): string {
     ...counterexample(first, style),
     ...next('replay', first.replay, style),
     ...next('page', first.page, style),
+    cutShort(result, style),
   );
 }
 
