@@ -15,7 +15,11 @@ const verdicts = async (model: string, requests: Record<string, string>) => {
   } as unknown as ScenarioValue;
   const faultFree = await check(scenario, { seeds: 1 });
   const kill = { at: '2s', kill: { targets: ['posts'] } };
-  const { outcomes } = await check({ ...scenario, faults: [kill] } as unknown as ScenarioValue, { seeds: 5 });
+  const { outcomes } = await check({ ...scenario, faults: [kill] } as unknown as ScenarioValue, {
+    seeds: 5,
+    bail: true,
+    shrink: false,
+  });
   return [faultFree.verdict, outcomes.some(({ violations }) => violations[0]?.check === 'linearizable')];
 };
 
@@ -39,7 +43,7 @@ describe('the value of a response', () => {
         machines: { posts },
         workload: { requests: { read: `GET ${all} -> post.title` } },
       } as unknown as ScenarioValue,
-      { seeds: 1 },
+      { seeds: 1, shrink: false },
     );
     expect(outcomes[0]).toMatchObject({ violations: [{ check: 'assertions' }] });
   });
