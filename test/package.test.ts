@@ -16,6 +16,8 @@ const work = await mkdtemp(join(tmpdir(), 'skerry-package-'));
 const tarball = join(work, `skerry-${manifest.version}.tgz`);
 const stryker = '@stryker-mutator/instrumenter';
 const installMs = 600_000;
+/** Only a release needs the very newest versions, so other runs use what `npm ci` has downloaded. */
+const caching = isRelease ? '' : '--prefer-offline';
 
 /** A folder in which commands run with one version of Node. */
 class Project {
@@ -59,7 +61,7 @@ class Project {
     await mkdir(this.folder);
     await this.write('package.json', JSON.stringify({ type: 'module', private: true, devDependencies }));
     await this.output(
-      `npm install --save-dev --no-audit --no-fund --no-legacy-peer-deps ${flags} ${tarball}`,
+      `npm install --save-dev --no-audit --no-fund --no-legacy-peer-deps ${caching} ${flags} ${tarball}`,
     );
   }
 
