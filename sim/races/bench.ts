@@ -203,7 +203,10 @@ export class Bench {
       const stored = await this.#insist(() => this.#stores.changes());
       // What a protocol has on its disk is its own business.
       const disks = ['shared', ...this.#programs.map(({ id }) => id)];
-      const changes = [...stored.filter(({ store, place }) => store !== 'file' || disks.includes(place.split('/')[0]!)), ...this.#newEffects()];
+      const changes = [
+        ...stored.filter(({ store, place }) => store !== 'file' || disks.includes(place.split('/')[0]!)),
+        ...this.#newEffects(),
+      ];
       this.#repetition = 0;
       const background = log.filter(({ task }) => task.operation === undefined);
       return { calls, probes: answers, changes, background, earlier: this.earlier };

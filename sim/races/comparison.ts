@@ -76,11 +76,15 @@ export class Comparison {
       return true;
     };
     // The orders that were repeated already cost nothing more.
-    for (const { runs } of [...this.#sampled.values()].filter(({ isPatient, runs }) => isPatient === this.#isPatient && orders.some((order) => `${order}` === `${runs.order}`))) {
+    for (const { runs } of [...this.#sampled.values()].filter(
+      ({ isPatient, runs }) =>
+        isPatient === this.#isPatient && orders.some((order) => `${order}` === `${runs.order}`),
+    )) {
       const known = fit({ runs });
       if (known.deviations.length === 0) return known;
     }
-    for (const order of orders) { const candidate = await this.#runsOf(order);
+    for (const order of orders) {
+      const candidate = await this.#runsOf(order);
       if (await explains(candidate, 1)) return fit(candidate);
       candidates.push(candidate);
     }
@@ -105,7 +109,11 @@ export class Comparison {
     const closest = closestOf(candidates.map(fit));
     const { order } = closest.serial;
     const complete = candidates.find(({ runs }) => order.every((index, at) => runs.order[at] === index));
-    return { ...closest, completed: complete!.runs, omissions: [...closest.omissions, ...candidates.flatMap(({ runs }) => runs.noise)] };
+    return {
+      ...closest,
+      completed: complete!.runs,
+      omissions: [...closest.omissions, ...candidates.flatMap(({ runs }) => runs.noise)],
+    };
   }
 
   async #runsOf(order: Order, isPatient = this.#isPatient): Promise<Sampled> {

@@ -116,7 +116,8 @@ export function roundsOf(script: readonly ScriptedOperation[], isRead: (move: Mo
     const group = groups.at(-1) ?? [];
     // A client that reads and then writes during the request of another is after a collision of the two writes.
     const own = group.findIndex((other) => other.client === operation.client && isRead(other));
-    if (!isMarked && own > 0 && !isRead(operation) && operation.atUs - group[0]!.atUs < togetherUs) groups.splice(-1, 0, group.splice(own, 1));
+    if (!isMarked && own > 0 && !isRead(operation) && operation.atUs - group[0]!.atUs < togetherUs)
+      groups.splice(-1, 0, group.splice(own, 1));
     const last = group.at(-1);
     const isClose =
       last !== undefined && last.client !== operation.client && operation.atUs - last.atUs < togetherUs;

@@ -64,8 +64,8 @@ export type Deviation = { readonly severity: Severity; readonly mismatches: read
 export interface Fit {
   readonly serial: SerialRuns;
   /** The same order, followed by the requests that it leaves out. */
- readonly completed?: SerialRuns;
- /** The worst first. Empty if the order explains everything. */
+  readonly completed?: SerialRuns;
+  /** The worst first. Empty if the order explains everything. */
   readonly deviations: readonly Deviation[];
   readonly omissions: readonly Omission[];
 }
@@ -282,7 +282,7 @@ function severityOf(
 export function closestOf(fits: readonly Fit[]): Fit {
   const weightOf = ({ deviations }: Fit) =>
     deviations.reduce((sum, { mismatches }) => sum + 1 + mismatches.length / 100, 0);
-  
+
   const compare = (left: Fit, right: Fit) =>
     bySeverity(right.deviations[0]!, left.deviations[0]!) || weightOf(left) - weightOf(right);
   return fits.find(({ deviations }) => deviations.length === 0) ?? fits.toSorted(compare)[0]!;

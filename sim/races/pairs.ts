@@ -77,11 +77,17 @@ export function meetingsOf({ profiles, lab, system }: Profiler, moves: Moves): M
       // A read may see a part of a write. But it can also break down over that, or leave it behind in a cache.
       const { changed, appended } = first.situation;
       const queries = footprint.filter(({ reads }) => intersect(reads, changed)).length;
-      const mayBeHurt = ((first.usesMemory && (!isInstant || changed.length > 0)) || queries > 1 || (queries > 0 && footprint.length > 1 && appended.length < changed.length));
+      const mayBeHurt =
+        (first.usesMemory && (!isInstant || changed.length > 0)) ||
+        queries > 1 ||
+        (queries > 0 && footprint.length > 1 && appended.length < changed.length);
       // If only one of the two changes what the other uses, and only adds rows, they can hardly get in each other's way.
       const onlyAdds = (writer: typeof first, other: typeof first) =>
-        !affects(other.data, writer.data) && writer.situation.changed.length === 1 && writer.situation.appended.length === 1;
-      const isRemote = !second.isWrite || (!isTwin && !shareMemory && (onlyAdds(first, second) || onlyAdds(second, first)));
+        !affects(other.data, writer.data) &&
+        writer.situation.changed.length === 1 &&
+        writer.situation.appended.length === 1;
+      const isRemote =
+        !second.isWrite || (!isTwin && !shareMemory && (onlyAdds(first, second) || onlyAdds(second, first)));
       if (isRemote && !first.isSimplest) continue;
       if (
         second.isWrite
@@ -89,7 +95,9 @@ export function meetingsOf({ profiles, lab, system }: Profiler, moves: Moves): M
           : !(isSeen && mayBeHurt)
       )
         continue;
-      const isLikely = !isRemote && (shareMemory || isUnguarded(first.data, second.data) || isUnguarded(second.data, first.data));
+      const isLikely =
+        !isRemote &&
+        (shareMemory || isUnguarded(first.data, second.data) || isUnguarded(second.data, first.data));
       const rank = second.isWrite
         ? isTwin
           ? ranks[isLikely ? 'unguardedTwin' : 'twin']
@@ -179,7 +187,9 @@ export function walksOf(
   );
   const inFlow = ({ f }: Move) => predecessors.includes(f);
   const walks = [
-    ...(isTwin && second.length === 1 ? [walkWith(1)] : []), walkWith(sameUser), walkWith(1, undefined, inFlow),
+    ...(isTwin && second.length === 1 ? [walkWith(1)] : []),
+    walkWith(sameUser),
+    walkWith(1, undefined, inFlow),
     ...(isTwin ? [[...first, duplicateOf(lead)]] : []),
     walkWith(sameUser, withOtherData),
     // A deadlock needs two values to change places.

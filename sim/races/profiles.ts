@@ -92,7 +92,9 @@ export class Profiler {
   /** Sends the last move of a walk. Undefined unless it succeeds, and finds all that it captures. */
   async attempt(walk: Walk): Promise<Situation | undefined> {
     const seen = await unlessAbandoned(
-      this.lab.observe(this.experimentOf(walk.slice(0, -1), walk.slice(-1)), alone, true)); return seen && this.#situationOf(walk, seen, this.settleUsOf(walk.slice(-1)) > 0);
+      this.lab.observe(this.experimentOf(walk.slice(0, -1), walk.slice(-1)), alone, true),
+    );
+    return seen && this.#situationOf(walk, seen, this.settleUsOf(walk.slice(-1)) > 0);
   }
 
   /**
@@ -118,8 +120,7 @@ export class Profiler {
     const read = async (repetition: number) =>
       probes.length === 0
         ? {}
-        : resultOf(await lab.observe({ ...experiment, probes }, { order: [], repetition }), system)
-            .probes;
+        : resultOf(await lab.observe({ ...experiment, probes }, { order: [], repetition }), system).probes;
     // Further reads move the counters that merely count requests.
     if (this.#isTwin) await read(0);
     const before = await read(0);
@@ -149,7 +150,8 @@ export class Profiler {
     );
     if (isInMemory && drift.length > 0) lab.remedies.set(move.f, freshStart);
     let usual: unknown = await read(1);
-    for (const repetition of lab.remedyFor([move]) === freshStart ? [] : [2, 3]) if (mismatches(usual, before).length > 0) usual = generalized(usual, await read(repetition));
+    for (const repetition of lab.remedyFor([move]) === freshStart ? [] : [2, 3])
+      if (mismatches(usual, before).length > 0) usual = generalized(usual, await read(repetition));
     const shownBy = mismatches(generalized(usual, before), other!.probes).map(
       ({ field }) => probes[Number(field[0])]!.f,
     );

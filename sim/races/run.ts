@@ -125,7 +125,7 @@ class RaceRun {
     const lab = new Lab(this.#systemOf(steady), this.#seed, agenda.remedies);
     if (index === 0) lab.concerns.push(...agenda.concerns);
     const context = { system: this.#systemOf(steady), lab, allowed: allowedIn(scenario), read: agenda.read };
- const tried = await this.#workThrough(parts[index]!, context);
+    const tried = await this.#workThrough(parts[index]!, context);
     const names = [...tried].flatMap(([{ name, round }, { collisions }]) =>
       round.length > 1 && collisions > 0 ? name : [],
     );
@@ -177,9 +177,7 @@ class RaceRun {
       moves.map(({ f }) => [f, freshStart]),
     );
     const tried = [
-      ...(
-        await this.#workThrough(items, { system, lab, allowed: allowedLike(moves), read: [] })
-      ).values(),
+      ...(await this.#workThrough(items, { system, lab, allowed: allowedLike(moves), read: [] })).values(),
     ];
     if (lab.outcomes.length === 0) return this.replay(this.#scenario, this.#options);
     const schedules = tried.reduce((total, { collisions, faults }) => total + collisions + faults, 0);
@@ -194,8 +192,9 @@ class RaceRun {
 
   async #workThrough(
     items: readonly AgendaItem[],
-    context: SearchContext): Promise<Map<AgendaItem, TriedItem>> {
- const [{ lab }, steady] = [context, context.system.scenario];
+    context: SearchContext,
+  ): Promise<Map<AgendaItem, TriedItem>> {
+    const [{ lab }, steady] = [context, context.system.scenario];
     const all = new Map<AgendaItem, TriedItem>();
     const isDamage = ({ violation }: { readonly violation: Violation }) =>
       violation.cause!.severity === 'data';

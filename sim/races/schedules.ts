@@ -39,10 +39,14 @@ function pointOf(access: Access, counted: Footprint): Pick<Interruption, 'after'
 /** The accesses after which a rival can get in between two that it would notice or affect. A switch anywhere else gives nothing new. */
 export function switchPoints(footprint: Footprint, rivals: Footprint): Footprint {
   const [read, written] = [readBy(rivals).map(kindOfData), writtenBy(rivals).map(kindOfData)];
-  const conflicts = ({ reads, writes }: Access) => intersect(writes.map(kindOfData), read) || intersect([...reads, ...writes].map(kindOfData), written);
- // Foreign keys and triggers let any later write depend on what was read.
-  const isFollowed = (at: number) => footprint.slice(at + 1).some((later) => conflicts(later) || later.writes.length > 0 || later.isCommit);
-  return footprint.filter((access, at) => (conflicts(access) || access.isCommit || access.syntax?.takesLock) && isFollowed(at));
+  const conflicts = ({ reads, writes }: Access) =>
+    intersect(writes.map(kindOfData), read) || intersect([...reads, ...writes].map(kindOfData), written);
+  // Foreign keys and triggers let any later write depend on what was read.
+  const isFollowed = (at: number) =>
+    footprint.slice(at + 1).some((later) => conflicts(later) || later.writes.length > 0 || later.isCommit);
+  return footprint.filter(
+    (access, at) => (conflicts(access) || access.isCommit || access.syntax?.takesLock) && isFollowed(at),
+  );
 }
 
 /**
@@ -52,14 +56,22 @@ export function switchPoints(footprint: Footprint, rivals: Footprint): Footprint
  * @param rivals what the others do, in any order
  * @param usesMemory whether the requests may also meet in memory, so that each access is a chance to overtake
  */
-export function overtakings([first, ...others]: Round, lead: Call, rivals: Footprint, usesMemory: boolean): Round[][] {
+export function overtakings(
+  [first, ...others]: Round,
+  lead: Call,
+  rivals: Footprint,
+  usesMemory: boolean,
+): Round[][] {
   const { footprint, operation } = lead;
   const answered = footprint.filter(({ atUs }) => atUs <= operation.returnUs!);
   const points = usesMemory ? answered : switchPoints(footprint, rivals);
   const groups: Round[][] = [[]];
   for (const access of answered) {
     if (!isSql(access) || publishes(access) || access.syntax?.command === 'end') groups.push([]);
-    if (points.includes(access)) groups.at(-1)!.push([{ ...first!, interrupt: { by: 'others', ...pointOf(access, footprint) } }, ...others]);
+    if (points.includes(access))
+      groups
+        .at(-1)!
+        .push([{ ...first!, interrupt: { by: 'others', ...pointOf(access, footprint) } }, ...others]);
   }
   const moments = [operation.callUs!, ...answered.map(({ atUs }) => atUs), operation.returnUs!];
   const isSilent =
@@ -70,7 +82,9 @@ export function overtakings([first, ...others]: Round, lead: Call, rivals: Footp
     { length: isSilent ? headStarts : 0 },
     (_, at) => Math.floor((durationUsOf(lead) * (at + 1)) / (headStarts + 1) / 1000) * 1000,
   );
-  const delayed = [...new Set(delaysUs)].filter(Boolean).map((delayUs): Round[] => [[first!, ...others.map((move) => ({ ...move, delayUs }))]]);
+  const delayed = [...new Set(delaysUs)]
+    .filter(Boolean)
+    .map((delayUs): Round[] => [[first!, ...others.map((move) => ({ ...move, delayUs }))]]);
   return [...groups, ...delayed];
 }
 

@@ -4,11 +4,27 @@ import type { Omission } from '../run/outcome.ts';
 import { changedBy } from '../world/programs/footprints.ts';
 import type { AgendaItem } from './agenda.ts';
 import { Comparison } from './comparison.ts';
-import { behaviourOf, callsOf, type Experiment, hasSucceeded, isFaulty, type Observation, outlineOf, type Round } from './experiment.ts';
+import {
+  behaviourOf,
+  callsOf,
+  type Experiment,
+  hasSucceeded,
+  isFaulty,
+  type Observation,
+  outlineOf,
+  type Round,
+} from './experiment.ts';
 import type { Fit, Order } from './judge.ts';
 import { freshStart, type Lab, unlessAbandoned } from './lab.ts';
 import { distinctBy, withValues } from './moves.ts';
-import { type AllowedFaults, disturbances, hasWaited, lateMessages, overtakings, simultaneous } from './schedules.ts';
+import {
+  type AllowedFaults,
+  disturbances,
+  hasWaited,
+  lateMessages,
+  overtakings,
+  simultaneous,
+} from './schedules.ts';
 import type { TestedSystem } from './system.ts';
 import { violationOf } from './violation.ts';
 
@@ -48,7 +64,8 @@ export async function tryItem(item: AgendaItem, context: SearchContext): Promise
     search = new ItemSearch(item, context);
     return search.run();
   });
-  if (!(await unlessAbandoned(finished.then(() => true)))) search.tried.omissions.push({ reason: 'abandoned', path: [item.name] });
+  if (!(await unlessAbandoned(finished.then(() => true))))
+    search.tried.omissions.push({ reason: 'abandoned', path: [item.name] });
   return search.tried;
 }
 
@@ -82,15 +99,22 @@ class ItemSearch {
     // A request that has stopped working agrees with itself in every order, so this cannot wait for a suspect.
     const callsAt = (index: number) => [...this.#serial.values()].map(({ calls }) => calls[index]!);
     const works = (index: number) =>
-      callsAt(index).some((call) => behaviourOf(call) === controls[index]!.behaviour || (hasSucceeded(call) && changedBy(call.footprint).length > 0));
+      callsAt(index).some(
+        (call) =>
+          behaviourOf(call) === controls[index]!.behaviour ||
+          (hasSucceeded(call) && changedBy(call.footprint).length > 0),
+      );
     const idle = controls.length === 0 ? [] : leads.filter((index) => !works(index));
-    const isPointless = (index: number) => callsAt(index).every((call) => call.isUnsent || (isVariant && !hasSucceeded(call)));
+    const isPointless = (index: number) =>
+      callsAt(index).every((call) => call.isUnsent || (isVariant && !hasSucceeded(call)));
     if (!idle.some(isPointless)) {
       if (!this.#isExact && !(await usual.repeat(orders[0]!))) return false;
-      for (const order of orders) for (const group of this.#schedules(order)) if (!(await this.#tryGroup(order, group))) return false;
+      for (const order of orders)
+        for (const group of this.#schedules(order)) if (!(await this.#tryGroup(order, group))) return false;
     }
     for (const { experiment, behaviour } of this.#isExact ? [] : idle.map((index) => controls[index]!))
-      if (behaviourOf((await this.#context.lab.observe(experiment, { order: [0] })).calls[0]!) !== behaviour) return false;
+      if (behaviourOf((await this.#context.lab.observe(experiment, { order: [0] })).calls[0]!) !== behaviour)
+        return false;
     return this.#isExact || usual.isRepeatable;
   }
 
@@ -98,7 +122,10 @@ class ItemSearch {
     const { system, lab, read } = this.#context;
     const experiment = { ...this.#item, settleUs };
     if (!this.#comparisons.has(settleUs))
-      this.#comparisons.set(settleUs, new Comparison(system, experiment.round, (inTurn) => lab.observe(experiment, inTurn), read));
+      this.#comparisons.set(
+        settleUs,
+        new Comparison(system, experiment.round, (inTurn) => lab.observe(experiment, inTurn), read),
+      );
     return this.#comparisons.get(settleUs)!;
   }
 
@@ -107,19 +134,38 @@ class ItemSearch {
     const { system, allowed } = this.#context;
     const round = order.map((index) => this.#item.round[index]!);
     const [seen, all] = [this.#serial.get(order)!, [...this.#serial.values()]];
-    const isRetried = system.support.requests.some((request) => request.name === round[0]!.f && request.isRetried);
-    const usual = { call: seen.calls[order[0]!]!, background: seen.background, isRetried, usesMemory: this.#usesMemory };
+    const isRetried = system.support.requests.some(
+      (request) => request.name === round[0]!.f && request.isRetried,
+    );
+    const usual = {
+      call: seen.calls[order[0]!]!,
+      background: seen.background,
+      isRetried,
+      usesMemory: this.#usesMemory,
+    };
     if (round.length === 1) return disturbances(round[0]!, usual, allowed).map((move) => [[move]]);
-    const rivals = all.flatMap((one) => callsOf(one).filter((_, index) => all.length === 1 || index !== order[0])).flatMap(({ footprint }) => footprint);
+    const rivals = all
+      .flatMap((one) => callsOf(one).filter((_, index) => all.length === 1 || index !== order[0]))
+      .flatMap(({ footprint }) => footprint);
     // Triggers and cascades write to tables that no statement names.
     const named = changedBy(all.flatMap(callsOf).flatMap(({ footprint }) => footprint));
-    const writes = all.flatMap(({ changes }) => changes.map(({ place }) => place)).filter((place) => !named.includes(place));
+    const writes = all
+      .flatMap(({ changes }) => changes.map(({ place }) => place))
+      .filter((place) => !named.includes(place));
     const others = [
-      ...(seen === all[0] ? simultaneous(round, callsOf(seen).flatMap(({ footprint }) => footprint)) : []),
+      ...(seen === all[0]
+        ? simultaneous(
+            round,
+            callsOf(seen).flatMap(({ footprint }) => footprint),
+          )
+        : []),
       ...lateMessages(round, usual, allowed),
     ];
     const implied = rivals.slice(0, 1).map((access) => ({ ...access, writes }));
-    return [...overtakings(round, usual.call, [...rivals, ...implied], this.#usesMemory), ...others.map((one) => [one])];
+    return [
+      ...overtakings(round, usual.call, [...rivals, ...implied], this.#usesMemory),
+      ...others.map((one) => [one]),
+    ];
   }
 
   /** Resolves with whether the states were restored. */
@@ -128,7 +174,8 @@ class ItemSearch {
     const { suspects, omissions } = this.tried;
     const usualCalls = [...this.#serial.values()].flatMap(callsOf);
     for (const round of group) {
-      if (suspects.filter(({ violation }) => violation.cause!.severity === 'data').length === suspectsMax) break;
+      if (suspects.filter(({ violation }) => violation.cause!.severity === 'data').length === suspectsMax)
+        break;
       const hasFault = round.some(isFaulty);
       const restartUs = system.scenario.recoveryUs + Math.ceil(lab.startUs / 1e6) * 1e6;
       let judged = await this.#judge(order, round, hasFault ? restartUs : this.#item.settleUs);
@@ -137,7 +184,8 @@ class ItemSearch {
       const { experiment, seen, fit } = judged;
       this.tried[hasFault ? 'faults' : 'collisions'] += 1;
       omissions.push(...fit.omissions);
-      if (fit.deviations.length > 0) suspects.push({ experiment, violation: violationOf(seen, fit, lab.entries), mayFade: mayFade(fit) });
+      if (fit.deviations.length > 0)
+        suspects.push({ experiment, violation: violationOf(seen, fit, lab.entries), mayFade: mayFade(fit) });
       if (order.length === 2 && hasWaited(seen.calls[order[1]!]!, usualCalls)) break;
     }
     return true;
@@ -153,12 +201,19 @@ class ItemSearch {
     // A refusal is accepted, so it must not be due to a used-up rate limit. And a crash may have lost what no undo brings back.
     const isUsual = [...this.#serial.values()].some((one) => outlineOf(one) === outlineOf(seen));
     const isInDoubt = round.some(isFaulty) || (!isUsual && !callsOf(seen).every(hasSucceeded));
-    if (isInDoubt && !this.#isExact && outlineOf(await lab.observe(this.#item, { order })) !== outlineOf(this.#serial.get(order)!)) return undefined;
+    if (
+      isInDoubt &&
+      !this.#isExact &&
+      outlineOf(await lab.observe(this.#item, { order })) !== outlineOf(this.#serial.get(order)!)
+    )
+      return undefined;
     return { experiment, seen, fit: await this.#comparisonAt(settleUs).judge(seen) };
   }
 }
 
 const mayFade = ({ deviations }: Fit): boolean =>
   deviations.every((wrong) =>
-    wrong.part === 'data' ? [wrong.observed, wrong.serial].some((change) => Object(change?.after).expires === true) : wrong.part === 'probes',
+    wrong.part === 'data'
+      ? [wrong.observed, wrong.serial].some((change) => Object(change?.after).expires === true)
+      : wrong.part === 'probes',
   );

@@ -20,11 +20,7 @@ type WrongAnswer = Exclude<Deviation, WrongData>;
 const shownMax = 4;
 
 /** @param entries the entry of each machine, such as `api` for `api2` */
-export function violationOf(
-  seen: Observation,
-  fit: Fit,
-  entries: ReadonlyMap<string, string>,
-): Violation {
+export function violationOf(seen: Observation, fit: Fit, entries: ReadonlyMap<string, string>): Violation {
   const [calls, { deviations }] = [callsOf(seen), fit];
   const { severity } = deviations[0]!;
   const telling = deviations.filter((wrong) => wrong.severity !== 'warning' || severity === 'warning');
@@ -32,10 +28,11 @@ export function violationOf(
     telling.find((wrong): wrong is WrongAnswer => wrong.part === part);
   const [answer, probe] = [answerIn('answers'), answerIn('probes')];
   const data = telling.filter((wrong) => wrong.part === 'data').map((wrong) => withoutNoise(wrong, fit));
-  const broken = answer && calls[answer.index]!.operation.answer?.kind === 'error' ? calls[answer.index] : undefined;
- // A request that has broken down may fit best if it is left out, but people want to know what it should have got.
- const serial = (broken && severity === 'error' && fit.completed) || fit.serial;
- const sample = serial.samples[0]!;
+  const broken =
+    answer && calls[answer.index]!.operation.answer?.kind === 'error' ? calls[answer.index] : undefined;
+  // A request that has broken down may fit best if it is left out, but people want to know what it should have got.
+  const serial = (broken && severity === 'error' && fit.completed) || fit.serial;
+  const sample = serial.samples[0]!;
   const places = [
     ...data.map((wrong) => changeOf(wrong).place),
     ...(probe ? readBy(seen.probes[probe.index]!.footprint) : []),
@@ -100,7 +97,10 @@ export function violationOf(
         ),
       ).size > 1,
     differences: mismatches.slice(0, shownMax),
-    changes: data.slice(0, shownMax).flatMap(changedData).map((change) => withReplacedRow(change, seen)),
+    changes: data
+      .slice(0, shownMax)
+      .flatMap(changedData)
+      .map((change) => withReplacedRow(change, seen)),
   };
   const { about } = shownByOperations(calls.map(({ operation }) => operation));
   return {
@@ -117,10 +117,14 @@ const changeOf = ({ observed, serial }: WrongData): Change => (observed ?? seria
 /** Leaves out the columns that vary anyway, unless nothing else is wrong with a row. */
 function withoutNoise(wrong: WrongData, { omissions }: Fit): WrongData {
   const { place } = changeOf(wrong);
-  const isNoise = (column: unknown) => omissions.some(({ reason, path }) => reason === 'varying' && path.join() === [place, column].join());
+  const isNoise = (column: unknown) =>
+    omissions.some(({ reason, path }) => reason === 'varying' && path.join() === [place, column].join());
   const [observed, serial] = [wrong.observed, wrong.serial].map((change) => {
     if (!isFields(change?.before) || !isFields(change.after) || !isSql(change)) return change;
-    const after = { ...change.after, ...Object.fromEntries(Object.entries(change.before).filter(([column]) => isNoise(column))) };
+    const after = {
+      ...change.after,
+      ...Object.fromEntries(Object.entries(change.before).filter(([column]) => isNoise(column))),
+    };
     return JSON.stringify(after) === JSON.stringify(change.before) ? change : { ...change, after };
   });
   return isOneThing(wrong) ? wrong : { ...wrong, observed, serial };
@@ -160,7 +164,9 @@ function changedData(wrong: WrongData): ChangedData[] {
 
 /** In a table without a primary key, an update removes one row and adds another. */
 function withReplacedRow(change: ChangedData, { changes }: Observation): ChangedData {
-  const [removed, other] = changes.filter(({ place, key, after }) => place === change.place && !key && after === undefined);
+  const [removed, other] = changes.filter(
+    ({ place, key, after }) => place === change.place && !key && after === undefined,
+  );
   return removed && !other && change.before === undefined ? { ...change, before: removed.before } : change;
 }
 

@@ -177,7 +177,8 @@ async function sweepScenario(
   const options = {
     ...plan,
     // Once an expected failure has been found, further seeds would only prove it again, unless they measure something.
-    untilFailure: scenario.expect.verdict === 'failed' && !plan.coverage && !plan.checkDeterminism,
+    untilFailure:
+      scenario.expect.verdict === 'failed' && plan.bail !== false && !plan.coverage && !plan.checkDeterminism,
     isTolerated,
     whole:
       asked === undefined

@@ -51,7 +51,7 @@ export interface TestOptions extends SeedOptions {
    * skerry also branches from runs that reached rare coverage points.
    */
   readonly budgetMs?: number;
-  /** Whether to stop at the first failing seed. */
+  /** Whether to stop at the first failing seed. By default, `check` only stops at a failure that the scenario expects. */
   readonly bail?: boolean;
   /**
    * Controls the determinism check, which runs a seed twice and compares the runs. Use `true` to check every seed, or `false` to
@@ -240,27 +240,18 @@ function sweepSeeds(
   const jobs = countWorkers(input, options);
   return withWorkerPool(jobs === 0 ? callingThread : undefined, async (pool) => {
     const hasDefaultSeeds = (options.seed ?? options.seeds ?? seedInFocus()) === undefined;
-    const results = runScenarios(
-      [
-        {
-          loaded: input.loaded,
-          seeds,
-          hasDefaultSeeds,
-          isOneRun: (options.seed ?? seedInFocus()) !== undefined,
-        },
-      ],
-      {
-        ...plan,
-        pool,
-        jobs,
-        bail: options.bail ?? false,
-        budgetMs: options.budgetMs,
-        checkDeterminism: options.twice ?? false,
-        runsOnce: options.twice === false,
-        shrink: { what: options.shrink === false ? 'nothing' : 'unexpected', budget: shrinkBudget },
-        skipsExpected: true,
-      },
-    );
+    const isOneRun = (options.seed ?? seedInFocus()) !== undefined;
+    const results = runScenarios([{ loaded: input.loaded, seeds, hasDefaultSeeds, isOneRun }], {
+      ...plan,
+      pool,
+      jobs,
+      ...(options.bail !== undefined && { bail: options.bail }),
+      budgetMs: options.budgetMs,
+      checkDeterminism: options.twice ?? false,
+      runsOnce: options.twice === false,
+      shrink: { what: options.shrink === false ? 'nothing' : 'unexpected', budget: shrinkBudget },
+      skipsExpected: true,
+    });
     const { value } = await results.next().catch(asScenarioError);
     options.signal?.throwIfAborted();
     return value.result;

@@ -2,7 +2,7 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import { cpSync, existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { groupsOf, type Operation } from '../../sim/check/index.ts';
+import type { Operation } from '../../sim/check/index.ts';
 
 type Skerry = typeof import('../../sim/main.ts');
 
@@ -62,7 +62,9 @@ function processorSeconds(build: string, words: readonly string[], expected = /^
 async function countInterleavings(build: string): Promise<number> {
   const { check, loadScenario, sweep }: Skerry = await import(join(build, 'main.js'));
   const file = join(folder, 'shop/ok.yaml');
-  const parts = (await check(file, { seeds: 1 })).outcomes.flatMap(({ raceCoverage }) => (raceCoverage?.parts ? raceCoverage : []));
+  const parts = (await check(file, { seeds: 1 })).outcomes.flatMap(({ raceCoverage }) =>
+    raceCoverage?.parts ? raceCoverage : [],
+  );
   if (parts.length > 0) return parts.reduce((sum, { collisions }) => sum + collisions, 0);
   const loading = await loadScenario(file);
   if (!loading.ok) throw new Error('the shop cannot be loaded');
@@ -70,14 +72,21 @@ async function countInterleavings(build: string): Promise<number> {
     seeds: Array.from({ length: seeds }, (_, index) => String(index + 1)),
     settings: { record: 'full', isAlone: true },
   });
-  const hasWritten = ({ request, answer }: Operation) => request?.method !== 'GET' && answer?.kind === 'success';
+  const hasWritten = ({ request, answer }: Operation) =>
+    request?.method !== 'GET' && answer?.kind === 'success';
   const interleavings = outcomes.flatMap(({ record }) =>
     record!.history.flatMap((first, at) => {
       const pair = [first, record!.history[at + 1]!];
       if (pair[1] === undefined || pair[1].call > first.return! || !pair.some(hasWritten)) return [];
-      const turns = record!.trace.map((event) => (event.type === 'statement' ? pair.findIndex(({ id }) => id === event.task.operation) : -1));
+      const turns = record!.trace.map((event) =>
+        event.type === 'statement' ? pair.findIndex(({ id }) => id === event.task.operation) : -1,
+      );
       const likeness = [first.client === pair[1].client, first.title === pair[1].title];
-      return JSON.stringify([pair.map(({ f, answer }) => [f, answer]), likeness, turns.filter((turn) => turn >= 0)]);
+      return JSON.stringify([
+        pair.map(({ f, answer }) => [f, answer]),
+        likeness,
+        turns.filter((turn) => turn >= 0),
+      ]);
     }),
   );
   return new Set(interleavings).size;

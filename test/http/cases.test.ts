@@ -77,7 +77,9 @@ test('a GraphQL service that refuses every mutation proves nothing', async () =>
 
 test('a service that turns down every write with the status 200 proves nothing', async () => {
   const workload = { model: 'self', requests: { deposit: 'POST /', balance: 'GET /' } };
-  const { reasons } = await check(serving('return { success: false, id: Math.random() };', workload), { seeds: 1 });
+  const { reasons } = await check(serving('return { success: false, id: Math.random() };', workload), {
+    seeds: 1,
+  });
   expect(reasons).toEqual([{ type: 'never-worked', writes: ['deposit'] }]);
 });
 
@@ -85,17 +87,27 @@ describe('what a program keeps in memory is not taken for noise, although its fi
   test.each([
     ['a counter', 'const old = state.count; await save(old + 1); state.count = old + 1;'],
     ['a flag', 'if (state.count > 0) return; await save(1); state.count = 1; return "first";'],
-    ['a limit', 'if (state.count >= 5) return; await save(Math.random()); state.count += 1; return "in time";'],
+    [
+      'a limit',
+      'if (state.count >= 5) return; await save(Math.random()); state.count += 1; return "in time";',
+    ],
   ])('%s', async (_, code) => {
     const handler = `const save = async (n) => (await import('node:fs/promises')).writeFile('/count', String(n)); ${code}`;
-    const { findings } = await check(serving(handler, { model: 'self', requests: { add: 'POST /' } }), { seeds: 1, bail: true });
+    const { findings } = await check(serving(handler, { model: 'self', requests: { add: 'POST /' } }), {
+      seeds: 1,
+      bail: true,
+    });
     expect(findings).toMatchObject([{ severity: 'data' }]);
   });
 });
 
 test('a capture may search the whole response', async () => {
   const setup = [{ request: 'GET /', capture: { item: '$..id' } }];
-  const workload = { model: 'self', setup, requests: { read: 'GET /{item}', write: { request: 'PUT /{item}', status: 200 } } };
+  const workload = {
+    model: 'self',
+    setup,
+    requests: { read: 'GET /{item}', write: { request: 'PUT /{item}', status: 200 } },
+  };
   expect((await check(serving('return { items: [{ id: 1 }] };', workload), { seeds: 1 })).verdict).toBe(
     'passed',
   );

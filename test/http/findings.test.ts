@@ -58,7 +58,9 @@ test('a server error that also leaves wrong data is a worse finding than one tha
 
 test('a second success is only harmless if its method says so, whatever it is called', async () => {
   expect(await findingsOf(['logout', 'logout'])).toEqual([expect.stringMatching(/^data: /)]);
-  expect(await findingsOf(['logout', 'logout'], { method: 'DELETE' })).toEqual([expect.stringMatching(/^warning: /)]);
+  expect(await findingsOf(['logout', 'logout'], { method: 'DELETE' })).toEqual([
+    expect.stringMatching(/^warning: /),
+  ]);
 });
 
 test('a second deletion that calls another program again is not harmless', async () => {
@@ -90,7 +92,6 @@ test('a worker that retries an unanswered call is blamed for it, and not the req
     workload: {
       model: 'self',
       requests: { order: { request: 'POST http://api/', background: true } },
-      
     },
   };
   const { findings, text } = await check(scenario as ScenarioValue, {

@@ -86,13 +86,17 @@ test('the overlapping requests of a script take turns, even if it only gives the
 
 test('a script under timed faults is inconclusive, since nothing compares it', async () => {
   const workload = { requests: { open: 'GET /confirm' }, script: [{ client: 'c1', at: '1s', f: 'open' }] };
-  const { verdict, text } = await sweepOf(scenarioOf(workload, true, { faults: [{ at: '2s', kill: { targets: ['api'] } }] }));
+  const { verdict, text } = await sweepOf(
+    scenarioOf(workload, true, { faults: [{ at: '2s', kill: { targets: ['api'] } }] }),
+  );
   expect([verdict, text]).toEqual(['inconclusive', expect.stringContaining('interrupt')]);
 });
 
 test('a few starts of a service carry all collisions, because its files are put back', async () => {
   const { pay, ship, refund } = orders;
-  const [outcome] = (await sweepOf(scenarioOf({ variables: { order: ['a', 'b'] }, requests: { pay, ship, refund } }))).outcomes;
+  const [outcome] = (
+    await sweepOf(scenarioOf({ variables: { order: ['a', 'b'] }, requests: { pay, ship, refund } }))
+  ).outcomes;
   expect(outcome!.raceCoverage!.collisions).toBeGreaterThan(30);
   expect(outcome!.processes).toBeLessThan(4);
 });
@@ -101,7 +105,10 @@ test('a sweep reports each of its races, with any number of workers', async () =
   const scenario = scenarioOf({ requests: { work: 'POST /exclusive', open: 'GET /confirm' } }, true);
   const runsWith = async (jobs: number) => {
     const { findings, outcomes } = await check(scenario, { seeds: 1, bail: false, jobs });
-    return { severities: findings.map(({ severity }) => severity), fingerprints: outcomes.map(({ fingerprint }) => fingerprint) };
+    return {
+      severities: findings.map(({ severity }) => severity),
+      fingerprints: outcomes.map(({ fingerprint }) => fingerprint),
+    };
   };
   const alone = await runsWith(0);
   expect(alone.severities).toEqual(['data', 'error']);
@@ -121,8 +128,8 @@ test('a function may send a request while it waits for another', async () => {
       await Promise.all([first, fetch('/state/count')]);
     }`,
   });
-  const { outcomes } = await sweepOf(scenarioOf({ run: `${folder}/client.mjs`, clients: 1}));
- expect(outcomes.at(-1)!.operations.overlapping).toBeGreaterThan(1);
+  const { outcomes } = await sweepOf(scenarioOf({ run: `${folder}/client.mjs`, clients: 1 }));
+  expect(outcomes.at(-1)!.operations.overlapping).toBeGreaterThan(1);
 });
 
 describe('a cache that a slow read fills with an old value', () => {

@@ -65,7 +65,7 @@ test('a GraphQL query may see a part of a write, and reads the final state', asy
       },
     }) as ScenarioValue;
   expect(await verdictOf(scenario({}), 3)).toBe('passed');
-  expect((await found(scenario({ BUG: '1'}))).differences[0]!.field).toContain('accounts');
+  expect((await found(scenario({ BUG: '1' }))).differences[0]!.field).toContain('accounts');
 });
 
 describe('a service with logins, sequences that skip, tokens and reads of two statements', () => {
@@ -124,8 +124,6 @@ describe('a service with logins, sequences that skip, tokens and reads of two st
     expect(verdict).toBe('passed');
     expect(outcomes[0]!.notCompared).toContainEqual({ reason: 'varying', path: ['list', 'took'] });
   });
-
-  
 });
 
 describe.each(

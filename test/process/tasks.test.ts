@@ -73,7 +73,7 @@ test('the results of files and calls can be held, and those of calls can be lost
     world.programs.accesses.subscribe((_, { hold }) => hold && world.at(world.nowUs + 50_000, hold()));
   const { log, world } = await run({ prepare: hold });
   const { task, atUs } = log.find((access) => access.task.operation !== undefined)!;
- expect(world.programs.accesses.taskAnsweredUs.get(task)! - atUs).toBeGreaterThan(150_000);
+  expect(world.programs.accesses.taskAnsweredUs.get(task)! - atUs).toBeGreaterThan(150_000);
   const lose = ({ programs }: World) =>
     programs.accesses.subscribe(({ writes }, result) => writes.includes('pay') && result.disconnect!());
   expect((await run({ prepare: lose })).world.machine('api').output.stdout).toContain('lost');

@@ -5,23 +5,36 @@ import type { Observation } from '../../sim/races/experiment.ts';
 import { access, call, footprintOf, seen } from './observations.ts';
 
 const entries = new Map(Object.entries({ api1: 'api', api2: 'api', s3: 's3' }));
-const nameOf = (observation: Observation) => diagnose(observation, { broken: undefined, places: ['bank'], entries }).cause.name;
+const nameOf = (observation: Observation) =>
+  diagnose(observation, { broken: undefined, places: ['bank'], entries }).cause.name;
 
 test.each([
   ['api2/jobs', 'api/jobs'],
   ['s3/jobs', 's3/jobs'],
 ])('a finding about %s names the entry of the machine: %s', (name, shown) => {
-  const background = ['api1', 'api2'].flatMap((host, atUs) => [access(`r ${name}`, atUs, { host }), access(`w ${name}`, atUs + 10, { host })]);
-  expect(nameOf(seen([call(202)], [], { background }))).toBe(`race condition between background workers on ${shown}`);
+  const background = ['api1', 'api2'].flatMap((host, atUs) => [
+    access(`r ${name}`, atUs, { host }),
+    access(`w ${name}`, atUs + 10, { host }),
+  ]);
+  expect(nameOf(seen([call(202)], [], { background }))).toBe(
+    `race condition between background workers on ${shown}`,
+  );
 });
 
 test('a worker that repeats a call after a fault is blamed, and not the request that queued its job', () => {
   const struck = call(202, undefined, { fault: { by: 'timeout', on: 'bank' } });
-  expect(nameOf(seen([struck], [], { background: footprintOf('w bank', 'w bank') }))).toBe('retried background call to bank');
+  expect(nameOf(seen([struck], [], { background: footprintOf('w bank', 'w bank') }))).toBe(
+    'retried background call to bank',
+  );
   expect(nameOf(seen([struck]))).toBe('partial write in POST /things');
 });
 
 test('the request that acts on a stale read is blamed, whichever other one has got in between', () => {
-  const slow = call(200, undefined, { route: 'POST /buy', footprint: [access('r db/stock', 1), access('w db/stock', 3)] });
-  expect(nameOf(seen([call(200, undefined, { footprint: [access('w db/stock', 2)] }), slow]))).toBe('race condition in POST /buy on db/stock');
+  const slow = call(200, undefined, {
+    route: 'POST /buy',
+    footprint: [access('r db/stock', 1), access('w db/stock', 3)],
+  });
+  expect(nameOf(seen([call(200, undefined, { footprint: [access('w db/stock', 2)] }), slow]))).toBe(
+    'race condition in POST /buy on db/stock',
+  );
 });

@@ -8,25 +8,43 @@ import type { Change } from '../../sim/world/programs/changes.ts';
 import { call, footprintOf, judged, row, type SerialBehaviour, seen, verdictOf } from './observations.ts';
 
 const ok = call(200);
-const times = <T>(count: number, make: (at: number) => T): T[] => Array.from({ length: count }, (_, at) => make(at));
+const times = <T>(count: number, make: (at: number) => T): T[] =>
+  Array.from({ length: count }, (_, at) => make(at));
 const counted = (n: number) => (n === 0 ? [] : [row('usage', { n: 0 }, { n })]);
 const added = (table: string, ...ids: number[]) => ids.map((id) => row(table, undefined, { id }));
 const killed = (more: Partial<Call> = {}) => call(502, undefined, { fault: { by: 'kill' }, ...more });
 const lock: Change = { store: 'redis', place: 'cache/lock', after: { value: '1', expires: true } };
 const charge: Change = { store: 'call', place: 'bank', after: { body: { amount: 5 } } };
-const removal = (output?: unknown, more: Partial<Call> = {}) => call(200, output, { idempotence: 'removes', ...more });
+const removal = (output?: unknown, more: Partial<Call> = {}) =>
+  call(200, output, { idempotence: 'removes', ...more });
 const removed = [row('job', { id: 7, text: 'paint' }, undefined)];
-const read = (output: unknown, status = 200) => call(status, output, { isRead: true, footprint: footprintOf('r db/log') });
+const read = (output: unknown, status = 200) =>
+  call(status, output, { isRead: true, footprint: footprintOf('r db/log') });
 
 const counter: SerialBehaviour = (count) => seen([ok, ok], counted(count));
-const once = (first: Call, status: number, changes: Change[]): SerialBehaviour => (count) => seen([first, call(status)], count > 0 ? changes : []);
+const once =
+  (first: Call, status: number, changes: Change[]): SerialBehaviour =>
+  (count) =>
+    seen([first, call(status)], count > 0 ? changes : []);
 const token = once(ok, 401, counted(1));
-const logged: SerialBehaviour = (count) => seen([ok, ok], added('log', ...times(Math.min(count, 1), () => 1)));
-const transfer: SerialBehaviour = (count) => seen([ok], count > 0 ? [...counted(1), row('bank', { n: 1 }, { n: 0 })] : []);
+const logged: SerialBehaviour = (count) =>
+  seen([ok, ok], added('log', ...times(Math.min(count, 1), () => 1)));
+const transfer: SerialBehaviour = (count) =>
+  seen([ok], count > 0 ? [...counted(1), row('bank', { n: 1 }, { n: 0 })] : []);
 const touched = (at: number) => row('session', { at: 0 }, { at });
-const touching: SerialBehaviour = (count, run) => seen([ok], count > 0 ? [touched(1 + run), ...counted(1)] : []);
-const numbered: SerialBehaviour = (count) => seen(times(count, (at) => call(201, { id: at + 1 })), added('note', ...times(count, (at) => at + 1)));
-const listed = (...ids: number[]) => seen(ids.map((id) => call(201, { id })), [], { probes: [read(ids.map((id) => ({ id })))] });
+const touching: SerialBehaviour = (count, run) =>
+  seen([ok], count > 0 ? [touched(1 + run), ...counted(1)] : []);
+const numbered: SerialBehaviour = (count) =>
+  seen(
+    times(count, (at) => call(201, { id: at + 1 })),
+    added('note', ...times(count, (at) => at + 1)),
+  );
+const listed = (...ids: number[]) =>
+  seen(
+    ids.map((id) => call(201, { id })),
+    [],
+    { probes: [read(ids.map((id) => ({ id })))] },
+  );
 const inMemory: SerialBehaviour = (n) => seen([ok, ok], [], { probes: [read({ n })] });
 const secret = (hash: number, name: number) => [row('user', { hash: 0, name: 0 }, { hash, name })];
 
@@ -38,38 +56,107 @@ const cases: [title: string, collision: Observation, serial: SerialBehaviour, ve
   ['a token that works twice and leaves the right rows', seen([ok, ok], counted(1)), token, 'data'],
   ['a refusal without an effect', seen([ok, call(409)], counted(1)), counter, 'passed'],
   ['a refusal with an effect', seen([ok, call(429)], counted(2)), counter, 'data'],
-  ['a refusal that is logged', seen([ok, call(409)], [...counted(1), ...added('log', 1)]), counter, 'warning'],
+  [
+    'a refusal that is logged',
+    seen([ok, call(409)], [...counted(1), ...added('log', 1)]),
+    counter,
+    'warning',
+  ],
   ['a server error that leaves the data right', seen([ok, call(500)], counted(1)), token, 'error'],
   ['a server error that leaves wrong data', seen([ok, call(500)], counted(5)), token, 'data'],
   ['an extra row that no request reads', seen([ok, ok], added('log', 1, 2)), logged, 'error'],
-  ['an extra row that a request reads', seen([ok, ok], added('log', 1, 2), { earlier: [read(0)] }), logged, 'data'],
+  [
+    'an extra row that a request reads',
+    seen([ok, ok], added('log', 1, 2), { earlier: [read(0)] }),
+    logged,
+    'data',
+  ],
   ['an extra call to a mock', seen([ok, call(409)], [charge, charge]), once(ok, 409, [charge]), 'data'],
-  ['an old random value that is written back', seen([ok, ok], secret(0, 1)), (_, run) => seen([ok, ok], secret(run + 1, 1)), 'data'],
+  [
+    'an old random value that is written back',
+    seen([ok, ok], secret(0, 1)),
+    (_, run) => seen([ok, ok], secret(run + 1, 1)),
+    'data',
+  ],
   ['a crash before any effect', seen([killed()]), transfer, 'passed'],
   ['a crash after all effects', seen([killed()], [...transfer(1, 0).changes]), transfer, 'passed'],
   ['a crash between two writes', seen([killed()], counted(1)), transfer, 'data'],
-  ['a crash in a write that may be partial', seen([killed({ mayBePartial: true })], counted(1)), transfer, 'passed'],
+  [
+    'a crash in a write that may be partial',
+    seen([killed({ mayBePartial: true })], counted(1)),
+    transfer,
+    'passed',
+  ],
   ['a crash that leaves a lock to expire', seen([killed()], [lock]), transfer, 'warning'],
-  ['a crash that leaves a lock for ever', seen([killed()], [{ ...lock, after: { value: '1' } }]), transfer, 'error'],
-  ['a crash that only changes a value that varies anyway', seen([killed()], [touched(9)]), touching, 'warning'],
-  ['a retry that takes effect once', seen([call(208, 'again', { wasRepeated: true })], counted(1)), counter, 'passed'],
+  [
+    'a crash that leaves a lock for ever',
+    seen([killed()], [{ ...lock, after: { value: '1' } }]),
+    transfer,
+    'error',
+  ],
+  [
+    'a crash that only changes a value that varies anyway',
+    seen([killed()], [touched(9)]),
+    touching,
+    'warning',
+  ],
+  [
+    'a retry that takes effect once',
+    seen([call(208, 'again', { wasRepeated: true })], counted(1)),
+    counter,
+    'passed',
+  ],
   ['a retry that takes effect twice', seen([{ ...ok, wasRepeated: true }], counted(2)), counter, 'data'],
-  ['keys from a counter that skips', seen([call(201, { id: 5 }), call(201, { id: 3 })], added('note', 3, 5)), numbered, 'passed'],
-  ['one key in two responses', seen([call(201, { id: 2 }), call(201, { id: 2 })], added('note', 1, 2)), numbered, 'data'],
+  [
+    'keys from a counter that skips',
+    seen([call(201, { id: 5 }), call(201, { id: 3 })], added('note', 3, 5)),
+    numbered,
+    'passed',
+  ],
+  [
+    'one key in two responses',
+    seen([call(201, { id: 2 }), call(201, { id: 2 })], added('note', 1, 2)),
+    numbered,
+    'data',
+  ],
   ['ids in memory that skip', listed(3, 1), () => listed(1, 2), 'passed'],
   ['ids in memory that repeat', listed(1, 1), () => listed(1, 2), 'data'],
-  ['two deletions that both succeed', seen([removal(), removal()], removed), once(removal(), 404, removed), 'warning'],
-  ['two logouts that both remove one session', seen([ok, call(200)], removed), once(ok, 401, removed), 'warning'],
-  ['two deletions that both hand out a job', seen([removal('paint'), removal('paint')], removed), once(removal('paint'), 404, removed), 'data'],
-  ['a link that is removed, and signs in twice', seen([call(200, { jwt: 8 }), call(200, { jwt: 9 })], removed), (count, run) => once(call(200, { jwt: run }), 401, removed)(count, run), 'data'],
+  [
+    'two deletions that both succeed',
+    seen([removal(), removal()], removed),
+    once(removal(), 404, removed),
+    'warning',
+  ],
+  [
+    'two logouts that both remove one session',
+    seen([ok, call(200)], removed),
+    once(ok, 401, removed),
+    'warning',
+  ],
+  [
+    'two deletions that both hand out a job',
+    seen([removal('paint'), removal('paint')], removed),
+    once(removal('paint'), 404, removed),
+    'data',
+  ],
+  [
+    'a link that is removed, and signs in twice',
+    seen([call(200, { jwt: 8 }), call(200, { jwt: 9 })], removed),
+    (count, run) => once(call(200, { jwt: run }), 401, removed)(count, run),
+    'data',
+  ],
   ['a read that sees a part of a write', seen([ok, read('half')]), () => seen([ok, ok]), 'passed'],
   ['a read that breaks down during a write', seen([ok, read(0, 500)]), () => seen([ok, ok]), 'error'],
 ];
 
-test.each(cases)('%s', async (_, collision, serial, verdict) => expect(await verdictOf(collision, serial)).toBe(verdict));
+test.each(cases)('%s', async (_, collision, serial, verdict) =>
+  expect(await verdictOf(collision, serial)).toBe(verdict),
+);
 
 test('with strict consistency, a read during a write is compared', async () => {
-  expect(await verdictOf(seen([ok, read('half')]), () => seen([ok, ok]), { consistency: 'strict' })).toBe('data');
+  expect(await verdictOf(seen([ok, read('half')]), () => seen([ok, ok]), { consistency: 'strict' })).toBe(
+    'data',
+  );
 });
 
 test.each([
@@ -89,7 +176,8 @@ test('a pass lists the fields that it has not compared', async () => {
 });
 
 test('a repetition that takes another course teaches no noise', async () => {
-  const unrestored: SerialBehaviour = (count, run) => (run === 0 ? counter(count, 0) : seen([ok, call(409)], counted(7)));
+  const unrestored: SerialBehaviour = (count, run) =>
+    run === 0 ? counter(count, 0) : seen([ok, call(409)], counted(7));
   expect(await verdictOf(seen([ok, ok], counted(1)), unrestored)).toBe('data');
 });
 
@@ -106,7 +194,10 @@ describe('no verdict changes', () => {
     extra?(): object;
   }
 
-  function rewritten(observation: Observation, { name = (same) => same, value = (same) => same, extra }: Rewriting): Observation {
+  function rewritten(
+    observation: Observation,
+    { name = (same) => same, value = (same) => same, extra }: Rewriting,
+  ): Observation {
     const data = (part: unknown): unknown => {
       if (Array.isArray(part)) return part.map(data);
       if (!isFields(part)) return part === undefined ? part : value(part);
@@ -115,24 +206,51 @@ describe('no verdict changes', () => {
     const callOf = (one: Call): Call => {
       const output = extra ? { data: data(one.operation.output), ...extra() } : data(one.operation.output);
       const route = name(one.route!);
-      return { ...one, route, operation: { ...one.operation, f: route, title: route, request: { url: route }, output } };
+      return {
+        ...one,
+        route,
+        operation: { ...one.operation, f: route, title: route, request: { url: route }, output },
+      };
     };
     const side = (part: unknown) => part && { ...(data(part) as object), ...extra?.() };
     const changes = observation.changes.map((change) =>
-      change.store === 'postgres' ? { ...change, key: data(change.key) as Change['key'], before: side(change.before), after: side(change.after) } : change,
+      change.store === 'postgres'
+        ? {
+            ...change,
+            key: data(change.key) as Change['key'],
+            before: side(change.before),
+            after: side(change.after),
+          }
+        : change,
     );
-    return { ...observation, calls: observation.calls.map((one) => one && callOf(one)), probes: observation.probes.map(callOf), changes };
+    return {
+      ...observation,
+      calls: observation.calls.map((one) => one && callOf(one)),
+      probes: observation.probes.map(callOf),
+      changes,
+    };
   }
 
   const holdsFor = (rewritings: fc.Arbitrary<Rewriting>) =>
     fc.assert(
-      fc.asyncProperty(fc.constantFrom(...cases), rewritings, async ([, collision, serial, verdict], rewriting) => {
-        expect(await verdictOf(rewritten(collision, rewriting), (...run) => rewritten(serial(...run), rewriting))).toBe(verdict);
-      }),
+      fc.asyncProperty(
+        fc.constantFrom(...cases),
+        rewritings,
+        async ([, collision, serial, verdict], rewriting) => {
+          expect(
+            await verdictOf(rewritten(collision, rewriting), (...run) =>
+              rewritten(serial(...run), rewriting),
+            ),
+          ).toBe(verdict);
+        },
+      ),
       { numRuns: 200 },
     );
 
-  const words = fc.oneof(fc.constantFrom('id', 'createdAt', 'token', 'logout', 'sign-out', 'key', 'set', 'expires'), fc.stringMatching(/^[a-z]{2,8}$/));
+  const words = fc.oneof(
+    fc.constantFrom('id', 'createdAt', 'token', 'logout', 'sign-out', 'key', 'set', 'expires'),
+    fc.stringMatching(/^[a-z]{2,8}$/),
+  );
   const notations = fc.constantFrom<(n: number) => unknown>(
     (n) => String(n),
     (n) => 1_767_225_600_000 + n,
@@ -151,7 +269,9 @@ describe('no verdict changes', () => {
     ));
 
   test('if values are written in another way', () =>
-    holdsFor(notations.map((write) => ({ value: (value) => (typeof value === 'number' ? write(value) : value) }))));
+    holdsFor(
+      notations.map((write) => ({ value: (value) => (typeof value === 'number' ? write(value) : value) })),
+    ));
 
   test('if responses and rows get a noisy field', () =>
     holdsFor(

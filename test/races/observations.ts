@@ -24,15 +24,25 @@ export function access(text: string, atUs = 0, more: Partial<Access> = {}): Acce
   };
 }
 
-export const footprintOf = (...texts: string[]): Access[] => texts.map((text, at) => access(text, 1000 * (at + 1)));
+export const footprintOf = (...texts: string[]): Access[] =>
+  texts.map((text, at) => access(text, 1000 * (at + 1)));
 
 /** A request that overlaps all others. */
 export function call(status: number, output?: unknown, more: Partial<Call> = {}): Call {
   const { route = 'POST /things' } = more;
-  const answer = classify({ method: 'POST', url: '', headers: {} }, { status, headers: new Headers(), body: null });
+  const answer = classify(
+    { method: 'POST', url: '', headers: {} },
+    { status, headers: new Headers(), body: null },
+  );
   const times = { call: 0, return: 9, callUs: 0, returnUs: 9_000 };
   const operation = { process: 0, client: 'c1', f: route, title: route, answer, output, ...times };
-  return { operation: { ...operation, type: status < 500 ? 'ok' : 'info' }, route, footprint: [], isRead: false, ...more };
+  return {
+    operation: { ...operation, type: status < 500 ? 'ok' : 'info' },
+    route,
+    footprint: [],
+    isRead: false,
+    ...more,
+  };
 }
 
 export const row = (table: string, before: object | undefined, after: object | undefined): Change => ({
@@ -43,7 +53,11 @@ export const row = (table: string, before: object | undefined, after: object | u
   after,
 });
 
-export const seen = (calls: Observation['calls'], changes: Change[] = [], more: Partial<Observation> = {}): Observation => ({
+export const seen = (
+  calls: Observation['calls'],
+  changes: Change[] = [],
+  more: Partial<Observation> = {},
+): Observation => ({
   calls,
   changes,
   probes: [],
@@ -55,8 +69,17 @@ export const seen = (calls: Observation['calls'], changes: Change[] = [], more: 
 /** What a system does with so many equal requests, one at a time. Its calls are in the order in which they are sent. */
 export type SerialBehaviour = (count: number, repetition: number) => Observation;
 
-export function judged(observation: Observation, behave: SerialBehaviour, declared: Partial<TestedSystem> = {}): Promise<Fit> {
-  const system = { consistency: 'relaxed', ignore: [], support: { requests: [] }, ...declared } as TestedSystem;
+export function judged(
+  observation: Observation,
+  behave: SerialBehaviour,
+  declared: Partial<TestedSystem> = {},
+): Promise<Fit> {
+  const system = {
+    consistency: 'relaxed',
+    ignore: [],
+    support: { requests: [] },
+    ...declared,
+  } as TestedSystem;
   const round = observation.calls.map(() => ({ client: 'c1', f: 'request' }));
   return new Comparison(system, round, async ({ order, repetition }) => {
     const { calls, ...rest } = behave(order.length, repetition);
@@ -64,4 +87,5 @@ export function judged(observation: Observation, behave: SerialBehaviour, declar
   }).judge(observation);
 }
 
-export const verdictOf = async (...given: Parameters<typeof judged>) => (await judged(...given)).deviations[0]?.severity ?? 'passed';
+export const verdictOf = async (...given: Parameters<typeof judged>) =>
+  (await judged(...given)).deviations[0]?.severity ?? 'passed';

@@ -4,10 +4,10 @@ import { expect, test } from 'vitest';
 import { plainStyle } from '../../reports/style.ts';
 import { counterexampleLines, violationText } from '../../reports/terminal/counterexample.ts';
 import { omissionLines } from '../../reports/words/omissions.ts';
+import { buildCounterexample, type Outcome } from '../../sim/index.ts';
 import type { Call } from '../../sim/races/experiment.ts';
 import { violationOf } from '../../sim/races/violation.ts';
 import { access, call, judged, row, seen } from '../races/observations.ts';
-import { buildCounterexample, type Outcome } from '../../sim/index.ts';
 
 const booking = (client: number): Call => {
   const times = { call: client, return: 9 + client, callUs: 1_000, returnUs: 8_000 + 1_000 * client };
@@ -16,7 +16,10 @@ const booking = (client: number): Call => {
     isRead: false,
     route: title,
     footprint: statements.flatMap(([connection, , , line], seq) => {
-      return connection === client ? access(`${line === 13 ? 'w' : 'r'} db/booking`, 2_000 + 1_000 * seq, { reads: ['db/booking'] }) : []; }),
+      return connection === client
+        ? access(`${line === 13 ? 'w' : 'r'} db/booking`, 2_000 + 1_000 * seq, { reads: ['db/booking'] })
+        : [];
+    }),
     operation: {
       process: client,
       client: `c${client}`,
@@ -40,8 +43,17 @@ const statements = [
 test('says who collided, with their statements side by side, the serial order, and the rows before and after', async () => {
   const calls = [booking(1), booking(2)];
   const sold = (count: number) => [row('show', { id: 4, sold: 0 }, { id: 4, sold: count })];
- const collision = seen(calls, sold(2));
- const violations = [{ ...violationOf(collision, await judged(collision, () => seen([call(201), call(409)], sold(1))), new Map()), atUs: 20_000 }];
+  const collision = seen(calls, sold(2));
+  const violations = [
+    {
+      ...violationOf(
+        collision,
+        await judged(collision, () => seen([call(201), call(409)], sold(1))),
+        new Map(),
+      ),
+      atUs: 20_000,
+    },
+  ];
   const trace = statements.map(([connection, text, result, line], seq) => ({
     ...{ seq, event: seq, cause: -1, atUs: 2_000 + 1_000 * seq, type: 'statement', stage: 'done' },
     ...{ host: 'db', client: 'api', connection, text, result, where: { file: 'api.ts', line } },

@@ -1,5 +1,5 @@
 /** A failure costs as few runs as possible, and its file still has the replies of all that it rests on. */
-import { asShrunk, scriptFor } from '../../sim/search/shrink/shrink.ts';
+
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { runGuarded } from '../../sim/harness/guarded.ts';
@@ -11,8 +11,7 @@ import { callingThread } from '../../sim/runner/perform.ts';
 import { withReplies } from '../../sim/runner/recorded-services.ts';
 import { sweep } from '../../sim/runner/sweep.ts';
 import { withWorkerPool } from '../../sim/runner/worker-pool.ts';
-import type { Instance } from '../../sim/services/engine.ts';
-import { collectingReplies, ReplyCache, recorded } from '../../sim/services/replies.ts';
+import { asShrunk, scriptFor } from '../../sim/search/shrink/shrink.ts';
 import { loadInput } from '../../sim/testing/input.ts';
 import { projectOf } from '../process/projects.ts';
 import { hasServers, withoutServers } from '../services/servers.ts';
@@ -57,7 +56,7 @@ describe.skipIf(!hasServers)(`with a service (${withoutServers})`, () => {
 
     builds = 0;
     const scenario = scriptFor(outcome)!;
- const shrunk = asShrunk(scenario, outcome, await runFully({ ...loaded, scenario }, '1', options))!;
+    const shrunk = asShrunk(scenario, outcome, await runFully({ ...loaded, scenario }, '1', options))!;
     const services = await withReplies(loaded, { outcome, shrunk }, options);
     expect(builds).toBe(0);
 
@@ -77,4 +76,3 @@ test('a worker keeps what it remembers while it runs variants of a scenario', as
     expect((await runFully(loaded, '1', { pool })).wallMs).toBe(wallMs);
   });
 });
-
