@@ -2,7 +2,8 @@
  * Reads and undoes the changes in an SQLite database. It keeps a copy of the saved rows, and temporary triggers on each connection say
  * which rows to compare with it. Nothing is added to the database itself.
  */
-import { type Change, rowChanges, type Store } from '../../world/programs/store.ts';
+import type { SqliteDatabases } from '../../world/programs/sqlite-databases.ts';
+import type { Change, Store } from '../../world/programs/store.ts';
 import { changesSchema } from './footprint.ts';
 import type { NativeConnection } from './native.ts';
 import { noteFunction, quoted, SavedTable } from './saved-table.ts';
@@ -39,6 +40,7 @@ function succeeds(task: () => void): boolean {
 
 export class SqliteStore implements Store {
   readonly #database: TrackedDatabase;
+  readonly #databases: SqliteDatabases;
   readonly #tables = new Map<string, SavedTable>();
   /** Undefined until a state has been saved. */
   #saved: { readonly schema: string; readonly path: string | undefined } | undefined;
@@ -48,7 +50,8 @@ export class SqliteStore implements Store {
   #knowledge: 'current' | 'stale' | 'blind' = 'blind';
   readonly #withFunction = new WeakSet<NativeConnection>();
 
-  constructor(database: TrackedDatabase) {
+  constructor(database: TrackedDatabase, databases: SqliteDatabases) {
+    this.#databases = databases;
     this.#database = database;
   }
 
@@ -74,7 +77,7 @@ export class SqliteStore implements Store {
     this.#refresh();
     return [...this.#tables.values()].flatMap((table) => {
       const place = `${this.#database.diskName}/${table.name}`;
-      return rowChanges({ store: 'sqlite', place }, table.key, table.versions());
+      return this.#databases.changesAt(place, table.key, table.versions());
     });
   }
 

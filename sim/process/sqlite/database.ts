@@ -35,7 +35,7 @@ function createFolder(): string {
 }
 
 export class PrivateDatabase implements SqliteDatabase, TrackedDatabase {
-  readonly store: SqliteStore = new SqliteStore(this);
+  readonly store: SqliteStore;
   readonly diskName: string;
   readonly hosts = new Set<string>();
   readonly connections = new Set<OpenConnection>();
@@ -53,6 +53,7 @@ export class PrivateDatabase implements SqliteDatabase, TrackedDatabase {
 
   constructor(system: SocketProcess, open: OpenNative, path?: string) {
     this.note = `skerry keeps SQLite database ${system.host.run.sqlite.all.push(this)} elsewhere.\n`;
+    this.store = new SqliteStore(this, system.host.run.sqlite);
     this.diskName = system.host.diskName;
     this.path = path;
     this.#folder = path === undefined ? undefined : unguarded(createFolder);

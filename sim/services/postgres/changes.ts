@@ -3,7 +3,7 @@ import { type Change, type RowVersion, rowChanges, type Store } from '../../worl
 import { QueryError } from '../dialect.ts';
 import { ServiceSession } from '../session.ts';
 import { succeeds, type TrackedService } from '../tracked.ts';
-import { installation, own, trackingMark } from './change-log.ts';
+import { installation, prefix, trackingMark } from './change-log.ts';
 
 interface Log {
   readonly entries: number;
@@ -100,14 +100,14 @@ class TrackedDatabase {
   log(): Log {
     const activity = this.#service.activity();
     if (this.#known?.activity === activity) return this.#known.log;
-    const read = `select ${own}_read() as value`;
+    const read = `select ${prefix}_read() as value`;
     let log: Log;
     try {
       log = this.#value(`set transaction isolation level read committed; ${read}`);
     } catch (error) {
       if ((error as QueryError).code !== undefinedFunction) throw error;
       this.#savedSchema = undefined;
-      log = this.#write(`${installation}; insert into ${own}_log (count) values (1); ${read}`);
+      log = this.#write(`${installation}; insert into ${prefix}_log (count) values (1); ${read}`);
     }
     this.#schema = log.schema ?? this.#schema;
     this.#known = { log, activity };
@@ -128,12 +128,12 @@ class TrackedDatabase {
   }
 
   undo(): boolean {
-    const undo = `set local session_replication_role = replica; set local enable_seqscan = off; select ${own}_undo() as value`;
+    const undo = `set local session_replication_role = replica; set local enable_seqscan = off; select ${prefix}_undo() as value`;
     return this.#emptyLog(undo) && this.#schema === this.#savedSchema;
   }
 
   save(): void {
-    this.#emptyLog(`delete from ${own}_log; select true as value`);
+    this.#emptyLog(`delete from ${prefix}_log; select true as value`);
     this.#savedSchema = this.#schema;
   }
 
@@ -166,7 +166,7 @@ class TrackedDatabase {
       this.#value(`vacuum (skip_locked, truncate false, parallel 0) ${names}`);
       this.#write(updates!);
     }
-    this.#value(`vacuum (skip_locked) ${own}_log`);
+    this.#value(`vacuum (skip_locked) ${prefix}_log`);
   }
 
   /** The commit is sent separately, so statements that have to wait for a lock never take effect. */

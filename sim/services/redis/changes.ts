@@ -168,7 +168,7 @@ export class RedisStore implements Store {
       return types[at] === 'none' ? [] : [{ id, parse, commands }];
     });
     const replies = this.#forKeys(
-      found.flatMap(({ id, commands }) => commands.map((one) => [id, one] as const)),
+      found.flatMap(({ id, commands }) => commands.map((command) => [id, command] as const)),
     ).values();
     for (const id of ids) this.#current.set(id, undefined);
     for (const { id, parse, commands } of found) {

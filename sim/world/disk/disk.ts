@@ -4,7 +4,7 @@
  */
 import type { Storage } from '../spec.ts';
 import { Directory, type Draw, type LostName } from './directory.ts';
-import { type Change, FileContent } from './file-content.ts';
+import { type ContentChange, FileContent } from './file-content.ts';
 import { type FileLoss, losePower } from './power-loss.ts';
 import type { StoredFile, SyncOutcome } from './stored-file.ts';
 
@@ -157,7 +157,7 @@ export class StoredFiles {
     return losePower(this.#directory, { storage, draw, atomicRenames, lost });
   }
 
-  #change(name: string, change: Change): void {
+  #change(name: string, change: ContentChange): void {
     (this.#directory.get(name) ?? this.#directory.create(name)).change(change);
   }
 }

@@ -1,7 +1,7 @@
 /** The bytes of a file. Most are never read before they are replaced, so changes are only applied when someone looks. */
 
 /** A change to the content of a file. The bytes of a change are never modified. */
-export type Change =
+export type ContentChange =
   | { readonly offset: number; readonly bytes: Uint8Array }
   /** A truncation. */
   | { readonly length: number };
@@ -17,7 +17,7 @@ export class FileContent {
   /** Whether others use the buffer too, so that it must be copied before it is changed. */
   #isShared = false;
   #bufferLength = 0;
-  #pending: Change[] = [];
+  #pending: ContentChange[] = [];
 
   /** @param bytes are neither copied nor changed, so the files of a project are in memory only once for all machines and runs */
   static sharing(bytes: Uint8Array): FileContent {
@@ -38,7 +38,7 @@ export class FileContent {
     return this.#bytes().subarray(Math.min(offset, this.length), Math.min(offset + length, this.length));
   }
 
-  apply(change: Change): void {
+  apply(change: ContentChange): void {
     this.length =
       'bytes' in change ? Math.max(this.length, change.offset + change.bytes.length) : change.length;
     if (this.#pending.push(change) === pendingMax) this.#bytes();
@@ -46,7 +46,7 @@ export class FileContent {
 
   /** Like a write that cannot extend the file: what would be beyond its end is ignored. */
   overwrite(offset: number, bytes: Uint8Array): void {
-    this.#own();
+    this.#unshare();
     if (offset < this.length) this.#bytes().set(bytes.subarray(0, this.length - offset), offset);
   }
 
@@ -63,7 +63,7 @@ export class FileContent {
   /** The buffer with all changes. */
   #bytes(): Uint8Array {
     if (this.#pending.length === 0) return this.#buffer;
-    this.#own();
+    this.#unshare();
     for (const change of this.#pending) {
       if ('bytes' in change) {
         this.#resize(Math.max(this.#bufferLength, change.offset + change.bytes.length));
@@ -74,7 +74,7 @@ export class FileContent {
     return this.#buffer;
   }
 
-  #own(): void {
+  #unshare(): void {
     if (this.#isShared) this.#buffer = this.#buffer.slice(0, this.#bufferLength);
     this.#isShared = false;
   }

@@ -1,7 +1,7 @@
 /** What a power loss does to changes that were not synced. */
 import type { Storage } from '../spec.ts';
 import type { Directory, Draw } from './directory.ts';
-import type { Change } from './file-content.ts';
+import type { ContentChange } from './file-content.ts';
 import type { StoredFile } from './stored-file.ts';
 
 /** What one file has lost. */
@@ -81,10 +81,10 @@ function loseWrites(file: StoredFile, { storage, draw }: PowerLoss): FileLoss {
 }
 
 /** The parts of a change that survive or are lost on their own. */
-function sectorsOf(change: Change): Change[] {
+function sectorsOf(change: ContentChange): ContentChange[] {
   if ('length' in change) return [change];
   const { length } = change.bytes;
-  const parts: Change[] = [];
+  const parts: ContentChange[] = [];
   for (let at = 0; at < length; ) {
     const end = Math.min(length, at + sectorBytes - ((change.offset + at) % sectorBytes));
     parts.push({ offset: change.offset + at, bytes: change.bytes.subarray(at, end) });

@@ -7,7 +7,7 @@
  * from fsync Failures?*, USENIX ATC 2020, §3). Truncations are metadata and stay for the next sync.
  */
 import { invariant } from '../../kernel/invariant.ts';
-import { type Change, FileContent } from './file-content.ts';
+import { type ContentChange, FileContent } from './file-content.ts';
 
 /** What a sync does in the end. `lies`: it reports success, but makes nothing durable. */
 export type SyncOutcome = 'honest' | 'lies' | 'fails';
@@ -17,7 +17,7 @@ export class StoredFile {
   /** The content as readers see it, whether or not it is durable. */
   current = new FileContent();
   /** The changes that are not durable yet, oldest first. */
-  unsynced: Change[] = [];
+  unsynced: ContentChange[] = [];
   /** The name that the file had before the run, as long as its content is the same. */
   installedAs: string | undefined;
   /** Grows whenever the content may have changed. */
@@ -26,7 +26,7 @@ export class StoredFile {
   modifiedMs: number | undefined;
 
   /** The last change that a lying sync claimed. */
-  #claimed: Change | undefined;
+  #claimed: ContentChange | undefined;
   /** Whether readers see writes that a failed sync has dropped. */
   #hasDropped = false;
   /** The range of the writes that the last sync made durable. */
@@ -50,7 +50,7 @@ export class StoredFile {
     return bytes;
   }
 
-  change(change: Change): void {
+  change(change: ContentChange): void {
     if ('length' in change) this.#truncated(change.length);
     else if (this.#originals.length > 0) this.#overwritten(change.offset, change.bytes.length);
     this.installedAs = undefined;
@@ -84,7 +84,7 @@ export class StoredFile {
    * @param changesLost whether any change is missing from `survivors`
    * @returns how many bytes were lost that a lying sync had claimed
    */
-  losePower(survivors: readonly Change[], changesLost: boolean): number {
+  losePower(survivors: readonly ContentChange[], changesLost: boolean): number {
     const claimed = this.unsynced.slice(0, this.#claimedCount());
     let claimedBytesLost = 0;
     for (const change of claimed) claimedBytesLost += sizeOf(change);
@@ -129,7 +129,7 @@ export class StoredFile {
     this.#hasDropped = copy.#hasDropped;
   }
 
-  #persist(synced: readonly Change[]): void {
+  #persist(synced: readonly ContentChange[]): void {
     let [start, end] = [Number.POSITIVE_INFINITY, 0];
     for (const change of synced) {
       this.durable.apply(change);
@@ -144,7 +144,7 @@ export class StoredFile {
     this.#lastEnd = end;
   }
 
-  #drop(changes: readonly Change[]): void {
+  #drop(changes: readonly ContentChange[]): void {
     const truncations = changes.filter((change) => 'length' in change);
     this.unsynced.unshift(...truncations);
     if (truncations.length < changes.length) this.#hasDropped = true;
@@ -172,9 +172,9 @@ export class StoredFile {
   }
 }
 
-const sizeOf = (change: Change): number => ('bytes' in change ? change.bytes.length : 0);
+const sizeOf = (change: ContentChange): number => ('bytes' in change ? change.bytes.length : 0);
 
-function isPart(part: Change, whole: Change): boolean {
+function isPart(part: ContentChange, whole: ContentChange): boolean {
   if (part === whole) return true;
   return 'bytes' in part && 'bytes' in whole && part.bytes.buffer === whole.bytes.buffer;
 }

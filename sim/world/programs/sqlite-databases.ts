@@ -1,5 +1,5 @@
 /** The SQLite databases that programs have opened. `sim/process/sqlite` implements them. */
-import type { Store } from './store.ts';
+import { type Change, type RowVersion, rowChanges, type Store } from './store.ts';
 
 export interface SqliteDatabase {
   readonly store: Store;
@@ -26,6 +26,11 @@ export class SqliteDatabases {
   connections = 0;
   /** Whether `trackChanges` has been called. */
   areTracked = false;
+
+  /** See `rowChanges`. */
+  changesAt(place: string, key: readonly string[], versions: readonly RowVersion[]): Change[] {
+    return rowChanges({ store: 'sqlite', place }, key, versions);
+  }
 
   /** Where programs see the databases on a disk. */
   pathsOn(disk: string): string[] {

@@ -1,14 +1,14 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { StoredFiles } from '../../../sim/world/disk/disk.ts';
-import { type Change, FileContent } from '../../../sim/world/disk/file-content.ts';
+import { type ContentChange, FileContent } from '../../../sim/world/disk/file-content.ts';
 
 const change = fc.oneof(
   fc.record({ offset: fc.nat(40), bytes: fc.uint8Array({ maxLength: 20 }) }),
   fc.record({ length: fc.nat(60) }),
 );
 
-function changed(before: readonly number[], applied: Change): number[] {
+function changed(before: readonly number[], applied: ContentChange): number[] {
   const length =
     'bytes' in applied ? Math.max(before.length, applied.offset + applied.bytes.length) : applied.length;
   const written = (at: number) => ('bytes' in applied ? applied.bytes[at - applied.offset] : undefined);
