@@ -7,6 +7,8 @@ export function patched(file: string, code: string): string {
   if (!/node_modules[/\\]bcryptjs[/\\]/.test(file)) return code;
   return code.replace(/(?<=^ *)function (_crypt|random|randomBytes)\(/gm, (head, name) => {
     const wrapper = `globalThis[Symbol.for('${wrappersKey.description}')]?.${name === '_crypt' ? 'crypt' : 'salt'}`;
-    return `${name} = ${wrapper}(${name}) ?? ${name}; ${head}`;
+    // Each round reads the clock, which takes virtual time. A hash must take as long whether or not it is remembered.
+    const clock = name === '_crypt' ? 'var Date = { now: () => 0 }; ' : '';
+    return `${clock}${name} = ${wrapper}(${name}) ?? ${name}; ${head}`;
   });
 }

@@ -34,12 +34,14 @@ describe.runIf(hasPackages)(`packages (${withoutPackages})`, { timeout: 300_000 
     };
     const machines = { api: inPackages('passwords/costly.js') };
     const { loaded } = await loadInput({ machines, workload, duration: '200ms', recovery: '0s' }, {});
+    const fingerprint = async () => (await runFully(loaded, '1', { pool: callingThread })).fingerprint;
+    expect(await fingerprint(), 'with and without remembered hashes').toBe(await fingerprint());
     const linesOf = async (seed: string) =>
       (await runFully(loaded, seed, { pool: callingThread })).record!.trace.flatMap((event) =>
         event.type === 'log' && event.name === 'stdout' ? [String(event.fields?.line)] : [],
       );
     const [first, second] = [await linesOf('1'), await linesOf('2')];
-    for (const line of first) expect(line).toMatch(/^\$2b\$(05|31)\$.{53} true true false false$/);
+    for (const line of first) expect(line).toMatch(/^\$2b\$(05|11|31)\$.{53} true true false false$/);
     expect(first.slice(0, 5).map((line, at) => line === second[at])).toEqual([
       true,
       true,

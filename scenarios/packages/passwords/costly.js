@@ -6,7 +6,7 @@ import bcryptjs from 'bcryptjs';
 const seeded = '$2b$05$1THPdPbMweEWmTuA0N.A1.QmDrmogJUBEvEwfcQuUK5GBiIaip4Am';
 
 createServer(async ({ url }, response) => {
-  const cost = url === '/login' ? 5 : 31;
+  const cost = url === '/login' ? 11 : 31;
   const hashes = [await bcryptjs.hash('secret', cost), await bcrypt.hash('secret', cost), seeded];
   for (const hash of hashes) {
     const accepts = async (word) => [await bcryptjs.compare(word, hash), bcrypt.compareSync(word, hash)];
