@@ -8,7 +8,7 @@ export function patched(file: string, code: string): string {
   return code.replace(/(?<=^ *)function (_crypt|random|randomBytes)\(/gm, (head, name) => {
     const wrapper = `globalThis[Symbol.for('${wrappersKey.description}')]?.${name === '_crypt' ? 'crypt' : 'salt'}`;
     // Each round reads the clock, which takes virtual time. A hash must take as long whether or not it is remembered.
-    const clock = name === '_crypt' ? 'var Date = { now: () => 0 }; ' : '';
+    const clock = name === '_crypt' ? 'function Date() {} Date.now = () => 0; ' : '';
     return `${clock}${name} = ${wrapper}(${name}) ?? ${name}; ${head}`;
   });
 }
