@@ -1,18 +1,20 @@
 /** Everything that a sweep tries, the likeliest first, and divided into parts. It depends on nothing but the scenario and the programs. */
+
 import type { Outcome } from '../run/outcome.ts';
+import type { Scenario } from '../scenario/scenario.ts';
 import { kindOfData, readBy, writtenBy } from '../world/programs/footprints.ts';
 import { behaviourOf, type Experiment } from './experiment.ts';
 import { type Concern, freshStart, Lab } from './lab.ts';
 import { Moves } from './moves.ts';
 import { type Meeting, meetingsOf } from './pairs.ts';
 import { Profiler } from './profiles.ts';
-import { allowedIn, disturbances } from './schedules.ts';
+import { allowedIn, disturbances, type Holding } from './schedules.ts';
 import { Survey } from './survey.ts';
 import { steadyScenario, type TestedSystem } from './system.ts';
 import { watchClients, watchedMeetings } from './watched.ts';
 
 /** An experiment without its schedule. */
-export interface AgendaItem extends Experiment {
+export interface AgendaItem extends Experiment, Pick<Holding, 'share'> {
   /** `book × cancel`, or the name of a single request. */
   readonly name: string;
   /** Whether an earlier item has the same requests. It is then dropped if one of them does nothing in either order. */
@@ -41,6 +43,8 @@ export interface Agenda {
 
 /** The work of a part, in accesses. It outweighs the start of the system, and takes a few seconds. */
 const partWork = 8_000;
+/** Of a pair with more accesses, the likely schedules come first, and the others at the end of the agenda. */
+const shortAccessesMax = 40;
 const workOf = { experiment: 6, freshStart: 60 };
 
 /** @throws WorldEnded the system cannot be simulated */
@@ -86,42 +90,14 @@ export async function agendaOf(given: TestedSystem): Promise<Agenda> {
     if (twin!.profiles.get(f)?.drift.some((value) => drift.includes(value))) lab.remedies.set(f, freshStart);
 
   const requestOf = (f: string) => requests.find(({ name }) => name === f);
-  const names = new Set<string>();
-  const pairs = new Set<string>();
-  const parts: AgendaItem[][] = [[]];
-  let work = 0;
-  for (const { state, round, probes, situations } of watched ?? meetingsOf(profiler, moves)) {
-    const name = round
-      .map(({ f }) => f)
-      .sort()
-      .join(' × ');
-    const remedy = lab.remedyFor(round);
-    const accesses = situations.flatMap(({ call }) => call.footprint).length;
-    const usual = {
-      ...situations[0]!,
-      isRetried: requestOf(name)?.isRetried === true,
-      usesMemory: remedy > 0,
-    };
-    const schedules =
-      round.length > 1 ? 2 + accesses / 2 : disturbances(round[0]!, usual, allowedIn(given.scenario)).length;
-    if (round.length > 1) pairs.add(name);
-    if (schedules === 0 || [...pairs].indexOf(name) >= (system.scenario.workload.rounds ?? pairs.size))
-      continue;
-    if (work >= partWork) [work] = [0, parts.push([])];
-    work +=
-      (3 + schedules) *
-      (accesses +
-        probes.length +
-        workOf[remedy === freshStart || round.length === 1 ? 'freshStart' : 'experiment']);
-    const controls = situations.map(({ walk, call }) => ({
-      experiment: profiler.experimentOf(walk.slice(0, -1), walk.slice(-1)),
-      behaviour: behaviourOf(call),
-    }));
-    parts
-      .at(-1)!
-      .push({ ...profiler.experimentOf(state, round, probes), name, isVariant: names.has(name), controls });
-    names.add(name);
-  }
+  const meetings = watched ?? meetingsOf(profiler, moves);
+  const pairs = [...new Set(meetings.filter(({ round }) => round.length > 1).map(nameOf))];
+  const untried = new Set(pairs.slice(system.scenario.workload.rounds ?? pairs.length));
+  const parts = partsOf(
+    meetings.filter((meeting) => !untried.has(nameOf(meeting))),
+    profiler,
+    given.scenario,
+  );
 
   const footprint = [...profiles.values()].flatMap(({ situations }) =>
     situations.flatMap(({ call }) => call.footprint),
@@ -137,7 +113,7 @@ export async function agendaOf(given: TestedSystem): Promise<Agenda> {
       : place;
   return {
     parts,
-    pairs: pairs.size,
+    pairs: pairs.length,
     remedies: lab.remedies,
     ambient: [
       ...new Set(
@@ -154,4 +130,59 @@ export async function agendaOf(given: TestedSystem): Promise<Agenda> {
     concerns: lab.concerns,
     outcomes,
   };
+}
+
+const nameOf = ({ round }: Meeting): string =>
+  round
+    .map(({ f }) => f)
+    .sort()
+    .join(' × ');
+const accessesOf = ({ situations }: Meeting): number =>
+  situations.flatMap(({ call }) => call.footprint).length;
+
+/** @param scenario says which faults are allowed */
+function partsOf(meetings: readonly Meeting[], profiler: Profiler, scenario: Scenario): AgendaItem[][] {
+  const isLong = (meeting: Meeting) => meeting.round.length > 1 && accessesOf(meeting) > shortAccessesMax;
+  const shares = [
+    ...meetings.map((meeting) => [meeting, isLong(meeting) ? 'likely' : undefined] as const),
+    ...meetings.filter(isLong).map((meeting) => [meeting, 'rest'] as const),
+  ];
+  const names = new Set<string>();
+  const parts: AgendaItem[][] = [[]];
+  let work = 0;
+  for (const [meeting, share] of shares) {
+    const { state, round, probes, situations } = meeting;
+    const [name, accesses, remedy] = [nameOf(meeting), accessesOf(meeting), profiler.lab.remedyFor(round)];
+    const isRetried = profiler.system.support.requests.some(
+      (request) => request.name === name && request.isRetried,
+    );
+    const usual = { ...situations[0]!, isRetried, usesMemory: remedy > 0 };
+    const schedules =
+      round.length > 1
+        ? 2 + accesses / (share === 'likely' ? 12 : 3)
+        : disturbances(round[0]!, usual, allowedIn(scenario)).length;
+    if (schedules === 0) continue;
+    if (work >= partWork) {
+      parts.push([]);
+      work = 0;
+    }
+    work +=
+      (3 + schedules) *
+      (accesses +
+        probes.length +
+        workOf[remedy === freshStart || round.length === 1 ? 'freshStart' : 'experiment']);
+    const controls = situations.map(({ walk, call }) => ({
+      experiment: profiler.experimentOf(walk.slice(0, -1), walk.slice(-1)),
+      behaviour: behaviourOf(call),
+    }));
+    parts.at(-1)!.push({
+      ...profiler.experimentOf(state, round, probes),
+      name,
+      share,
+      isVariant: names.has(name),
+      controls,
+    });
+    names.add(name);
+  }
+  return parts;
 }

@@ -214,11 +214,17 @@ export class Bench {
   }
 
   /** The check that a whole run of the last experiment is likely to violate, if any. */
-  get concern(): 'requests-answered' | 'connections-returned' | 'invariants' | undefined {
-    const { world, invariants } = this.#run;
-    if (world.machines.some(({ service }) => service?.keptConnections().length))
-      return 'connections-returned';
-    return this.#hasOpenRequests ? 'requests-answered' : invariants.holdNow() ? undefined : 'invariants';
+  get concern(): 'requests-answered' | 'invariants' | undefined {
+    return this.#hasOpenRequests
+      ? 'requests-answered'
+      : this.#run.invariants.holdNow()
+        ? undefined
+        : 'invariants';
+  }
+
+  /** How many connections are still held by requests that have been answered. */
+  get keptConnections(): number {
+    return this.#run.world.machines.flatMap(({ service }) => service?.keptConnections() ?? []).length;
   }
 
   /** Lets the clients run their own program, one operation at a time, and returns the first operations. */

@@ -18,7 +18,7 @@ import {
   type Move,
   type Observation,
 } from './experiment.ts';
-import { freshStart, type Lab, unlessAbandoned } from './lab.ts';
+import { freshStart, type Lab, remedyAfter, unlessAbandoned } from './lab.ts';
 import type { Walk } from './moves.ts';
 import { generalized, mismatches } from './noise.ts';
 import { resultOf } from './result.ts';
@@ -102,14 +102,21 @@ export class Profiler {
    * The lab keeps the first remedy with which that is so.
    */
   async profile(walk: Walk, reads: Walk): Promise<RequestProfile | undefined> {
-    let profile: RequestProfile | undefined;
-    const check = async () => {
-      const result = await this.#check(walk, reads.slice(0, probesMax));
-      profile = result?.profile;
-      return result?.isRestored ?? true;
-    };
-    await unlessAbandoned(this.lab.untilRestored(walk.slice(-1), check));
-    return profile;
+    const { lab } = this;
+    const { f } = walk.at(-1)!;
+    let behaviour: string | undefined;
+    for (;;) {
+      const remedy = lab.remedyFor(walk.slice(-1));
+      const result = await unlessAbandoned(this.#check(walk, reads.slice(0, probesMax)));
+      if (result === undefined && behaviour === undefined) return undefined;
+      behaviour ??= result!.behaviours[0];
+      const isRestored = result?.readsAsBefore && result.behaviours.every((other) => other === behaviour);
+      if (isRestored || (result ? lab.remedyFor(walk.slice(-1)) : remedy) === freshStart)
+        return result?.profile;
+      // Otherwise the reads would show the effect from the beginning of the next check.
+      if (!result?.readsAsBefore) await lab.close();
+      lab.remedies.set(f, remedyAfter(remedy));
+    }
   }
 
   async #check(walk: Walk, probes: Walk) {
@@ -164,9 +171,8 @@ export class Profiler {
         shownBy,
         drift: drift.map((each) => JSON.stringify(each)),
       },
-      isRestored:
-        [slow, again].every(({ calls }) => behaviourOf(calls[0]!) === behaviourOf(call)) &&
-        mismatches(usual, before).length === 0,
+      behaviours: [first, slow, again].map(({ calls }) => behaviourOf(calls[0]!)),
+      readsAsBefore: mismatches(usual, before).length === 0,
     };
   }
 

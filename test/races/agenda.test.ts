@@ -101,13 +101,22 @@ describe('schedules', () => {
   const textOf = ({ by, on = '', after }: Interruption) => `${by} ${on}#${after}`;
 
   test('hold a request only where its rival matters, and name the place by its table', () => {
-    const groups = overtakings(round, lead, footprintOf('w db/stock'), false).filter(
+    const groups = overtakings(round, lead, footprintOf('w db/stock'), { usesMemory: false }).filter(
       ({ length }) => length > 0,
     );
     expect(groups.map((group) => group.map(([first]) => textOf(first!.interrupt!)))).toEqual([
       ['others db/stock#1', 'others db/stock#2'],
       ['others #4'],
     ]);
+  });
+
+  test('of a long request begin with the last read before a write, and leave nothing out', () => {
+    const pointsOf = (share: 'likely' | 'rest') =>
+      overtakings(round, lead, footprintOf('w db/user', 'w db/stock'), { usesMemory: false, share })
+        .flat()
+        .map(([first]) => textOf(first!.interrupt!));
+    expect(pointsOf('likely')).toEqual(['others db/stock#1', 'others #4']);
+    expect(pointsOf('rest')).toEqual(['others db/user#1', 'others db/stock#2']);
   });
 
   test('have only the faults that are allowed, and one crash for each transaction', () => {

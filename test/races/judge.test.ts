@@ -14,6 +14,12 @@ const counted = (n: number) => (n === 0 ? [] : [row('usage', { n: 0 }, { n })]);
 const added = (table: string, ...ids: number[]) => ids.map((id) => row(table, undefined, { id }));
 const killed = (more: Partial<Call> = {}) => call(502, undefined, { fault: { by: 'kill' }, ...more });
 const lock: Change = { store: 'redis', place: 'cache/lock', after: { value: '1', expires: true } };
+const logFile = (text: string): Change => ({
+  store: 'file',
+  place: 'api/log',
+  before: { text: '' },
+  after: { text },
+});
 const charge: Change = { store: 'call', place: 'bank', after: { body: { amount: 5 } } };
 const removal = (output?: unknown, more: Partial<Call> = {}) =>
   call(200, output, { idempotence: 'removes', ...more });
@@ -69,6 +75,18 @@ const cases: [title: string, collision: Observation, serial: SerialBehaviour, ve
     'an extra row that a request reads',
     seen([ok, ok], added('log', 1, 2), { earlier: [read(0)] }),
     logged,
+    'data',
+  ],
+  [
+    'an extra line in a log',
+    seen([ok, ok], [logFile('a\nretry\nb\n')]),
+    () => seen([ok, ok], [logFile('a\nb\n')]),
+    'warning',
+  ],
+  [
+    'a lost line in a file',
+    seen([ok, ok], [logFile('a\n')]),
+    () => seen([ok, ok], [logFile('a\nb\n')]),
     'data',
   ],
   ['an extra call to a mock', seen([ok, call(409)], [charge, charge]), once(ok, 409, [charge]), 'data'],

@@ -1,9 +1,9 @@
 /** Reads and undoes the changes in a Postgres server, at a cost that depends on their size. `change-log.ts` is the server's part. */
 import { type Change, type RowVersion, rowChanges, type Store } from '../../world/programs/store.ts';
-import { QueryError } from '../dialect.ts';
-import { ServiceSession } from '../session.ts';
+import type { QueryError } from '../dialect.ts';
+import type { ServiceSession } from '../session.ts';
 import { succeeds, type TrackedService } from '../tracked.ts';
-import { installation, own, trackingMark } from './change-log.ts';
+import { installation, prefix, } from './change-log.ts';
 
 interface Log {
   readonly entries: number;
@@ -118,14 +118,14 @@ class TrackedDatabase {
   log(): Log {
     const activity = this.#service.activity();
     if (this.#known?.activity === activity) return this.#known.log;
-    const read = `select ${own}_read() as value`;
+    const read = `select ${prefix}_read() as value`;
     let log: Log;
     try {
       log = this.#value(`set transaction isolation level read committed; ${read}`);
     } catch (error) {
       if ((error as QueryError).code !== undefinedFunction) throw error;
       this.#savedSchema = undefined;
-      log = this.#write(`${installation}; insert into ${own}_log (count) values (1); ${read}`);
+      log = this.#write(`${installation}; insert into ${prefix}_log (count) values (1); ${read}`);
     }
     this.#schema = log.schema ?? this.#schema;
     this.#known = { log, activity };
@@ -146,6 +146,7 @@ class TrackedDatabase {
   }
 
   undo(): boolean {
+<<<<<<< HEAD
     return this.#emptyLog(undoing) && this.#schema === this.#savedSchema;
   }
 
@@ -160,6 +161,14 @@ class TrackedDatabase {
     const isFirst = this.#firstSchema === undefined;
     this.#hasMovedOn ||= !isFirst && this.log().entries > 0;
     this.#emptyLog(`${isFirst ? `delete from ${own}_log` : moving('log', 'earlier')}; select true as value`);
+=======
+    const undo = `set local session_replication_role = replica; set local enable_seqscan = off; select ${prefix}_undo() as value`;
+    return this.#emptyLog(undo) && this.#schema === this.#savedSchema;
+  }
+
+  save(): void {
+    this.#emptyLog(`delete from ${prefix}_log; select true as value`);
+>>>>>>> 38503d1483259937be8dec738db3fbce4ca3fa4a
     this.#savedSchema = this.#schema;
     this.#firstSchema ??= this.#schema;
   }
@@ -193,7 +202,11 @@ class TrackedDatabase {
       this.#value(`vacuum (skip_locked, truncate false, parallel 0) ${names}`);
       this.#write(updates!);
     }
-    this.#value(`vacuum (skip_locked) ${own}_log, ${own}_earlier`);
+<<<<<<< HEAD
+    this.#value(`vacuum (skip_locked) $own_log, $own_earlier`);
+=======
+    this.#value(`vacuum (skip_locked) $prefix_log`);
+>>>>>>> 38503d1483259937be8dec738db3fbce4ca3fa4a
   }
 
   /** The commit is sent separately, so statements that have to wait for a lock never take effect. */
@@ -202,7 +215,7 @@ class TrackedDatabase {
     try {
       value =
         this.#value(`begin isolation level read committed, read write; set local session authorization postgres;
-        set local lock_timeout = 1; set local synchronous_commit = off; ${statements}`);
+        set local lock_timeout = 1; set local synchronous_commit = off; $statements`);
     } catch (error) {
       if (error instanceof QueryError && error.code !== 'WAIT') this.#value('rollback');
       throw error;
