@@ -17,16 +17,11 @@ const plpgsql = `language plpgsql security definer set search_path = pg_catalog 
 
 export const installation = `
   -- An entry without a relation says that the schema may have changed.
-<<<<<<< HEAD
-  create table ${own}_log (relation oid, count int, address tid, literal text collate "C", data text collate "C");
-  alter table ${own}_log replica identity full;
-  -- The entries between the first state and the saved one.
-  create table ${own}_earlier (like ${own}_log);
-  alter table ${own}_earlier replica identity full;
-=======
   create table ${prefix}_log (relation oid, count int, address tid, literal text collate "C", data text collate "C");
   alter table ${prefix}_log replica identity full;
->>>>>>> 38503d1483259937be8dec738db3fbce4ca3fa4a
+  -- The entries between the first state and the saved one.
+  create table ${prefix}_earlier (like ${prefix}_log);
+  alter table ${prefix}_earlier replica identity full;
 
   create view ${prefix}_net as
     select relation, literal, min(data) as data, sum(count) as count, array_agg(address) as addresses, min(address) as address
@@ -109,16 +104,11 @@ export const installation = `
           where attrelid = t.relation and attnum > 0 and not attisdropped and attgenerated = '')
       ) using t.literals, t.counts, t.addresses;
     end loop;
-<<<<<<< HEAD
-    if exists (select from ${own}_net where (select true from pg_class where oid = relation)) then return false; end if;
-    -- Rows of the saved state have new addresses.
-    insert into ${own}_earlier select relation, 0, address, literal, data from ${own}_log
-      where count > 0 and literal in (select literal from ${own}_earlier);
-    delete from ${own}_log;
-=======
     if exists (select from ${prefix}_net where (select true from pg_class where oid = relation)) then return false; end if;
+    -- Rows of the saved state have new addresses.
+    insert into ${prefix}_earlier select relation, 0, address, literal, data from ${prefix}_log
+      where count > 0 and literal in (select literal from ${prefix}_earlier);
     delete from ${prefix}_log;
->>>>>>> 38503d1483259937be8dec738db3fbce4ca3fa4a
     return true;
   end $$;
 

@@ -1,9 +1,9 @@
 /** Reads and undoes the changes in a Postgres server, at a cost that depends on their size. `change-log.ts` is the server's part. */
 import { type Change, type RowVersion, rowChanges, type Store } from '../../world/programs/store.ts';
-import type { QueryError } from '../dialect.ts';
-import type { ServiceSession } from '../session.ts';
+import { QueryError } from '../dialect.ts';
+import { ServiceSession } from '../session.ts';
 import { succeeds, type TrackedService } from '../tracked.ts';
-import { installation, prefix, } from './change-log.ts';
+import { installation, prefix, trackingMark } from './change-log.ts';
 
 interface Log {
   readonly entries: number;
@@ -25,9 +25,9 @@ interface Log {
 const entriesPerVacuum = 500;
 const undefinedFunction = '42883';
 
-const undoing = `set local session_replication_role = replica; set local enable_seqscan = off; select ${own}_undo() as value`;
+const undoing = `set local session_replication_role = replica; set local enable_seqscan = off; select ${prefix}_undo() as value`;
 const moving = (from: string, to: string): string =>
-  `with moved as (delete from ${own}_${from} returning *) insert into ${own}_${to} select * from moved`;
+  `with moved as (delete from ${prefix}_${from} returning *) insert into ${prefix}_${to} select * from moved`;
 
 export class PostgresStore implements Store {
   readonly #service: TrackedService;
@@ -146,7 +146,6 @@ class TrackedDatabase {
   }
 
   undo(): boolean {
-<<<<<<< HEAD
     return this.#emptyLog(undoing) && this.#schema === this.#savedSchema;
   }
 
@@ -160,15 +159,9 @@ class TrackedDatabase {
   save(): void {
     const isFirst = this.#firstSchema === undefined;
     this.#hasMovedOn ||= !isFirst && this.log().entries > 0;
-    this.#emptyLog(`${isFirst ? `delete from ${own}_log` : moving('log', 'earlier')}; select true as value`);
-=======
-    const undo = `set local session_replication_role = replica; set local enable_seqscan = off; select ${prefix}_undo() as value`;
-    return this.#emptyLog(undo) && this.#schema === this.#savedSchema;
-  }
-
-  save(): void {
-    this.#emptyLog(`delete from ${prefix}_log; select true as value`);
->>>>>>> 38503d1483259937be8dec738db3fbce4ca3fa4a
+    this.#emptyLog(
+      `${isFirst ? `delete from ${prefix}_log` : moving('log', 'earlier')}; select true as value`,
+    );
     this.#savedSchema = this.#schema;
     this.#firstSchema ??= this.#schema;
   }
@@ -202,11 +195,7 @@ class TrackedDatabase {
       this.#value(`vacuum (skip_locked, truncate false, parallel 0) ${names}`);
       this.#write(updates!);
     }
-<<<<<<< HEAD
-    this.#value(`vacuum (skip_locked) $own_log, $own_earlier`);
-=======
-    this.#value(`vacuum (skip_locked) $prefix_log`);
->>>>>>> 38503d1483259937be8dec738db3fbce4ca3fa4a
+    this.#value(`vacuum (skip_locked) ${prefix}_log, ${prefix}_earlier`);
   }
 
   /** The commit is sent separately, so statements that have to wait for a lock never take effect. */
@@ -215,7 +204,7 @@ class TrackedDatabase {
     try {
       value =
         this.#value(`begin isolation level read committed, read write; set local session authorization postgres;
-        set local lock_timeout = 1; set local synchronous_commit = off; $statements`);
+        set local lock_timeout = 1; set local synchronous_commit = off; ${statements}`);
     } catch (error) {
       if (error instanceof QueryError && error.code !== 'WAIT') this.#value('rollback');
       throw error;
