@@ -42,6 +42,8 @@ export function coveredLines({ sweep: { outcomes }, scenario, findings, replay }
       : 'the data after random faults, except by invariants',
     findings.some(({ accepted, cause }) => accepted && cause?.severity !== 'warning') &&
       'other bugs in collisions that already have an accepted finding',
+    scenario.workload.settings?.run !== undefined &&
+      'collisions of what the function only sends after its first 30 requests',
     leftOut.length === 0 && 'routes that the scenario does not request',
   ];
   return [

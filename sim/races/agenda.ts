@@ -3,6 +3,7 @@
 import type { Outcome } from '../run/outcome.ts';
 import type { Scenario } from '../scenario/scenario.ts';
 import { kindOfData, readBy, writtenBy } from '../world/programs/footprints.ts';
+import { repetitionsMax } from './comparison.ts';
 import { behaviourOf, type Experiment } from './experiment.ts';
 import { type Concern, freshStart, Lab } from './lab.ts';
 import { Moves } from './moves.ts';
@@ -57,12 +58,8 @@ export async function agendaOf(given: TestedSystem): Promise<Agenda> {
     ? undefined
     : await watchClients(system, outcomes);
   let watched: Meeting[] | undefined;
-  const surveyed = async (
-    variant: number,
-    remedies: Agenda['remedies'],
-    more?: (survey: Survey) => Promise<void>,
-  ) => {
-    const profiler = new Profiler(system, new Lab(system, '1', remedies, variant), variant > 0);
+  const surveyed = async (variant: number, more?: (survey: Survey) => Promise<void>) => {
+    const profiler = new Profiler(system, new Lab(system, '1', [], variant), variant > 0);
     try {
       system.announce('starting the system');
       await profiler.watchIdle();
@@ -78,16 +75,17 @@ export async function agendaOf(given: TestedSystem): Promise<Agenda> {
     outcomes.push(...profiler.lab.outcomes);
     return profiler;
   };
-  const profiler = await surveyed(0, new Map(), (survey) => survey.deepen());
+  const profiler = await surveyed(0, (survey) => survey.deepen());
   const { profiles, lab } = profiler;
 
   // A value that changes with each repetition is noise, unless it does exactly the same in a world with other times and random numbers.
   const drifting = [...profiles].filter(
     ([f, { drift }]) => drift.length > 0 && lab.remedies.get(f) !== freshStart,
   );
-  const twin = drifting.length > 0 ? await surveyed(7, new Map()) : undefined;
+  const second = drifting.length > 0 ? await surveyed(repetitionsMax + 1) : undefined;
   for (const [f, { drift }] of drifting)
-    if (twin!.profiles.get(f)?.drift.some((value) => drift.includes(value))) lab.remedies.set(f, freshStart);
+    if (second!.profiles.get(f)?.drift.some((value) => drift.includes(value)))
+      lab.remedies.set(f, freshStart);
 
   const requestOf = (f: string) => requests.find(({ name }) => name === f);
   const meetings = watched ?? meetingsOf(profiler, moves);

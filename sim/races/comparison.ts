@@ -17,7 +17,7 @@ import { finishesLater, type TestedSystem } from './system.ts';
 /** Performs a serial run of the round from its state. */
 export type Sampler = (inTurn: Required<InTurn>) => Promise<Observation>;
 
-/** Before a value counts as wrong, its order is repeated so often. A wrong status needs only one repetition. */
+/** Before a value counts as wrong, its order is repeated so often.  */
 export const repetitionsMax = 3;
 
 interface Sampled {
@@ -98,10 +98,11 @@ export class Comparison {
       const isAlike =
         outlineOf(samples[0]!) === outlineOf(hurried.runs.samples[0]!) &&
         mismatches(template.answers, hurried.runs.results[0]!.answers).length === 0;
-      const differsInStores = fit(patient).deviations.every(
+      // A queue in Redis records whether it ran empty between two jobs.
+      const differsOnlyInRedis = fit(patient).deviations.every(
         (wrong) => wrong.part === 'data' && (wrong.observed ?? wrong.serial)!.store === 'redis',
       );
-      if (!isAlike || differsInStores) candidates.push(hurried);
+      if (!isAlike || differsOnlyInRedis) candidates.push(hurried);
     }
     for (const candidate of candidates) if (await explains(candidate, repetitionsMax)) return fit(candidate);
     // How severe the differences are also depends on which of them are noise.

@@ -122,7 +122,7 @@ export function roundsOf(script: readonly ScriptedOperation[], isRead: (move: Mo
     const isClose =
       last !== undefined && last.client !== operation.client && operation.atUs - last.atUs < togetherUs;
     const { by, after, on } = last?.interrupt ?? {};
-    const overtakes = by === 'others' && after !== undefined && on !== 'background';
+    const overtakes = group.length === 1 && by === 'others' && after !== undefined && on !== 'background';
     const isFree = group.every(({ client }) => client !== operation.client);
     if (last !== undefined && (operation.overlaps || overtakes || (isClose && isFree))) group.push(operation);
     else groups.push([operation]);

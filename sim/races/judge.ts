@@ -5,7 +5,14 @@
 import { answerOf, bySeverity, isThrottled, type Severity } from '../check/index.ts';
 import type { Omission } from '../run/outcome.ts';
 import type { Change } from '../world/programs/changes.ts';
-import { changedBy, intersect, kindOfData, readBy, writtenBy } from '../world/programs/footprints.ts';
+import {
+  changedBy,
+  intersect,
+  kindOfData,
+  publishes,
+  readBy,
+  writtenBy,
+} from '../world/programs/footprints.ts';
 import { type Call, callsOf, hasSucceeded, type Observation, statusOf } from './experiment.ts';
 import { idColumns, repeatedIds, withVaryingIds } from './ids.ts';
 import {
@@ -18,7 +25,7 @@ import {
   unmatched,
   Varying,
 } from './noise.ts';
-import { type ComparedResult, type Declarations, groupedChanges, resultOf } from './result.ts';
+import { type ComparedResult, type Declarations, groupedChanges, resultLike } from './result.ts';
 
 /** The indexes of the moves of a round, in the order in which they are sent. It may leave some out. */
 export type Order = readonly number[];
@@ -39,8 +46,14 @@ export function serialRunsOf(
   samples: readonly Observation[],
   declarations: Declarations,
 ): SerialRuns {
-  const results = samples.map((sample) => resultOf(sample, declarations));
-  const common = results.reduce<unknown>(generalized, results[0]) as ComparedResult;
+  const results = samples.map((sample) => resultLike(samples[0]!, sample, declarations));
+  // A table that only some runs have changed is an empty list in the others.
+  const empty = Object.fromEntries(
+    results.flatMap(({ data }) => Object.keys(data).map((group) => [group, []])),
+  );
+  const common = results
+    .map((result): unknown => ({ ...result, data: { ...empty, ...result.data } }))
+    .reduce(generalized) as ComparedResult;
   const ids = samples.length > 1 ? idColumns(samples[0]!, results[0]!, common) : new Set<string>();
   const template = withVaryingIds(common, ids);
   const noise = leavesOf(template).flatMap(({ field, value }): Omission[] =>
@@ -101,7 +114,7 @@ export interface JudgeContext extends Declarations {
 }
 
 export function fitOf(seen: Observation, serial: SerialRuns, context: JudgeContext): Fit {
-  const [sample, result] = [serial.samples[0]!, resultOf(seen, context)];
+  const [sample, result] = [serial.samples[0]!, resultLike(serial.samples[0]!, seen, context)];
   const omissions = [...serial.noise];
   const deviations: Deviation[] = [];
   const compare = (part: 'answers' | 'probes', index: number, call: Call, other: Call | undefined) => {
@@ -125,8 +138,7 @@ export function fitOf(seen: Observation, serial: SerialRuns, context: JudgeConte
 
   const [observed, expected] = [groupedChanges(seen, context), groupedChanges(sample, context)];
   for (const group of new Set([...observed.keys(), ...expected.keys()])) {
-    const [templates = [], entries = []] = [serial.template.data[group], result.data[group] as unknown[]];
-    if (!Array.isArray(templates)) continue;
+    const [templates = [], entries = []] = [serial.template.data[group], result.data[group]];
     for (const [left, right] of unmatched(templates, entries)) {
       const sides = { serial: expected.get(group)?.[left], observed: observed.get(group)?.[right] };
       const found = mismatches(templates[left], entries[right]);
@@ -273,18 +285,26 @@ function severityOf(
       changedBy(background.filter(({ task }) => task.name === 'background')),
     );
     const isTrace = store === 'file' || (isFaulty ? intersect(places, ofWorkers.map(kindOfData)) : isSurplus);
-    if (expires || isTouch || (!isRead && isTrace)) return 'warning';
+    // A rate limit or a usage counter is charged before a request can fail, and for reads, too.
+    const chargesFirst = ({ footprint }: Call) =>
+      intersect(
+        places,
+        changedBy(
+          footprint
+            .filter(({ writes }) => writes.length > 0)
+            .slice(0, 1)
+            .filter(publishes),
+        ).map(kindOfData),
+      );
+    const reads = seen.probes.filter(({ footprint }) => footprint.length > 0);
+    const isToll =
+      observed?.after !== undefined &&
+      callsOf(seen).every(chargesFirst) &&
+      (expires || (reads.length > 0 && reads.every(chargesFirst)));
+    if ((expires && (isFaulty || isSurplus)) || isToll || isTouch || (!isRead && isTrace)) return 'warning';
   }
-  // A program may well log that it had to wait or to try again.
-  const isLog = sides.every(
-    ({ before, after }) =>
-      store === 'file' &&
-      Object(after).text?.endsWith('\n') &&
-      before !== undefined &&
-      Object(after).text.startsWith(Object(before).text),
-  );
-  if (isLog && !isRead && found.every((mismatch) => mismatch.observed !== undefined)) return 'warning';
-  return !isRead && isSurplus ? 'error' : 'data';
+  const hasSurplusLine = store === 'file' && found.every((mismatch) => mismatch.serial === undefined);
+  return !isRead && (isSurplus || hasSurplusLine) ? 'error' : 'data';
 }
 
 /** The order that explains the most: first by the severity of what remains, and then by the amount. */

@@ -80,7 +80,7 @@ export class Lab {
   /**
    * Repeats a task until the states that it needs are restored: first in a new world, since a login or a quota may have run out, and then
    * with ever stronger remedies for these moves.
-   * @param task resolves with whether they were. After a fresh start for each experiment, its word no longer counts
+   * @param task resolves with whether they were. That is ignored once each experiment begins with a fresh start
    */
   async untilRestored(moves: Round, task: () => Promise<boolean>): Promise<void> {
     for (;;) {

@@ -68,11 +68,14 @@ const namesIn = (left: Fields, right: Fields): string[] => Object.keys({ ...left
 export function generalized(template: unknown, value: unknown): unknown {
   if (template === value) return template;
   if (template instanceof Varying) return template.widened(value);
-  if (Array.isArray(template) && Array.isArray(value) && template.length === value.length) {
-    const partners = new Map(unmatched(template, value));
-    return template.map((part, at) =>
-      partners.has(at) ? generalized(part, value[partners.get(at)!]) : part,
-    );
+  if (Array.isArray(template) && Array.isArray(value)) {
+    const pairs = unmatched(template, value);
+    const partners = new Map(pairs);
+    const extra = pairs.flatMap(([left, right]) => (left < 0 ? new Varying(value[right], true) : []));
+    return [
+      ...template.map((part, at) => (partners.has(at) ? generalized(part, value[partners.get(at)!]) : part)),
+      ...extra,
+    ];
   }
   if (!isFields(template) || !isFields(value))
     return new Varying(sampleOf(template), isLacking(template), wordsOf(template)).widened(value);
@@ -144,7 +147,13 @@ export function unmatched(
       owners.set(right, left);
       return true;
     });
-  const lefts = new Set(open.filter((left) => !place(left, new Set())));
+  // An element that some run lacked takes what the others leave, and may go without.
+  const isOptional = (left: number) => Number(templates[left] instanceof Varying && templates[left].mayLack);
+  const lefts = new Set(
+    open
+      .sort((one, other) => isOptional(one) - isOptional(other))
+      .filter((left) => !place(left, new Set()) && !isOptional(left)),
+  );
   const rights = new Set(free.filter((right) => !owners.has(right)));
   const pairs: [number, number][] = [];
   for (const { left, right } of [...lefts]
@@ -176,7 +185,7 @@ export function leavesOf(data: unknown): { readonly field: FieldPath; readonly v
   return leaves;
 }
 
-export const sampleOf = (template: unknown): unknown =>
+const sampleOf = (template: unknown): unknown =>
   mapLeaves(template, (leaf) => (leaf instanceof Varying ? leaf.sample : leaf));
 
 /** All texts and numbers in some data, as text. */

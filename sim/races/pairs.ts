@@ -11,7 +11,7 @@ import {
   type Walk,
   withValues,
 } from './moves.ts';
-import { affects, dataOf, type Profiler, type Situation, type UsedData } from './profiles.ts';
+import { affects, courseOf, dataOf, type Profiler, type Situation, type UsedData } from './profiles.ts';
 
 /** One request or two, and the state from which they are sent. */
 export interface Meeting {
@@ -79,6 +79,8 @@ export function meetingsOf({ profiles, lab, system }: Profiler, moves: Moves): M
       const { changed, appended } = first.situation;
       const queries = footprint.filter(({ reads }) => intersect(reads, changed)).length;
       const mayBeHurt =
+        system.consistency === 'strict' ||
+        intersect(second.situation.routine, changed) ||
         (first.usesMemory && (!isInstant || changed.length > 0)) ||
         queries > 1 ||
         (queries > 0 && footprint.length > 1 && appended.length < changed.length);
@@ -107,13 +109,18 @@ export function meetingsOf({ profiles, lab, system }: Profiler, moves: Moves): M
       // The last step of a flow has the most at stake. States that other requests have made come later.
       const isRepetition = first.situation.walk.at(-2)?.f === first.f;
       const lateness = (earlySteps.has(first.f) ? 2 : 0) + (first.isSimplest || isRepetition ? 0 : 3);
-      const walks = walksOf(first.situation.walk, second.situation.walk, moves, { isTwin, hasUsers });
+      const walks = walksOf(first.situation.walk, second.situation.walk, moves, {
+        isTwin,
+        hasUsers,
+        maySkew:
+          isUnguarded(first.data, second.data) && isUnguarded(second.data, first.data) && first.isSimplest,
+      });
       for (const [at, walk] of walks.slice(0, isRemote ? 1 : undefined).entries())
         meetings.push(meeting(walk, [first.situation, second.situation], rank + Math.min(at, 4) + lateness));
     }
   }
   // Each meeting tries both orders, so two that differ in nothing else are the same.
-  const keyOf = ({ state, round }: Meeting) => {
+  const keyOf = ({ state, round, situations }: Meeting) => {
     const [one, other = one] = round.map(valuesOf) as [ReturnType<typeof valuesOf>];
     const differing = Object.keys(one).filter(
       (name) => name in other && JSON.stringify(one[name]) !== JSON.stringify(other[name]),
@@ -124,6 +131,7 @@ export function meetingsOf({ profiles, lab, system }: Profiler, moves: Moves): M
       round.map(signatureOf).sort(),
       round[0]!.client === round[1]?.client,
       differing.sort(),
+      situations.map(courseOf).sort(),
       twin,
     ];
   };
@@ -137,12 +145,20 @@ export function meetingsOf({ profiles, lab, system }: Profiler, moves: Moves): M
 const isUnguarded = (reader: UsedData, writer: UsedData): boolean =>
   reader.writes.length > 0 && intersect(reader.peeksAt, writer.writes);
 
+interface Kinship {
+  /** Whether both are the same request. */
+  readonly isTwin: boolean;
+  readonly hasUsers: boolean;
+  /** Whether each reads without a lock what the other changes. */
+  readonly maySkew?: boolean;
+}
+
 /** The ways in which the last moves of two walks can meet. Each is a walk that ends with both. */
 export function walksOf(
   first: Walk,
   second: Walk,
   moves: Moves,
-  { isTwin, hasUsers }: { isTwin: boolean; hasUsers: boolean },
+  { isTwin, hasUsers, maySkew }: Kinship,
 ): Walk[] {
   const [lead, usual] = [first.at(-1)!, second.at(-1)!];
   const { variables, predecessors } = moves.requestOf(usual);
@@ -199,14 +215,13 @@ export function walksOf(
     // A deadlock needs two values to change places.
     ...swaps.map((swap) => walkWith(sameUser, swap)),
     // Write skew needs one of them to differ.
-    ...(isTwin
-      ? [
-          walkWith(1, withOtherData, inFlow),
-          ...pools.map((pool) => walkWith(sameUser, (move) => moves.shifted(move, [pool]))),
-          ...producers.map((producer) => walkWith(sameUser, undefined, (move) => move === producer)),
-          walkWith(1, undefined, () => true),
-        ]
-      : []),
+    ...pools
+      .filter(({ isAddress }) => isTwin || (maySkew && isAddress))
+      .map((pool) => walkWith(sameUser, (move) => moves.shifted(move, [pool]))),
+    ...(isTwin ? producers : maySkew ? producers.slice(-1) : []).map((producer) =>
+      walkWith(sameUser, undefined, (move) => move === producer),
+    ),
+    ...(isTwin ? [walkWith(1, withOtherData, inFlow), walkWith(1, undefined, () => true)] : []),
   ];
   return distinctBy(walks, (walk) => walk.map((move) => withValues(move, { label: '' })));
 }

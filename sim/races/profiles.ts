@@ -1,5 +1,7 @@
 /** Learns what a request reads and writes, whether it has any effect, and what it takes to undo it. */
+
 import { entriesOf } from '../scenario/machines/spec.ts';
+import type { Change } from '../world/programs/changes.ts';
 import {
   changedBy,
   type Footprint,
@@ -20,7 +22,7 @@ import {
 } from './experiment.ts';
 import { freshStart, type Lab, remedyAfter, unlessAbandoned } from './lab.ts';
 import type { Walk } from './moves.ts';
-import { generalized, mismatches } from './noise.ts';
+import { generalized, leavesOf, mismatches, scalarsIn } from './noise.ts';
 import { resultOf } from './result.ts';
 import { finishesLater, type TestedSystem } from './system.ts';
 
@@ -34,6 +36,8 @@ export interface Situation {
   readonly changed: readonly string[];
   /** Those of them in which rows were only added. */
   readonly appended: readonly string[];
+  /** The other places, which it has only changed as every request does, such as the time at which a session was last used. */
+  readonly routine: readonly string[];
 }
 
 export interface RequestProfile {
@@ -41,6 +45,8 @@ export interface RequestProfile {
   readonly situations: Situation[];
   /** Whether it has changed a store, called a mock, or changed a later response. */
   hasEffect: boolean;
+  /** Whether it has made fewer accesses when it was repeated, or none at all. */
+  readonly seemsCached: boolean;
   /** Whether it goes on after its response. */
   readonly isLate: boolean;
   /** The names of the reads whose answers it has changed. */
@@ -61,13 +67,17 @@ export class Profiler {
   ambient: readonly string[] = [];
   readonly lab: Lab;
   readonly system: TestedSystem;
-  readonly #isTwin: boolean;
+  readonly #isSecond: boolean;
+  /** The first observation of each read that has succeeded. */
+  readonly #reads = new Map<string, Observation>();
+  /** The traces of the changes that even reads make. */
+  #routine: readonly string[] = [];
 
-  /** @param isTwin whether it repeats the work of another profiler, in order to tell counters in memory from noise */
-  constructor(system: TestedSystem, lab: Lab, isTwin: boolean) {
+  /** @param isSecond whether it repeats the work of another profiler, in order to tell counters in memory from noise */
+  constructor(system: TestedSystem, lab: Lab, isSecond: boolean) {
     this.system = system;
     this.lab = lab;
-    this.#isTwin = isTwin;
+    this.#isSecond = isSecond;
   }
 
   async watchIdle(): Promise<void> {
@@ -76,6 +86,18 @@ export class Profiler {
     const first = await watch(this.system.scenario.recoveryUs);
     const idle = first?.background.length ? await watch(idleUs) : undefined;
     this.ambient = [...new Set(idle?.changes.map(({ place }) => place))];
+  }
+
+  /** Takes what several reads have changed in the same way for something that is done for every request. It says nothing about a write. */
+  learnRoutine(): void {
+    const traces = [...this.#reads.values()].flatMap(({ changes }) => [
+      ...new Set(changes.filter(({ store }) => store !== 'call').map(traceOf)),
+    ]);
+    this.#routine = traces.filter((trace, at) => traces.indexOf(trace) < at);
+    for (const [f, profile] of this.#routine.length === 0 ? [] : this.profiles) {
+      profile.situations[0] = this.#situationOf(profile.situations[0]!.walk, this.#reads.get(f)!, false)!;
+      profile.hasEffect &&= profile.situations[0].changed.length > 0 || this.lab.remedies.has(f);
+    }
   }
 
   /** How long to wait after some moves. */
@@ -104,10 +126,14 @@ export class Profiler {
   async profile(walk: Walk, reads: Walk): Promise<RequestProfile | undefined> {
     const { lab } = this;
     const { f } = walk.at(-1)!;
+    const seemsCached = (read: Move) => Number(this.profiles.get(read.f)?.seemsCached ?? true);
+    const probes = reads
+      .toSorted((left, right) => seemsCached(right) - seemsCached(left))
+      .slice(0, probesMax);
     let behaviour: string | undefined;
     for (;;) {
       const remedy = lab.remedyFor(walk.slice(-1));
-      const result = await unlessAbandoned(this.#check(walk, reads.slice(0, probesMax)));
+      const result = await unlessAbandoned(this.#check(walk, probes));
       if (result === undefined && behaviour === undefined) return undefined;
       behaviour ??= result!.behaviours[0];
       const isRestored = result?.readsAsBefore && result.behaviours.every((other) => other === behaviour);
@@ -124,12 +150,12 @@ export class Profiler {
     const { recoveryUs, machines } = system.scenario;
     const move = walk.at(-1)!;
     const experiment = this.experimentOf(walk.slice(0, -1), [move]);
-    const read = async (repetition: number) =>
+    const read = async (repetition: number, settleUs = 0) =>
       probes.length === 0
         ? {}
-        : resultOf(await lab.observe({ ...experiment, probes }, { order: [], repetition }), system).probes;
-    // Further reads move the counters that merely count requests.
-    if (this.#isTwin) await read(0);
+        : resultOf(await lab.observe({ ...experiment, probes, settleUs }, { order: [], repetition }), system).probes;
+    // With these extra reads, a field that numbers all requests differs from the first survey, and so counts as noise.
+    if (this.#isSecond) await read(0);
     const before = await read(0);
     const first = await lab.observe(
       { ...experiment, settleUs: system.support.isRead(move) ? 0 : recoveryUs },
@@ -144,12 +170,13 @@ export class Profiler {
       );
     const situation = this.#situationOf(walk, first, isLate);
     if (situation === undefined) return undefined;
+    if (call.isRead) this.#reads.set(move.f, first);
     // Without a database, a fresh start is cheap, and a write that stores nothing has most likely changed some memory.
     const isInMemory = situation.changed.length === 0 && entriesOf(machines, 'service').length === 0;
     if (isInMemory && !call.isRead) lab.remedies.set(move.f, freshStart);
 
     const settled = { ...experiment, settleUs: isLate ? recoveryUs : 0 };
-    const slow = await lab.observe(settled, { ...alone, repetition: this.#isTwin ? 2 : 1 });
+    const slow = await lab.observe(settled, { ...alone, repetition: this.#isSecond ? 2 : 1 });
     const again = await lab.observe({ ...settled, probes }, alone);
     const [one, other] = [slow, again].map((seen) => resultOf(seen, system));
     const drift = mismatches({ ...one, probes: {} }, { ...other, probes: {} }).filter(
@@ -157,8 +184,14 @@ export class Profiler {
     );
     if (isInMemory && drift.length > 0) lab.remedies.set(move.f, freshStart);
     let usual: unknown = await read(1);
-    for (const repetition of lab.remedyFor([move]) === freshStart ? [] : [2, 3])
-      if (mismatches(usual, before).length > 0) usual = generalized(usual, await read(repetition));
+    const strays = (template: unknown) => mismatches(template, before).map(({ field }) => field.join());
+    const isInDoubt = () => lab.remedyFor([move]) !== freshStart && strays(usual).length > 0;
+    for (const repetition of [2, 3]) if (isInDoubt()) usual = generalized(usual, await read(repetition));
+    if (isInDoubt()) {
+      // A value such as "2 minutes ago" moves on with time, whereas one from a cache stays or goes back to what it was.
+      const later = await read(0, remedyAfter(0));
+      if (strays(usual).every((field) => strays(later).includes(field))) usual = generalized(usual, later);
+    }
     const shownBy = mismatches(generalized(usual, before), other!.probes).map(
       ({ field }) => probes[Number(field[0])]!.f,
     );
@@ -167,6 +200,7 @@ export class Profiler {
       profile: {
         situations: [situation],
         hasEffect,
+        seemsCached: again.calls[0]!.footprint.length < Math.max(1, call.footprint.length),
         isLate,
         shownBy,
         drift: drift.map((each) => JSON.stringify(each)),
@@ -198,24 +232,41 @@ export class Profiler {
   ): Situation | undefined {
     if (!hasSucceeded(call!) || call!.captured?.includes(undefined)) return undefined;
     const written = writtenBy(call!.footprint);
-    const own = changes.filter(({ place }) => !this.ambient.includes(place) || written.includes(place));
+    const all = changes.filter(({ place }) => !this.ambient.includes(place) || written.includes(place));
+    const own = all.filter(
+      (change) => this.#routine.length === 0 || !this.#routine.includes(traceOf(change)),
+    );
+    const routine = all
+      .map(({ place }) => place)
+      .filter((place) => own.every((change) => change.place !== place));
     // A key may have expired again by now.
-    const keys = changedBy(call!.footprint.filter(({ store }) => store === 'redis'));
+    const keys = changedBy(call!.footprint.filter(({ store }) => store === 'redis')).filter(
+      (key) => !routine.includes(key),
+    );
     const changed = [...new Set([...own.map(({ place }) => place), ...keys])];
     const appended = changed.filter((place) =>
       own.every((change) => change.place !== place || change.before === undefined),
     );
-    return { walk, call: call!, background: isLate ? background : [], changed, appended };
+    return { walk, call: call!, background: isLate ? background : [], changed, appended, routine };
   }
 }
 
 /** The kinds of data that a request uses. A table that it only appends to, as to a log, is not among those that it depends on. */
-export function dataOf({ call, background, changed, appended }: Situation) {
+export function dataOf({ call, background, changed, appended, routine }: Situation) {
   const footprint = [...call.footprint, ...background];
-  const written = [...writtenBy(footprint), ...changed];
+  const written = [...writtenBy(footprint), ...changed].filter((place) => !routine.includes(place));
   const isLog = (place: string) =>
     appended.includes(place) && footprint.every((access) => isSql(access) || !access.writes.includes(place));
-  const kinds = (places: readonly string[]) => [...new Set(places.map(kindOfData))];
+  const ids = scalarsIn([call.sent, call.captured]).filter(({ length }) => length > 3);
+  const keys = footprint
+    .filter((access) => !isSql(access))
+    .flatMap(({ reads, writes }) => [...reads, ...writes]);
+  // Each situation has other things, whose ids may be anywhere in a key.
+  const general = (place: string) =>
+    keys.includes(place) ? ids.reduce((rest, id) => rest.replace(id, '0'), place) : place;
+  const kinds = (places: readonly string[]) => [
+    ...new Set([...places, ...places.map(general)].map(kindOfData)),
+  ];
   const unlocked = call.footprint.filter(({ writes, syntax }) => writes.length === 0 && !syntax?.takesLock);
   return {
     writes: kinds(written),
@@ -229,3 +280,26 @@ export type UsedData = ReturnType<typeof dataOf>;
 
 export const affects = (writer: UsedData, other: UsedData): boolean =>
   intersect(writer.writes, other.dependsOn);
+
+/** Is equal for situations in which a request sends the same kinds of statements, and gets the same kind of answer. */
+export function courseOf({ call, appended }: Situation): string {
+  const statements = call.footprint.map((access) =>
+    isSql(access) ? [access.reads, access.writes].join(' ') : access.store,
+  );
+  const tables = writtenBy(call.footprint.filter(isSql));
+  const flags = leavesOf(call.operation.output).filter(
+    ({ field, value }) => typeof value === 'boolean' && !field.includes('*'),
+  );
+  return JSON.stringify([
+    behaviourOf(call),
+    [...new Set(statements)].sort(),
+    appended.filter((place) => tables.includes(place)),
+    flags,
+  ]);
+}
+
+/** Where a change is, and which of its fields are new. */
+function traceOf({ place, before, after }: Change): string {
+  const fields = before && after ? mismatches(before, after).map(({ field }) => field) : before === undefined;
+  return JSON.stringify([place, fields]);
+}

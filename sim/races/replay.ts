@@ -162,9 +162,11 @@ async function judgeAfresh(
     )[0]!;
   const cheaply = async (inTurn: Required<InTurn>) =>
     (await afterUndo(inTurn))[inTurn.repetition] ?? withOtherSeed(inTurn);
-  const fit = await new Comparison(system, round, cheaply).judge(seen);
+  // A script does not show what other requests read. One that tolerates no warning takes all data to be read.
+  const read = system.scenario.warnings === 'fail' ? seen.changes.map(({ place }) => place) : [];
+  const fit = await new Comparison(system, round, cheaply, read).judge(seen);
   const fails = ({ deviations }: Fit) => deviations.some(({ severity }) => severity !== 'warning');
   if (fails(fit)) return fit;
-  const other = await new Comparison(system, round, withOtherSeed).judge(seen);
+  const other = await new Comparison(system, round, withOtherSeed, read).judge(seen);
   return fit.deviations.length === 0 || fails(other) ? other : fit;
 }

@@ -5,7 +5,7 @@ import type { Consistency } from '../scenario/serial.ts';
 import type { Change } from '../world/programs/changes.ts';
 import { isSql } from '../world/programs/footprints.ts';
 import type { Call, Observation } from './experiment.ts';
-import { isFields } from './noise.ts';
+import { isFields, leavesOf, mapLeaves } from './noise.ts';
 
 /** What a scenario says about the comparison. */
 export interface Declarations {
@@ -19,7 +19,7 @@ export interface ComparedResult {
   readonly answers: Readonly<Record<number, unknown>>;
   readonly probes: Readonly<Record<number, unknown>>;
   /** The lists of `groupedChanges`, with what is compared of each change. */
-  readonly data: Readonly<Record<string, unknown>>;
+  readonly data: Readonly<Record<string, readonly unknown[]>>;
 }
 
 export function resultOf(observation: Observation, declarations: Declarations): ComparedResult {
@@ -37,6 +37,24 @@ export function resultOf(observation: Observation, declarations: Declarations): 
   };
 }
 
+/** Like `resultOf`. If the state was built in another world than that of `model`, its random ids are replaced by those that it has there. */
+export function resultLike(
+  model: Observation,
+  observation: Observation,
+  declarations: Declarations,
+): ComparedResult {
+  const result = resultOf(observation, declarations);
+  if (observation.earlier === model.earlier) return result;
+  const names = new Map<unknown, unknown>();
+  for (const [at, { operation }] of model.earlier.entries()) {
+    const theirs = leavesOf(operation.output);
+    for (const [place, { field, value }] of leavesOf(observation.earlier[at]?.operation.output).entries())
+      if (typeof value === 'string' && !names.has(value) && theirs[place]?.field.join() === field.join())
+        names.set(value, theirs[place].value);
+  }
+  return mapLeaves(result, (leaf) => names.get(leaf) ?? leaf) as ComparedResult;
+}
+
 /** By table or mock. Keys and files may have random names, so each of the two is one group. */
 export function groupedChanges({ changes }: Observation, { ignore }: Declarations): Map<string, Change[]> {
   const groups = new Map<string, Change[]>();
@@ -48,7 +66,7 @@ export function groupedChanges({ changes }: Observation, { ignore }: Declaration
 const isNamed = ({ store }: Change): boolean => store === 'redis' || store === 'file';
 
 /** An entry such as `db/audit` or `cache/metrics:*` names whole places. */
-export const isIgnored = (place: string, ignore: readonly string[]): boolean =>
+const isIgnored = (place: string, ignore: readonly string[]): boolean =>
   ignore.some(
     (entry) =>
       entry.includes('/') && (entry.endsWith('*') ? place.startsWith(entry.slice(0, -1)) : place === entry),

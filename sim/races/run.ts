@@ -63,18 +63,24 @@ export function runExperiments(
 /** So many suspects of one bug are replayed before it counts as unconfirmed. */
 const replaysMax = 4;
 
+const nameOfConcern = ({ check, experiment }: Concern): string =>
+  `${check} after ${experiment.round.at(-1)?.f ?? 'the set-up'}`;
+
+interface ReplayedScript {
+  readonly script: Scenario;
+  readonly outcome: Outcome;
+}
+
 class RaceRun {
   readonly #scenario: Scenario;
-  readonly #seed: string;
+  /** The seed of its worlds. */
+  #seed: string;
   readonly #catalogue: Catalogue;
   readonly #pump: Pump;
   readonly #options: Options;
   readonly #system: TestedSystem;
   /** By the name of their cause. */
-  readonly #findings = new Map<
-    string,
-    { readonly violation: Violation; readonly script: Scenario; readonly outcome: Outcome }
-  >();
+  readonly #findings = new Map<string, ReplayedScript & { readonly violation: Violation }>();
   /** By the name that the search has given a bug: how often it was replayed, or true once that has worked. */
   readonly #replays = new Map<string, number | true>();
 
@@ -108,7 +114,7 @@ class RaceRun {
     return replayScript(this.#systemOf(script), this.#seed, this.#launcher(options), options.isAlone);
   }
 
-  /** Seed n works through the n-th part of the agenda. After the last part, seeds begin again with other random values. */
+  /** Seed n works through the n-th part of the agenda. After the last part, seeds begin again. */
   async part(): Promise<Outcome> {
     const scenario = this.#scenario;
     const agenda = this.#options.agendas?.get(scenario) ?? (await agendaOf(this.#system));
@@ -117,6 +123,7 @@ class RaceRun {
     const index =
       (/^[1-9]\d{0,14}$/.test(this.#seed) ? Number(this.#seed) - 1 : hashText(this.#seed) >>> 0) %
       parts.length;
+    this.#seed = String(index + 1);
     const ignore = [...this.#system.ignore, ...ambient];
     const steady = {
       ...steadyScenario(scenario),
@@ -209,7 +216,9 @@ class RaceRun {
       for (const item of items) {
         const isUrgent =
           pending.some((suspect) => isDamage(suspect) && this.#mayReplay(suspect.cause.name)) ||
-          (this.#mayReplay('invariants') && lab.concerns.some(({ check }) => check === 'invariants'));
+          lab.concerns.some(
+            (concern) => concern.check === 'invariants' && this.#mayReplay(nameOfConcern(concern)),
+          );
         if (this.#options.stopsAtDamage && isUrgent && (await confirm())) break;
         all.set(item, await tryItem(item, context));
         pending.push(...all.get(item)!.suspects);
@@ -226,19 +235,28 @@ class RaceRun {
     return replays !== true && replays < replaysMax;
   }
 
-  async #confirmSuspect({ experiment, cause: { name }, mayFade }: Suspect, steady: Scenario): Promise<void> {
+  async #confirmSuspect(
+    { experiment, cause: { name, severity }, mayFade }: Suspect,
+    steady: Scenario,
+  ): Promise<void> {
     const { state, round, settleUs } = experiment;
 
     // A fix may move some work to the background, so a script leaves time for that if it can.
     const recoveryUs = Math.max(settleUs, mayFade ? quietUs : steady.recoveryUs);
-    await this.#confirm(name, this.#scriptOf(experiment, { ...steady, recoveryUs }));
+    const script = this.#scriptOf(experiment, { ...steady, recoveryUs });
+    await this.#confirm(name, async () => {
+      const first = await this.#record(script);
+      // The search knows of requests that read the data, which the script lacks.
+      const isMilder = severity !== 'warning' && first.outcome.violations[0]?.cause!.severity === 'warning';
+      const strict = isMilder ? await this.#record({ ...script, warnings: 'fail' }) : first;
+      return strict.outcome.violations[0]?.cause!.severity === 'warning' ? first : strict;
+    });
     // Two statements only overlap if the program has two connections open already.
     const [read] = new Moves(this.#system.support.requests, 1).probes(state.flat(), round, false);
     if (read === undefined || round.some(isFaulty)) return;
     const warmUp = round.map(({ client }, at) => duplicateOf({ ...read, client }, `w${at}`));
-    await this.#confirm(
-      name,
-      this.#scriptOf({ ...experiment, state: [...state, warmUp] }, { ...steady, recoveryUs }),
+    await this.#confirm(name, () =>
+      this.#record(this.#scriptOf({ ...experiment, state: [...state, warmUp] }, { ...steady, recoveryUs })),
     );
   }
 
@@ -258,10 +276,10 @@ class RaceRun {
       check === 'connections-returned'
         ? ['x', 'y', 'z'].map((suffix) => round.map((move) => duplicateOf(move, suffix)))
         : [];
-    const name = check === 'invariants' ? check : `${check} ${round.at(-1)?.f}`;
+    const name = nameOfConcern({ check, experiment });
     await this.#confirm(
       name,
-      this.#scriptOf({ ...experiment, state: [...state, ...copies] }, steady, check),
+      () => this.#record(this.#scriptOf({ ...experiment, state: [...state, ...copies] }, steady, check)),
       true,
     );
   }
@@ -294,24 +312,30 @@ class RaceRun {
     return { ...asRegression(whole, check, this.#catalogue), checks: steady.checks };
   }
 
-  /** @param isHint whether the search has seen no violation, but only a sign of one */
-  async #confirm(name: string, script: Scenario, isHint = false): Promise<void> {
-    if (!this.#mayReplay(name)) return;
+  async #record(script: Scenario): Promise<ReplayedScript> {
     const {
       remember = (_, __, run) => run(),
       watchNondeterminism,
       watchUnsupported,
       watchConsole,
     } = this.#options;
-    this.#system.announce(`confirming from a fresh start: ${name}`);
+
     const outcome = await remember(script, this.#seed, () =>
       this.replay(script, { watchNondeterminism, watchUnsupported, watchConsole, record: 'full' }),
     );
     if (outcome.unsupported ?? outcome.nondeterminismSource) throw new WorldEnded(outcome);
-    this.#replays.set(
-      name,
-      outcome.verdict === 'failed' || Number(this.#replays.get(name) ?? 0) + (isHint ? 2 : 1),
+    return { script, outcome };
+  }
+
+  /** @param isHint whether the search has seen no violation, but only a sign of one. Any violation then confirms it, and it gets fewer replays */
+  async #confirm(name: string, replay: () => Promise<ReplayedScript>, isHint = false): Promise<void> {
+    if (!this.#mayReplay(name)) return;
+    this.#system.announce(`confirming from a fresh start: ${name}`);
+    const { script, outcome } = await replay();
+    const isConfirmed = outcome.violations.some(
+      ({ check, cause }) => isHint || check === serialEquivalenceCheck || cause!.severity === 'data',
     );
+    this.#replays.set(name, isConfirmed || Number(this.#replays.get(name) ?? 0) + (isHint ? 2 : 1));
     for (const violation of outcome.violations)
       if (!this.#findings.has(violation.cause!.name))
         this.#findings.set(violation.cause!.name, { violation, script, outcome });

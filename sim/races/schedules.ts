@@ -26,6 +26,8 @@ import { distinctBy, withValues } from './moves.ts';
 const silenceUs = 8_000;
 /** Such a request gets so many different head starts. */
 const headStarts = 5;
+/** Faults strike so many writes of workers, and so many calls to each mock. */
+const [workerWritesMax, callsMax] = [8, 3];
 
 const durationUsOf = ({ operation }: Call): number =>
   (operation.returnUs ?? operation.callUs!) - operation.callUs!;
@@ -100,7 +102,24 @@ export function overtakings(
   const delayed = [...new Set(delaysUs)]
     .filter(Boolean)
     .map((delayUs): Round[] => [[first!, ...others.map((move) => ({ ...move, delayUs }))]]);
-  return [...groups, ...delayed];
+  // The others cannot be held for as long as a slow request takes, so they begin shortly before it goes on.
+  const resumptionsUs =
+    share === 'rest' ? [] : moments.slice(1, -1).filter((atUs, at) => atUs - moments[at]! > 2 * roundUs);
+  const ambushes = resumptionsUs.flatMap((atUs) =>
+    [1, 2, 3].map((after): Round[] => [
+      [
+        first!,
+        ...others.map(
+          (move): Move => ({
+            ...move,
+            delayUs: Math.round(atUs - operation.callUs! - roundUs),
+            interrupt: { by: 'others', after },
+          }),
+        ),
+      ],
+    ]),
+  );
+  return [...groups, ...delayed, ...ambushes];
 }
 
 /** Whether a rival has got stuck while the lead was held, for much longer than it ever pauses by itself. */
@@ -191,7 +210,7 @@ export function disturbances(
   );
   const ofWorkers = background
     .filter(publishes)
-    .slice(0, 8)
+    .slice(0, workerWritesMax)
     .flatMap((access, at) => strikes(access, { on: 'background', after: at + 1 }));
 
   const afterResponse = (['kill', 'power-loss'] as const)
@@ -208,7 +227,8 @@ export function disturbances(
     const after = called.slice(0, at + 1).filter((other) => other === on).length;
     return callFaults
       .filter(
-        (by) => allowed(on).includes(by) && after <= 3 && (hasWebhook || by === 'error' || by === 'timeout'),
+        (by) =>
+          allowed(on).includes(by) && after <= callsMax && (hasWebhook || by === 'error' || by === 'timeout'),
       )
       .map((by): Interruption => ({ by, on, after }));
   });

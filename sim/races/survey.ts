@@ -1,16 +1,16 @@
 /** Sends the listed requests one at a time, to find the states in which each of them does something. */
 import type { ListedRequest } from '../scenario/catalogue/serial-support.ts';
-import { intersect, isSql, kindOfData, readBy } from '../world/programs/footprints.ts';
+import { intersect, isSql, readBy } from '../world/programs/footprints.ts';
 import { behaviourOf, type Move } from './experiment.ts';
 import { distinctBy, duplicateOf, type Moves, valuesOf, type Walk } from './moves.ts';
-import { affects, dataOf, type Profiler, type RequestProfile, type Situation } from './profiles.ts';
+import { affects, courseOf, dataOf, type Profiler, type RequestProfile, type Situation } from './profiles.ts';
 
 /** How many walks are tried for a request that is refused, and for one that succeeds without a visible effect. */
 const attemptsMax = { refused: 60, idle: 8 };
 /** So many values of each pool are tried. */
 const valuesMax = 4;
 /** A request is repeated this often in search of the last item in stock, or the end of a quota. */
-export const repeatsMax = 12;
+const repeatsMax = 12;
 /** After so many other requests, a request is tried in search of another course. */
 const neighboursMax = 8;
 const situationsMax = 5;
@@ -31,6 +31,9 @@ export class Survey {
   async introduce(): Promise<void> {
     const { profiles, lab } = this.#profiler;
     const missing = () => this.#requests.filter(({ name }) => !profiles.has(name));
+    // Reads show what is done for every request, and which answers come from a cache.
+    for (const request of missing().filter(({ isRead }) => isRead)) await this.#introduce(request, 1);
+    this.#profiler.learnRoutine();
     for (let count = -1; count !== profiles.size; ) {
       count = profiles.size;
       for (const request of missing()) await this.#introduce(request, attemptsMax.refused);
@@ -48,8 +51,9 @@ export class Survey {
     let idle: RequestProfile | undefined;
     let left = attempts;
     for (const walk of this.#walksTo(request)) {
-      if (this.#tried.size === this.#tried.add(JSON.stringify(walk)).size) continue;
+      if (this.#tried.has(JSON.stringify(walk))) continue;
       if (left-- === 0) break;
+      this.#tried.add(JSON.stringify(walk));
       const reads = request.isRead ? [] : this.#moves.probes(walk.slice(0, -1), walk.slice(-1), true);
       const isStored = (idle?.situations[0]!.call.footprint.length ?? 0) > 0;
       if (isStored && !(await this.#profiler.attempt(walk))?.changed.length) continue;
@@ -198,7 +202,9 @@ export class Survey {
           if (latest !== undefined) break;
           if (at === 0 && lasts.length === 0) lasts.push(previous);
         }
-        if (latest === undefined && isSought) lasts.push(previous);
+        // A service may also put the next one on a waiting list, or refuse it with a successful status.
+        const hasTurned = latest === undefined || (count > 0 && courseOf(latest) !== courseOf(previous));
+        if (hasTurned && isSought) lasts.push(previous);
       }
     }
     for (const neighbour of neighbours) {
@@ -241,17 +247,4 @@ function mayRunOut({ call: { footprint }, changed }: Situation): boolean {
     (access) => access.syntax?.command !== 'update' && access.syntax?.command !== 'delete',
   );
   return changed.length === 0 || !footprint.every(isSql) || intersect(readBy(queries), changed);
-}
-
-/** Is equal for situations in which a request sends the same kinds of statements, and adds or changes rows in the same tables. */
-function courseOf({ call, appended }: Situation): unknown {
-  const statements = call.footprint.map((access) =>
-    isSql(access) ? [access.reads, access.writes].join(' ') : access.store,
-  );
-  const tables = call.footprint.filter(isSql).flatMap(({ writes }) => writes);
-  return [
-    behaviourOf(call),
-    [...new Set(statements)].sort(),
-    appended.filter((place) => tables.includes(place)).map(kindOfData),
-  ];
 }

@@ -8,7 +8,7 @@ import {
   type Violation,
 } from '../check/index.ts';
 import type { Change } from '../world/programs/changes.ts';
-import { isSql, readBy, writtenBy } from '../world/programs/footprints.ts';
+import { isSql, kindOfData, readBy, writtenBy } from '../world/programs/footprints.ts';
 import { type Diagnosis, diagnose } from './diagnosis.ts';
 import { type Call, callsOf, hasSucceeded, type Observation, routeOf, statusOf } from './experiment.ts';
 import type { Deviation, Fit } from './judge.ts';
@@ -46,10 +46,14 @@ export function violationOf(seen: Observation, fit: Fit, entries: ReadonlyMap<st
   };
   const leftText = data[0] ? dataText(data[0], seen, sample) : probe && readText(probe);
   const isWorse = broken !== undefined && severity === 'data';
+  const isMild = answer === undefined && data[0] !== undefined && severity !== 'data';
+  const advice = isMild
+    ? ` (if that is harmless, write ignore: ['${ignoring(changeOf(data[0]!))}'] in the workload)`
+    : '';
   const message = answer
     ? answerText(answer, calls, sample) +
       (isWorse && leftText ? `. It also leaves wrong data: ${leftText}` : '')
-    : `after ${occasionText(calls, diagnosis)}, ${leftText}`;
+    : `after ${occasionText(calls, diagnosis)}, ${leftText}${advice}`;
   const name =
     severity !== 'warning'
       ? diagnosis.cause.name +
@@ -113,6 +117,12 @@ export function violationOf(seen: Observation, fit: Fit, entries: ReadonlyMap<st
 }
 
 const changeOf = ({ observed, serial }: WrongData): Change => (observed ?? serial)!;
+
+/** A table, or all keys or files of a kind. */
+const ignoring = (change: Change): string =>
+  isSql(change) || kindOfData(change.place) === change.place
+    ? change.place
+    : `${kindOfData(change.place).split('#')[0]}*`;
 
 /** Leaves out the columns that vary anyway, unless nothing else is wrong with a row. */
 function withoutNoise(wrong: WrongData, { omissions }: Fit): WrongData {

@@ -106,7 +106,7 @@ export async function watchedMeetings(
       const followers = history.slice(at + 1, at + 1 + reach).flatMap((operation) => {
         const rival = moveOf(operation);
         if (rival.client === move.client || !isWrite(rival) || !isReadyAt(at, walk, rival)) return [];
-        // If it is refused, the last of its kind before it has taken the last of something.
+        // If the very next operation of its kind was refused, the lead may have taken the last item.
         const isNext = history.slice(at + 1).find(({ f }) => f === operation.f) === operation;
         const likeness = [
           isNext && operation.answer?.kind !== 'success',

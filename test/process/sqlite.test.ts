@@ -72,9 +72,7 @@ function suite(library: string): void {
         { place: 'app/log', after: { text: '\\xff' } },
       ].map((change) => ({ store: 'sqlite', ...change }));
       yield 1000;
-      expect(log.changes()).toEqual(changes);
-      undo();
-      yield 2000;
+      expect(log.changes()).toEqual(changes); log.save(); expect([log.changes(), log.reset()]).toEqual([[], true]); undo(); yield 2000;
       expect([world.machine('app').output.stdout, log.undo()]).toEqual([['2,7,1'], false]);
       yield 1000;
       expect(log.changes().map(({ place }) => place)).toEqual(['app/a', 'app/b', 'app/log', 'app/words']);

@@ -31,6 +31,7 @@ describe('requests meet', () => {
         walk: [moves.next([], f)],
         call: call(200, 0, { footprint }),
         background: [],
+        routine: [],
         changed,
         appended: changed.filter((place) => place === 'db/log'),
       };

@@ -52,6 +52,9 @@ const listed = (...ids: number[]) =>
     { probes: [read(ids.map((id) => ({ id })))] },
   );
 const inMemory: SerialBehaviour = (n) => seen([ok, ok], [], { probes: [read({ n })] });
+const charged = { footprint: footprintOf('w db/usage') };
+const metered = (status: number, n: number) =>
+  seen([call(200, 0, charged), call(status, 0, charged)], counted(n), { probes: [call(200, 0, charged)] });
 const secret = (hash: number, name: number) => [row('user', { hash: 0, name: 0 }, { hash, name })];
 
 const cases: [title: string, collision: Observation, serial: SerialBehaviour, verdict: string][] = [
@@ -62,6 +65,13 @@ const cases: [title: string, collision: Observation, serial: SerialBehaviour, ve
   ['a token that works twice and leaves the right rows', seen([ok, ok], counted(1)), token, 'data'],
   ['a refusal without an effect', seen([ok, call(409)], counted(1)), counter, 'passed'],
   ['a refusal with an effect', seen([ok, call(429)], counted(2)), counter, 'data'],
+  ['a refusal that removes the lock of the winner', seen([ok, call(409)]), once(ok, 409, [lock]), 'data'],
+  [
+    'a refusal that is counted as every request is',
+    metered(409, 2),
+    (count) => metered(200, count),
+    'warning',
+  ],
   [
     'a refusal that is logged',
     seen([ok, call(409)], [...counted(1), ...added('log', 1)]),
@@ -81,7 +91,7 @@ const cases: [title: string, collision: Observation, serial: SerialBehaviour, ve
     'an extra line in a log',
     seen([ok, ok], [logFile('a\nretry\nb\n')]),
     () => seen([ok, ok], [logFile('a\nb\n')]),
-    'warning',
+    'error',
   ],
   [
     'a lost line in a file',
@@ -191,6 +201,17 @@ test.each([
 test('a pass lists the fields that it has not compared', async () => {
   const { omissions } = await judged(touching(1, 7), touching);
   expect(omissions).toEqual([{ reason: 'varying', path: ['db/session', 'at'] }]);
+});
+
+test('the random ids of a state are compared even if each repetition builds it with other ones', async () => {
+  const claims = (run: number, ...jobs: string[]) =>
+    seen(
+      jobs.map((job) => call(200, job + run)),
+      [],
+      { earlier: [call(201, `a${run}`), call(201, `b${run}`)] },
+    );
+  expect(await verdictOf(claims(0, 'b', 'a'), (_, run) => claims(run, 'a', 'b'))).toBe('passed');
+  expect(await verdictOf(claims(0, 'a', 'a'), (_, run) => claims(run, 'a', 'b'))).toBe('data');
 });
 
 test('a repetition that takes another course teaches no noise', async () => {

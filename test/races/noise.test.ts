@@ -14,6 +14,13 @@ test.each<[title: string, first: unknown, second: unknown, admitted: unknown, re
     [{ id: 9 }, { id: 1 }],
     [{ id: 9 }, { id: 2 }],
   ],
+  [
+    'an element that is sometimes missing',
+    [{ n: 2 }],
+    [{ window: 1 }, { n: 2 }],
+    [{ n: 2 }, { window: 7 }],
+    [{ n: 1 }],
+  ],
   ['one word of a text', 'sold 2 at 10:01', 'sold 2 at 10:02', 'sold 2 at 10:09', 'sold 3 at 10:01'],
   ['the name of a field', { old: 1, k7: 2 }, { old: 1, k8: 2 }, { old: 1, k9: 2 }, { old: 1, k9: 3 }],
 ])('%s may vary, and nothing else', (_, first, second, admitted, refused) => {

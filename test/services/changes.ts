@@ -78,6 +78,13 @@ export function* postgresSteps(world: World) {
   expect(log.changes()).toHaveLength(2);
   undo();
 
+  db.queryNow('insert into item values (9, 2); delete from account where id = 1');
+  log.save();
+  db.queryNow('update item set account = null');
+  expect([log.undo(), db.contents().item]).toMatchObject([true, [{ t: 2 }, { t: 9, account: 2 }]]);
+  expect(log.reset()).toBe(true);
+  undo();
+
   db.queryNow('create table late as select 1 as n; insert into late values (2)');
   expect(log.changes().map(({ after }) => after)).toEqual([{ n: 1 }, { n: 2 }]);
   expect([log.undo(), log.undo(), db.contents().late]).toEqual([false, false, []]);
@@ -100,6 +107,12 @@ export function* redisSteps(world: World) {
   const saved = db.contents();
   const log = trackChanges(world);
   const undo = () => expect([log.undo(), db.contents(), log.changes()]).toEqual([true, saved, []]);
+
+  run('SET new x; DEL list; HSET hash c 3');
+  log.save();
+  run('HSET hash d 4');
+  expect(log.reset()).toBe(true);
+  undo();
 
   run(
     `EVAL "redis.call('hset', 'hash', 'b', 2)" 0; DEL list; SADD set b a; ZADD zset 1.5 m; XADD stream 1-1 a b`,

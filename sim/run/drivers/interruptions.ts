@@ -12,7 +12,7 @@ export const interruptionLabel = 'interruption';
  * A result is let go when the others have done nothing for `quietUs`, because they may be waiting for one of its locks. An operation is
  * held for at most `heldUsMax` in all, which is less than programs usually allow for one statement.
  */
-const quietUs = { inTurns: 30_000, overtaken: 120_000 };
+const quietUs = { inTurns: 30_000, overtaken: 300_000 };
 const heldUsMax = 450_000;
 /** A worker is held until its copies have polled, too. */
 const workerHeldUs = 1_200_000;
