@@ -30,7 +30,7 @@ beforeAll(() => {
   const requests = '{ draft: DELETE /draft, seat: POST /seat, coupon: POST /coupon, gift: POST /gift }';
   write(
     'skerry.yaml',
-    `schema: 1\nname: shop\nmachines: { api: ./api.mjs }\nworkload: { model: self, rounds: 5, target: 'http://api', requests: ${requests} }`,
+    `schema: 1\nname: shop\nmachines: { api: ./api.mjs }\nworkload: { model: self, target: 'http://api', requests: ${requests} }`,
   );
 });
 
@@ -60,7 +60,7 @@ test('once they are accepted, other seeds pass, also in shards and after lines h
     ).toMatchObject({ code: 0 });
   const { code, out } = await skerry('merge', '1.json', '2.json');
   expect({ code, accepted: out.match(/reason: they are old/g)?.length }).toEqual({ code: 0, accepted: 3 });
-  expect(out).toMatch(/covered: 4 of 4 requests worked, \d+ of \d+ conflicting pairs collided/);
+  expect(out).toMatch(/covered: 4 of 4 writes worked, (\d+) of \1 conflicting pairs collided/);
 });
 
 test('a fourth race fails, and --bail goes on until it', async () => {
@@ -84,7 +84,9 @@ test('an accepted finding that no longer occurs is pointed out', async () => {
 test('a warning only fails if the scenario says so', async () => {
   write('skerry-baseline.yaml', '# Nothing is accepted.\n');
   writeService(['/draft']);
-  expect(await run('--bail')).toMatchObject({ code: 0, report: { sweeps: [{ seeds: 2 }] } });
+  const warned = await run('--bail');
+  expect(warned).toMatchObject({ code: 0, report: { groups: [{ state: 'warning' }] } });
+  expect(warned.report.sweeps[0].stopped).toBeUndefined();
   expect(await run('--bail', '--set', 'warnings=fail')).toMatchObject({ code: 1 });
 });
 
@@ -103,7 +105,7 @@ test('a mistake in the baseline is reported with its line', async () => {
   });
 });
 
-test('an accepted crash that ends every run makes the sweep inconclusive', async () => {
+test('an accepted crash that keeps a request from ever succeeding makes the sweep inconclusive', async () => {
   write('skerry-baseline.yaml', '');
   write(
     'api.mjs',
@@ -113,6 +115,6 @@ test('an accepted crash that ends every run makes the sweep inconclusive', async
   await skerry('keep', 'out.json', '--accept', 'nobody wants one');
   expect(await run()).toMatchObject({
     code: 2,
-    report: { sweeps: [{ reasons: [{ type: 'never-compared' }] }] },
+    report: { sweeps: [{ reasons: [{ type: 'never-succeeded', f: 'gift' }] }] },
   });
 });

@@ -15,6 +15,7 @@ const violation = {
     type: 'serial',
     rows: [],
     culprits: [],
+    changes: [],
     differences: [{ field: ['n'], observed: 1, serial: 2 }],
   },
 } as unknown as Violation;

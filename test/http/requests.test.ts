@@ -149,11 +149,6 @@ test.each<[string, RequestSettings & Partial<WorkloadSpec>, string]>([
   ['a result that is no path', { requests: { a: 'GET http://api/ -> items[' } }, 'requests.a'],
   ['a map without a request', { requests: { a: { weight: 2 } } }, 'requests.a'],
   ['a setting of model: self without it', { requests: { a: get }, ignore: ['x'] }, 'ignore'],
-  [
-    'a final state that nothing reads',
-    { model: 'self', consistency: 'eventual', requests: { a: 'POST http://api/' } },
-    'consistency',
-  ],
 ])('%s is reported where it is', (_, written, path) => {
   const spec = {
     type: 'http',

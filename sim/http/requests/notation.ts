@@ -158,7 +158,7 @@ export const requestKeys = {
   observe: steps
     .optional()
     .describe(
-      'With `model: self`: extra requests that read the final state, in addition to the reads in `requests`.',
+      'With `model: self`: extra requests that read the state after a collision, in addition to the reads in `requests`.',
     ),
   leftOut: z
     .record(z.string(), z.array(z.string()))

@@ -66,7 +66,7 @@ export async function tryWithMocks<Trial extends { readonly outside?: OutsideCal
   }
 }
 
-/** Adds a route for each call made by a request. Background calls, such as telemetry, get none, so the final state ignores them. */
+/** Adds a route for each call made by a request. Background calls, such as telemetry, get none, so they are not compared. */
 function withRoutes(mock: DraftMock, { inRequests }: OutsideCalls): DraftMock {
   const seen = inRequests.flatMap((call) => {
     const [, method, host, path] = /^(GET|POST|PUT|PATCH|DELETE) ([^/]+)(.*)/.exec(call) ?? [];
