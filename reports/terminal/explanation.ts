@@ -62,7 +62,7 @@ export function formatReplay(
     const other = recorded?.hasOtherBug
       ? '. The original, longer run still fails because of another finding'
       : '';
-    return `fixed: the recorded failure no longer occurs, nor does it with any of ${counted(timings.tried, 'other timing')}${other}`;
+    return `fixed: the recorded failure no longer occurs, nor does it with ${counted(timings.tried, 'other timing')}${other}`;
   }
   if (recorded === undefined) {
     if (!isExpected) return undefined;

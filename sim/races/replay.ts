@@ -94,6 +94,7 @@ export async function replayScript(
       `a script can send at most ${roundMax} requests at once, because each order of them is tried`,
     );
 
+  const hangs = outcome.violations.some(({ check }) => check === 'requests-answered');
   const violations: Violation[] = [];
   const omissions: Omission[] = [];
   try {
@@ -104,8 +105,16 @@ export async function replayScript(
       if (fit === undefined)
         return undecided(outcome, 'another check fails when the requests are sent one at a time');
       omissions.push(...fit.omissions);
-      if (fit.deviations.length > 0)
-        violations.push({ ...violationOf(seen!, fit, main.entries), atUs: outcome.virtualUs });
+      // A read that a hang has left without a response says nothing about the data.
+      const deviations = fit.deviations.filter(
+        (wrong) =>
+          !(hangs && wrong.part === 'probes' && seen!.probes[wrong.index]!.operation.answer === undefined),
+      );
+      if (deviations.length > 0)
+        violations.push({
+          ...violationOf(seen!, { ...fit, deviations }, main.entries),
+          atUs: outcome.virtualUs,
+        });
     }
   } catch (error) {
     if (!(error instanceof WorldEnded)) throw error;

@@ -342,6 +342,7 @@ class RaceRun {
     const shown = () =>
       findings[0]?.script ??
       this.#scriptOf(first ?? { state: [], round: [], probes: [], settleUs: 0 }, steady);
+    if (this.#options.untilUs !== undefined) return this.replay(shown(), this.#options);
     const { record } = this.#options.record === 'full' ? await this.replay(shown(), this.#options) : {};
     const passed = { ...total, notCompared, ...(record && { record }) };
     if (findings.length === 0) return passed;

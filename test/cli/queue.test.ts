@@ -63,6 +63,25 @@ describe.skipIf(!hasRedis)('a queue (skipped without redis-server)', { timeout: 
     expect(reportIn('queue.json')).toEqual(reportIn('alone.json'));
   });
 
+  releaseTest('the parts of an agenda give the same findings as without a queue', async () => {
+    const command = [
+      'run',
+      'programs/lost-update/bug',
+      '--set',
+      'expect=passed',
+      '--seeds',
+      '1',
+      '--reporter',
+    ];
+    const worker = start(['cluster', 'work', url, '--jobs', '1']);
+    const { code } = await start([...command, 'json:races.json', '--queue', url]).ended;
+    worker.child.kill('SIGTERM');
+    await worker.ended;
+    await skerry(...command, 'json:races-alone.json');
+    expect(code).toBe(1);
+    expect(reportIn('races.json')).toEqual(reportIn('races-alone.json'));
+  });
+
   /** About 3,000 seeds. */
   const bytesPerKill = 2_500_000;
   // SKERRY_LONG=1 npx vitest run test/cli/queue.test.ts -t 'killed and restarted'

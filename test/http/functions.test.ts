@@ -40,16 +40,21 @@ const requests = fc.record({
 test('the server gets exactly the bytes that the workload has sent, also in serial runs and in both directions', async () => {
   const folder = projectOf({
     'requests.json': fc.sample(requests, 60),
-    // It answers with what it has received, so a serial run that sends anything else gets another answer.
+    // Experiments repeat requests without the function, so the server itself checks that it knows each of them.
     'server.mjs': `
       import { createServer } from 'node:http';
       import { buffer } from 'node:stream/consumers';
+      import requests from './requests.json' with { type: 'json' };
+      const known = requests.map(({ path, headers, body }) =>
+        JSON.stringify([path.replace(/\\?$/, ''), headers['content-type'], headers['x-note'], body.join()]));
       createServer(async (request, response) => {
         const body = await buffer(request);
         if (request.method === 'PUT') return response.end(JSON.stringify({ id: '7', token: 'token-4711' }));
         if (request.method === 'PATCH') return response.end(body);
         const { 'content-type': type, 'x-note': note } = request.headers;
-        response.end(JSON.stringify([request.url, type, note, [...body].join()]));
+        const got = JSON.stringify([request.url, type, note, [...body].join()]);
+        if (!known.includes(got)) throw new Error('nobody has sent ' + got);
+        response.end(got);
       }).listen(80);`,
     'client.mjs': `
       import requests from './requests.json' with { type: 'json' };
@@ -68,18 +73,21 @@ test('the server gets exactly the bytes that the workload has sent, also in seri
   const workload = {
     model: 'self',
     clients: 1,
-    rounds: 1,
     target: 'http://api',
     run: join(folder, 'client.mjs'),
   };
   const scenario = {
     machines: { api: join(folder, 'server.mjs') },
+    duration: '1s',
+    recovery: '1s',
     atLeast: { operations: 0 },
     workload,
   } as ScenarioValue;
   const { text, outcomes } = await check(scenario, { seeds: 1, shrink: false });
   expect(text).toBe('');
-  expect(outcomes[0]).toMatchObject({ verdict: 'passed', operations: { ok: 121 }, serialRuns: 1 });
+  expect(outcomes).toMatchObject([{ verdict: 'passed' }, { seed: '1+random', verdict: 'passed' }]);
+  // The first seed only watches 90 requests, and repeats the others. The second goes through the whole function.
+  for (const { operations } of outcomes) expect(operations.ok).toBeGreaterThanOrEqual(121);
 });
 
 describe('the template of a request', () => {

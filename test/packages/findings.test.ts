@@ -67,7 +67,7 @@ describe.runIf(hasPackages && hasServers)(`findings (${withoutPackages}; ${witho
           'lost update',
           twice('POST /deposit/1'),
           'race condition in POST /deposit/{id} on db/account',
-          /expected { id: 1, balance: 110 }\s+received { id: 1, balance: 105 }/,
+          /db\/account where id = 1\n.*100.*\n.*110.*\n.*105/,
         ],
         [
           'write skew',
@@ -109,8 +109,8 @@ describe.runIf(hasPackages && hasServers)(`findings (${withoutPackages}; ${witho
       findings: [{ state: 'warning' }],
     });
     const { findings, text } = await once(scenarioOf(twice('DELETE /orders/1')));
-    expect(findings).toMatchObject([{ state: 'new', severity: 'data' }]);
-    expect(text).toContain('received refund: { note: 1 }');
+    expect(findings).toMatchObject([{ state: 'new', severity: 'error' }]);
+    expect(text).toMatch(/db\/refund.*note\W+1/s);
   });
 
   test.each<[string, Parameters<typeof scenarioOf>[0], RegExp]>([

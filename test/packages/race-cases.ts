@@ -172,8 +172,6 @@ export function raceScenario(module: string, cases: readonly RaceCase[]): Scenar
       }),
       ...('set-price' in sent && { cache: { service: 'redis' } }),
     },
-    // As in a regression test, a single round is judged as it stands, which saves the runs that would cut it out.
-    ...(rounds.length === 1 && { regression: 'serial-equivalence' }),
     duration: `${2 * rounds.length + 6}s`,
     workload: { model: 'self', target: 'http://api', variables: { id: [1] }, requests: sent, script },
   } as ScenarioValue;

@@ -75,11 +75,15 @@ test.each(patterns)('the page about %s quotes fixes as fixes, and bugs as bugs',
   }
 });
 
-/** Without serial runs, which are slow, and would only show the first of the bugs. */
+/** Without serial orders, which take several fresh starts for each round. */
+async function runUncompared(scenario: ScenarioValue): Promise<Outcome> {
+  const { loaded } = await loadInput(scenario, {});
+  const checks = loaded.scenario.checks.filter(({ name }) => name !== 'serial-equivalence');
+  return runFully({ ...loaded, scenario: { ...loaded.scenario, checks } }, '1', { pool: callingThread });
+}
+
 async function expectDamage(module: string, races: readonly RaceCase[]): Promise<void> {
-  const { loaded } = await loadInput(raceScenario(module, races), {});
-  const unchecked = { ...loaded, scenario: { ...loaded.scenario, checks: [] } };
-  const outcome = await runFully(unchecked, '1', { pool: callingThread });
+  const outcome = await runUncompared(raceScenario(module, races));
   expect(rightIn(outcome, races)).toEqual([]);
   // Any other server error would be a mistake in the program, rather than its race.
   for (const { f, answer } of outcome.record!.history)
@@ -106,7 +110,7 @@ describe.runIf(hasPackages && hasServers)(`races (${withoutPackages}; ${withoutS
     async (library, { skip }) => {
       skip(library === 'prisma' && !hasPrisma, withoutPrisma);
       await expectDamage(`${library}/broken`, databaseCases);
-      const fixed = await run(raceScenario(`${library}/fixed`, databaseCases));
+      const fixed = await (isRelease ? run : runUncompared)(raceScenario(`${library}/fixed`, databaseCases));
       expect([fixed.verdict, ...fixed.violations.map(({ message }) => message)]).toEqual(['passed']);
       expect(rightIn(fixed, databaseCases)).toEqual(databaseCases.map(({ name }) => name));
     },
@@ -116,7 +120,7 @@ describe.runIf(hasPackages && hasServers)(`races (${withoutPackages}; ${withoutS
     ['counting inside the insert exceeds a capacity limit', 'pg/tempting', ['200', '200']],
     ['locking the parent row enforces a capacity limit', 'pg/fixed', ['200', '409']],
   ])('%s', async (_title, module, statuses) => {
-    const { record } = await run(raceScenario(module, [capacityCase]));
+    const { record } = await runUncompared(raceScenario(module, [capacityCase]));
     const enrolments = record!.history.filter(({ f }) => f === 'enrol');
     expect(enrolments.map(({ answer }) => answer?.label).sort()).toEqual(statuses);
   });

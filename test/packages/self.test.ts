@@ -49,7 +49,6 @@ describe.runIf(hasPackages)(`model: self (${withoutPackages})`, { timeout: 300_0
           machines: { db: { service: 'postgres', init: `${folder}/schema.sql` }, api: `${folder}/api.cjs` },
           workload: {
             model: 'self',
-            rounds: 2,
             requests: { add: 'POST http://api/' },
             observe: ['GET http://api/'],
           },

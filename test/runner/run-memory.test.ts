@@ -42,7 +42,7 @@ async function load(program: string, others: object, workload: object): Promise<
 
 describe.skipIf(!hasServers)(`with a service (${withoutServers})`, () => {
   test('the record and the replies of a confirmed race take no further run', async () => {
-    const workload = { model: 'self', rounds: 2, requests: { toggle: 'POST http://api/' } };
+    const workload = { model: 'self', requests: { toggle: 'POST http://api/' } };
     const given = await load(losesUpdates, { cache: { service: 'redis' } }, workload);
     let builds = 0;
     const roles = new Map(given.catalogue.roles).set('cache', (spec) => {

@@ -1,0 +1,65 @@
+/** A race condition that only shows in the data, from its failure file to its fix. */
+import { beforeAll, describe, expect, test } from 'vitest';
+import { hasServers, withoutServers } from '../services/servers.ts';
+import { failureIn, workplace } from './skerry.ts';
+
+const { folder, write, skerry, reported, start } = workplace();
+
+const scenario = `schema: 1
+name: likes
+machines: { api: ./api.mjs, cache: { service: redis } }
+workload: { model: self, requests: { like: POST http://api/ } }
+`;
+
+const service = (like: string) => `import { once } from 'node:events';
+import { createServer } from 'node:http';
+import { connect } from 'node:net';
+async function ask(command) {
+  const socket = connect(6379, 'cache');
+  socket.write(command + '\\r\\n');
+  const [reply] = await once(socket, 'data');
+  socket.destroy();
+  return Number(String(reply).split('\\r\\n')[1]);
+}
+createServer(async (_, response) => {
+  await ask(${like});
+  response.end();
+}).listen(80);`;
+
+describe.skipIf(!hasServers)(`a lost update in Redis (${withoutServers})`, () => {
+  let file: string;
+  beforeAll(async () => {
+    write('skerry.yaml', scenario);
+    write('api.mjs', service(`'SET likes ' + (await ask('GET likes') + 1)`));
+    file = failureIn((await reported('run', '--bail')).report);
+  });
+
+  test('replays without the server', async () => {
+    const { code, out, error } = await start(['replay', file], { PATH: folder }).ended;
+    expect(error).toContain('cannot run here');
+    expect({ code, out }).toEqual({ code: 1, out: expect.stringContaining('cache/likes') });
+  });
+
+  test('stops at the given time, from its file and from its seed', async () => {
+    for (const subject of [[file], ['skerry.yaml', '--seed', '1']])
+      expect(await skerry('replay', ...subject, '--until', '1005ms')).toMatchObject({
+        code: 0,
+        out: expect.stringContaining('1.005s'),
+      });
+  });
+
+  test('fails as a regression test until it is fixed', async () => {
+    await skerry('keep', file, 'likes');
+    expect(await skerry('run', 'regressions')).toMatchObject({ code: 1 });
+    write('api.mjs', service(`'INCR likes'`));
+    expect(await skerry('run', 'regressions')).toMatchObject({ code: 0 });
+    expect(await skerry('replay', file)).toMatchObject({ code: 0, out: expect.stringContaining('fixed') });
+  });
+
+  test('passes if the scenario ignores its key', async () => {
+    write('api.mjs', service(`'SET likes ' + (await ask('GET likes') + 1)`));
+    const ignoring = (entry: string) => skerry('run', 'regressions', '--set', `workload.ignore=["${entry}"]`);
+    expect(await ignoring('cache/views:*')).toMatchObject({ code: 1 });
+    expect(await ignoring('cache/li*')).toMatchObject({ code: 0 });
+  });
+});
