@@ -275,6 +275,15 @@ function severityOf(
     const isTrace = store === 'file' || (isFaulty ? intersect(places, ofWorkers.map(kindOfData)) : isSurplus);
     if (expires || isTouch || (!isRead && isTrace)) return 'warning';
   }
+  // A program may well log that it had to wait or to try again.
+  const isLog = sides.every(
+    ({ before, after }) =>
+      store === 'file' &&
+      Object(after).text?.endsWith('\n') &&
+      before !== undefined &&
+      Object(after).text.startsWith(Object(before).text),
+  );
+  if (isLog && !isRead && found.every((mismatch) => mismatch.observed !== undefined)) return 'warning';
   return !isRead && isSurplus ? 'error' : 'data';
 }
 

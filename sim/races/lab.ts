@@ -10,11 +10,12 @@ import type { TestedSystem } from './system.ts';
  * What makes programs forget a request once its changes are undone, the cheapest first: nothing, so many microseconds in which their
  * caches expire, or a fresh start. A restart of the programs alone would cost nearly as much as that.
  */
-export const remedies = [0, 61_000_000, 361_000_000, Number.POSITIVE_INFINITY] as const;
+const remedies = [0, 61_000_000, 361_000_000, Number.POSITIVE_INFINITY] as const;
 export const freshStart = remedies[3];
+export const remedyAfter = (remedy: number): number => remedies.find((next) => next > remedy) ?? freshStart;
 
 /** How much later each repetition begins. It changes the seconds and the milliseconds of all timestamps. */
-export const repetitionUs = 1_234_567;
+const repetitionUs = 1_234_567;
 
 /** An experiment that may violate a check which needs no comparison. */
 export interface Concern {
@@ -23,7 +24,7 @@ export interface Concern {
 }
 
 /** A violation has ended the world during an experiment. It is among the `concerns`. */
-export class Abandoned extends Error {}
+class Abandoned extends Error {}
 
 /** Undefined if the task was abandoned. */
 export const unlessAbandoned = <T>(task: Promise<T>): Promise<T | undefined> =>
@@ -44,6 +45,8 @@ export class Lab {
   readonly #seed: string;
   readonly #variant: number;
   #bench: Bench | undefined;
+  /** Whether its world has the seed of a repetition, and so serves for no other experiment. */
+  #isRepetition = false;
   /** The rounds of the saved state, and the last one that was played from it. */
   #state: readonly Round[] = [];
   #played: Round = [];
@@ -84,7 +87,7 @@ export class Lab {
       const [wasFresh, remedy] = [this.isFresh, this.remedyFor(moves)];
       if ((await task()) || remedy === freshStart) return;
       await this.close();
-      if (wasFresh) for (const { f } of moves) this.remedies.set(f, remedies.find((next) => next > remedy)!);
+      if (wasFresh) for (const { f } of moves) this.remedies.set(f, remedyAfter(remedy));
     }
   }
 
@@ -105,13 +108,13 @@ export class Lab {
     };
     try {
       const repetition = inTurn?.repetition ?? 0;
-      // Random values that a program has drawn in advance cannot be changed, so a repetition from a fresh start takes another seed.
+
       const needsFresh = this.remedyFor(round) === freshStart;
       const goesOn = mayGoOn && this.#bench !== undefined && this.#reached === JSON.stringify(state);
       this.#reached = mayGoOn ? JSON.stringify([...state, round]) : undefined;
       if (goesOn) this.#state = state;
       else if (needsFresh || !(await this.#return(state, repetition > 0 ? repetitionUs : 0)))
-        await this.#start(this.#variant + (needsFresh ? repetition : 0), repetition);
+        await this.#start(this.#variant + repetition);
       const bench = this.#bench!;
       // A further read shows which values merely count requests.
       const bystander =
@@ -119,10 +122,12 @@ export class Lab {
       const missing = [...state.slice(this.#state.length), ...(bystander ? [[bystander]] : [])];
       if (goesOn || missing.length > 0) await bench.advance(missing);
       [this.#state, this.#played] = [state, round];
+      const kept = bench.keptConnections;
       const observation = await bench.observe(experiment, inTurn);
-      const { concern } = bench;
+      const concern = bench.keptConnections > kept ? 'connections-returned' : bench.concern;
       if (concern !== undefined) note(concern);
-      const isSpoilt = concern === 'connections-returned' && this.concerns.length % 2 === 0;
+      // Leaked connections would empty the pool. A single one may be kept on purpose, and then would be in each world.
+      const isSpoilt = bench.keptConnections > Math.max(1, kept);
       if (isSpoilt || callsOf(observation).some(({ fault }) => fault?.by === 'power-loss'))
         await this.close();
       return observation;
@@ -145,7 +150,8 @@ export class Lab {
   async #return(state: readonly Round[], leastUs: number): Promise<boolean> {
     const isOnTheWay = JSON.stringify(this.#state) === JSON.stringify(state.slice(0, this.#state.length));
     const remedy = this.remedyFor(isOnTheWay ? this.#played : [...this.#played, ...this.#state.flat()]);
-    if (remedy === freshStart || !this.#bench?.undo(isOnTheWay ? 'saved' : 'first')) return false;
+    if (remedy === freshStart || this.#isRepetition || !this.#bench?.undo(isOnTheWay ? 'saved' : 'first'))
+      return false;
     if (!isOnTheWay) this.#state = [];
     if (remedy + leastUs === 0) return true;
     await this.#bench.sleep(remedy + leastUs);
@@ -153,11 +159,13 @@ export class Lab {
     return this.#bench.undo('saved');
   }
 
-  async #start(variant: number, repetition: number): Promise<void> {
+  /** Random values that a program has drawn in advance cannot be changed, so a repetition from a fresh start takes another seed. */
+  async #start(variant: number): Promise<void> {
+    this.#isRepetition = variant !== this.#variant;
     await this.close();
     const bench = new Bench(this.#system, variant === 0 ? this.#seed : `${this.#seed}.${variant}`);
     [this.#bench, this.#state, this.#played] = [bench, [], []];
-    await bench.start((this.#variant + repetition) * repetitionUs);
+    await bench.start(variant * repetitionUs);
     [this.entries, this.startUs] = [bench.entries, bench.startUs];
   }
 }

@@ -64,6 +64,7 @@ export function meetingsOf({ profiles, lab, system }: Profiler, moves: Moves): M
     return { state, round, probes: probesFor(state, round), situations, rank };
   };
 
+  const earlySteps = new Set(system.support.requests.flatMap(({ predecessors }) => predecessors));
   const meetings: Meeting[] = [];
   for (const first of known.filter(({ isWrite }) => isWrite)) {
     meetings.push(meeting(first.situation.walk, [first.situation], ranks.alone));
@@ -103,9 +104,12 @@ export function meetingsOf({ profiles, lab, system }: Profiler, moves: Moves): M
           ? ranks[isLikely ? 'unguardedTwin' : 'twin']
           : ranks[isLikely ? 'unguardedPair' : 'pair']
         : ranks.read;
+      // The last step of a flow has the most at stake. States that other requests have made come later.
+      const isRepetition = first.situation.walk.at(-2)?.f === first.f;
+      const lateness = (earlySteps.has(first.f) ? 2 : 0) + (first.isSimplest || isRepetition ? 0 : 3);
       const walks = walksOf(first.situation.walk, second.situation.walk, moves, { isTwin, hasUsers });
       for (const [at, walk] of walks.slice(0, isRemote ? 1 : undefined).entries())
-        meetings.push(meeting(walk, [first.situation, second.situation], rank + Math.min(at, 9)));
+        meetings.push(meeting(walk, [first.situation, second.situation], rank + Math.min(at, 4) + lateness));
     }
   }
   // Each meeting tries both orders, so two that differ in nothing else are the same.

@@ -172,7 +172,8 @@ async function judgeAfresh(
   const cheaply = async (inTurn: Required<InTurn>) =>
     (await afterUndo(inTurn))[inTurn.repetition] ?? withOtherSeed(inTurn);
   const fit = await new Comparison(system, round, cheaply).judge(seen);
-  if (fit.deviations[0]?.severity === 'data') return fit;
+  const fails = ({ deviations }: Fit) => deviations.some(({ severity }) => severity !== 'warning');
+  if (fails(fit)) return fit;
   const other = await new Comparison(system, round, withOtherSeed).judge(seen);
-  return fit.deviations.length === 0 || other.deviations[0]?.severity === 'data' ? other : fit;
+  return fit.deviations.length === 0 || fails(other) ? other : fit;
 }

@@ -196,24 +196,23 @@ class RaceRun {
   ): Promise<Map<AgendaItem, TriedItem>> {
     const [{ lab }, steady] = [context, context.system.scenario];
     const all = new Map<AgendaItem, TriedItem>();
-    const isDamage = ({ violation }: { readonly violation: Violation }) =>
-      violation.cause!.severity === 'data';
+    const isDamage = ({ cause }: Pick<Violation, 'cause'>) => cause!.severity === 'data';
     const pending: Suspect[] = [];
     // Only one world runs at a time, so suspects wait for the end unless they may end the sweep.
     const confirm = async () => {
       await lab.close();
       for (const concern of lab.concerns.splice(0)) await this.#confirmConcern(concern, steady);
       for (const suspect of pending.splice(0)) await this.#confirmSuspect(suspect, steady);
-      return [...this.#findings.values()].some(isDamage);
+      return [...this.#findings.values()].some(({ violation }) => isDamage(violation));
     };
     try {
       for (const item of items) {
-        const isUrgent = pending.some(isDamage) || lab.concerns.some(({ check }) => check === 'invariants');
+        const isUrgent =
+          pending.some((suspect) => isDamage(suspect) && this.#mayReplay(suspect.cause.name)) ||
+          (this.#mayReplay('invariants') && lab.concerns.some(({ check }) => check === 'invariants'));
         if (this.#options.stopsAtDamage && isUrgent && (await confirm())) break;
         all.set(item, await tryItem(item, context));
-        pending.push(
-          ...all.get(item)!.suspects.filter(({ violation }) => this.#mayReplay(violation.cause!.name)),
-        );
+        pending.push(...all.get(item)!.suspects);
       }
       await confirm();
     } finally {
@@ -227,9 +226,9 @@ class RaceRun {
     return replays !== true && replays < replaysMax;
   }
 
-  async #confirmSuspect({ experiment, violation, mayFade }: Suspect, steady: Scenario): Promise<void> {
+  async #confirmSuspect({ experiment, cause: { name }, mayFade }: Suspect, steady: Scenario): Promise<void> {
     const { state, round, settleUs } = experiment;
-    const { name } = violation.cause!;
+
     // A fix may move some work to the background, so a script leaves time for that if it can.
     const recoveryUs = Math.max(settleUs, mayFade ? quietUs : steady.recoveryUs);
     await this.#confirm(name, this.#scriptOf(experiment, { ...steady, recoveryUs }));
@@ -329,7 +328,7 @@ class RaceRun {
       bySeverity(left.violation.cause!, right.violation.cause!),
     );
     const unconfirmed = tried
-      .flatMap(({ suspects }) => suspects.map(({ violation }) => violation.cause!.name))
+      .flatMap(({ suspects }) => suspects.map(({ cause }) => cause.name))
       .flatMap((name): Omission[] =>
         this.#replays.get(name) === true ? [] : [{ reason: 'unconfirmed', path: [name] }],
       );

@@ -37,7 +37,7 @@ function pointOf(access: Access, counted: Footprint): Pick<Interruption, 'after'
 }
 
 /** The accesses after which a rival can get in between two that it would notice or affect. A switch anywhere else gives nothing new. */
-export function switchPoints(footprint: Footprint, rivals: Footprint): Footprint {
+function switchPoints(footprint: Footprint, rivals: Footprint): Footprint {
   const [read, written] = [readBy(rivals).map(kindOfData), writtenBy(rivals).map(kindOfData)];
   const conflicts = ({ reads, writes }: Access) =>
     intersect(writes.map(kindOfData), read) || intersect([...reads, ...writes].map(kindOfData), written);
@@ -49,22 +49,37 @@ export function switchPoints(footprint: Footprint, rivals: Footprint): Footprint
   );
 }
 
+export interface Holding {
+  /** Whether the requests may also meet in memory, so that each access is a chance to overtake. */
+  readonly usesMemory: boolean;
+  /** `likely`: only after the last read before each write, where the most has become stale. `rest`: everywhere else. Default: both. */
+  readonly share?: 'likely' | 'rest' | undefined;
+}
+
 /**
  * The schedules in which the first move of a round has a head start, in groups. Within a group, that move gets further and further into
  * one transaction, so once a rival has had to wait for it, the rest of the group would show the same.
  * @param lead what that move does when it comes first
  * @param rivals what the others do, in any order
- * @param usesMemory whether the requests may also meet in memory, so that each access is a chance to overtake
  */
 export function overtakings(
   [first, ...others]: Round,
   lead: Call,
   rivals: Footprint,
-  usesMemory: boolean,
+  { usesMemory, share }: Holding,
 ): Round[][] {
   const { footprint, operation } = lead;
   const answered = footprint.filter(({ atUs }) => atUs <= operation.returnUs!);
-  const points = usesMemory ? answered : switchPoints(footprint, rivals);
+  const all = usesMemory ? answered : switchPoints(footprint, rivals);
+  const likely = footprint.flatMap(
+    ({ writes }, at) =>
+      (writes.length > 0 &&
+        footprint.slice(0, at).findLast((read) => read.writes.length === 0 && all.includes(read))) ||
+      [],
+  );
+  const points = all.filter(
+    (access) => share === undefined || likely.includes(access) === (share === 'likely'),
+  );
   const groups: Round[][] = [[]];
   for (const access of answered) {
     if (!isSql(access) || publishes(access) || access.syntax?.command === 'end') groups.push([]);
@@ -79,7 +94,7 @@ export function overtakings(
     (footprint.length === 0 ||
       (usesMemory && moments.some((atUs, at) => atUs - (moments[at - 1] ?? atUs) > silenceUs)));
   const delaysUs = Array.from(
-    { length: isSilent ? headStarts : 0 },
+    { length: isSilent && share !== 'likely' ? headStarts : 0 },
     (_, at) => Math.floor((durationUsOf(lead) * (at + 1)) / (headStarts + 1) / 1000) * 1000,
   );
   const delayed = [...new Set(delaysUs)]

@@ -1,5 +1,5 @@
 /** Tries the schedules of an item of the agenda. What it finds is only a suspect until a fresh start has confirmed it. */
-import type { Violation } from '../check/index.ts';
+import type { Cause, SerialEvidence } from '../check/index.ts';
 import type { Omission } from '../run/outcome.ts';
 import { changedBy } from '../world/programs/footprints.ts';
 import type { AgendaItem } from './agenda.ts';
@@ -38,7 +38,9 @@ export interface SearchContext {
 
 export interface Suspect {
   readonly experiment: Experiment;
-  readonly violation: Violation;
+  /** The first cause that its item has given to this request. Other schedules mostly show the same bug under another name. */
+  readonly cause: Cause;
+  readonly culprit: string | undefined;
   /** Whether all that is wrong may be gone a little later: keys that expire, and what programs have in memory. */
   readonly mayFade: boolean;
 }
@@ -162,10 +164,12 @@ class ItemSearch {
       ...lateMessages(round, usual, allowed),
     ];
     const implied = rivals.slice(0, 1).map((access) => ({ ...access, writes }));
-    return [
-      ...overtakings(round, usual.call, [...rivals, ...implied], this.#usesMemory),
-      ...others.map((one) => [one]),
-    ];
+    const { share } = this.#item;
+    const held = overtakings(round, usual.call, [...rivals, ...implied], {
+      usesMemory: this.#usesMemory,
+      share,
+    });
+    return share === 'rest' ? held : [...held, ...others.map((one) => [one])];
   }
 
   /** Resolves with whether the states were restored. */
@@ -174,8 +178,7 @@ class ItemSearch {
     const { suspects, omissions } = this.tried;
     const usualCalls = [...this.#serial.values()].flatMap(callsOf);
     for (const round of group) {
-      if (suspects.filter(({ violation }) => violation.cause!.severity === 'data').length === suspectsMax)
-        break;
+      if (suspects.filter(({ cause }) => cause.severity === 'data').length === suspectsMax) break;
       const hasFault = round.some(isFaulty);
       const restartUs = system.scenario.recoveryUs + Math.ceil(lab.startUs / 1e6) * 1e6;
       let judged = await this.#judge(order, round, hasFault ? restartUs : this.#item.settleUs);
@@ -184,11 +187,25 @@ class ItemSearch {
       const { experiment, seen, fit } = judged;
       this.tried[hasFault ? 'faults' : 'collisions'] += 1;
       omissions.push(...fit.omissions);
-      if (fit.deviations.length > 0)
-        suspects.push({ experiment, violation: violationOf(seen, fit, lab.entries), mayFade: mayFade(fit) });
+      if (fit.deviations.length > 0) this.#suspect(experiment, seen, fit);
       if (order.length === 2 && hasWaited(seen.calls[order[1]!]!, usualCalls)) break;
     }
     return true;
+  }
+
+  #suspect(experiment: Experiment, seen: Observation, fit: Fit): void {
+    const { suspects } = this.tried;
+    const { cause, evidence } = violationOf(seen, fit, this.#context.lab.entries);
+    const culprit = callsOf(seen).find(
+      ({ operation }) => operation.call === (evidence as SerialEvidence).culprits[0],
+    )?.operation.f;
+    const alike = suspects.find(
+      (other) =>
+        other.culprit === culprit &&
+        other.cause.severity === cause!.severity &&
+        other.cause.kind === cause!.kind,
+    );
+    suspects.push({ experiment, culprit, cause: alike?.cause ?? cause!, mayFade: mayFade(fit) });
   }
 
   /** Undefined if the state turns out not to be restored. */

@@ -3,7 +3,7 @@ import { type Change, type RowVersion, rowChanges, type Store } from '../../worl
 import { QueryError } from '../dialect.ts';
 import { ServiceSession } from '../session.ts';
 import { succeeds, type TrackedService } from '../tracked.ts';
-import { installation, own, trackingMark } from './change-log.ts';
+import { installation, prefix, trackingMark } from './change-log.ts';
 
 interface Log {
   readonly entries: number;
@@ -25,9 +25,9 @@ interface Log {
 const entriesPerVacuum = 500;
 const undefinedFunction = '42883';
 
-const undoing = `set local session_replication_role = replica; set local enable_seqscan = off; select ${own}_undo() as value`;
+const undoing = `set local session_replication_role = replica; set local enable_seqscan = off; select ${prefix}_undo() as value`;
 const moving = (from: string, to: string): string =>
-  `with moved as (delete from ${own}_${from} returning *) insert into ${own}_${to} select * from moved`;
+  `with moved as (delete from ${prefix}_${from} returning *) insert into ${prefix}_${to} select * from moved`;
 
 export class PostgresStore implements Store {
   readonly #service: TrackedService;
@@ -118,14 +118,14 @@ class TrackedDatabase {
   log(): Log {
     const activity = this.#service.activity();
     if (this.#known?.activity === activity) return this.#known.log;
-    const read = `select ${own}_read() as value`;
+    const read = `select ${prefix}_read() as value`;
     let log: Log;
     try {
       log = this.#value(`set transaction isolation level read committed; ${read}`);
     } catch (error) {
       if ((error as QueryError).code !== undefinedFunction) throw error;
       this.#savedSchema = undefined;
-      log = this.#write(`${installation}; insert into ${own}_log (count) values (1); ${read}`);
+      log = this.#write(`${installation}; insert into ${prefix}_log (count) values (1); ${read}`);
     }
     this.#schema = log.schema ?? this.#schema;
     this.#known = { log, activity };
@@ -159,7 +159,9 @@ class TrackedDatabase {
   save(): void {
     const isFirst = this.#firstSchema === undefined;
     this.#hasMovedOn ||= !isFirst && this.log().entries > 0;
-    this.#emptyLog(`${isFirst ? `delete from ${own}_log` : moving('log', 'earlier')}; select true as value`);
+    this.#emptyLog(
+      `${isFirst ? `delete from ${prefix}_log` : moving('log', 'earlier')}; select true as value`,
+    );
     this.#savedSchema = this.#schema;
     this.#firstSchema ??= this.#schema;
   }
@@ -193,7 +195,7 @@ class TrackedDatabase {
       this.#value(`vacuum (skip_locked, truncate false, parallel 0) ${names}`);
       this.#write(updates!);
     }
-    this.#value(`vacuum (skip_locked) ${own}_log, ${own}_earlier`);
+    this.#value(`vacuum (skip_locked) ${prefix}_log, ${prefix}_earlier`);
   }
 
   /** The commit is sent separately, so statements that have to wait for a lock never take effect. */
