@@ -29,7 +29,7 @@ function service(name: string, routes: string, files: Readonly<Record<string, st
       const ended = await start(['init', ...words], { NODE_DEBUG: 'skerry' }, name).ended;
       return { ...ended, workload: parse(text()).workload };
     },
-    run: () => start(['run', '--seeds', '1', '--no-shrink', '--jobs', '1'], {}, name).ended,
+    run: () => start(['run', '--seeds', '1', '--set', 'workload.rounds=1', '--jobs', '1'], {}, name).ended,
   };
 }
 
@@ -130,7 +130,7 @@ describe.skipIf(!hasPackages)(`skerry init (${withoutPackages})`, { timeout: 240
     const { out, error, workload } = await init();
     expect(out, error).toContain('3 of 3 writes work');
     expect(workload.requests['post-notes'].form).toEqual({ _csrf: '{csrf}', text: 'text-{key}' });
-    expect((await run()).out).toMatch(/covered: (\d+) of \1 requests worked/);
+    expect((await run()).out).toMatch(/covered: (\d+) of \1 writes worked/);
   });
 
   test('finds the kind of thing, the header and the second user that a request needs', async () => {

@@ -6,6 +6,7 @@ machines:
 workload:
   model: self
   requests:
-    report: POST http://api:8080/report
+    # It changes no data, so its status says that it has worked.
+    report: { request: POST http://api:8080/report, status: 200 }
 nemesis: { faults: [restart] }
 expect: { verdict: failed, by: graceful-shutdown }
