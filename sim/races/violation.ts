@@ -46,10 +46,11 @@ export function violationOf(seen: Observation, fit: Fit, entries: ReadonlyMap<st
   };
   const leftText = data[0] ? dataText(data[0], seen, sample) : probe && readText(probe);
   const isWorse = broken !== undefined && severity === 'data';
+  const isTorn = diagnosis.cause.kind === 'partial write' && severity === 'data' && !calls.some(hasSucceeded);
   const message = answer
     ? answerText(answer, calls, sample) +
       (isWorse && leftText ? `. It also leaves wrong data: ${leftText}` : '')
-    : `after ${occasionText(calls, diagnosis)}, ${leftText}`;
+    : `after ${occasionText(calls, diagnosis)}, ${leftText}${isTorn ? '; the request was neither finished nor undone' : ''}`;
   const name =
     severity !== 'warning'
       ? diagnosis.cause.name +

@@ -3,14 +3,8 @@ import type { Reply } from './catalogue/session.ts';
 
 /** What a mock can do wrong with a call. */
 export const callFaults = ['error', 'timeout', 'late', 'twice'] as const;
-export const interruptionKinds = [
-  'others',
-  'kill',
-  'power-loss',
-  'disconnect',
-  'delay',
-  ...callFaults,
-] as const;
+const programFaults = ['kill', 'power-loss', 'disconnect', 'delay'] as const;
+export const interruptionKinds = ['others', ...programFaults, ...callFaults] as const;
 
 /** What is done to an operation after one of its accesses, before the program learns the result. */
 export interface Interruption {
@@ -21,7 +15,7 @@ export interface Interruption {
    * - `delay`: the result is several seconds late.
    * - `error`, `timeout`, `late`, `twice`: the mock that `on` names treats a call in this way.
    */
-  readonly by: (typeof interruptionKinds)[number];
+  readonly by: 'others' | (typeof programFaults)[number] | (typeof callFaults)[number];
   /** The number of the access, from 1; for a fault, only writes and commits count. Default: each of them. */
   readonly after?: number | undefined;
   /**
