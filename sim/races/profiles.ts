@@ -153,7 +153,8 @@ export class Profiler {
     const read = async (repetition: number, settleUs = 0) =>
       probes.length === 0
         ? {}
-        : resultOf(await lab.observe({ ...experiment, probes, settleUs }, { order: [], repetition }), system).probes;
+        : resultOf(await lab.observe({ ...experiment, probes, settleUs }, { order: [], repetition }), system)
+            .probes;
     // With these extra reads, a field that numbers all requests differs from the first survey, and so counts as noise.
     if (this.#isSecond) await read(0);
     const before = await read(0);

@@ -46,6 +46,7 @@ export function violationOf(seen: Observation, fit: Fit, entries: ReadonlyMap<st
   };
   const leftText = data[0] ? dataText(data[0], seen, sample) : probe && readText(probe);
   const isWorse = broken !== undefined && severity === 'data';
+  const isTorn = diagnosis.cause.kind === 'partial write' && severity === 'data' && !calls.some(hasSucceeded);
   const isMild = answer === undefined && data[0] !== undefined && severity !== 'data';
   const advice = isMild
     ? ` (if that is harmless, write ignore: ['${ignoring(changeOf(data[0]!))}'] in the workload)`
@@ -53,7 +54,7 @@ export function violationOf(seen: Observation, fit: Fit, entries: ReadonlyMap<st
   const message = answer
     ? answerText(answer, calls, sample) +
       (isWorse && leftText ? `. It also leaves wrong data: ${leftText}` : '')
-    : `after ${occasionText(calls, diagnosis)}, ${leftText}${advice}`;
+    : `after ${occasionText(calls, diagnosis)}, ${leftText}${isTorn ? '; the request was neither finished nor undone' : advice}`;
   const name =
     severity !== 'warning'
       ? diagnosis.cause.name +
