@@ -9,13 +9,13 @@ import { type Concern, freshStart, Lab } from './lab.ts';
 import { Moves } from './moves.ts';
 import { type Meeting, meetingsOf } from './pairs.ts';
 import { Profiler } from './profiles.ts';
-import { allowedIn, disturbances, type Holding } from './schedules.ts';
-import { Survey } from './survey.ts';
+import { allowedIn, disturbances, type HoldOptions } from './schedules.ts';
+import { RequestSurvey } from './survey.ts';
 import { steadyScenario, type TestedSystem } from './system.ts';
 import { watchClients, watchedMeetings } from './watched.ts';
 
 /** An experiment without its schedule. */
-export interface AgendaItem extends Experiment, Pick<Holding, 'share'> {
+export interface AgendaItem extends Experiment, Pick<HoldOptions, 'share'> {
   /** `book × cancel`, or the name of a single request. */
   readonly name: string;
   /** Whether an earlier item has the same requests. It is then dropped if one of them does nothing in either order. */
@@ -58,12 +58,12 @@ export async function agendaOf(given: TestedSystem): Promise<Agenda> {
     ? undefined
     : await watchClients(system, outcomes);
   let watched: Meeting[] | undefined;
-  const surveyed = async (variant: number, more?: (survey: Survey) => Promise<void>) => {
+  const surveyed = async (variant: number, more?: (survey: RequestSurvey) => Promise<void>) => {
     const profiler = new Profiler(system, new Lab(system, '1', [], variant), variant > 0);
     try {
       system.announce('starting the system');
       await profiler.watchIdle();
-      const survey = new Survey(profiler, moves);
+      const survey = new RequestSurvey(profiler, moves);
       if (histories === undefined) await survey.introduce().then(() => more?.(survey));
       else {
         const meetings = await watchedMeetings(histories, profiler, moves);

@@ -17,10 +17,10 @@ import { type Change, trackChanges } from '../world/programs/changes.ts';
 import { publishes } from '../world/programs/footprints.ts';
 import {
   type Call,
+  type ClientMove,
   type Experiment,
   hangsUp,
-  type Move,
-  type Observation,
+  type Observed,
   type Round,
   roundUs,
   unscheduled,
@@ -189,7 +189,7 @@ export class Bench {
   }
 
   /** Plays a round from the saved state, as it is scheduled or one move at a time. */
-  observe({ round, probes, settleUs }: Omit<Experiment, 'state'>, inTurn?: InTurn): Promise<Observation> {
+  observe({ round, probes, settleUs }: Omit<Experiment, 'state'>, inTurn?: InTurn): Promise<Observed> {
     return this.#guarded(async () => {
       const { log } = this.#run.world.programs.accesses;
       log.length = 0;
@@ -287,7 +287,7 @@ export class Bench {
     round: Round,
     { order, isPatient, repetition = 0 }: InTurn,
     settleUs: number,
-  ): Promise<Observation['calls']> {
+  ): Promise<Observed['calls']> {
     const calls: (Call | undefined)[] = round.map(() => undefined);
     const workers = this.#programs.filter(({ listened }) => listened.length === 0);
     const spare = workers.filter(
@@ -305,12 +305,12 @@ export class Bench {
     return calls;
   }
 
-  async #probe(probes: readonly Move[]): Promise<Call[]> {
+  async #probe(probes: readonly ClientMove[]): Promise<Call[]> {
     const { world } = this.#run;
     const fromUs = world.nowUs;
-    const dueUsOf = ({ f }: Move) =>
+    const dueUsOf = ({ f }: ClientMove) =>
       fromUs + (this.#system.support.requests.find(({ name }) => name === f)?.staleUs ?? 0);
-    const calls = new Map<Move, Call>();
+    const calls = new Map<ClientMove, Call>();
     for (const probe of probes.toSorted((left, right) => dueUsOf(left) - dueUsOf(right))) {
       // After a fault, a service may need a while before it answers again.
       for (let atUs = dueUsOf(probe); ; atUs = world.nowUs + busyUsMax) {
@@ -332,7 +332,7 @@ export class Bench {
     return probes.map((probe) => calls.get(probe)!);
   }
 
-  #send(move: Move): Promise<Call> {
+  #send(move: ClientMove): Promise<Call> {
     const { client, f, key, value, interrupt } = move;
     const { context, interruptions } = this.#clients;
     const { workload, world, recorder } = this.#run;

@@ -1,6 +1,6 @@
 /** Judges the schedules of one round, and performs only as many serial runs as that takes. */
 import type { InTurn } from './bench.ts';
-import { callsOf, hasSucceeded, type Observation, outlineOf, type Round } from './experiment.ts';
+import { callsOf, hasSucceeded, type Observed, outlineOf, type Round } from './experiment.ts';
 import {
   closestOf,
   type Fit,
@@ -15,7 +15,7 @@ import { mismatches } from './noise.ts';
 import { finishesLater, type TestedSystem } from './system.ts';
 
 /** Performs a serial run of the round from its state. */
-export type Sampler = (inTurn: Required<InTurn>) => Promise<Observation>;
+export type SerialSampler = (inTurn: Required<InTurn>) => Promise<Observed>;
 
 /** Before a value counts as wrong, its order is repeated so often.  */
 export const repetitionsMax = 3;
@@ -30,20 +30,20 @@ export class Comparison {
   /** False once a repetition of an order has taken another course. */
   isRepeatable = true;
   readonly #system: TestedSystem;
-  readonly #sample: Sampler;
+  readonly #sample: SerialSampler;
   readonly #read: readonly string[];
   readonly #isPatient: boolean;
   readonly #sampled = new Map<string, Sampled>();
 
   /** @param read the tables and keys that other requests read */
-  constructor(system: TestedSystem, round: Round, sample: Sampler, read: readonly string[] = []) {
+  constructor(system: TestedSystem, round: Round, sample: SerialSampler, read: readonly string[] = []) {
     this.#system = system;
     this.#sample = sample;
     this.#read = read;
     this.#isPatient = round.some((move) => finishesLater(system, move));
   }
 
-  async serial(order: Order): Promise<Observation> {
+  async serial(order: Order): Promise<Observed> {
     return (await this.#runsOf(order)).runs.samples[0]!;
   }
 
@@ -54,7 +54,7 @@ export class Comparison {
   }
 
   /** How well the closest serial order explains an observation. */
-  async judge(seen: Observation): Promise<Fit> {
+  async judge(seen: Observed): Promise<Fit> {
     const orders = ordersOf(seen);
     const torn = callsOf(seen).find(
       (call) => call.mayBePartial && call.fault && (call.wasRepeated || !hasSucceeded(call)),

@@ -6,7 +6,7 @@ import { addTo } from '../check/collections.ts';
 import type { Cause, Conflict } from '../check/index.ts';
 import { type Access, guessRoute } from '../world/programs/accesses.ts';
 import { changedBy, type Footprint, intersect, kindOfData, readBy } from '../world/programs/footprints.ts';
-import { type Call, callsOf, type Observation, routeOf } from './experiment.ts';
+import { type Call, callsOf, type Observed, routeOf } from './experiment.ts';
 import { scalarsIn } from './noise.ts';
 
 export interface Diagnosis {
@@ -49,7 +49,7 @@ const marked = ({ operation: { id } }: Call, accesses: Footprint, role: Conflict
 
 const writesOf = ({ footprint }: Call): Footprint => footprint.filter(({ writes }) => writes.length > 0);
 
-export function diagnose(seen: Observation, { broken, places, entries }: Symptoms): Diagnosis {
+export function diagnose(seen: Observed, { broken, places, entries }: Symptoms): Diagnosis {
   const calls = callsOf(seen);
   const struck = calls.find(({ wasRepeated }) => wasRepeated) ?? calls.find(({ fault }) => fault);
   const tasks = tasksIn(seen).filter(({ footprint }) => changedBy(footprint).length > 0);
@@ -63,7 +63,7 @@ export function diagnose(seen: Observation, { broken, places, entries }: Symptom
 }
 
 /** Each webhook and each job of a worker as a call. A job has no route, and begins with a look at the data. */
-function tasksIn(seen: Observation): Call[] {
+function tasksIn(seen: Observed): Call[] {
   const byTask = new Map<unknown, Access[]>();
   for (const access of seen.background)
     addTo(byTask, access.task.name === 'background' ? access.host : access.task, access);

@@ -7,7 +7,7 @@ import type { Change } from '../world/programs/changes.ts';
 import { changedBy, type Footprint, isSql } from '../world/programs/footprints.ts';
 
 /** A request of one client. Its `interrupt` and `delayUs` are its part of the schedule. */
-export interface Move extends Pick<ScriptedOperation, 'client' | 'f' | 'key' | 'value' | 'interrupt'> {
+export interface ClientMove extends Pick<ScriptedOperation, 'client' | 'f' | 'key' | 'value' | 'interrupt'> {
   /** How long after the beginning of its round it is sent. */
   readonly delayUs?: number;
   /** For the first move of a round: the next round begins at least this much later. */
@@ -15,14 +15,14 @@ export interface Move extends Pick<ScriptedOperation, 'client' | 'f' | 'key' | '
 }
 
 /** Requests that are sent together. */
-export type Round = readonly Move[];
+export type Round = readonly ClientMove[];
 
 export interface Experiment {
   /** The rounds that lead to the state, after the set-up and the logins. */
   readonly state: readonly Round[];
   readonly round: Round;
   /** The reads that follow the round. They show what programs keep in memory. */
-  readonly probes: readonly Move[];
+  readonly probes: readonly ClientMove[];
   /** How long work in the background may take after the round. */
   readonly settleUs: number;
 }
@@ -44,7 +44,7 @@ export interface Call extends OperationTraits {
 }
 
 /** All that an experiment has shown. */
-export interface Observation {
+export interface Observed {
   /** For each move of the round; undefined for those that a serial order leaves out. */
   readonly calls: readonly (Call | undefined)[];
   readonly probes: readonly Call[];
@@ -55,7 +55,7 @@ export interface Observation {
   readonly earlier: readonly Call[];
 }
 
-export const callsOf = ({ calls }: Observation): Call[] => calls.flatMap((call) => call ?? []);
+export const callsOf = ({ calls }: Observed): Call[] => calls.flatMap((call) => call ?? []);
 
 /** For a workload that does not classify its answers, `false` says that a condition did not hold. */
 export const hasSucceeded = ({ operation }: Call): boolean =>
@@ -68,11 +68,11 @@ export const routeOf = ({ route, operation }: Call): string => route ?? `"${oper
 export const isDisturbed = (round: Round): boolean =>
   round.length > 1 || round.some((move) => move.interrupt !== undefined || hangsUp(move));
 
-export const hangsUp = ({ value }: Move): boolean => Object(value).hangUpMs !== undefined;
-export const isFaulty = (move: Move): boolean =>
+export const hangsUp = ({ value }: ClientMove): boolean => Object(value).hangUpMs !== undefined;
+export const isFaulty = (move: ClientMove): boolean =>
   hangsUp(move) || (move.interrupt?.by ?? 'others') !== 'others';
 
-export function unscheduled({ interrupt: _, delayUs: __, ...move }: Move): Move {
+export function unscheduled({ interrupt: _, delayUs: __, ...move }: ClientMove): ClientMove {
   const { hangUpMs, ...value } = Object(move.value);
   return hangUpMs === undefined ? move : { ...move, value };
 }
@@ -86,7 +86,7 @@ export function behaviourOf(call: Call): string {
 }
 
 /** Two runs of one order that differ in this have not begun in the same state. That is never noise. */
-export const outlineOf = (observation: Observation): string =>
+export const outlineOf = (observation: Observed): string =>
   JSON.stringify([callsOf(observation).map(behaviourOf), observation.probes.map(statusOf)]);
 
 const firstRoundUs = 1_000_000;
@@ -109,15 +109,18 @@ export function scriptOf(rounds: readonly Round[]): ScriptedOperation[] {
 }
 
 /** The inverse of `scriptOf`. If a script marks no overlap and no interruption, the operations of each round take turns. */
-export function roundsOf(script: readonly ScriptedOperation[], isRead: (move: Move) => boolean): Round[] {
+export function roundsOf(
+  script: readonly ScriptedOperation[],
+  isRead: (move: ClientMove) => boolean,
+): Round[] {
   const isMarked = script.some(({ interrupt, overlaps }) => interrupt !== undefined || overlaps);
   const groups: ScriptedOperation[][] = [];
   for (const operation of script.toSorted((left, right) => left.atUs - right.atUs)) {
     const group = groups.at(-1) ?? [];
     // A client that reads and then writes during the request of another is after a collision of the two writes.
-    const own = group.findIndex((other) => other.client === operation.client && isRead(other));
-    if (!isMarked && own > 0 && !isRead(operation) && operation.atUs - group[0]!.atUs < togetherUs)
-      groups.splice(-1, 0, group.splice(own, 1));
+    const earlierRead = group.findIndex((other) => other.client === operation.client && isRead(other));
+    if (!isMarked && earlierRead > 0 && !isRead(operation) && operation.atUs - group[0]!.atUs < togetherUs)
+      groups.splice(-1, 0, group.splice(earlierRead, 1));
     const last = group.at(-1);
     const isClose =
       last !== undefined && last.client !== operation.client && operation.atUs - last.atUs < togetherUs;

@@ -3,7 +3,7 @@
  * or skip some. So an id may have any value, but things that have different ids one at a time must still have different ones.
  */
 import { addTo } from '../check/collections.ts';
-import { callsOf, type Observation } from './experiment.ts';
+import { callsOf, type Observed } from './experiment.ts';
 import { type FieldPath, leavesOf, type Mismatch, mapLeaves, scalarsIn, Varying } from './noise.ts';
 import type { ComparedResult } from './result.ts';
 
@@ -36,7 +36,7 @@ const partsOf = (text: string): string[] => text.split(/[^\p{L}\p{N}]+/u);
  * @param template of at least two runs, of which `observation` and `result` are the first
  */
 export function idColumns(
-  observation: Observation,
+  observation: Observed,
   result: ComparedResult,
   template: ComparedResult,
 ): Set<string> {

@@ -13,7 +13,7 @@ import {
   readBy,
   writtenBy,
 } from '../world/programs/footprints.ts';
-import { type Call, callsOf, hasSucceeded, type Observation, statusOf } from './experiment.ts';
+import { type Call, callsOf, hasSucceeded, type Observed, statusOf } from './experiment.ts';
 import { idColumns, repeatedIds, withVaryingIds } from './ids.ts';
 import {
   type FieldPath,
@@ -33,7 +33,7 @@ export type Order = readonly number[];
 /** What the runs of one serial order have shown. */
 export interface SerialRuns {
   readonly order: Order;
-  readonly samples: readonly Observation[];
+  readonly samples: readonly Observed[];
   readonly results: readonly ComparedResult[];
   readonly template: ComparedResult;
   readonly ids: ReadonlySet<string>;
@@ -43,7 +43,7 @@ export interface SerialRuns {
 
 export function serialRunsOf(
   order: Order,
-  samples: readonly Observation[],
+  samples: readonly Observed[],
   declarations: Declarations,
 ): SerialRuns {
   const results = samples.map((sample) => resultLike(samples[0]!, sample, declarations));
@@ -63,7 +63,7 @@ export function serialRunsOf(
 }
 
 /** A field of a result as people know it: after its request or table. */
-function nameOf([part, index, ...rest]: FieldPath, { calls, probes }: Observation): FieldPath {
+function nameOf([part, index, ...rest]: FieldPath, { calls, probes }: Observed): FieldPath {
   if (part === 'data') return [index!, ...rest.slice(rest.length > 2 ? 2 : 1)];
   return [(part === 'answers' ? calls : probes)[Number(index)]?.operation.f ?? '', ...rest];
 }
@@ -83,11 +83,11 @@ export interface Fit {
   readonly omissions: readonly Omission[];
 }
 
-export const hasFault = (seen: Observation): boolean =>
+export const hasFault = (seen: Observed): boolean =>
   callsOf(seen).some(({ fault, wasRepeated }) => fault ?? wasRepeated);
 
 /** The orders that respect real time, the complete ones first. A request that has not succeeded may have had no effect. */
-export function ordersOf(seen: Observation): Order[] {
+export function ordersOf(seen: Observed): Order[] {
   const calls = callsOf(seen);
   const mustPrecede = (early: number, late: number) =>
     calls[early]!.operation.type === 'ok' && calls[early]!.operation.return! < calls[late]!.operation.call;
@@ -113,7 +113,7 @@ export interface JudgeContext extends Declarations {
   readonly noise: readonly Omission[];
 }
 
-export function fitOf(seen: Observation, serial: SerialRuns, context: JudgeContext): Fit {
+export function fitOf(seen: Observed, serial: SerialRuns, context: JudgeContext): Fit {
   const [sample, result] = [serial.samples[0]!, resultLike(serial.samples[0]!, seen, context)];
   const omissions = [...serial.noise];
   const deviations: Deviation[] = [];
@@ -168,7 +168,7 @@ export function fitOf(seen: Observation, serial: SerialRuns, context: JudgeConte
 function waiverOf(
   call: Call,
   other: Call | undefined,
-  seen: Observation,
+  seen: Observed,
   { consistency }: Declarations,
 ): Omission['reason'] | undefined {
   const kind = answerOf(call.operation);
@@ -191,11 +191,7 @@ function waiverOf(
     : undefined;
 }
 
-function probeWaiverOf(
-  probe: Call,
-  other: Call | undefined,
-  seen: Observation,
-): Omission['reason'] | undefined {
+function probeWaiverOf(probe: Call, other: Call | undefined, seen: Observed): Omission['reason'] | undefined {
   if ([probe, other].some((call) => call !== undefined && isThrottled(call.operation))) return 'refusal';
   return hasFault(seen) && answerOf(probe.operation) === 'rejected' ? 'rejected' : undefined;
 }
@@ -206,7 +202,7 @@ function probeWaiverOf(
  */
 function isHarmless(
   index: number,
-  seen: Observation,
+  seen: Observed,
   { samples: [sample], template }: SerialRuns,
   result: ComparedResult,
 ): boolean {
@@ -250,7 +246,7 @@ function isHarmless(
 function severityOf(
   { observed, serial, mismatches: found }: Omit<Deviation & { part: 'data' }, 'part' | 'severity'>,
   group: string,
-  seen: Observation,
+  seen: Observed,
   { order, samples }: SerialRuns,
   { read, noise }: JudgeContext,
 ): Severity {

@@ -3,7 +3,7 @@
 import type { Outcome } from '../run/outcome.ts';
 import { entriesOf } from '../scenario/machines/spec.ts';
 import { Bench, type InTurn, WorldEnded } from './bench.ts';
-import { callsOf, type Experiment, type Observation, type Round, unscheduled } from './experiment.ts';
+import { callsOf, type Experiment, type Observed, type Round, unscheduled } from './experiment.ts';
 import type { TestedSystem } from './system.ts';
 
 /**
@@ -96,7 +96,7 @@ export class Lab {
    * @throws Abandoned
    * @throws WorldEnded the system cannot be simulated
    */
-  async observe(experiment: Experiment, inTurn?: InTurn, mayGoOn = false): Promise<Observation> {
+  async observe(experiment: Experiment, inTurn?: InTurn, mayGoOn = false): Promise<Observed> {
     const { state, round, probes } = experiment;
     const note = (check: string) => {
       const sent = inTurn?.order.map((index) => [unscheduled(round[index]!)]) ?? [round];

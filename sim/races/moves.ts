@@ -1,19 +1,19 @@
 /** Builds moves for the requests that a scenario lists. These are guesses: they choose what is tried, and never decide a verdict. */
 import type { ListedRequest, RequestVariable } from '../scenario/catalogue/serial-support.ts';
-import type { Move } from './experiment.ts';
+import type { ClientMove } from './experiment.ts';
 
 /** Moves that are sent one after the other. The last one is of interest, and the others prepare its state. */
-export type Walk = readonly Move[];
+export type MoveSequence = readonly ClientMove[];
 
 type Values = Readonly<Record<string, unknown>>;
 type Pool = RequestVariable & { readonly source: 'pool' };
 
-export const valuesOf = ({ value }: Move): Values => Object(value);
-export const withValues = (move: Move, values: Values): Move => ({
+export const valuesOf = ({ value }: ClientMove): Values => Object(value);
+export const withValues = (move: ClientMove, values: Values): ClientMove => ({
   ...move,
   value: { ...valuesOf(move), ...values },
 });
-export const labelOf = (move: Move): unknown => valuesOf(move).label;
+export const labelOf = (move: ClientMove): unknown => valuesOf(move).label;
 /** The label of the move from whose response a value comes. */
 export const sourceOf = (value: unknown): unknown => Object(value).from;
 
@@ -24,7 +24,7 @@ export function distinctBy<T>(items: readonly T[], keyOf: (item: T) => unknown =
 }
 
 /** The same request once more, including what is usually new in each one, such as an idempotency key. */
-export const duplicateOf = (move: Move, suffix = 'b'): Move =>
+export const duplicateOf = (move: ClientMove, suffix = 'b'): ClientMove =>
   labelOf(move) === undefined ? move : withValues(move, { label: `${labelOf(move)}${suffix}` });
 
 /** Probes take so many values of a variable, besides those that moves have used. */
@@ -40,11 +40,11 @@ export class Moves {
     this.#clients = clients;
   }
 
-  requestOf({ f }: Pick<Move, 'f'>): ListedRequest {
+  requestOf({ f }: Pick<ClientMove, 'f'>): ListedRequest {
     return this.#requests.get(f)!;
   }
 
-  poolsOf(move: Pick<Move, 'f'>): Pool[] {
+  poolsOf(move: Pick<ClientMove, 'f'>): Pool[] {
     return this.requestOf(move).variables.filter((variable) => variable.source === 'pool');
   }
 
@@ -54,7 +54,7 @@ export class Moves {
   }
 
   /** A request for the things that a walk has last used or made. Undefined if it needs something that nothing has captured. */
-  next(walk: Walk, f: string, client = 'c1'): Move | undefined {
+  next(walk: MoveSequence, f: string, client = 'c1'): ClientMove | undefined {
     const { variables } = this.requestOf({ f });
     const entries = variables.map((variable) => {
       const { name, domain } = variable;
@@ -70,7 +70,7 @@ export class Moves {
   }
 
   /** Gives a move the label and the fresh values for the place after a walk. */
-  placed({ length }: Walk, move: Move): Move {
+  placed({ length }: MoveSequence, move: ClientMove): ClientMove {
     const fresh = this.requestOf(move).variables.flatMap((variable) =>
       variable.source === 'fresh' ? [[variable.name, variable.valueAt(length + 1)]] : [],
     );
@@ -78,7 +78,11 @@ export class Moves {
   }
 
   /** Takes later values from some pools. By default, those that are not known to say which thing the request is about. */
-  shifted(move: Move, pools = this.poolsOf(move).filter(({ isAddress }) => !isAddress), places = 1): Move {
+  shifted(
+    move: ClientMove,
+    pools = this.poolsOf(move).filter(({ isAddress }) => !isAddress),
+    places = 1,
+  ): ClientMove {
     const entries = pools.map(({ name, values }) => [
       name,
       values[(values.indexOf(valuesOf(move)[name]) + places) % values.length],
@@ -91,7 +95,12 @@ export class Moves {
    * @param repeats whether a preparation is made again all the same. So are those that build on it
    * @param places by how many places the clients of the second walk move on
    */
-  joined(first: Walk, second: Walk, repeats: (move: Move) => boolean = () => false, places = 0): Walk {
+  joined(
+    first: MoveSequence,
+    second: MoveSequence,
+    repeats: (move: ClientMove) => boolean = () => false,
+    places = 0,
+  ): MoveSequence {
     const walk = [...first];
     const unclaimed = new Set(first);
     const labels = new Map<unknown, unknown>();
@@ -132,7 +141,7 @@ export class Moves {
    * The listed reads that can follow a round, with the values that may show its effects. Those that share a variable with it come first.
    * @param hasUsers whether each client of the round reads for itself
    */
-  probes(state: Walk, round: Walk, hasUsers: boolean): Move[] {
+  probes(state: MoveSequence, round: MoveSequence, hasUsers: boolean): ClientMove[] {
     const used = [...round, ...state.toReversed()].map(valuesOf);
     const choicesOf = (variable: RequestVariable): unknown[] => {
       const taken = used.flatMap((values) => (variable.name in values ? [values[variable.name]] : []));
@@ -163,7 +172,10 @@ export class Moves {
   }
 
   /** What the set-up and a walk have captured for a variable, the latest last. */
-  #references(walk: Walk, { name, initial }: RequestVariable & { readonly source: 'capture' }): unknown[] {
+  #references(
+    walk: MoveSequence,
+    { name, initial }: RequestVariable & { readonly source: 'capture' },
+  ): unknown[] {
     const captured = walk.flatMap((move) => {
       const at = this.#requests.get(move.f)?.captures[name];
       return at === undefined || labelOf(move) === undefined ? [] : { from: labelOf(move), at };

@@ -151,14 +151,14 @@ export function unmatched(
   const isOptional = (left: number) => Number(templates[left] instanceof Varying && templates[left].mayLack);
   const lefts = new Set(
     open
-      .sort((one, other) => isOptional(one) - isOptional(other))
+      .sort((first, other) => isOptional(first) - isOptional(other))
       .filter((left) => !place(left, new Set()) && !isOptional(left)),
   );
   const rights = new Set(free.filter((right) => !owners.has(right)));
   const pairs: [number, number][] = [];
   for (const { left, right } of [...lefts]
     .flatMap((at) => links.get(at)!)
-    .sort((one, other) => one.distance - other.distance))
+    .sort((first, other) => first.distance - other.distance))
     if (rights.has(right) && lefts.delete(left) && rights.delete(right)) pairs.push([left, right]);
   const [restLeft, restRight] = [[...lefts], [...rights]];
   while (restLeft.length + restRight.length > 0)

@@ -1,23 +1,23 @@
 /** Chooses which listed requests meet, in which states, and with which clients and values. */
 import { intersect, isSql } from '../world/programs/footprints.ts';
-import type { Move } from './experiment.ts';
+import type { ClientMove } from './experiment.ts';
 import {
   distinctBy,
   duplicateOf,
   labelOf,
+  type MoveSequence,
   type Moves,
   sourceOf,
   valuesOf,
-  type Walk,
   withValues,
 } from './moves.ts';
 import { affects, courseOf, dataOf, type Profiler, type Situation, type UsedData } from './profiles.ts';
 
 /** One request or two, and the state from which they are sent. */
 export interface Meeting {
-  readonly state: Walk;
-  readonly round: Walk;
-  readonly probes: Walk;
+  readonly state: MoveSequence;
+  readonly round: MoveSequence;
+  readonly probes: MoveSequence;
   /** For each move of the round, a situation in which it is known to work. */
   readonly situations: readonly Situation[];
   /** The lower, the likelier it is to show a bug. */
@@ -30,7 +30,7 @@ const probesMax = 12;
 
 export function meetingsOf({ profiles, lab, system }: Profiler, moves: Moves): Meeting[] {
   const chosen = [...profiles].filter(([f]) => moves.requestOf({ f }).isChosen);
-  const signatureOf = (move: Move) => moves.requestOf(move).signature;
+  const signatureOf = (move: ClientMove) => moves.requestOf(move).signature;
   const known = distinctBy(
     chosen.flatMap(([f, { situations, hasEffect, shownBy }]) =>
       situations.map((situation) => ({
@@ -48,9 +48,9 @@ export function meetingsOf({ profiles, lab, system }: Profiler, moves: Moves): M
   const hasUsers = system.support.hasUsers || known.some(({ situation }) => situation.call.setsCookie);
 
   /** A read that only queries tables shows nothing that the changed rows do not. */
-  const probesFor = (state: Walk, round: Walk): Walk => {
+  const probesFor = (state: MoveSequence, round: MoveSequence): MoveSequence => {
     const usesMemory = lab.remedyFor(round) > 0;
-    const isTelling = ({ f }: Move) => {
+    const isTelling = ({ f }: ClientMove) => {
       const { footprint = [] } = profiles.get(f)?.situations[0]!.call ?? {};
       const isShown = round.some((move) => profiles.get(move.f)!.shownBy.includes(f));
       const isCached = footprint.some((access) => !isSql(access) && access.writes.length > 0);
@@ -59,7 +59,7 @@ export function meetingsOf({ profiles, lab, system }: Profiler, moves: Moves): M
     };
     return moves.probes(state, round, hasUsers).filter(isTelling).slice(0, probesMax);
   };
-  const meeting = (walk: Walk, situations: Situation[], rank: number): Meeting => {
+  const meeting = (walk: MoveSequence, situations: Situation[], rank: number): Meeting => {
     const [state, round] = [walk.slice(0, -situations.length), walk.slice(-situations.length)];
     return { state, round, probes: probesFor(state, round), situations, rank };
   };
@@ -121,9 +121,9 @@ export function meetingsOf({ profiles, lab, system }: Profiler, moves: Moves): M
   }
   // Each meeting tries both orders, so two that differ in nothing else are the same.
   const keyOf = ({ state, round, situations }: Meeting) => {
-    const [one, other = one] = round.map(valuesOf) as [ReturnType<typeof valuesOf>];
-    const differing = Object.keys(one).filter(
-      (name) => name in other && JSON.stringify(one[name]) !== JSON.stringify(other[name]),
+    const [mine, other = mine] = round.map(valuesOf) as [ReturnType<typeof valuesOf>];
+    const differing = Object.keys(mine).filter(
+      (name) => name in other && JSON.stringify(mine[name]) !== JSON.stringify(other[name]),
     );
     const twin = round[0]!.f === round.at(-1)!.f && round;
     return [
@@ -155,11 +155,11 @@ interface Kinship {
 
 /** The ways in which the last moves of two walks can meet. Each is a walk that ends with both. */
 export function walksOf(
-  first: Walk,
-  second: Walk,
+  first: MoveSequence,
+  second: MoveSequence,
   moves: Moves,
   { isTwin, hasUsers, maySkew }: Kinship,
-): Walk[] {
+): MoveSequence[] {
   const [lead, usual] = [first.at(-1)!, second.at(-1)!];
   const { variables, predecessors } = moves.requestOf(usual);
   const pools = moves.poolsOf(usual);
@@ -167,17 +167,17 @@ export function walksOf(
   /** The second request is for the same things as the first, unless it has prepared its own. */
   const walkWith = (
     places: number,
-    change = (move: Move) => move,
-    repeats?: (move: Move) => boolean,
-  ): Walk => {
+    change = (move: ClientMove) => move,
+    repeats?: (move: ClientMove) => boolean,
+  ): MoveSequence => {
     const joined = moves.joined(first.slice(0, -1), second, repeats, places);
     const [state, rival] = [joined.slice(0, -1), joined.at(-1)!];
-    const own = state.slice(first.length - 1).map(labelOf);
+    const prepared = state.slice(first.length - 1).map(labelOf);
     const shared = variables.filter(
       ({ name, source }) =>
-        source !== 'fresh' && name in valuesOf(lead) && !own.includes(sourceOf(valuesOf(rival)[name])),
+        source !== 'fresh' && name in valuesOf(lead) && !prepared.includes(sourceOf(valuesOf(rival)[name])),
     );
-    const client = isTwin && own.length === 0 ? moves.clientAfter(lead.client, places) : rival.client;
+    const client = isTwin && prepared.length === 0 ? moves.clientAfter(lead.client, places) : rival.client;
     const adopted = withValues(
       { ...rival, client },
       Object.fromEntries(shared.map(({ name }) => [name, valuesOf(lead)[name]])),
@@ -187,7 +187,7 @@ export function walksOf(
   };
   // Without users, it does not matter who sends a request.
   const sameUser = hasUsers ? 0 : 1;
-  const withOtherData = (move: Move) =>
+  const withOtherData = (move: ClientMove) =>
     moves.shifted(
       move,
       pools.filter(({ name, isAddress }) => !isAddress && name in valuesOf(lead)),
@@ -197,7 +197,7 @@ export function walksOf(
       .filter(
         ({ name, domain, source }) => name !== mine.name && domain === mine.domain && source !== 'fresh',
       )
-      .map(({ name }) => (move: Move) => {
+      .map(({ name }) => (move: ClientMove) => {
         const back = mine.name in valuesOf(move) && { [mine.name]: valuesOf(move)[name] };
         return withValues(move, { ...back, [name]: valuesOf(lead)[mine.name] });
       }),
@@ -205,7 +205,7 @@ export function walksOf(
   const producers = second.filter((move) =>
     Object.values(valuesOf(usual)).some((value) => sourceOf(value) === labelOf(move)),
   );
-  const inFlow = ({ f }: Move) => predecessors.includes(f);
+  const inFlow = ({ f }: ClientMove) => predecessors.includes(f);
   const walks = [
     ...(isTwin && second.length === 1 ? [walkWith(1)] : []),
     walkWith(sameUser),

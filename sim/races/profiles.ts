@@ -15,20 +15,20 @@ import { quietUs } from './bench.ts';
 import {
   behaviourOf,
   type Call,
+  type ClientMove,
   type Experiment,
   hasSucceeded,
-  type Move,
-  type Observation,
+  type Observed,
 } from './experiment.ts';
 import { freshStart, type Lab, remedyAfter, unlessAbandoned } from './lab.ts';
-import type { Walk } from './moves.ts';
+import type { MoveSequence } from './moves.ts';
 import { generalized, leavesOf, mismatches, scalarsIn } from './noise.ts';
 import { resultOf } from './result.ts';
 import { finishesLater, type TestedSystem } from './system.ts';
 
 /** A state in which a request succeeds, and what it does there. */
 export interface Situation {
-  readonly walk: Walk;
+  readonly walk: MoveSequence;
   readonly call: Call;
   /** The accesses of workers and webhooks, if the request goes on after its response. */
   readonly background: Footprint;
@@ -69,7 +69,7 @@ export class Profiler {
   readonly system: TestedSystem;
   readonly #isSecond: boolean;
   /** The first observation of each read that has succeeded. */
-  readonly #reads = new Map<string, Observation>();
+  readonly #reads = new Map<string, Observed>();
   /** The traces of the changes that even reads make. */
   #routine: readonly string[] = [];
 
@@ -101,18 +101,18 @@ export class Profiler {
   }
 
   /** How long to wait after some moves. */
-  settleUsOf(moves: Walk): number {
+  settleUsOf(moves: MoveSequence): number {
     return moves.some(({ f }) => this.profiles.get(f)?.isLate) ? this.system.scenario.recoveryUs : 0;
   }
 
-  experimentOf(state: Walk, round: Walk, probes: Walk = []): Experiment {
-    const rested = (move: Move) =>
+  experimentOf(state: MoveSequence, round: MoveSequence, probes: MoveSequence = []): Experiment {
+    const rested = (move: ClientMove) =>
       this.settleUsOf([move]) > 0 ? { ...move, restUs: this.settleUsOf([move]) } : move;
     return { state: state.map((move) => [rested(move)]), round, probes, settleUs: this.settleUsOf(round) };
   }
 
   /** Sends the last move of a walk. Undefined unless it succeeds, and finds all that it captures. */
-  async attempt(walk: Walk): Promise<Situation | undefined> {
+  async attempt(walk: MoveSequence): Promise<Situation | undefined> {
     const seen = await unlessAbandoned(
       this.lab.observe(this.experimentOf(walk.slice(0, -1), walk.slice(-1)), alone, true),
     );
@@ -123,10 +123,10 @@ export class Profiler {
    * Like `attempt`, and then checks that the move can be undone: it must do the same again, and reads must show what they did before.
    * The lab keeps the first remedy with which that is so.
    */
-  async profile(walk: Walk, reads: Walk): Promise<RequestProfile | undefined> {
+  async profile(walk: MoveSequence, reads: MoveSequence): Promise<RequestProfile | undefined> {
     const { lab } = this;
     const { f } = walk.at(-1)!;
-    const seemsCached = (read: Move) => Number(this.profiles.get(read.f)?.seemsCached ?? true);
+    const seemsCached = (read: ClientMove) => Number(this.profiles.get(read.f)?.seemsCached ?? true);
     const probes = reads
       .toSorted((left, right) => seemsCached(right) - seemsCached(left))
       .slice(0, probesMax);
@@ -145,7 +145,7 @@ export class Profiler {
     }
   }
 
-  async #check(walk: Walk, probes: Walk) {
+  async #check(walk: MoveSequence, probes: MoveSequence) {
     const { lab, system } = this;
     const { recoveryUs, machines } = system.scenario;
     const move = walk.at(-1)!;
@@ -179,8 +179,8 @@ export class Profiler {
     const settled = { ...experiment, settleUs: isLate ? recoveryUs : 0 };
     const slow = await lab.observe(settled, { ...alone, repetition: this.#isSecond ? 2 : 1 });
     const again = await lab.observe({ ...settled, probes }, alone);
-    const [one, other] = [slow, again].map((seen) => resultOf(seen, system));
-    const drift = mismatches({ ...one, probes: {} }, { ...other, probes: {} }).filter(
+    const [slowly, other] = [slow, again].map((seen) => resultOf(seen, system));
+    const drift = mismatches({ ...slowly, probes: {} }, { ...other, probes: {} }).filter(
       ({ serial, observed }) => serial !== undefined && observed !== undefined,
     );
     if (isInMemory && drift.length > 0) lab.remedies.set(move.f, freshStart);
@@ -212,7 +212,7 @@ export class Profiler {
   }
 
   /** Whether a move gets another answer if it follows itself. */
-  async changesItsAnswer(walk: Walk, second: Move): Promise<boolean> {
+  async changesItsAnswer(walk: MoveSequence, second: ClientMove): Promise<boolean> {
     const experiment = this.experimentOf(walk.slice(0, -1), [walk.at(-1)!, second]);
     const answerIn = async (order: number[], repetition: number) => {
       const seen = await unlessAbandoned(this.lab.observe(experiment, { order, repetition }));
@@ -227,26 +227,26 @@ export class Profiler {
   }
 
   #situationOf(
-    walk: Walk,
-    { calls: [call], changes, background }: Observation,
+    walk: MoveSequence,
+    { calls: [call], changes, background }: Observed,
     isLate: boolean,
   ): Situation | undefined {
     if (!hasSucceeded(call!) || call!.captured?.includes(undefined)) return undefined;
     const written = writtenBy(call!.footprint);
     const all = changes.filter(({ place }) => !this.ambient.includes(place) || written.includes(place));
-    const own = all.filter(
+    const telling = all.filter(
       (change) => this.#routine.length === 0 || !this.#routine.includes(traceOf(change)),
     );
     const routine = all
       .map(({ place }) => place)
-      .filter((place) => own.every((change) => change.place !== place));
+      .filter((place) => telling.every((change) => change.place !== place));
     // A key may have expired again by now.
     const keys = changedBy(call!.footprint.filter(({ store }) => store === 'redis')).filter(
       (key) => !routine.includes(key),
     );
-    const changed = [...new Set([...own.map(({ place }) => place), ...keys])];
+    const changed = [...new Set([...telling.map(({ place }) => place), ...keys])];
     const appended = changed.filter((place) =>
-      own.every((change) => change.place !== place || change.before === undefined),
+      telling.every((change) => change.place !== place || change.before === undefined),
     );
     return { walk, call: call!, background: isLate ? background : [], changed, appended, routine };
   }

@@ -7,10 +7,10 @@ import type { Omission, Outcome } from '../run/outcome.ts';
 import { Bench, type InTurn, WorldEnded } from './bench.ts';
 import { Comparison, repetitionsMax } from './comparison.ts';
 import {
+  type ClientMove,
   type Experiment,
   isDisturbed,
-  type Move,
-  type Observation,
+  type Observed,
   outlineOf,
   type Round,
   roundsOf,
@@ -19,7 +19,7 @@ import type { Fit } from './judge.ts';
 import { freshStart, Lab, unlessAbandoned } from './lab.ts';
 import { distinctBy, labelOf, Moves, withValues } from './moves.ts';
 import { notComparedIn, undecided } from './outcomes.ts';
-import type { Launch, TestedSystem } from './system.ts';
+import type { LaunchWorld, TestedSystem } from './system.ts';
 import { violationOf } from './violation.ts';
 
 const probesMax = 60;
@@ -33,7 +33,7 @@ export function experimentsIn({ scenario, support }: TestedSystem): {
 } {
   const counts = new Map<string, number>();
   // The workload would number them in the order in which they are sent, and that differs between serial orders.
-  const labelled = (move: Move) => {
+  const labelled = (move: ClientMove) => {
     counts.set(move.client, (counts.get(move.client) ?? 0) + 1);
     const isListed = support.requests.some(({ name }) => name === move.f);
     return isListed && labelOf(move) === undefined
@@ -60,13 +60,13 @@ export function experimentsIn({ scenario, support }: TestedSystem): {
 export async function replayScript(
   system: TestedSystem,
   seed: string,
-  launchMain: Launch,
+  launchMain: LaunchWorld,
   isAlone = false,
 ): Promise<Outcome> {
   const { experiments, rest } = experimentsIn(system);
-  const watch = async (launch: Launch, experiment: Experiment | undefined, isJudged: boolean) => {
+  const watch = async (launch: LaunchWorld, experiment: Experiment | undefined, isJudged: boolean) => {
     const bench = new Bench({ ...system, launch }, seed, isJudged);
-    let seen: Observation | undefined;
+    let seen: Observed | undefined;
     try {
       await bench.start();
       const state = experiment?.state ?? rest;
@@ -133,7 +133,7 @@ async function judgeAfresh(
   system: TestedSystem,
   seed: string,
   scripted: Experiment,
-  seen: Observation,
+  seen: Observed,
 ): Promise<Fit> {
   // A script may leave the choice of some values to its clients.
   const round = scripted.round.map((move, at) => ({
@@ -147,8 +147,8 @@ async function judgeAfresh(
     seed,
     round.map(({ f }) => [f, freshStart]),
   );
-  const cache = new Map<string, Observation[]>();
-  const remembered = async (key: unknown, lab: Lab, observe: () => Promise<Observation[]>) => {
+  const cache = new Map<string, Observed[]>();
+  const remembered = async (key: unknown, lab: Lab, observe: () => Promise<Observed[]>) => {
     if (!cache.has(JSON.stringify(key)))
       cache.set(JSON.stringify(key), await observe().finally(() => lab.close()));
     return cache.get(JSON.stringify(key))!;

@@ -4,7 +4,7 @@ import { withoutSelected } from '../scenario/json-path.ts';
 import type { Consistency } from '../scenario/serial.ts';
 import type { Change } from '../world/programs/changes.ts';
 import { isSql } from '../world/programs/footprints.ts';
-import type { Call, Observation } from './experiment.ts';
+import type { Call, Observed } from './experiment.ts';
 import { isFields, leavesOf, mapLeaves } from './noise.ts';
 
 /** What a scenario says about the comparison. */
@@ -22,7 +22,7 @@ export interface ComparedResult {
   readonly data: Readonly<Record<string, readonly unknown[]>>;
 }
 
-export function resultOf(observation: Observation, declarations: Declarations): ComparedResult {
+export function resultOf(observation: Observed, declarations: Declarations): ComparedResult {
   const { consistency, ignore } = declarations;
   const outputOf = (call: Call | undefined) =>
     call &&
@@ -39,8 +39,8 @@ export function resultOf(observation: Observation, declarations: Declarations): 
 
 /** Like `resultOf`. If the state was built in another world than that of `model`, its random ids are replaced by those that it has there. */
 export function resultLike(
-  model: Observation,
-  observation: Observation,
+  model: Observed,
+  observation: Observed,
   declarations: Declarations,
 ): ComparedResult {
   const result = resultOf(observation, declarations);
@@ -56,7 +56,7 @@ export function resultLike(
 }
 
 /** By table or mock. Keys and files may have random names, so each of the two is one group. */
-export function groupedChanges({ changes }: Observation, { ignore }: Declarations): Map<string, Change[]> {
+export function groupedChanges({ changes }: Observed, { ignore }: Declarations): Map<string, Change[]> {
   const groups = new Map<string, Change[]>();
   for (const change of changes.filter((each) => entryOf(each, ignore) !== undefined))
     addTo(groups, isNamed(change) ? change.store : change.place, change);

@@ -19,7 +19,7 @@ import { experimentsIn, replayScript } from './replay.ts';
 import { allowedIn, allowedLike } from './schedules.ts';
 import { type SearchContext, type Suspect, type TriedItem, tryItem } from './search.ts';
 import { hasAgenda, isExperiment, isJudgedSerially, isPartOfAgenda } from './sweep.ts';
-import { type Launch, steadyScenario, type TestedSystem, testedSystem } from './system.ts';
+import { type LaunchWorld, steadyScenario, type TestedSystem, testedSystem } from './system.ts';
 
 export interface RaceHooks {
   /** Saves learning the agenda again for each seed. It must only be shared by runs of the same programs. */
@@ -93,7 +93,7 @@ class RaceRun {
     this.#system = this.#systemOf(scenario);
   }
 
-  #launcher(options: Options): Launch {
+  #launcher(options: Options): LaunchWorld {
     return async (scenario, seed, driver, watch) =>
       (await runOnce(scenario, plainSeed(seed), this.#catalogue, this.#pump, { ...options, driver, watch }))
         .outcome;

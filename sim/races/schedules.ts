@@ -19,7 +19,7 @@ import {
   readBy,
   writtenBy,
 } from '../world/programs/footprints.ts';
-import { type Call, type Move, type Round, roundUs } from './experiment.ts';
+import { type Call, type ClientMove, type Round, roundUs } from './experiment.ts';
 import { distinctBy, withValues } from './moves.ts';
 
 /** A request that is silent for longer than this waits for a timer or for work in memory, where it cannot be held. */
@@ -51,7 +51,7 @@ function switchPoints(footprint: Footprint, rivals: Footprint): Footprint {
   );
 }
 
-export interface Holding {
+export interface HoldOptions {
   /** Whether the requests may also meet in memory, so that each access is a chance to overtake. */
   readonly usesMemory: boolean;
   /** `likely`: only after the last read before each write, where the most has become stale. `rest`: everywhere else. Default: both. */
@@ -68,7 +68,7 @@ export function overtakings(
   [first, ...others]: Round,
   lead: Call,
   rivals: Footprint,
-  { usesMemory, share }: Holding,
+  { usesMemory, share }: HoldOptions,
 ): Round[][] {
   const { footprint, operation } = lead;
   const answered = footprint.filter(({ atUs }) => atUs <= operation.returnUs!);
@@ -110,7 +110,7 @@ export function overtakings(
       [
         first!,
         ...others.map(
-          (move): Move => ({
+          (move): ClientMove => ({
             ...move,
             delayUs: Math.round(atUs - operation.callUs! - roundUs),
             interrupt: { by: 'others', after },
@@ -132,7 +132,7 @@ export function hasWaited(rival: Call, usually: readonly Call[]): boolean {
 /** The schedules without a head start: the requests take turns access by access, or run freely, so that single statements overlap. */
 export const simultaneous = (round: Round, footprint: Footprint): Round[] => [
   ...(footprint.length > round.length
-    ? [round.map((move): Move => ({ ...move, interrupt: { by: 'others' } }))]
+    ? [round.map((move): ClientMove => ({ ...move, interrupt: { by: 'others' } }))]
     : []),
   round,
 ];
@@ -187,10 +187,10 @@ export interface UsualCourse {
 
 /** The ways to disturb a single request: the faults that the scenario allows, an impatient client, and a worker that is overtaken. */
 export function disturbances(
-  move: Move,
+  move: ClientMove,
   { call, background, isRetried, usesMemory }: UsualCourse,
   allowed: AllowedFaults,
-): Move[] {
+): ClientMove[] {
   const writes = call.footprint.filter(isCrashPoint);
   const usesFiles = writes.some(({ store }) => store === 'file');
   const strikes = ({ host, store }: Access, point: Pick<Interruption, 'after' | 'on'>) => {

@@ -10,7 +10,7 @@ import {
   type Experiment,
   hasSucceeded,
   isFaulty,
-  type Observation,
+  type Observed,
   outlineOf,
   type Round,
 } from './experiment.ts';
@@ -80,7 +80,7 @@ class ItemSearch {
   readonly #usesMemory: boolean;
   readonly #comparisons = new Map<number, Comparison>();
   /** For each move that may get a head start: the order that begins with it, and what that order does. */
-  readonly #serial = new Map<Order, Observation>();
+  readonly #serial = new Map<Order, Observed>();
 
   constructor(item: AgendaItem, context: SearchContext) {
     this.#item = item;
@@ -147,7 +147,7 @@ class ItemSearch {
     };
     if (round.length === 1) return disturbances(round[0]!, usual, allowed).map((move) => [[move]]);
     const rivals = all
-      .flatMap((one) => callsOf(one).filter((_, index) => all.length === 1 || index !== order[0]))
+      .flatMap((each) => callsOf(each).filter((_, index) => all.length === 1 || index !== order[0]))
       .flatMap(({ footprint }) => footprint);
     // Triggers and cascades write to tables that no statement names.
     const named = changedBy(all.flatMap(callsOf).flatMap(({ footprint }) => footprint));
@@ -169,7 +169,7 @@ class ItemSearch {
       usesMemory: this.#usesMemory,
       share,
     });
-    return share === 'rest' ? held : [...held, ...others.map((one) => [one])];
+    return share === 'rest' ? held : [...held, ...others.map((each) => [each])];
   }
 
   /** Resolves with whether the states were restored. */
@@ -193,7 +193,7 @@ class ItemSearch {
     return true;
   }
 
-  #suspect(experiment: Experiment, seen: Observation, fit: Fit): void {
+  #suspect(experiment: Experiment, seen: Observed, fit: Fit): void {
     const { suspects } = this.tried;
     const { cause, evidence } = violationOf(seen, fit, this.#context.lab.entries);
     const culprit = callsOf(seen).find(
@@ -216,7 +216,7 @@ class ItemSearch {
     const played = await lab.observe(experiment);
     const seen = { ...played, calls: order.map((_, index) => played.calls[order.indexOf(index)]) };
     // A refusal is accepted, so it must not be due to a used-up rate limit. And a crash may have lost what no undo brings back.
-    const isUsual = [...this.#serial.values()].some((one) => outlineOf(one) === outlineOf(seen));
+    const isUsual = [...this.#serial.values()].some((each) => outlineOf(each) === outlineOf(seen));
     const isInDoubt = round.some(isFaulty) || (!isUsual && !callsOf(seen).every(hasSucceeded));
     if (
       isInDoubt &&

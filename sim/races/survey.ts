@@ -1,8 +1,8 @@
 /** Sends the listed requests one at a time, to find the states in which each of them does something. */
 import type { ListedRequest } from '../scenario/catalogue/serial-support.ts';
 import { intersect, isSql, readBy } from '../world/programs/footprints.ts';
-import { behaviourOf, type Move } from './experiment.ts';
-import { distinctBy, duplicateOf, type Moves, valuesOf, type Walk } from './moves.ts';
+import { behaviourOf, type ClientMove } from './experiment.ts';
+import { distinctBy, duplicateOf, type MoveSequence, type Moves, valuesOf } from './moves.ts';
 import { affects, courseOf, dataOf, type Profiler, type RequestProfile, type Situation } from './profiles.ts';
 
 /** How many walks are tried for a request that is refused, and for one that succeeds without a visible effect. */
@@ -15,7 +15,7 @@ const repeatsMax = 12;
 const neighboursMax = 8;
 const situationsMax = 5;
 
-export class Survey {
+export class RequestSurvey {
   readonly #profiler: Profiler;
   readonly #moves: Moves;
   readonly #requests: readonly ListedRequest[];
@@ -85,12 +85,12 @@ export class Survey {
       profiles.get(move.f)!.hasEffect = true;
   }
 
-  #walkOf(name: string): Walk | undefined {
+  #walkOf(name: string): MoveSequence | undefined {
     return this.#profiler.profiles.get(name)?.situations[0]!.walk;
   }
 
   /** The likeliest first: after its flow and what captures its variables, with other values or clients, and after other writes. */
-  *#walksTo(request: ListedRequest): Generator<Walk> {
+  *#walksTo(request: ListedRequest): Generator<MoveSequence> {
     const moves = this.#moves;
     const previous = request.predecessors.at(-1);
     let base = previous === undefined ? [] : this.#walkOf(previous);
@@ -110,7 +110,7 @@ export class Survey {
     }
     if (base === undefined) return;
     const client = previous === undefined ? 'c1' : this.#walkOf(previous)!.at(-1)!.client;
-    const after = (state: Walk, sender = client): Walk[] => {
+    const after = (state: MoveSequence, sender = client): MoveSequence[] => {
       const move = moves.next(state, request.name, sender)!;
       // Writing the value that is there shows nothing.
       const isSet = (name: string) => state.some((earlier) => name in valuesOf(earlier));
@@ -141,7 +141,7 @@ export class Survey {
     for (const state of states.slice(0, valuesMax)) yield* this.#withOtherValues(after(state)[1]!);
   }
 
-  #withOtherValues(walk: Walk): Walk[] {
+  #withOtherValues(walk: MoveSequence): MoveSequence[] {
     const move = walk.at(-1)!;
     return this.#moves
       .poolsOf(move)
@@ -179,7 +179,7 @@ export class Survey {
 
   async #situationsNear(first: Situation, neighbours: readonly Situation[]): Promise<Situation[]> {
     const moves = this.#moves;
-    const attempt = async (walk: Walk) => {
+    const attempt = async (walk: MoveSequence) => {
       const situation = await this.#profiler.attempt(walk);
       return situation?.changed.length === 0 && first.changed.length > 0 ? undefined : situation;
     };
@@ -216,11 +216,11 @@ export class Survey {
   }
 
   /** Ways to send a request once more: with other data, unchanged, by other clients, and for another thing. */
-  #repetitionsOf({ walk }: Situation, first: Situation, keepsValues: boolean): Walk[] {
+  #repetitionsOf({ walk }: Situation, first: Situation, keepsValues: boolean): MoveSequence[] {
     const moves = this.#moves;
     const move = walk.at(-1)!;
     const byOthers = [1, 2].map(
-      (places): Move => ({ ...move, client: moves.clientAfter(move.client, places) }),
+      (places): ClientMove => ({ ...move, client: moves.clientAfter(move.client, places) }),
     );
     const sameThing = [
       keepsValues ? move : moves.shifted(move),

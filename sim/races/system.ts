@@ -11,7 +11,7 @@ import type { Scenario } from '../scenario/scenario.ts';
 import type { Declarations } from './result.ts';
 
 /** Performs one run. `watch` gets its parts before the first event. */
-export type Launch = (
+export type LaunchWorld = (
   scenario: Scenario,
   seed: string,
   driver: Driver,
@@ -21,7 +21,7 @@ export type Launch = (
 export interface TestedSystem extends Declarations {
   readonly scenario: Scenario;
   readonly support: SerialSupport<WorkloadContext>;
-  readonly launch: Launch;
+  readonly launch: LaunchWorld;
   /** Says what is being tried, for a line of progress. */
   announce(activity: string): void;
 }

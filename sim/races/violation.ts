@@ -10,7 +10,7 @@ import {
 import type { Change } from '../world/programs/changes.ts';
 import { isSql, kindOfData, readBy, writtenBy } from '../world/programs/footprints.ts';
 import { type Diagnosis, diagnose } from './diagnosis.ts';
-import { type Call, callsOf, hasSucceeded, type Observation, routeOf, statusOf } from './experiment.ts';
+import { type Call, callsOf, hasSucceeded, type Observed, routeOf, statusOf } from './experiment.ts';
 import type { Deviation, Fit } from './judge.ts';
 import { isFields, type Mismatch } from './noise.ts';
 
@@ -20,7 +20,7 @@ type WrongAnswer = Exclude<Deviation, WrongData>;
 const shownMax = 4;
 
 /** @param entries the entry of each machine, such as `api` for `api2` */
-export function violationOf(seen: Observation, fit: Fit, entries: ReadonlyMap<string, string>): Violation {
+export function violationOf(seen: Observed, fit: Fit, entries: ReadonlyMap<string, string>): Violation {
   const [calls, { deviations }] = [callsOf(seen), fit];
   const { severity } = deviations[0]!;
   const telling = deviations.filter((wrong) => wrong.severity !== 'warning' || severity === 'warning');
@@ -157,12 +157,14 @@ function changedData(wrong: WrongData): ChangedData[] {
     ];
   const { place, key, before, store } = changeOf(wrong);
   const sides = [before, serial ? serial.after : before, observed ? observed.after : before];
-  const [, one, other] = sides;
+  const [, subject, other] = sides;
   const named = isOneThing(wrong) ? mismatches.map(({ field }) => field[1]) : [];
   const differs = (name: string) =>
-    !isFields(one) ||
+    !isFields(subject) ||
     !isFields(other) ||
-    (named.some(Boolean) ? named.includes(name) : JSON.stringify(one[name]) !== JSON.stringify(other[name]));
+    (named.some(Boolean)
+      ? named.includes(name)
+      : JSON.stringify(subject[name]) !== JSON.stringify(other[name]));
   const [first, expected, got] = sides.map((side) => {
     if (!isFields(side) || store === 'call') return side;
     if (isSql({ store })) return Object.fromEntries(Object.entries(side).filter(([name]) => differs(name)));
@@ -174,7 +176,7 @@ function changedData(wrong: WrongData): ChangedData[] {
 }
 
 /** In a table without a primary key, an update removes one row and adds another. */
-function withReplacedRow(change: ChangedData, { changes }: Observation): ChangedData {
+function withReplacedRow(change: ChangedData, { changes }: Observed): ChangedData {
   const [removed, other] = changes.filter(
     ({ place, key, after }) => place === change.place && !key && after === undefined,
   );
@@ -182,7 +184,7 @@ function withReplacedRow(change: ChangedData, { changes }: Observation): Changed
 }
 
 /** `db/account had balance: 5; one at a time, it has balance: 10`. */
-function dataText(wrong: WrongData, seen: Observation, sample: Observation): string {
+function dataText(wrong: WrongData, seen: Observed, sample: Observed): string {
   const change = changeOf(wrong);
   const { place, store } = change;
   const added = [seen, sample].map(
@@ -209,7 +211,7 @@ function dataText(wrong: WrongData, seen: Observation, sample: Observation): str
 function answerText(
   { index, mismatches: [mismatch] }: WrongAnswer,
   calls: readonly Call[],
-  sample: Observation,
+  sample: Observed,
 ): string {
   const call = calls[index]!;
   const [got, gets] = sidesOf(call, sample.calls[index], mismatch);
@@ -223,7 +225,7 @@ function answerText(
         mismatch?.observed,
   );
   if (twin !== undefined)
-    return `${namesOf(calls.filter((one) => one === call || one === twin))} both got ${got}; one at a time, the second ${serially}`;
+    return `${namesOf(calls.filter((subject) => subject === call || subject === twin))} both got ${got}; one at a time, the second ${serially}`;
   const rivals =
     others.length === 1 && nameOf(others[0]!) === nameOf(call) ? `another ${routeOf(call)}` : namesOf(others);
   return `${others.length > 0 ? `during ${rivals}, ` : ''}${nameOf(call)} got ${got}; one at a time, it ${serially}`;
@@ -279,8 +281,8 @@ function namesOf(calls: readonly Call[]): string {
 
 /** What a call has got, and what it gets one at a time: `409`, or `seats: 3`. */
 function sidesOf(call: Call, other: Call | undefined, mismatch: Mismatch | undefined): string[] {
-  const labelOf = (one: Call | undefined) =>
-    one?.operation.answer?.label ?? (one?.operation.type === 'ok' ? 'an answer' : 'no answer');
+  const labelOf = (subject: Call | undefined) =>
+    subject?.operation.answer?.label ?? (subject?.operation.type === 'ok' ? 'an answer' : 'no answer');
   if (mismatch === undefined) return [labelOf(call) + errorText(call), labelOf(other)];
   const { observed, serial } = mismatch;
   const field = mismatch.field.filter((name) => name !== '*').join('.');

@@ -2,8 +2,16 @@
 import type { Operation } from '../check/index.ts';
 import type { Outcome } from '../run/outcome.ts';
 import { Bench, WorldEnded } from './bench.ts';
-import type { Move } from './experiment.ts';
-import { distinctBy, duplicateOf, labelOf, type Moves, valuesOf, type Walk, withValues } from './moves.ts';
+import type { ClientMove } from './experiment.ts';
+import {
+  distinctBy,
+  duplicateOf,
+  labelOf,
+  type MoveSequence,
+  type Moves,
+  valuesOf,
+  withValues,
+} from './moves.ts';
 import { scalarsIn } from './noise.ts';
 import { type Meeting, ranks } from './pairs.ts';
 import type { Profiler } from './profiles.ts';
@@ -37,7 +45,7 @@ export async function watchClients(
   return histories;
 }
 
-const moveOf = ({ client, f, key, value }: Operation): Move => ({
+const moveOf = ({ client, f, key, value }: Operation): ClientMove => ({
   client: client!,
   f,
   ...(key !== undefined && { key }),
@@ -45,7 +53,7 @@ const moveOf = ({ client, f, key, value }: Operation): Move => ({
 });
 
 /** Whether a move of a walk can be sent before the one at an index, because it uses no response from there on. */
-function isReadyAt(index: number, walk: Walk, move: Move): boolean {
+function isReadyAt(index: number, walk: MoveSequence, move: ClientMove): boolean {
   const used = scalarsIn({ ...valuesOf(move), label: undefined });
   return walk.slice(index).every((later) => !used.includes(labelOf(later) as string));
 }
@@ -93,13 +101,14 @@ export async function watchedMeetings(
     profile.hasEffect ||= await profiler.changesItsAnswer(walk.slice(0, at + 1), duplicateOf(move));
   }
 
-  const isWrite = (move: Move) => profiles.has(move.f) && (!isRead(move) || profiles.get(move.f)!.hasEffect);
+  const isWrite = (move: ClientMove) =>
+    profiles.has(move.f) && (!isRead(move) || profiles.get(move.f)!.hasEffect);
   const kindOf = ({ f, answer, output }: Operation) => [f, answer?.label ?? output === false];
   const candidates = places
     .filter(({ move }) => isWrite(move))
     .flatMap(({ history, walk, move, at, probes }) => {
       const lead = history[at]!;
-      const meeting = (key: unknown, rank: number, ...round: Move[]) => {
+      const meeting = (key: unknown, rank: number, ...round: ClientMove[]) => {
         const situations = round.map(({ f }) => profiles.get(f)!.situations[0]!);
         return { key: [kindOf(lead), key], state: walk.slice(0, at), round, probes, situations, rank };
       };

@@ -4,7 +4,7 @@ import { planRequests } from '../../sim/http/requests/plan.ts';
 import { serialSupportOf } from '../../sim/http/workload/serial-support.ts';
 import type { Outcome, Scenario } from '../../sim/index.ts';
 import { type Round, roundsOf, scriptOf } from '../../sim/races/experiment.ts';
-import { Moves, valuesOf, type Walk } from '../../sim/races/moves.ts';
+import { type MoveSequence, Moves, valuesOf } from '../../sim/races/moves.ts';
 import { meetingsOf, walksOf } from '../../sim/races/pairs.ts';
 import type { Profiler } from '../../sim/races/profiles.ts';
 import { disturbances, overtakings } from '../../sim/races/schedules.ts';
@@ -78,7 +78,7 @@ describe('requests meet', () => {
     const moves = new Moves(requests, 3);
     const made = [moves.next([], 'make')!];
     const walk = [...made, moves.next(made, 'pay')!];
-    const rivalOf = (all: Walk) => {
+    const rivalOf = (all: MoveSequence) => {
       const [lead, { id, payer, payee, value }] = [valuesOf(all.at(-2)!), valuesOf(all.at(-1)!)];
       return `${all.at(-1)!.client} ${Object(id).from} ${payer}→${payee}${value === lead.value ? ' again' : ''}`;
     };

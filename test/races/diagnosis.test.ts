@@ -1,11 +1,11 @@
 /** What is blamed for wrong data. */
 import { expect, test } from 'vitest';
 import { diagnose } from '../../sim/races/diagnosis.ts';
-import type { Observation } from '../../sim/races/experiment.ts';
+import type { Observed } from '../../sim/races/experiment.ts';
 import { access, call, footprintOf, seen } from './observations.ts';
 
 const entries = new Map(Object.entries({ api1: 'api', api2: 'api', s3: 's3' }));
-const nameOf = (observation: Observation) =>
+const nameOf = (observation: Observed) =>
   diagnose(observation, { broken: undefined, places: ['bank'], entries }).cause.name;
 
 test.each([

@@ -1,7 +1,7 @@
 /** Which collisions the serial orders explain, and how severe the others are. */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import type { Call, Observation } from '../../sim/races/experiment.ts';
+import type { Call, Observed } from '../../sim/races/experiment.ts';
 import { ordersOf } from '../../sim/races/judge.ts';
 import { isFields } from '../../sim/races/noise.ts';
 import type { Change } from '../../sim/world/programs/changes.ts';
@@ -57,7 +57,7 @@ const metered = (status: number, n: number) =>
   seen([call(200, 0, charged), call(status, 0, charged)], counted(n), { probes: [call(200, 0, charged)] });
 const secret = (hash: number, name: number) => [row('user', { hash: 0, name: 0 }, { hash, name })];
 
-const cases: [title: string, collision: Observation, serial: SerialBehaviour, verdict: string][] = [
+const cases: [title: string, collision: Observed, serial: SerialBehaviour, verdict: string][] = [
   ['two increments', seen([ok, ok], counted(2)), counter, 'passed'],
   ['a lost increment that no response shows', seen([ok, ok], counted(1)), counter, 'data'],
   ['a lost increment that only a later read shows', inMemory(1, 0), inMemory, 'data'],
@@ -234,9 +234,9 @@ describe('no verdict changes', () => {
   }
 
   function rewritten(
-    observation: Observation,
+    observation: Observed,
     { name = (same) => same, value = (same) => same, extra }: Rewriting,
-  ): Observation {
+  ): Observed {
     const data = (part: unknown): unknown => {
       if (Array.isArray(part)) return part.map(data);
       if (!isFields(part)) return part === undefined ? part : value(part);

@@ -1,7 +1,7 @@
 /** Observations as plain data, written in a few words each. */
 import { classify } from '../../sim/http/responses/classify.ts';
 import { Comparison } from '../../sim/races/comparison.ts';
-import type { Call, Observation } from '../../sim/races/experiment.ts';
+import type { Call, Observed } from '../../sim/races/experiment.ts';
 import type { Fit } from '../../sim/races/judge.ts';
 import type { TestedSystem } from '../../sim/races/system.ts';
 import type { Access } from '../../sim/world/programs/accesses.ts';
@@ -54,10 +54,10 @@ export const row = (table: string, before: object | undefined, after: object | u
 });
 
 export const seen = (
-  calls: Observation['calls'],
+  calls: Observed['calls'],
   changes: Change[] = [],
-  more: Partial<Observation> = {},
-): Observation => ({
+  more: Partial<Observed> = {},
+): Observed => ({
   calls,
   changes,
   probes: [],
@@ -67,10 +67,10 @@ export const seen = (
 });
 
 /** What a system does with so many equal requests, one at a time. Its calls are in the order in which they are sent. */
-export type SerialBehaviour = (count: number, repetition: number) => Observation;
+export type SerialBehaviour = (count: number, repetition: number) => Observed;
 
 export function judged(
-  observation: Observation,
+  observation: Observed,
   behave: SerialBehaviour,
   declared: Partial<TestedSystem> = {},
 ): Promise<Fit> {

@@ -230,8 +230,10 @@ class Mock {
 
   #announce(webhook: Announcement, name: string): void {
     const { random, run } = this.#host;
-    if (run.disturbances.isScripted?.(this.#host.id, 'late'))
-      return void this.#deliver(webhook, `${name}, late`, webhooks.lateMsMax);
+    if (run.disturbances.isScripted?.(this.#host.id, 'late')) {
+      void this.#deliver(webhook, `${name}, late`, webhooks.lateMsMax);
+      return;
+    }
     // A script gets both cases below.
     const copiesMs = run.disturbances.isScripted?.(this.#host.id, 'twice') ? [0, webhooks.lateMsMax] : [];
     for (const delayMs of copiesMs) void this.#deliver(webhook, `${name}, again`, delayMs);

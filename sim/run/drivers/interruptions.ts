@@ -121,7 +121,9 @@ export class Interruptions {
       const findsJob = () => writes.length === 0 && intersect(reads, changedBy(this.footprintOf(id)));
       const counts =
         interruption.on === 'background' && (interruption.by === 'others' ? findsJob() : publishes(access));
-      if (counts && this.#isDue(id)) return this.#strike(id, host, result);
+      if (!counts || !this.#isDue(id)) continue;
+      this.#strike(id, host, result);
+      return;
     }
     if (!this.#world.programs.setUp.isUnderWay) for (const name of reads) this.#polled.add(name);
     if (!intersect(reads, this.#unseen)) return;
@@ -207,10 +209,15 @@ export class Interruptions {
     if (by === 'disconnect' && result.disconnect === undefined) return;
     if (by !== 'others') this.#struck.set(id, interruption);
     if (by === 'disconnect' || by === 'delay') world.programs.disturbances.begin(0);
-    if (by === 'disconnect') return result.disconnect!();
+    if (by === 'disconnect') {
+      result.disconnect!();
+      return;
+    }
     const letGo = result.hold?.();
-    if (by === 'others' || by === 'delay')
-      return world.at(world.nowUs + (by === 'delay' ? delayUs : workerHeldUs), () => letGo?.());
+    if (by === 'others' || by === 'delay') {
+      world.at(world.nowUs + (by === 'delay' ? delayUs : workerHeldUs), () => letGo?.());
+      return;
+    }
     const kill = () => {
       const storage = by === 'power-loss' ? 'lose-all' : 'keep';
       this.#faults.start(
