@@ -136,7 +136,11 @@ function interrupt(place: string): void {
     return;
   }
   const stack = stackHere();
-  if (whereItLoops(stack) === undefined && ++looks < looksMax) return;
+  const asyncHooks = nodeInternals().require('internal/async_hooks');
+  // While Node calls async hooks, it hands out a copy of their state. If it were stopped there, no hook could ever be enabled again.
+  const isInHook = Array.isArray(asyncHooks.getHookArrays()[1]);
+  looks += 1;
+  if (isInHook ? looks < 2 * looksMax : whereItLoops(stack) === undefined && looks < looksMax) return;
   looks = 0;
   heartbeat.job = ++beats;
   const error = new LoopError(stack, heartbeat);
@@ -147,6 +151,6 @@ function interrupt(place: string): void {
   session.connect();
   setImmediate(() => session.disconnect());
   // Node aborts if a callback ends without having left its async context.
-  nodeInternals().require('internal/async_hooks').clearAsyncIdStack();
+  asyncHooks.clearAsyncIdStack();
   session.post('Runtime.terminateExecution');
 }

@@ -1,5 +1,6 @@
+import { createHook } from 'node:async_hooks';
 import { fileURLToPath } from 'node:url';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import { checkBody } from '../../sim/testing/body.ts';
 import { releaseTest } from '../release.ts';
 
@@ -16,12 +17,24 @@ test.each<[string, () => unknown]>([
       for (;;) await null;
     },
   ],
-])('an endless loop of %s in a body ends with its place', async (name, body) => {
+])('an endless loop of %s in a body ends with its place, and spares async hooks', async (name, body) => {
+  // Most looks at a loop of promises then find it in this hook.
+  const slow = createHook({
+    init() {
+      for (let count = 0; count < 2_000; count++);
+    },
+  }).enable();
+  onTestFinished(() => void slow.disable());
   const { failure } = await checkBody(name, { protocol: 'raft' }, body);
   expect(failure?.outcome.violations).toMatchObject([
     { check: 'no-livelock', message: expect.stringContaining('endless.test.ts:') },
   ]);
   expect(await checkBody('the next', { protocol: 'raft', seeds: 1 }, () => {})).toMatchObject({ ok: true });
+  const types: string[] = [];
+  const later = createHook({ init: (_, type) => types.push(type) }).enable();
+  clearTimeout(setTimeout(() => {}));
+  later.disable();
+  expect(types).toEqual(['Timeout']);
 });
 
 releaseTest(
