@@ -179,8 +179,11 @@ export class Profiler {
     const settled = { ...experiment, settleUs: isLate ? recoveryUs : 0 };
     const slow = await lab.observe(settled, { ...alone, repetition: this.#isSecond ? 2 : 1 });
     const again = await lab.observe({ ...settled, probes }, alone);
-    const [slowly, other] = [slow, again].map((seen) => resultOf(seen, system));
-    const drift = mismatches({ ...slowly, probes: {} }, { ...other, probes: {} }).filter(
+    // Reads may change something, too, such as a count of all requests.
+    const unprobed = again.probes.some(({ footprint }) => changedBy(footprint).length > 0)
+      ? await lab.observe(settled, alone)
+      : { ...again, probes: [] };
+    const drift = mismatches(resultOf(slow, system), resultOf(unprobed, system)).filter(
       ({ serial, observed }) => serial !== undefined && observed !== undefined,
     );
     if (isInMemory && drift.length > 0) lab.remedies.set(move.f, freshStart);
@@ -193,7 +196,7 @@ export class Profiler {
       const later = await read(0, remedyAfter(0));
       if (strays(usual).every((field) => strays(later).includes(field))) usual = generalized(usual, later);
     }
-    const shownBy = mismatches(generalized(usual, before), other!.probes).map(
+    const shownBy = mismatches(generalized(usual, before), resultOf(again, system).probes).map(
       ({ field }) => probes[Number(field[0])]!.f,
     );
     const hasEffect = situation.changed.length + shownBy.length > 0;

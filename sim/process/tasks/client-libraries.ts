@@ -28,7 +28,7 @@ function wrap(
 }
 
 /** The name of a package, without the version that an alias may add, and the path of a file in it. */
-const packageFile = /.*\/node_modules\/(pg-pool|pg|postgres|ioredis|@redis\/client)(?:-[\d.]+)?(\/.*)/;
+const packageFile = /^.*\/node_modules\/(pg-pool|pg|postgres|ioredis|@redis\/client)(?:-[\d.]+)?(\/.*)/;
 
 export class ClientLibraries {
   readonly #tasks: Tasks;
