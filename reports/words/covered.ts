@@ -46,10 +46,17 @@ export function coveredLines({ sweep: { outcomes }, scenario, findings, replay }
       'collisions of what the function only sends after its first 30 requests',
     leftOut.length === 0 && 'routes that the scenario does not request',
   ];
+  // Without a database, all data is in memory, and a fresh start is cheap.
+  const restarted = Object.values(scenario.machines).some(({ kind }) => kind === 'service')
+    ? [...new Set(distinct.flatMap((coverage) => coverage.restarted))]
+    : [];
   return [
     `covered: ${covered.filter(Boolean).join(', ')}`,
     `not covered: ${left.filter(Boolean).join('; ')}`,
     ...idleLines(outcomes),
+    ...(restarted.length > 0
+      ? [`slow, since a program remembers them and must restart for each experiment: ${listed(restarted)}`]
+      : []),
     ...leftOut.map(([reason, routes]) => `left out because ${reason}: ${listed(routes, routesMax)}`),
   ];
 }

@@ -32,7 +32,7 @@ export function omissionLines(outcomes: readonly SerialResults[]): string[] {
   }
   return Object.entries(titles).flatMap(([reason, title]) => {
     const all = [...paths.get(reason)!].sort();
-    const more = all.length > pathsMax ? `, and ${all.length - pathsMax} more` : '';
+    const more = all.length > pathsMax ? `, and ${all.length - pathsMax} more (see --reporter json)` : '';
     if (all.length === 0) return [];
     return [
       reason === 'unrecorded' ? all.join(', ') : `${title}: ${all.slice(0, pathsMax).join(', ')}${more}`,

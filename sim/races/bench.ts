@@ -191,7 +191,8 @@ export class Bench {
   /** Plays a round from the saved state, as it is scheduled or one move at a time. */
   observe({ round, probes, settleUs }: Omit<Experiment, 'state'>, inTurn?: InTurn): Promise<Observed> {
     return this.#guarded(async () => {
-      const { log } = this.#run.world.programs.accesses;
+      const { world } = this.#run;
+      const [{ log }, fromUs] = [world.programs.accesses, world.nowUs];
       log.length = 0;
       const played = await (inTurn ? this.#inTurn(round, inTurn, settleUs) : this.#together(round));
       await this.#settle(settleUs);
@@ -209,7 +210,14 @@ export class Bench {
       ];
       this.#repetition = 0;
       const background = log.filter(({ task }) => task.operation === undefined);
-      return { calls, probes: answers, changes, background, earlier: this.earlier };
+      return {
+        calls,
+        probes: answers,
+        changes,
+        background,
+        earlier: this.earlier,
+        periodUs: [fromUs, world.nowUs],
+      };
     });
   }
 

@@ -64,12 +64,12 @@ export class Comparison {
       return { serial, deviations: [], omissions: [{ reason: 'partial', path: [torn.operation.f] }] };
     }
     const candidates: Sampled[] = [];
-    const fit = ({ runs }: Pick<Sampled, 'runs'>) => {
+    const fitTo = ({ runs }: Pick<Sampled, 'runs'>) => {
       const noise = [...this.#sampled.values()].flatMap((other) => other.runs.noise);
       return fitOf(seen, runs, { ...this.#system, read: this.#read, noise });
     };
     const explains = async (candidate: Sampled, repetitions: number) => {
-      for (let now = fit(candidate); now.deviations.length > 0; now = fit(candidate)) {
+      for (let now = fitTo(candidate); now.deviations.length > 0; now = fitTo(candidate)) {
         if (candidate.repetitions >= repetitions || isRefuted(now)) return false;
         await this.#repeat(candidate);
       }
@@ -80,12 +80,12 @@ export class Comparison {
       ({ isPatient, runs }) =>
         isPatient === this.#isPatient && orders.some((order) => `${order}` === `${runs.order}`),
     )) {
-      const known = fit({ runs });
+      const known = fitTo({ runs });
       if (known.deviations.length === 0) return known;
     }
     for (const order of orders) {
       const candidate = await this.#runsOf(order);
-      if (await explains(candidate, 1)) return fit(candidate);
+      if (await explains(candidate, 1)) return fitTo(candidate);
       candidates.push(candidate);
     }
     // A request may notice that the work of the one before is pending. That is no race, as it needs no overlap.
@@ -99,15 +99,16 @@ export class Comparison {
         outlineOf(samples[0]!) === outlineOf(hurried.runs.samples[0]!) &&
         mismatches(template.answers, hurried.runs.results[0]!.answers).length === 0;
       // A queue in Redis records whether it ran empty between two jobs.
-      const differsOnlyInRedis = fit(patient).deviations.every(
+      const differsOnlyInRedis = fitTo(patient).deviations.every(
         (wrong) => wrong.part === 'data' && (wrong.observed ?? wrong.serial)!.store === 'redis',
       );
       if (!isAlike || differsOnlyInRedis) candidates.push(hurried);
     }
-    for (const candidate of candidates) if (await explains(candidate, repetitionsMax)) return fit(candidate);
+    for (const candidate of candidates)
+      if (await explains(candidate, repetitionsMax)) return fitTo(candidate);
     // How severe the differences are also depends on which of them are noise.
     for (const candidate of candidates) if (candidate.repetitions === 0) await this.#repeat(candidate);
-    const closest = closestOf(candidates.map(fit));
+    const closest = closestOf(candidates.map(fitTo));
     const { order } = closest.serial;
     const complete = candidates.find(({ runs }) => order.every((index, at) => runs.order[at] === index));
     return {

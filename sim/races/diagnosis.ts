@@ -35,7 +35,7 @@ const deadlockCode = '40P01';
 const listed = (names: readonly string[]): string => [...new Set(names)].sort().join(' and ');
 
 /** Without the ids in keys, and with the entry in place of the machine, so that all copies of a program give the same name. */
-const dataNames = (names: readonly string[], entries: Entries): string =>
+export const dataNames = (names: readonly string[], entries: Entries): string =>
   listed(names.map((name) => kindOfData(name).replace(/^[^/]+(?=\/)/, (host) => entries.get(host) ?? host)));
 
 /** `cache/seat-#` for a request that has sent the `f` of `cache/seat-f`. The first word stays, so a role `user` does not rename that table. */
@@ -153,7 +153,9 @@ function raceOf(group: readonly Call[], broken: Call | undefined, entries: Entri
     group.flatMap((rival) => (rival === call ? [] : (staleReadOf(call, rival, call === broken) ?? []))),
   );
   const early = group.flatMap((call) => earlyWriteOf(call, group) ?? []);
-  const found = early[0] ?? all.find(({ call }) => call === broken) ?? all.toSorted(byLastAccess).at(-1);
+  const last = all.toSorted(byLastAccess).at(-1);
+  const found =
+    early[0] ?? all.find(({ call }) => call === broken) ?? (last && (bypassedLockOf(last) ?? last));
   if (found !== undefined) {
     const { call, rival, names, conflicts } = found;
     const general = names.map((name) => withoutValuesOf(call, name));
@@ -201,8 +203,20 @@ const likeTheFirst = (accesses: Footprint): Footprint =>
 const byLastAccess = (left: Interference, right: Interference): number =>
   left.call.footprint.at(-1)!.atUs - right.call.footprint.at(-1)!.atUs;
 
-/** Undefined unless the operation has read something, the rival has then changed it, and the operation has gone on to write. */
-function staleReadOf(call: Call, rival: Call, hasBrokenDown: boolean): Interference | undefined {
+/** Undefined unless the operation with the stale read has locked what it changes, and the rival has only got in by reading that without a lock. */
+function bypassedLockOf({ call, rival }: Interference): Interference | undefined {
+  const [locked, rivalLocked] = [call, rival].map(({ footprint }) =>
+    readBy(footprint.filter(({ syntax }) => syntax?.takesLock)),
+  );
+  const bypass = staleReadOf(rival, call, false, Number.POSITIVE_INFINITY);
+  return bypass && intersect(bypass.names, locked!) && !intersect(locked!, rivalLocked!) ? bypass : undefined;
+}
+
+/**
+ * Undefined unless the operation has read something, the rival has then changed it, and the operation has gone on to write.
+ * @param graceUs how long after that write a change still counts
+ */
+function staleReadOf(call: Call, rival: Call, hasBrokenDown: boolean, graceUs = 0): Interference | undefined {
   const { footprint } = call;
   const attempts = writesOf(call).filter(({ committedUs, error }) => (committedUs ?? error) !== undefined);
   // A write that has found nothing left to change may still be what the answer rests on.
@@ -210,7 +224,7 @@ function staleReadOf(call: Call, rival: Call, hasBrokenDown: boolean): Interfere
   const endUsOf = ({ atUs, committedUs = atUs }: Access) => committedUs;
   const endUs = Math.max(...[...acts, ...writesOf(call)].map(endUsOf));
   const outdates = ({ writes, committedUs = -1 }: Access, read: Access) =>
-    read.atUs <= committedUs && committedUs <= endUs && intersect(writes, read.reads);
+    read.atUs <= committedUs && committedUs <= endUs + graceUs && intersect(writes, read.reads);
   const plainReads = footprint.filter(({ writes }) => writes.length === 0);
   const stale = plainReads.filter(
     (read) =>

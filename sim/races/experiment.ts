@@ -53,6 +53,8 @@ export interface Observed {
   readonly background: Footprint;
   /** The calls that have led to the state. */
   readonly earlier: readonly Call[];
+  /** When it has begun and ended, in virtual microseconds. */
+  readonly periodUs: readonly [from: number, to: number];
 }
 
 export const callsOf = ({ calls }: Observed): Call[] => calls.flatMap((call) => call ?? []);
@@ -132,7 +134,7 @@ export function roundsOf(
   }
   return groups.map((group, at) => {
     const startUs = group[0]!.atUs;
-    const restUs = (groups[at + 1]?.[0]!.atUs ?? startUs) - startUs;
+    const restUs = (groups[at + 1]?.[0]?.atUs ?? startUs) - startUs;
     const turns = !isMarked && group.length > 1 && ({ interrupt: { by: 'others' } } as const);
     return group.map(({ atUs, overlaps: _, ...move }) => ({
       ...move,

@@ -26,6 +26,7 @@ import {
   Varying,
 } from './noise.ts';
 import { type ComparedResult, type Declarations, groupedChanges, resultLike } from './result.ts';
+import { wrongTimes } from './times.ts';
 
 /** The indexes of the moves of a round, in the order in which they are sent. It may leave some out. */
 export type Order = readonly number[];
@@ -117,15 +118,16 @@ export function fitOf(seen: Observed, serial: SerialRuns, context: JudgeContext)
   const [sample, result] = [serial.samples[0]!, resultLike(serial.samples[0]!, seen, context)];
   const omissions = [...serial.noise];
   const deviations: Deviation[] = [];
-  const compare = (part: 'answers' | 'probes', index: number, call: Call, other: Call | undefined) => {
-    const isAlike = other !== undefined && statusOf(call) === statusOf(other);
-    const found = isAlike ? mismatches(serial.template[part][index], result[part][index]) : [];
-    if (isAlike && found.length === 0) return;
+  const callsAt = (part: 'answers' | 'probes', index: number) =>
+    [seen, sample].map(({ calls, probes }) => (part === 'answers' ? calls : probes)[index]) as [Call, Call?];
+  /** Without mismatches, it is another kind of answer. */
+  const differ = (part: 'answers' | 'probes', index: number, found: readonly Mismatch[]) => {
+    const [call, other] = callsAt(part, index);
     const reason =
       part === 'answers' ? waiverOf(call, other, seen, context) : probeWaiverOf(call, other, seen);
     if (reason !== undefined) return void omissions.push({ reason, path: [call.operation.f] });
     const isMild = part === 'answers' && answerOf(call.operation) === 'error';
-    const isWarning = part === 'answers' && !isAlike && isHarmless(index, seen, serial, result);
+    const isWarning = part === 'answers' && found.length === 0 && isHarmless(index, seen, serial, result);
     deviations.push({
       part,
       index,
@@ -133,8 +135,14 @@ export function fitOf(seen: Observed, serial: SerialRuns, context: JudgeContext)
       severity: isMild ? 'error' : isWarning ? 'warning' : 'data',
     });
   };
-  for (const [index, call] of callsOf(seen).entries()) compare('answers', index, call, sample.calls[index]);
-  for (const [index, probe] of seen.probes.entries()) compare('probes', index, probe, sample.probes[index]);
+  const compare = (part: 'answers' | 'probes', index: number) => {
+    const [call, other] = callsAt(part, index);
+    const isAlike = other !== undefined && statusOf(call) === statusOf(other);
+    const found = isAlike ? mismatches(serial.template[part][index], result[part][index]) : [];
+    if (!isAlike || found.length > 0) differ(part, index, found);
+  };
+  for (const index of seen.calls.keys()) compare('answers', index);
+  for (const index of seen.probes.keys()) compare('probes', index);
 
   const [observed, expected] = [groupedChanges(seen, context), groupedChanges(sample, context)];
   for (const group of new Set([...observed.keys(), ...expected.keys()])) {
@@ -147,19 +155,29 @@ export function fitOf(seen: Observed, serial: SerialRuns, context: JudgeContext)
     }
   }
 
-  for (const { field, ...values } of deviations.length > 0
+  // The template admits any id and any time, but not all of them are possible.
+  const ids = deviations.length > 0 ? [] : repeatedIds(result, serial.results, serial.ids);
+  const times = deviations.some(({ severity }) => severity === 'data')
     ? []
-    : repeatedIds(result, serial.results, serial.ids)) {
-    const [part, index = '', ...rest] = field as [Deviation['part'], ...string[]];
-    const place =
-      part === 'data'
-        ? { part, observed: observed.get(index)!.at(-1), serial: expected.get(index)!.at(-1) }
-        : { part, index: Number(index) };
-    deviations.push({
-      ...place,
-      severity: 'data',
-      mismatches: [{ field: part === 'data' ? rest.slice(1) : rest, ...values }],
-    });
+    : wrongTimes(seen, result, serial);
+  for (const wrong of [...ids, ...times]) {
+    const [part, index = '', ...rest] = wrong.field as [Deviation['part'], ...string[]];
+    const found = [{ ...wrong, field: part === 'data' ? rest.slice(1) : rest }];
+    if (part !== 'data') {
+      if (ids.includes(wrong))
+        deviations.push({ part, index: Number(index), severity: 'data', mismatches: found });
+      else differ(part, Number(index), found);
+      continue;
+    }
+    const placeOf = (value: unknown, { data }: ComparedResult) =>
+      data[index]!.findLastIndex((entry) => leavesOf(entry).some((leaf) => leaf.value === value));
+    const sides = {
+      observed: observed.get(index)!.at(placeOf(wrong.observed, result)),
+      serial: expected.get(index)!.at(placeOf(wrong.serial, serial.results[0]!)),
+      mismatches: found,
+    };
+    const severity = ids.includes(wrong) ? 'data' : severityOf(sides, index, seen, serial, context);
+    deviations.push({ part, ...sides, severity });
   }
   return { serial, deviations: deviations.sort(bySeverity), omissions };
 }

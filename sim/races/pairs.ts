@@ -51,7 +51,7 @@ export function meetingsOf({ profiles, lab, system }: Profiler, moves: Moves): M
   const probesFor = (state: MoveSequence, round: MoveSequence): MoveSequence => {
     const usesMemory = lab.remedyFor(round) > 0;
     const isTelling = ({ f }: ClientMove) => {
-      const { footprint = [] } = profiles.get(f)?.situations[0]!.call ?? {};
+      const { footprint = [] } = profiles.get(f)?.situations[0]?.call ?? {};
       const isShown = round.some((move) => profiles.get(move.f)!.shownBy.includes(f));
       const isCached = footprint.some((access) => !isSql(access) && access.writes.length > 0);
       const isOpaque = footprint.every(({ store }) => store === 'call');

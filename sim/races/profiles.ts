@@ -1,7 +1,6 @@
 /** Learns what a request reads and writes, whether it has any effect, and what it takes to undo it. */
 
 import { entriesOf } from '../scenario/machines/spec.ts';
-import type { Change } from '../world/programs/changes.ts';
 import {
   changedBy,
   type Footprint,
@@ -24,6 +23,7 @@ import { freshStart, type Lab, remedyAfter, unlessAbandoned } from './lab.ts';
 import type { MoveSequence } from './moves.ts';
 import { generalized, leavesOf, mismatches, scalarsIn } from './noise.ts';
 import { resultOf } from './result.ts';
+import { routineOf } from './routine.ts';
 import { finishesLater, type TestedSystem } from './system.ts';
 
 /** A state in which a request succeeds, and what it does there. */
@@ -70,8 +70,7 @@ export class Profiler {
   readonly #isSecond: boolean;
   /** The first observation of each read that has succeeded. */
   readonly #reads = new Map<string, Observed>();
-  /** The traces of the changes that even reads make. */
-  #routine: readonly string[] = [];
+  #routineIn = routineOf([]);
 
   /** @param isSecond whether it repeats the work of another profiler, in order to tell counters in memory from noise */
   constructor(system: TestedSystem, lab: Lab, isSecond: boolean) {
@@ -88,15 +87,14 @@ export class Profiler {
     this.ambient = [...new Set(idle?.changes.map(({ place }) => place))];
   }
 
-  /** Takes what several reads have changed in the same way for something that is done for every request. It says nothing about a write. */
+  /** Learns what is done for every request. It must be called while only reads have a profile. */
   learnRoutine(): void {
-    const traces = [...this.#reads.values()].flatMap(({ changes }) => [
-      ...new Set(changes.filter(({ store }) => store !== 'call').map(traceOf)),
-    ]);
-    this.#routine = traces.filter((trace, at) => traces.indexOf(trace) < at);
-    for (const [f, profile] of this.#routine.length === 0 ? [] : this.profiles) {
-      profile.situations[0] = this.#situationOf(profile.situations[0]!.walk, this.#reads.get(f)!, false)!;
-      profile.hasEffect &&= profile.situations[0].changed.length > 0 || this.lab.remedies.has(f);
+    this.#routineIn = routineOf([...this.#reads.values()]);
+    for (const [f, profile] of this.profiles) {
+      const situation = this.#situationOf(profile.situations[0]!.walk, this.#reads.get(f)!, false)!;
+      if (situation.routine.length === 0) continue;
+      profile.situations[0] = situation;
+      profile.hasEffect &&= situation.changed.length > 0 || this.lab.remedies.has(f);
     }
   }
 
@@ -111,12 +109,15 @@ export class Profiler {
     return { state: state.map((move) => [rested(move)]), round, probes, settleUs: this.settleUsOf(round) };
   }
 
-  /** Sends the last move of a walk. Undefined unless it succeeds, and finds all that it captures. */
-  async attempt(walk: MoveSequence): Promise<Situation | undefined> {
+  /** Sends the last move of a walk. It has no situation unless it succeeds, and finds all that it captures. */
+  async attempt(walk: MoveSequence): Promise<{ call?: Call | undefined; situation?: Situation | undefined }> {
     const seen = await unlessAbandoned(
       this.lab.observe(this.experimentOf(walk.slice(0, -1), walk.slice(-1)), alone, true),
     );
-    return seen && this.#situationOf(walk, seen, this.settleUsOf(walk.slice(-1)) > 0);
+    return {
+      call: seen?.calls[0],
+      situation: seen && this.#situationOf(walk, seen, this.settleUsOf(walk.slice(-1)) > 0),
+    };
   }
 
   /**
@@ -178,12 +179,10 @@ export class Profiler {
 
     const settled = { ...experiment, settleUs: isLate ? recoveryUs : 0 };
     const slow = await lab.observe(settled, { ...alone, repetition: this.#isSecond ? 2 : 1 });
-    const again = await lab.observe({ ...settled, probes }, alone);
-    // Reads may change something, too, such as a count of all requests.
-    const unprobed = again.probes.some(({ footprint }) => changedBy(footprint).length > 0)
-      ? await lab.observe(settled, alone)
-      : { ...again, probes: [] };
-    const drift = mismatches(resultOf(slow, system), resultOf(unprobed, system)).filter(
+    // This one has no reads, since they may change something, too, such as a count of all requests.
+    const again = await lab.observe(settled, alone);
+    const probed = probes.length > 0 ? await lab.observe({ ...settled, probes }, alone) : again;
+    const drift = mismatches(resultOf(slow, system), resultOf(again, system)).filter(
       ({ serial, observed }) => serial !== undefined && observed !== undefined,
     );
     if (isInMemory && drift.length > 0) lab.remedies.set(move.f, freshStart);
@@ -196,7 +195,7 @@ export class Profiler {
       const later = await read(0, remedyAfter(0));
       if (strays(usual).every((field) => strays(later).includes(field))) usual = generalized(usual, later);
     }
-    const shownBy = mismatches(generalized(usual, before), resultOf(again, system).probes).map(
+    const shownBy = mismatches(generalized(usual, before), resultOf(probed, system).probes).map(
       ({ field }) => probes[Number(field[0])]!.f,
     );
     const hasEffect = situation.changed.length + shownBy.length > 0;
@@ -229,20 +228,14 @@ export class Profiler {
     return mismatches(usual, afterItself).length > 0;
   }
 
-  #situationOf(
-    walk: MoveSequence,
-    { calls: [call], changes, background }: Observed,
-    isLate: boolean,
-  ): Situation | undefined {
+  #situationOf(walk: MoveSequence, seen: Observed, isLate: boolean): Situation | undefined {
+    const [[call], { changes, background }] = [seen.calls, seen];
     if (!hasSucceeded(call!) || call!.captured?.includes(undefined)) return undefined;
     const written = writtenBy(call!.footprint);
-    const all = changes.filter(({ place }) => !this.ambient.includes(place) || written.includes(place));
-    const telling = all.filter(
-      (change) => this.#routine.length === 0 || !this.#routine.includes(traceOf(change)),
+    const routine = this.#routineIn(seen);
+    const telling = changes.filter(
+      ({ place }) => !routine.includes(place) && (!this.ambient.includes(place) || written.includes(place)),
     );
-    const routine = all
-      .map(({ place }) => place)
-      .filter((place) => telling.every((change) => change.place !== place));
     // A key may have expired again by now.
     const keys = changedBy(call!.footprint.filter(({ store }) => store === 'redis')).filter(
       (key) => !routine.includes(key),
@@ -286,7 +279,7 @@ export const affects = (writer: UsedData, other: UsedData): boolean =>
   intersect(writer.writes, other.dependsOn);
 
 /** Is equal for situations in which a request sends the same kinds of statements, and gets the same kind of answer. */
-export function courseOf({ call, appended }: Situation): string {
+export function courseOf({ call, appended }: Pick<Situation, 'call' | 'appended'>): string {
   const statements = call.footprint.map((access) =>
     isSql(access) ? [access.reads, access.writes].join(' ') : access.store,
   );
@@ -300,10 +293,4 @@ export function courseOf({ call, appended }: Situation): string {
     appended.filter((place) => tables.includes(place)),
     flags,
   ]);
-}
-
-/** Where a change is, and which of its fields are new. */
-function traceOf({ place, before, after }: Change): string {
-  const fields = before && after ? mismatches(before, after).map(({ field }) => field) : before === undefined;
-  return JSON.stringify([place, fields]);
 }

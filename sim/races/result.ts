@@ -94,7 +94,7 @@ function entryOf(change: Change, ignore: readonly string[]): object | undefined 
 }
 
 /** Leaving out what has not changed tells a new random value from an old one that was written back. */
-function changedPart(before: unknown, after: unknown): unknown {
+export function changedPart(before: unknown, after: unknown): unknown {
   if (!isFields(before) || !isFields(after))
     return JSON.stringify(before) === JSON.stringify(after) ? undefined : (after ?? null);
   const parts = Object.keys({ ...before, ...after })
@@ -110,7 +110,7 @@ function inLines(file: unknown): unknown {
 }
 
 /** Unpacks JSON inside of texts, so that one noisy field does not hide the others. A list whose order counts becomes a map. */
-function parsed(value: unknown, isOrdered: boolean): unknown {
+export function parsed(value: unknown, isOrdered: boolean): unknown {
   if (typeof value === 'string' && /^[[{]/.test(value)) {
     try {
       return parsed(JSON.parse(value), isOrdered);

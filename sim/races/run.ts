@@ -13,7 +13,7 @@ import { type Agenda, type AgendaItem, agendaOf } from './agenda.ts';
 import { quietUs, WorldEnded } from './bench.ts';
 import { type Experiment, isFaulty, type Round, scriptOf, unscheduled } from './experiment.ts';
 import { type Concern, freshStart, Lab } from './lab.ts';
-import { duplicateOf, Moves, valuesOf } from './moves.ts';
+import { distinctBy, duplicateOf, Moves, valuesOf } from './moves.ts';
 import { notComparedIn, totalOf, undecided } from './outcomes.ts';
 import { experimentsIn, replayScript } from './replay.ts';
 import { allowedIn, allowedLike } from './schedules.ts';
@@ -151,6 +151,9 @@ class RaceRun {
       faults: sum('faults'),
       writes,
       unreached,
+      restarted: distinctBy([...tried.keys()].flatMap(({ round }) => round.map(({ f }) => f))).filter(
+        (f) => lab.remedies.get(f) === freshStart,
+      ),
     };
     const omissions = ambient.map((place): Omission => ({ reason: 'ambient', path: [place] }));
     return this.#concluded(
@@ -247,9 +250,9 @@ class RaceRun {
     await this.#confirm(name, async () => {
       const first = await this.#record(script);
       // The search knows of requests that read the data, which the script lacks.
-      const isMilder = severity !== 'warning' && first.outcome.violations[0]?.cause!.severity === 'warning';
+      const isMilder = severity !== 'warning' && first.outcome.violations[0]?.cause?.severity === 'warning';
       const strict = isMilder ? await this.#record({ ...script, warnings: 'fail' }) : first;
-      return strict.outcome.violations[0]?.cause!.severity === 'warning' ? first : strict;
+      return strict.outcome.violations[0]?.cause?.severity === 'warning' ? first : strict;
     });
     // Two statements only overlap if the program has two connections open already.
     const [read] = new Moves(this.#system.support.requests, 1).probes(state.flat(), round, false);

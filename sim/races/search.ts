@@ -53,6 +53,12 @@ export interface TriedItem {
   readonly omissions: Omission[];
 }
 
+interface Judged {
+  readonly experiment: Experiment;
+  readonly seen: Observed;
+  readonly fit: Fit;
+}
+
 /** Long enough for the usual retries, and for a queue to notice that a worker has gone. */
 const repairUs = 65_000_000;
 /** Once so many schedules of an item have damaged data, the others would only show the same. */
@@ -117,7 +123,7 @@ class ItemSearch {
     for (const { experiment, behaviour } of this.#isExact ? [] : idle.map((index) => controls[index]!))
       if (behaviourOf((await this.#context.lab.observe(experiment, { order: [0] })).calls[0]!) !== behaviour)
         return false;
-    return this.#isExact || usual.isRepeatable;
+    return this.#isExact || this.#comparisonAt(settleUs).isRepeatable;
   }
 
   #comparisonAt(settleUs: number): Comparison {
@@ -183,17 +189,19 @@ class ItemSearch {
       const restartUs = system.scenario.recoveryUs + Math.ceil(lab.startUs / 1e6) * 1e6;
       let judged = await this.#judge(order, round, hasFault ? restartUs : this.#item.settleUs);
       if (hasFault && judged?.fit.deviations.length) judged = await this.#judge(order, round, repairUs);
+      if (!hasFault && judged?.fit.deviations.length && suspects.length === 0 && !this.#isExact)
+        judged = await this.#judgeAgain(order, judged);
       if (judged === undefined) return false;
-      const { experiment, seen, fit } = judged;
+      const { seen, fit } = judged;
       this.tried[hasFault ? 'faults' : 'collisions'] += 1;
       omissions.push(...fit.omissions);
-      if (fit.deviations.length > 0) this.#suspect(experiment, seen, fit);
+      if (fit.deviations.length > 0) this.#suspect(judged);
       if (order.length === 2 && hasWaited(seen.calls[order[1]!]!, usualCalls)) break;
     }
     return true;
   }
 
-  #suspect(experiment: Experiment, seen: Observed, fit: Fit): void {
+  #suspect({ experiment, seen, fit }: Judged): void {
     const { suspects } = this.tried;
     const { cause, evidence } = violationOf(seen, fit, this.#context.lab.entries);
     const culprit = callsOf(seen).find(
@@ -208,8 +216,20 @@ class ItemSearch {
     suspects.push({ experiment, culprit, cause: alike?.cause ?? cause!, mayFade: mayFade(fit) });
   }
 
+  /**
+   * Time goes on between experiments, and a program may behave differently once a new minute or day has begun. If the same interleaving
+   * agrees with new serial runs, the schedule was not the cause of the difference.
+   */
+  async #judgeAgain(order: Order, first: Judged): Promise<Judged | undefined> {
+    const { round, settleUs } = first.experiment;
+    if (!this.#comparisonAt(settleUs).isRepeatable) return undefined;
+    this.#comparisons.delete(settleUs);
+    const second = await this.#judge(order, round, settleUs);
+    return second && (interleavingOf(second.seen) === interleavingOf(first.seen) ? second : first);
+  }
+
   /** Undefined if the state turns out not to be restored. */
-  async #judge(order: Order, round: Round, settleUs: number) {
+  async #judge(order: Order, round: Round, settleUs: number): Promise<Judged | undefined> {
     const { lab } = this.#context;
     const { state, probes } = this.#item;
     const experiment = { state, round, probes, settleUs };
@@ -227,6 +247,14 @@ class ItemSearch {
     return { experiment, seen, fit: await this.#comparisonAt(settleUs).judge(seen) };
   }
 }
+
+/** Which request has made each access, in the order of time. */
+const interleavingOf = (seen: Observed): string =>
+  callsOf(seen)
+    .flatMap(({ footprint }, index) => footprint.map(({ atUs }) => ({ atUs, index })))
+    .sort((left, right) => left.atUs - right.atUs)
+    .map(({ index }) => index)
+    .join('');
 
 const mayFade = ({ deviations }: Fit): boolean =>
   deviations.every((wrong) =>

@@ -55,8 +55,8 @@ export class RequestSurvey {
       if (left-- === 0) break;
       this.#tried.add(JSON.stringify(walk));
       const reads = request.isRead ? [] : this.#moves.probes(walk.slice(0, -1), walk.slice(-1), true);
-      const isStored = (idle?.situations[0]!.call.footprint.length ?? 0) > 0;
-      if (isStored && !(await this.#profiler.attempt(walk))?.changed.length) continue;
+      const isStored = (idle?.situations[0]?.call.footprint.length ?? 0) > 0;
+      if (isStored && !(await this.#profiler.attempt(walk)).situation?.changed.length) continue;
       const profile = await this.#profiler.profile(walk, reads);
       if (profile === undefined) continue;
       if (
@@ -86,7 +86,7 @@ export class RequestSurvey {
   }
 
   #walkOf(name: string): MoveSequence | undefined {
-    return this.#profiler.profiles.get(name)?.situations[0]!.walk;
+    return this.#profiler.profiles.get(name)?.situations[0]?.walk;
   }
 
   /** The likeliest first: after its flow and what captures its variables, with other values or clients, and after other writes. */
@@ -169,7 +169,7 @@ export class RequestSurvey {
       let found: Situation[] = [];
       await lab.untilRestored(first.walk.slice(-1), async () => {
         found = await this.#situationsNear(first, neighbours);
-        const control = await this.#profiler.attempt(first.walk);
+        const { situation: control } = await this.#profiler.attempt(first.walk);
         return control !== undefined && behaviourOf(control.call) === behaviourOf(first.call);
       });
       profile.situations.push(...found.slice(1, situationsMax));
@@ -180,27 +180,39 @@ export class RequestSurvey {
   async #situationsNear(first: Situation, neighbours: readonly Situation[]): Promise<Situation[]> {
     const moves = this.#moves;
     const attempt = async (walk: MoveSequence) => {
-      const situation = await this.#profiler.attempt(walk);
-      return situation?.changed.length === 0 && first.changed.length > 0 ? undefined : situation;
+      const { call, situation } = await this.#profiler.attempt(walk);
+      const isIdle = situation?.changed.length === 0 && first.changed.length > 0;
+      return { call, situation: isIdle ? undefined : situation };
     };
     const move = first.walk.at(-1)!;
     const others: Situation[] = [];
     const lasts: Situation[] = [];
+    /** A request may have several limits, such as the stock of an item and the quota of a user. */
+    const refusals = new Set<string | undefined>();
     // One key is as good as another.
     const starts = this.#withOtherValues(first.walk).filter(
       (walk) => valuesOf(walk.at(-1)!).key === valuesOf(move).key,
     );
     for (const start of [first.walk, ...starts]) {
-      let latest = start === first.walk ? first : await attempt(start);
+      let latest = start === first.walk ? first : (await attempt(start)).situation;
       const isSought = mayRunOut(first) && lasts.length === 0;
+      // A way to repeat the request that has been refused is not tried again.
+      let way = 0;
       for (let count = 0; latest !== undefined; count += 1) {
         others.push(latest);
         if (count === (isSought ? repeatsMax : Number(start === first.walk))) break;
         const previous: Situation = latest;
-        for (const [at, walk] of this.#repetitionsOf(previous, first, start !== first.walk).entries()) {
-          latest = await attempt(walk);
+        const walks = this.#repetitionsOf(previous, first, start !== first.walk);
+        const usual = way;
+        for (const walk of distinctBy(walks.slice(usual))) {
+          way = walks.indexOf(walk);
+          const { call, situation } = await attempt(walk);
+          latest = situation;
           if (latest !== undefined) break;
-          if (at === 0 && lasts.length === 0) lasts.push(previous);
+          const refusal = call && courseOf({ call, appended: [] });
+          if (way > usual || refusals.has(refusal)) continue;
+          refusals.add(refusal);
+          lasts.push(previous);
         }
         // A service may also put the next one on a waiting list, or refuse it with a successful status.
         const hasTurned = latest === undefined || (count > 0 && courseOf(latest) !== courseOf(previous));
@@ -209,7 +221,7 @@ export class RequestSurvey {
     }
     for (const neighbour of neighbours) {
       const state = moves.joined(first.walk.slice(0, -1), neighbour.walk);
-      const situation = await attempt([...state, moves.placed(state, move)]);
+      const { situation } = await attempt([...state, moves.placed(state, move)]);
       if (situation !== undefined) others.push(situation);
     }
     return [...new Set([first, ...lasts, ...distinctBy(others, courseOf)])];
@@ -228,16 +240,19 @@ export class RequestSurvey {
       ...byOthers,
       moves.shifted(move, moves.poolsOf(move)),
     ];
-    const countsItsRows = intersect(first.appended, readBy(first.call.footprint));
+    // Different things may have a limit in common, if the request counts its rows or changes more than the thing itself.
+    const { changed, appended, call } = first;
+    const sharesLimit =
+      intersect(appended, readBy(call.footprint)) ||
+      changed.length - appended.length > 1 ||
+      changed.length === 0;
     const producer = first.walk.findLast(
       (earlier) => earlier.f !== move.f && Object.keys(moves.requestOf(earlier).captures).length > 0,
     );
-    return distinctBy([
+    return [
       ...sameThing.map((next) => [...walk, moves.placed(walk, next)]),
-      ...(countsItsRows && producer
-        ? [moves.joined(walk, first.walk, (earlier) => earlier === producer)]
-        : []),
-    ]);
+      ...(sharesLimit && producer ? [moves.joined(walk, first.walk, (earlier) => earlier === producer)] : []),
+    ];
   }
 }
 

@@ -37,7 +37,7 @@ export function agendaSeeds(
   partsMin = 1,
 ) {
   const { nemesis, faults, machines, varied = [], seeds: pinned } = scenario;
-  const count = outcomes.find(({ raceCoverage }) => raceCoverage)?.raceCoverage!.parts ?? partsMin;
+  const count = outcomes.find(({ raceCoverage }) => raceCoverage)?.raceCoverage?.parts ?? partsMin;
   const from = Number(
     /^[1-9]\d{0,13}(?=\+|$)/.exec(asked.find((seed) => !pinned.includes(seed) || seed === '1') ?? '')?.[0] ??
       1,

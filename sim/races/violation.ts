@@ -9,7 +9,7 @@ import {
 } from '../check/index.ts';
 import type { Change } from '../world/programs/changes.ts';
 import { isSql, kindOfData, readBy, writtenBy } from '../world/programs/footprints.ts';
-import { type Diagnosis, diagnose } from './diagnosis.ts';
+import { type Diagnosis, dataNames, diagnose } from './diagnosis.ts';
 import { type Call, callsOf, hasSucceeded, type Observed, routeOf, statusOf } from './experiment.ts';
 import type { Deviation, Fit } from './judge.ts';
 import { isFields, type Mismatch } from './noise.ts';
@@ -18,6 +18,7 @@ type WrongData = Deviation & { readonly part: 'data' };
 type WrongAnswer = Exclude<Deviation, WrongData>;
 
 const shownMax = 4;
+const columnsMax = 3;
 
 /** @param entries the entry of each machine, such as `api` for `api2` */
 export function violationOf(seen: Observed, fit: Fit, entries: ReadonlyMap<string, string>): Violation {
@@ -49,7 +50,9 @@ export function violationOf(seen: Observed, fit: Fit, entries: ReadonlyMap<strin
   const isTorn = diagnosis.cause.kind === 'partial write' && severity === 'data' && !calls.some(hasSucceeded);
   const isMild = answer === undefined && data[0] !== undefined && severity !== 'data';
   const advice = isMild
-    ? ` (if that is harmless, write ignore: ['${ignoring(changeOf(data[0]!))}'] in the workload)`
+    ? ` (if that is harmless, write ignore: [${ignoring(data[0]!)
+        .map((entry) => `'${entry}'`)
+        .join(', ')}] in the workload)`
     : '';
   const message = answer
     ? answerText(answer, calls, sample) +
@@ -65,7 +68,7 @@ export function violationOf(seen: Observed, fit: Fit, entries: ReadonlyMap<strin
             : '')
       : answer
         ? `harmless race condition in ${routeOf(calls[answer.index]!)}`
-        : `leftovers of ${routeOf(calls.find((call) => call.fault ?? !hasSucceeded(call)) ?? calls[0]!)}`;
+        : `leftovers in ${dataNames(places.slice(0, 1), entries)}`;
 
   const earlier = seen.earlier.filter(({ isUnsent }) => !isUnsent);
   const rowOf = ({ operation, wasRepeated }: Call, other: Call | undefined, place: number): SerialRow => ({
@@ -119,11 +122,15 @@ export function violationOf(seen: Observed, fit: Fit, entries: ReadonlyMap<strin
 
 const changeOf = ({ observed, serial }: WrongData): Change => (observed ?? serial)!;
 
-/** A table, or all keys or files of a kind. */
-const ignoring = (change: Change): string =>
-  isSql(change) || kindOfData(change.place) === change.place
-    ? change.place
-    : `${kindOfData(change.place).split('#')[0]}*`;
+/** The columns that differ, or else a table, or all keys or files of a kind. */
+function ignoring(wrong: WrongData): string[] {
+  const change = changeOf(wrong);
+  const { place } = change;
+  const columns =
+    isSql(change) && isOneThing(wrong) ? wrong.mismatches.flatMap(({ field }) => field[1] ?? []) : [];
+  if (columns.length > 0) return [...new Set(columns)].map((column) => `${place.split('/')[1]}.${column}`);
+  return [isSql(change) || kindOfData(place) === place ? place : `${kindOfData(place).split('#')[0]}*`];
+}
 
 /** Leaves out the columns that vary anyway, unless nothing else is wrong with a row. */
 function withoutNoise(wrong: WrongData, { omissions }: Fit): WrongData {
@@ -197,12 +204,11 @@ function dataText(wrong: WrongData, seen: Observed, sample: Observed): string {
   }
   const textOf = (side: unknown, other: unknown) => {
     if (side === undefined) return isSql(change) ? 'no such row' : 'nothing';
-    const text = excerpt(side, other);
-    return isSql(change) && other !== undefined
-      ? text
-          .replace(/^\{|\}$/g, '')
-          .replace(/(^|,)"(\w+)":/g, (_, comma, name) => `${comma && ', '}${name}: `)
-      : text;
+    if (!isSql(change) || !isFields(side) || !isFields(other)) return excerpt(side, other);
+    const columns = Object.entries(side).map(
+      ([name, value]) => `${name}: ${excerpt(value ?? null, other[name])}`,
+    );
+    return columns.slice(0, columnsMax).join(', ') + (columns.length > columnsMax ? ', …' : '');
   };
   return `${place} had ${textOf(observed, serial)}; one at a time, it has ${textOf(serial, observed)}`;
 }

@@ -134,6 +134,8 @@ export interface RaceCoverage {
   readonly writes: Readonly<Record<string, boolean>>;
   /** The writes for which no state was found in which they succeed. */
   readonly unreached: readonly string[];
+  /** The requests that this part could not undo, so that each experiment with them began with a fresh start. */
+  readonly restarted: readonly string[];
 }
 
 /** Something that a pass says nothing about. */

@@ -11,7 +11,9 @@ machines: { api: ./api.mjs, cache: { service: redis } }
 workload: { model: self, requests: { like: POST http://api/ } }
 `;
 
-const service = (like: string) => `import { once } from 'node:events';
+const service = (like: string) => serving(`await ask(${like});`);
+
+const serving = (handler: string) => `import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { connect } from 'node:net';
 async function ask(command) {
@@ -21,10 +23,9 @@ async function ask(command) {
   socket.destroy();
   return Number(String(reply).split('\\r\\n')[1]);
 }
-createServer(async (_, response) => {
-  await ask(${like});
-  response.end();
-}).listen(80);`;
+let cached;
+async function handle({ method }) { ${handler} }
+createServer(async (request, response) => response.end(JSON.stringify(await handle(request)))).listen(80);`;
 
 describe.skipIf(!hasServers)(`a lost update in Redis (${withoutServers})`, () => {
   let file: string;
@@ -61,5 +62,34 @@ describe.skipIf(!hasServers)(`a lost update in Redis (${withoutServers})`, () =>
     const ignoring = (entry: string) => skerry('run', 'regressions', '--set', `workload.ignore=["${entry}"]`);
     expect(await ignoring('cache/views:*')).toMatchObject({ code: 1 });
     expect(await ignoring('cache/li*')).toMatchObject({ code: 0 });
+  });
+});
+
+describe.skipIf(!hasServers)(`a service with a read (${withoutServers})`, () => {
+  const run = (handler: string) => {
+    write('skerry.yaml', scenario.replace('like: ', 'likes: GET http://api/, like: '));
+    write('api.mjs', serving(handler));
+    return skerry('run', 'skerry.yaml', '--bail');
+  };
+  const counting = `
+    if (method === 'GET') return ask('GET likes');
+    await ask('INCR likes');`;
+
+  test('needs no fresh starts if it counts all requests in its store', async () => {
+    const { code, out } = await run(`await ask('INCR requests'); ${counting}`);
+    expect({ code, out }).toEqual({ code: 0, out: expect.not.stringContaining('slow') });
+  });
+
+  test('is not suspected if it counts requests for each second of the clock', async () => {
+    const { code, out } = await run(`await ask('INCR rate:' + Math.floor(Date.now() / 1000)); ${counting}`);
+    expect({ code, out }).toEqual({ code: 0, out: expect.not.stringContaining('suspects') });
+  });
+
+  test('starts afresh, and says so, if only that empties its cache', async () => {
+    const { code, out } = await run(`
+      if (method === 'GET') return (cached ??= ask('GET likes'));
+      await ask('INCR likes');
+      cached = undefined;`);
+    expect({ code, out }).toEqual({ code: 0, out: expect.stringMatching(/slow, since .*: like/) });
   });
 });

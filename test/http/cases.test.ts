@@ -11,9 +11,10 @@ function serving(handler: string, workload: object, others: object = {}): Scenar
     import { text } from 'node:stream/consumers';
     import { setTimeout as sleep } from 'node:timers/promises';
     const state = { count: 0, items: [] };
-    async function handle({ method, url }, body) { ${handler} }
+    async function handle({ method, url }, body, refuse) { ${handler} }
     createServer(async (request, response) => {
-      response.end(JSON.stringify(await handle(request, await text(request).catch(() => ''))));
+      const refuse = (status) => (response.statusCode = status);
+      response.end(JSON.stringify(await handle(request, await text(request).catch(() => ''), refuse)));
     }).listen(80);`;
   const api = join(projectOf({ 'main.mjs': main }), 'main.mjs');
   return { machines: { api, ...others }, workload: { target: 'http://api', ...workload } } as ScenarioValue;
@@ -60,6 +61,24 @@ test('ids that skip are accepted under any name, and the outcome says so', async
   const { verdict, outcomes } = await check(serving(handler, workload), { seeds: 2 });
   expect(verdict).toBe('passed');
   expect(outcomes[0]!.notCompared).toContainEqual({ reason: 'varying', path: ['add', 'total'] });
+});
+
+test('a limit is reached although another one refuses the request first', async () => {
+  const handler = `
+    if (url === '/books') return { id: state.items.push({ copies: 2 }) - 1 };
+    const [book, loans] = [state.items[url.split('/')[2]], state.count];
+    if (loans >= 3) return refuse(422);
+    if (book.copies === 0) return refuse(409);
+    book.copies -= 1;
+    await sleep(20);
+    state.count += 1;
+    return {};`;
+  const requests = {
+    add: { request: 'POST /books', capture: { book: '$.id' } },
+    borrow: 'POST /loans/{book}',
+  };
+  const { failure } = await check(serving(handler, { model: 'self', requests }), { bail: true });
+  expect(failure?.outcome.violations[0]?.message).toContain('the second gets 422');
 });
 
 test('a GraphQL service that refuses every mutation proves nothing', async () => {

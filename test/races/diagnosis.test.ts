@@ -38,3 +38,17 @@ test('the request that acts on a stale read is blamed, whichever other one has g
     'race condition in POST /buy on db/stock',
   );
 });
+
+test('a request that reads past the lock of another is blamed, even if it finishes first', () => {
+  const syntax = { command: 'select', takesLock: true } as const;
+  const observationWith = (lock: object) =>
+    seen([
+      call(204, undefined, {
+        route: 'DELETE /queue',
+        footprint: [access('r db/queue', 1, lock), access('r db/ticket', 2), access('w db/queue', 5)],
+      }),
+      call(201, undefined, { footprint: [access('r db/queue', 3), access('w db/ticket', 4)] }),
+    ]);
+  expect(nameOf(observationWith({ syntax }))).toBe('race condition in POST /things on db/queue');
+  expect(nameOf(observationWith({}))).toBe('race condition in DELETE /queue on db/ticket');
+});

@@ -214,6 +214,31 @@ test('the random ids of a state are compared even if each repetition builds it w
   expect(await verdictOf(claims(0, 'a', 'a'), (_, run) => claims(run, 'a', 'b'))).toBe('data');
 });
 
+describe.each<[string, (ms: number) => unknown]>([
+  ['ISO 8601', (ms) => new Date(ms).toISOString()],
+  ['SQL', (ms) => new Date(ms).toISOString().replace('T', ' ').replace('Z', '+00')],
+  ['HTTP', (ms) => new Date(ms).toUTCString()],
+  ['seconds', (ms) => Math.floor(ms / 1000)],
+  ['milliseconds', (ms) => ms],
+])('an expiry date in %s', (_, write) => {
+  const expiring = (atS: number, days: number) =>
+    seen(
+      [ok, ok],
+      [row('member', { until: null }, { until: write(1_767_225_600_000 + atS * 1000 + days * 86_400_000) })],
+      {
+        periodUs: [atS * 1e6, atS * 1e6 + 50_000],
+      },
+    );
+  const extending: SerialBehaviour = (count, run) => expiring(2 * run, 30 * count);
+
+  test('may move with the clock', async () =>
+    expect(await verdictOf(expiring(900, 60), extending)).toBe('passed'));
+  test('must not lose an extension', async () =>
+    expect(await verdictOf(expiring(900, 30), extending)).toBe('data'));
+  test('may be anything if serial runs choose it at random', async () =>
+    expect(await verdictOf(expiring(900, 70), (_, run) => expiring(2 * run, 60 + run))).toBe('passed'));
+});
+
 test('a repetition that takes another course teaches no noise', async () => {
   const unrestored: SerialBehaviour = (count, run) =>
     run === 0 ? counter(count, 0) : seen([ok, call(409)], counted(7));

@@ -63,6 +63,7 @@ export const seen = (
   probes: [],
   background: [],
   earlier: [],
+  periodUs: [0, 10_000],
   ...more,
 });
 

@@ -1,0 +1,71 @@
+/**
+ * A value that is computed from the present time varies, but not freely. If the serial runs show that it keeps its distance from the
+ * clock, it must keep that distance in a collision, too. This finds the lost extension of a subscription. The look of a value is only
+ * used to read it as a time, and never excuses anything.
+ */
+import { addTo } from '../check/collections.ts';
+import type { Observed } from './experiment.ts';
+import type { SerialRuns } from './judge.ts';
+import { type FieldPath, leavesOf, type Mismatch, Varying } from './noise.ts';
+import type { ComparedResult } from './result.ts';
+
+/** How far two distances may be apart, beyond the durations of their experiments: to show that a value follows the clock, and to agree. */
+const slackMs = { serial: 2_000, collision: 60_000 };
+/** Two runs could agree by chance. */
+const samplesMin = 2;
+
+/** In milliseconds. It reads ISO 8601, SQL, HTTP dates, and the Unix times of this century in seconds or milliseconds. Otherwise NaN. */
+function timeOf(value: unknown): number {
+  const text = String(value);
+  if (/^[1-3]\d{9}(\.\d+)?$/.test(text)) return 1000 * Number(text);
+  if (/^[1-3]\d{12}(\.\d+)?$/.test(text)) return Number(text);
+  if (/^\w{3}, .* GMT$/.test(text)) return Date.parse(text);
+  const [, day, time, zone = 'Z'] =
+    /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d:[\d.]+) ?(Z|[+-][\d:]+)?$/.exec(text) ?? [];
+  return Date.parse(`${day}T${time}${zone.length === 3 ? `${zone}:00` : zone}`);
+}
+
+interface Distance {
+  readonly field: FieldPath;
+  readonly value: unknown;
+  /** From the beginning of the experiment, plus a constant. */
+  readonly ms: number;
+}
+
+/** The times in each field, the earliest first. */
+function distancesIn(result: ComparedResult, { periodUs: [fromUs] }: Observed): Map<string, Distance[]> {
+  const columns = new Map<string, Distance[]>();
+  const all = leavesOf(result).map((leaf) => ({ ...leaf, ms: timeOf(leaf.value) - fromUs / 1000 }));
+  for (const distance of all.filter(({ ms }) => !Number.isNaN(ms)).sort((left, right) => left.ms - right.ms))
+    addTo(columns, distance.field.join(), distance);
+  return columns;
+}
+
+const durationMsOf = ({ periodUs: [fromUs, toUs] }: Observed): number => (toUs - fromUs) / 1000;
+
+/** The times that follow the clock in all runs of a serial order, but are far from there in `seen`. Fields begin with the part of the result. */
+export function wrongTimes(
+  seen: Observed,
+  result: ComparedResult,
+  { samples, results, template }: SerialRuns,
+): Mismatch[] {
+  if (samples.length < samplesMin) return [];
+  const [first, ...others] = results.map((each, at) => distancesIn(each, samples[at]!));
+  const observed = distancesIn(result, seen);
+  const longestMs = Math.max(...samples.map(durationMsOf));
+  const fields = leavesOf(template).flatMap(({ field, value }) =>
+    value instanceof Varying ? field.join() : [],
+  );
+  return [...new Set(fields)].flatMap((name) => {
+    const usual = first!.get(name) ?? [];
+    const columns = [...others, observed].map((each) => each.get(name) ?? []);
+    if (columns.some(({ length }) => length !== usual.length)) return [];
+    const actual = columns.pop()!;
+    const at = usual.findIndex(
+      ({ ms }, place) =>
+        columns.every((column) => Math.abs(column[place]!.ms - ms) <= longestMs + slackMs.serial) &&
+        Math.abs(actual[place]!.ms - ms) > longestMs + durationMsOf(seen) + slackMs.collision,
+    );
+    return at < 0 ? [] : { field: usual[at]!.field, serial: usual[at]!.value, observed: actual[at]!.value };
+  });
+}

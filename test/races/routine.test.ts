@@ -1,0 +1,44 @@
+/** Which changes are made for every request, and so are no reason for two requests to meet. */
+import { expect, test } from 'vitest';
+import { routineOf } from '../../sim/races/routine.ts';
+import type { Change } from '../../sim/world/programs/changes.ts';
+import { call, footprintOf, row, seen } from './observations.ts';
+
+const key = (name: string, before: unknown, after: unknown): Change => ({
+  store: 'redis',
+  place: `cache/${name}`,
+  before: before && { value: before },
+  after: after && { value: after },
+});
+const changing = (...changes: Change[]) => seen([call(200)], changes);
+const user = (after: object) => row('user', { seen: 0, coins: 0 }, { seen: 0, coins: 0, ...after });
+const count = (route: string) => key('stats', undefined, { [route]: '1' });
+const fill = (id: number) => key(`item:${id}`, undefined, 'x');
+
+test.each<[string, Change[], Change, boolean]>([
+  ['a column that reads set', [user({ seen: 1 }), user({ seen: 2 })], user({ seen: 3 }), true],
+  ['another column of that row', [user({ seen: 1 }), user({ seen: 2 })], user({ seen: 3, coins: 1 }), false],
+  ['what only one read does', [user({ seen: 1 })], user({ seen: 3 }), false],
+  [
+    'the rate limit of another user in a later window',
+    [key('rate:u1:7', undefined, '1'), key('rate:u1:7', '1', '2')],
+    key('rate:u2:8', undefined, '1'),
+    true,
+  ],
+  ['statistics by route', [count('a'), count('b'), count('c')], count('d'), true],
+  [
+    'a table that one read uses for more',
+    [user({ seen: 1 }), user({ seen: 1 }), user({ coins: 1 })],
+    user({ coins: 2 }),
+    false,
+  ],
+  ['clearing a cache that reads fill', [fill(1), fill(2)], key('item:1', 'x', undefined), false],
+])('whether %s is routine', (_, ofReads, change, isRoutine) => {
+  const routineIn = routineOf(ofReads.map((each) => changing(each)));
+  expect(routineIn(changing(change))).toEqual(isRoutine ? [change.place] : []);
+});
+
+test('renewing a key is routine if reads do it', () => {
+  const renewing = (id: number) => seen([call(200, 0, { footprint: footprintOf(`w cache/session:${id}`) })]);
+  expect(routineOf([renewing(1), renewing(1)])(renewing(2))).toEqual(['cache/session:2']);
+});
