@@ -3,7 +3,6 @@
 import type { Outcome } from '../run/outcome.ts';
 import type { Scenario } from '../scenario/scenario.ts';
 import { kindOfData, readBy, writtenBy } from '../world/programs/footprints.ts';
-import { repetitionsMax } from './comparison.ts';
 import { behaviourOf, type Experiment } from './experiment.ts';
 import { type Concern, freshStart, Lab } from './lab.ts';
 import { Moves } from './moves.ts';
@@ -57,35 +56,25 @@ export async function agendaOf(given: TestedSystem): Promise<Agenda> {
   const histories = requests.some(({ isChosen }) => isChosen)
     ? undefined
     : await watchClients(system, outcomes);
+  const lab = new Lab(system, '1');
+  const profiler = new Profiler(system, lab);
+  const { profiles } = profiler;
   let watched: Meeting[] | undefined;
-  const surveyed = async (variant: number, more?: (survey: RequestSurvey) => Promise<void>) => {
-    const profiler = new Profiler(system, new Lab(system, '1', [], variant), variant > 0);
-    try {
-      system.announce('starting the system');
-      await profiler.watchIdle();
+  try {
+    system.announce('starting the system');
+    await profiler.watchIdle();
+    if (histories !== undefined) watched = await watchedMeetings(histories, profiler, moves);
+    else {
       const survey = new RequestSurvey(profiler, moves);
-      if (histories === undefined) await survey.introduce().then(() => more?.(survey));
-      else {
-        const meetings = await watchedMeetings(histories, profiler, moves);
-        watched ??= meetings;
-      }
-    } finally {
-      await profiler.lab.close();
+      await survey.introduce();
+      await survey.deepen();
     }
-    outcomes.push(...profiler.lab.outcomes);
-    return profiler;
-  };
-  const profiler = await surveyed(0, (survey) => survey.deepen());
-  const { profiles, lab } = profiler;
-
-  // A value that changes with each repetition is noise, unless it does exactly the same in a world with other times and random numbers.
-  const drifting = [...profiles].filter(
-    ([f, { drift }]) => drift.length > 0 && lab.remedies.get(f) !== freshStart,
-  );
-  const second = drifting.length > 0 ? await surveyed(repetitionsMax + 1) : undefined;
-  for (const [f, { drift }] of drifting)
-    if (second!.profiles.get(f)?.drift.some((value) => drift.includes(value)))
-      lab.remedies.set(f, freshStart);
+  } finally {
+    await lab.close();
+  }
+  outcomes.push(...lab.outcomes);
+  // Such a number would be taken for noise.
+  for (const [f, { countsInMemory }] of profiles) if (countsInMemory) lab.remedies.set(f, freshStart);
 
   const requestOf = (f: string) => requests.find(({ name }) => name === f);
   const meetings = watched ?? meetingsOf(profiler, moves);

@@ -45,6 +45,8 @@ export interface InTurn {
   readonly isPatient?: boolean;
   /** From 0. Each repetition is slower than the one before, so that durations differ. */
   readonly repetition?: number;
+  /** Whether the sequences of databases leave out a number first. */
+  readonly skipsIds?: boolean;
 }
 
 /** Work that follows a response is over when nothing has happened for this long. */
@@ -293,7 +295,7 @@ export class Bench {
   /** Only one copy of each worker runs meanwhile, so that jobs are done one at a time, too. */
   async #inTurn(
     round: Round,
-    { order, isPatient, repetition = 0 }: InTurn,
+    { order, isPatient, repetition = 0, skipsIds }: InTurn,
     settleUs: number,
   ): Promise<Observed['calls']> {
     const calls: (Call | undefined)[] = round.map(() => undefined);
@@ -303,6 +305,7 @@ export class Bench {
     );
     for (const worker of spare) worker.pause();
     this.#repetition = repetition;
+    if (skipsIds) for (const { service } of this.#run.world.machines) await service?.advanceSequences(1);
     for (const index of order) {
       if (index !== order[0]) await this.#settle(isPatient ? settleUs : 0);
       this.#credentials.saved();

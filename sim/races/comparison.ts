@@ -15,7 +15,7 @@ import { mismatches } from './noise.ts';
 import { finishesLater, type TestedSystem } from './system.ts';
 
 /** Performs a serial run of the round from its state. */
-export type SerialSampler = (inTurn: Required<InTurn>) => Promise<Observed>;
+export type SerialSampler = (inTurn: InTurn & { readonly repetition: number }) => Promise<Observed>;
 
 /** Before a value counts as wrong, its order is repeated so often.  */
 export const repetitionsMax = 3;

@@ -43,7 +43,6 @@ export class Lab {
   startUs = 0;
   readonly #system: TestedSystem;
   readonly #seed: string;
-  readonly #variant: number;
   #bench: Bench | undefined;
   /** Whether its world has the seed of a repetition, and so serves for no other experiment. */
   #isRepetition = false;
@@ -53,16 +52,9 @@ export class Lab {
   /** The two together as JSON, if another experiment may go on from there. */
   #reached: string | undefined;
 
-  /** @param variant from 1, all worlds have other random values, times and ids */
-  constructor(
-    system: TestedSystem,
-    seed: string,
-    known: Iterable<readonly [string, number]> = [],
-    variant = 0,
-  ) {
+  constructor(system: TestedSystem, seed: string, known: Iterable<readonly [string, number]> = []) {
     this.#system = system;
     this.#seed = seed;
-    this.#variant = variant;
     this.remedies = new Map(known);
   }
 
@@ -114,7 +106,7 @@ export class Lab {
       this.#reached = mayGoOn ? JSON.stringify([...state, round]) : undefined;
       if (goesOn) this.#state = state;
       else if (needsFresh || !(await this.#return(state, repetition > 0 ? repetitionUs : 0)))
-        await this.#start(this.#variant + repetition);
+        await this.#start(repetition);
       const bench = this.#bench!;
       // A further read shows which values merely count requests.
       const bystander =
@@ -160,12 +152,12 @@ export class Lab {
   }
 
   /** Random values that a program has drawn in advance cannot be changed, so a repetition from a fresh start takes another seed. */
-  async #start(variant: number): Promise<void> {
-    this.#isRepetition = variant !== this.#variant;
+  async #start(repetition: number): Promise<void> {
+    this.#isRepetition = repetition > 0;
     await this.close();
-    const bench = new Bench(this.#system, variant === 0 ? this.#seed : `${this.#seed}.${variant}`);
+    const bench = new Bench(this.#system, repetition === 0 ? this.#seed : `${this.#seed}.${repetition}`);
     [this.#bench, this.#state, this.#played] = [bench, [], []];
-    await bench.start(variant * repetitionUs);
+    await bench.start(repetition * repetitionUs);
     [this.entries, this.startUs] = [bench.entries, bench.startUs];
   }
 }

@@ -166,6 +166,19 @@ export function unmatched(
   return pairs;
 }
 
+/** Whether some number, also within a text, moves on by the same step from each of these values to the next. Noise does not do that. */
+export function hasSteadyStep(values: readonly unknown[]): boolean {
+  const numbersIn = (value: unknown) => JSON.stringify(value)?.match(/-?\d+(\.\d+)?/g) ?? [];
+  const [first = [], ...others] = values.slice(1).map((value, at) =>
+    mismatches(values[at], value).flatMap(({ field, serial, observed }) => {
+      const [from, to] = [numbersIn(serial), numbersIn(observed)];
+      const steps = from.map((number, place) => (Number(to[place]) - Number(number)).toPrecision(9));
+      return from.length === to.length && steps.some(Number) ? `${field} ${steps}` : [];
+    }),
+  );
+  return first.some((step) => others.every((steps) => steps.includes(step)));
+}
+
 /** Replaces each part of some data that has no parts of its own. */
 export function mapLeaves(
   data: unknown,

@@ -20,8 +20,8 @@ import {
   type Observed,
 } from './experiment.ts';
 import { freshStart, type Lab, remedyAfter, unlessAbandoned } from './lab.ts';
-import type { MoveSequence } from './moves.ts';
-import { generalized, leavesOf, mismatches, scalarsIn } from './noise.ts';
+import { type MoveSequence, Moves } from './moves.ts';
+import { generalized, hasSteadyStep, leavesOf, mismatches, scalarsIn } from './noise.ts';
 import { resultOf } from './result.ts';
 import { routineOf } from './routine.ts';
 import { finishesLater, type TestedSystem } from './system.ts';
@@ -51,8 +51,8 @@ export interface RequestProfile {
   readonly isLate: boolean;
   /** The names of the reads whose answers it has changed. */
   readonly shownBy: readonly string[];
-  /** The values in which two repetitions have differed, as JSON. */
-  readonly drift: readonly string[];
+  /** Whether each repetition has moved some number on by the same step, although the stores were restored. */
+  readonly countsInMemory: boolean;
 }
 
 /** How long a system is watched for what it changes without any request. */
@@ -67,16 +67,13 @@ export class Profiler {
   ambient: readonly string[] = [];
   readonly lab: Lab;
   readonly system: TestedSystem;
-  readonly #isSecond: boolean;
   /** The first observation of each read that has succeeded. */
   readonly #reads = new Map<string, Observed>();
   #routineIn = routineOf([]);
 
-  /** @param isSecond whether it repeats the work of another profiler, in order to tell counters in memory from noise */
-  constructor(system: TestedSystem, lab: Lab, isSecond: boolean) {
+  constructor(system: TestedSystem, lab: Lab) {
     this.system = system;
     this.lab = lab;
-    this.#isSecond = isSecond;
   }
 
   async watchIdle(): Promise<void> {
@@ -156,8 +153,6 @@ export class Profiler {
         ? {}
         : resultOf(await lab.observe({ ...experiment, probes, settleUs }, { order: [], repetition }), system)
             .probes;
-    // With these extra reads, a field that numbers all requests differs from the first survey, and so counts as noise.
-    if (this.#isSecond) await read(0);
     const before = await read(0);
     const first = await lab.observe(
       { ...experiment, settleUs: system.support.isRead(move) ? 0 : recoveryUs },
@@ -178,14 +173,21 @@ export class Profiler {
     if (isInMemory && !call.isRead) lab.remedies.set(move.f, freshStart);
 
     const settled = { ...experiment, settleUs: isLate ? recoveryUs : 0 };
-    const slow = await lab.observe(settled, { ...alone, repetition: this.#isSecond ? 2 : 1 });
-    // This one has no reads, since they may change something, too, such as a count of all requests.
+    // Times, ids from sequences and the number of all requests take a longer step before this run than before the next two.
+    const bystanders = new Moves(system.support.requests, 1)
+      .probes([], [], false)
+      .filter(({ f }) => f !== move.f);
+    if (lab.remedyFor([move]) !== freshStart)
+      await lab.observe({ ...experiment, probes: bystanders.slice(0, 1) }, { order: [], skipsIds: true });
+    const slow = await lab.observe(settled, { ...alone, repetition: 1 });
     const again = await lab.observe(settled, alone);
-    const probed = probes.length > 0 ? await lab.observe({ ...settled, probes }, alone) : again;
-    const drift = mismatches(resultOf(slow, system), resultOf(again, system)).filter(
+    // Only the last one has reads, since they may change something, too.
+    const probed = await lab.observe({ ...settled, probes }, alone);
+    const results = [first, slow, again, probed].map((seen) => resultOf(seen, system));
+    const drifts = mismatches(results[1], results[2]).some(
       ({ serial, observed }) => serial !== undefined && observed !== undefined,
     );
-    if (isInMemory && drift.length > 0) lab.remedies.set(move.f, freshStart);
+    if (isInMemory && drifts) lab.remedies.set(move.f, freshStart);
     let usual: unknown = await read(1);
     const strays = (template: unknown) => mismatches(template, before).map(({ field }) => field.join());
     const isInDoubt = () => lab.remedyFor([move]) !== freshStart && strays(usual).length > 0;
@@ -195,7 +197,7 @@ export class Profiler {
       const later = await read(0, remedyAfter(0));
       if (strays(usual).every((field) => strays(later).includes(field))) usual = generalized(usual, later);
     }
-    const shownBy = mismatches(generalized(usual, before), resultOf(probed, system).probes).map(
+    const shownBy = mismatches(generalized(usual, before), results[3]!.probes).map(
       ({ field }) => probes[Number(field[0])]!.f,
     );
     const hasEffect = situation.changed.length + shownBy.length > 0;
@@ -206,7 +208,7 @@ export class Profiler {
         seemsCached: again.calls[0]!.footprint.length < Math.max(1, call.footprint.length),
         isLate,
         shownBy,
-        drift: drift.map((each) => JSON.stringify(each)),
+        countsInMemory: hasSteadyStep(results),
       },
       behaviours: [first, slow, again].map(({ calls }) => behaviourOf(calls[0]!)),
       readsAsBefore: mismatches(usual, before).length === 0,

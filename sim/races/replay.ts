@@ -5,7 +5,7 @@
 import type { Violation } from '../check/index.ts';
 import type { Omission, Outcome } from '../run/outcome.ts';
 import { Bench, type InTurn, WorldEnded } from './bench.ts';
-import { Comparison, repetitionsMax } from './comparison.ts';
+import { Comparison, repetitionsMax, type SerialSampler } from './comparison.ts';
 import {
   type ClientMove,
   type Experiment,
@@ -163,13 +163,13 @@ async function judgeAfresh(
       }
       return samples;
     });
-  const withOtherSeed = async (inTurn: Required<InTurn>) =>
+  const withOtherSeed: SerialSampler = async (inTurn) =>
     (
       await (inTurn.repetition === 0
         ? afterUndo(inTurn)
         : remembered(inTurn, afresh, async () => [await afresh.observe(experiment, inTurn)]))
     )[0]!;
-  const cheaply = async (inTurn: Required<InTurn>) =>
+  const cheaply: SerialSampler = async (inTurn) =>
     (await afterUndo(inTurn))[inTurn.repetition] ?? withOtherSeed(inTurn);
   // A script does not show what other requests read. One that tolerates no warning takes all data to be read.
   const read = system.scenario.warnings === 'fail' ? seen.changes.map(({ place }) => place) : [];

@@ -1,7 +1,7 @@
 /** What two runs of one order teach about noise. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { generalized, mismatches } from '../../sim/races/noise.ts';
+import { generalized, hasSteadyStep, mismatches } from '../../sim/races/noise.ts';
 
 test.each<[title: string, first: unknown, second: unknown, admitted: unknown, refused: unknown]>([
   ['a field that differs', { n: 1, at: 5 }, { n: 1, at: 6 }, { n: 1, at: 7 }, { n: 2, at: 5 }],
@@ -62,4 +62,14 @@ test('a template admits all values that it was made from', () => {
     }),
     { numRuns: 3000 },
   );
+});
+
+test.each<[string, unknown[], boolean]>([
+  ['a counter', [5, 10, 15, 20], true],
+  ['a counter in a text', ['INV-7-8', 'INV-7-9', 'INV-7-10', 'INV-7-11'], true],
+  ['a counter that other requests raise, too', [1, 3, 4, 5], false],
+  ['a duration', [3, 40, 3, 3], false],
+  ['a text without a number', ['a', 'b', 'c', 'd'], false],
+])('whether %s moves on by a steady step', (_, values, expected) => {
+  expect(hasSteadyStep(values.map((value, at) => ({ value, noise: at * at })))).toBe(expected);
 });
