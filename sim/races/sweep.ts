@@ -1,5 +1,6 @@
 /** Which seeds a sweep with `model: self` runs. */
 import { serialEquivalenceCheck } from '../check/index.ts';
+import type { AskedSeeds, SearchMethod, SeedBatch, StoppingRules, SweepPlan } from '../run/method.ts';
 import type { Outcome } from '../run/outcome.ts';
 import { withoutMachineFaults } from '../scenario/machines/spec.ts';
 import type { Scenario } from '../scenario/scenario.ts';
@@ -21,33 +22,73 @@ export const isExperiment = (scenario: Scenario): boolean =>
   scenario.faults.length === 0 &&
   scenario.nemesis === undefined;
 
-/** After a milder finding, a sweep that should stop looks for damaged data in so many more parts. */
-export const partsAfterMildFinding = 3;
+/** Undefined unless the scenario has `model: self`. */
+export const raceMethodOf = (scenario: Scenario): SearchMethod | undefined =>
+  isJudgedSerially(scenario)
+    ? {
+        isShare: (seed) => isPartOfAgenda(scenario, seed),
+        isMinimal: isExperiment(scenario),
+        ...(hasAgenda(scenario) && { plan: new AgendaPlan(scenario) }),
+      }
+    : undefined;
 
-/**
- * The seeds that a sweep runs in place of those that it was asked for: one for each part of the agenda, however many those are, and then
- * the given ones as random runs for the checks that need no comparison. Without any faults, one random run is enough.
- * @param asked those of all shards
- * @param outcomes any part tells how many there are. Until one is known, there are taken to be `partsMin`
- */
-export function agendaSeeds(
-  scenario: Scenario,
-  asked: readonly string[],
-  outcomes: readonly Outcome[],
-  partsMin = 1,
-) {
-  const { nemesis, faults, machines, varied = [], seeds: pinned } = scenario;
-  const count = outcomes.find(({ raceCoverage }) => raceCoverage)?.raceCoverage?.parts ?? partsMin;
-  const from = Number(
-    /^[1-9]\d{0,13}(?=\+|$)/.exec(asked.find((seed) => !pinned.includes(seed) || seed === '1') ?? '')?.[0] ??
-      1,
-  );
-  const isVaried =
-    nemesis !== undefined || faults.length + varied.length > 0 || withoutMachineFaults(machines) !== machines;
-  return {
-    parts: Array.from({ length: count }, (_, at) => String(from + at)),
-    random: asked
+/** After a milder finding, a sweep that should stop looks for damaged data in so many more parts. */
+const partsAfterMildFinding = 3;
+
+class AgendaPlan implements SweepPlan {
+  readonly #scenario: Scenario;
+
+  constructor(scenario: Scenario) {
+    this.#scenario = scenario;
+  }
+
+  /**
+   * One seed for each part of the agenda, however many those are, and then the given ones as random runs for the checks that need no
+   * comparison. Without any faults, one random run is enough. Until a part has told how many there are, each shard gets one.
+   */
+  due(
+    { seeds, shard: { index, count } = { index: 1, count: 1 } }: AskedSeeds,
+    outcomes: readonly Outcome[],
+  ): string[] {
+    const { nemesis, faults, machines, varied = [], seeds: pinned } = this.#scenario;
+    const length = outcomes.find(({ raceCoverage }) => raceCoverage)?.raceCoverage?.parts ?? count;
+    const first = seeds.find((seed) => !pinned.includes(seed) || seed === '1') ?? '';
+    const from = Number(/^[1-9]\d{0,13}(?=\+|$)/.exec(first)?.[0] ?? 1);
+    const isVaried =
+      nemesis !== undefined ||
+      faults.length + varied.length > 0 ||
+      withoutMachineFaults(machines) !== machines;
+    const parts = Array.from({ length }, (_, at) => String(from + at));
+    const random = seeds
       .slice(0, isVaried ? undefined : 1)
-      .map((seed) => (seed.includes('+') ? seed : `${seed}+random`)),
-  };
+      .map((seed) => (seed.includes('+') ? seed : `${seed}+random`));
+    return [parts, random].flatMap((all) => all.filter((_, place) => place % count === index - 1));
+  }
+
+  /** The first part runs alone, since it tells how many there are. A sweep that should stop does so at once only for damaged data. */
+  *batches(
+    asked: AskedSeeds,
+    outcomes: readonly Outcome[],
+    { stopsAt, mayBail, takesAnyFailure }: StoppingRules,
+  ): Generator<SeedBatch> {
+    const isMild = ({ scripts, violations }: Outcome) =>
+      scripts !== undefined && !takesAnyFailure && violations[0]!.cause!.severity !== 'data';
+    // If one part cannot run, the others cannot either.
+    const isLast = (outcome: Outcome) =>
+      (stopsAt(outcome) && !isMild(outcome)) ||
+      (outcome.verdict === 'inconclusive' && !outcome.seed.includes('+'));
+    for (;;) {
+      const mild = outcomes.findIndex(stopsAt);
+      const due = this.due(asked, outcomes).filter((seed) =>
+        outcomes.every((outcome) => outcome.seed !== seed),
+      );
+      const parts = due.filter((seed) => !seed.includes('+'));
+      let seeds = due;
+      if (outcomes.length === 0) seeds = due.slice(0, 1);
+      else if (mild >= 0) seeds = parts.slice(0, mild + 1 + partsAfterMildFinding - outcomes.length);
+      else if (mayBail && parts.length > 0) seeds = due.slice(0, 1 + partsAfterMildFinding);
+      if (seeds.length === 0) return;
+      yield { seeds, isLast };
+    }
+  }
 }

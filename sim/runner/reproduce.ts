@@ -13,9 +13,9 @@ import {
 } from '../index.ts';
 import { version } from '../installation.ts';
 import type { Loaded } from '../load/load.ts';
-import { isExperiment } from '../races/sweep.ts';
 import { focusedOn } from '../run/judging/causes.ts';
 import { runsProcesses } from '../scenario/machines/spec.ts';
+import { methodOf } from '../search/method.ts';
 import { asShrunk, scriptFor } from '../search/shrink/shrink.ts';
 import { hasOnlyWarnings } from '../search/sweep.ts';
 import { hasTimings, timingsIn } from '../search/timings.ts';
@@ -43,7 +43,11 @@ export async function failingRun(loaded: Loaded, pool?: JobRunner): Promise<Load
   const run = (source: Loaded) =>
     runFully(source, source.scenario.seeds[0]!, { pool }).catch(() => undefined);
   const { original, file } = loaded;
-  if (original === undefined || isExperiment(loaded.scenario) || (await run(loaded))?.verdict === 'failed')
+  if (
+    original === undefined ||
+    methodOf(loaded.scenario).isMinimal ||
+    (await run(loaded))?.verdict === 'failed'
+  )
     return loaded;
   const outcome = await run(original);
   return outcome?.verdict === 'failed' && !showsOtherBug(outcome, await readFailure(file))
@@ -97,7 +101,7 @@ export async function reproduce(subject: NamedRun, options: ReproduceOptions): P
   const small = kept && { ...loaded, scenario: kept.scenario };
   const again = kept && small && focusedOn(await runOnce(small, kept.seed, options), kept.violations[0]);
   // The script of an experiment stands alone, whereas its seed may be another part of the agenda by now.
-  const standsAlone = again !== undefined && isExperiment(kept!.scenario);
+  const standsAlone = again !== undefined && methodOf(kept!.scenario).isMinimal;
   const original = standsAlone
     ? again
     : focusedOn(await runOnce(loaded, seed, options), failure?.violations[0]);

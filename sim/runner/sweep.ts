@@ -3,10 +3,10 @@
 import { availableParallelism } from 'node:os';
 import { type Difference, judgeSweep, type Outcome, type RunSettings, type Sweep } from '../index.ts';
 import type { Loaded } from '../load/load.ts';
-import { isPartOfAgenda } from '../races/sweep.ts';
 import { batchesOf, type SeedPlan } from '../search/batches.ts';
 import { Branches } from '../search/branching.ts';
 import { combinedCoverage } from '../search/coverage.ts';
+import { methodOf } from '../search/method.ts';
 import { seedsToFailure } from '../search/seeds.ts';
 import type { Job, JobResult } from './job-data.ts';
 import type { OneRunOptions } from './one-run.ts';
@@ -105,8 +105,8 @@ async function runBatches(
   const results: JobResult[] = [];
   const outcomes: Outcome[] = [];
   for (const { seeds, isLast } of batchesOf(loaded.scenario, options, outcomes, branches)) {
-    // The first ordinary run is repeated. A part of an agenda takes too long for that.
-    const isOrdinary = (seed: string) => !isPartOfAgenda(loaded.scenario, seed);
+    // The first ordinary run is repeated.
+    const isOrdinary = (seed: string) => !methodOf(loaded.scenario).isShare(seed);
     const first = outcomes.some(({ seed }) => isOrdinary(seed)) ? -1 : seeds.findIndex(isOrdinary);
     const batch: (JobResult | undefined)[] = seeds.map(() => undefined);
     const observed: Outcome[] = [];

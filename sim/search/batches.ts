@@ -1,10 +1,10 @@
 /** Decides which seeds a sweep runs next. The choice depends only on the batches before, and so never on the workers. */
-import { agendaSeeds, hasAgenda, partsAfterMildFinding } from '../races/sweep.ts';
 import { hasLostService } from '../run/judging/reason.ts';
+import type { AskedSeeds, SeedBatch } from '../run/method.ts';
 import type { Outcome } from '../run/outcome.ts';
 import type { Scenario } from '../scenario/index.ts';
 import type { Branches } from './branching.ts';
-import type { Shard } from './seeds.ts';
+import { methodOf } from './method.ts';
 import { hasOnlyWarnings, lacksEvidence } from './sweep.ts';
 import { hasTimings, timingSeeds } from './timings.ts';
 
@@ -23,17 +23,10 @@ export interface SeedPlan {
   readonly untilFailure?: boolean;
   /** Whether a failed run neither stops the sweep nor counts as the failure that the reserve looks for. Default: if it has only warnings. */
   isTolerated?(outcome: Outcome): boolean;
-  /** The seeds of all shards, and this one. If the scenario has an agenda, all of its parts run, too. Without this, only `seeds` do. */
-  readonly whole?: { readonly seeds: readonly string[]; readonly shard?: Shard | undefined } | undefined;
+  /** The seeds of all shards, and this one. The search method may replace them with its own. Without this, only `seeds` run. */
+  readonly whole?: AskedSeeds | undefined;
   /** Whether other machines run the rest of the seeds; see `judgeSweep`. */
   readonly isPart?: boolean;
-}
-
-/** Seeds that may run at the same time. */
-export interface SeedBatch {
-  readonly seeds: readonly string[];
-  /** Whether an outcome of this batch ends the sweep. */
-  isLast(outcome: Outcome): boolean;
 }
 
 /** How many further seeds run before a sweep that lacks evidence is judged again. */
@@ -66,7 +59,13 @@ export function* batchesOf(
   branches?: Branches,
 ): Generator<SeedBatch> {
   const bailing = { ...plan, bail: true };
-  if (plan.whole !== undefined && hasAgenda(scenario)) return yield* agendaBatches(scenario, plan, outcomes);
+  const own = methodOf(scenario).plan;
+  if (own !== undefined && plan.whole !== undefined)
+    return yield* own.batches(plan.whole, outcomes, {
+      stopsAt: (outcome) => endsSweep(scenario, plan, outcome),
+      mayBail: plan.bail === true,
+      takesAnyFailure: plan.untilFailure === true,
+    });
   const batch = (given: readonly string[], rules = plan): SeedBatch => {
     const seeds = [...(branches?.take(Math.floor(given.length / seedsPerBranch)) ?? []), ...given];
     return {
@@ -104,41 +103,5 @@ export function dueSeeds(
   { seeds, whole }: Pick<SeedPlan, 'seeds' | 'whole'>,
   outcomes: readonly Outcome[],
 ): readonly string[] {
-  if (whole === undefined || !hasAgenda(scenario)) return seeds;
-  const { index = 1, count = 1 } = whole.shard ?? {};
-  const { parts, random } = agendaSeeds(scenario, whole.seeds, outcomes, count);
-  return [parts, random].flatMap((all) => all.filter((_, place) => place % count === index - 1));
-}
-
-/** The first part runs alone, since it tells how many there are. A sweep that should stop does so at once only for damaged data. */
-function* agendaBatches(
-  scenario: Scenario,
-  plan: SeedPlan,
-  outcomes: readonly Outcome[],
-): Generator<SeedBatch> {
-  const stops = (outcome: Outcome) => endsSweep(scenario, plan, outcome);
-  const isMild = ({ scripts, violations }: Outcome) =>
-    scripts !== undefined && !plan.untilFailure && violations[0]!.cause!.severity !== 'data';
-  // If one part cannot run, the others cannot either.
-  const isLast = (outcome: Outcome) =>
-    (stops(outcome) && !isMild(outcome)) ||
-    (outcome.verdict === 'inconclusive' && !outcome.seed.includes('+'));
-  for (;;) {
-    const mild = outcomes.findIndex(stops);
-    const due = dueSeeds(scenario, plan, outcomes).filter((seed) =>
-      outcomes.every((outcome) => outcome.seed !== seed),
-    );
-    const parts = due.filter((seed) => !seed.includes('+'));
-    const most =
-      outcomes.length === 0
-        ? 1
-        : mild >= 0
-          ? mild + 1 + partsAfterMildFinding - outcomes.length
-          : plan.bail && parts.length > 0
-            ? 1 + partsAfterMildFinding
-            : due.length;
-    const seeds = (mild >= 0 ? parts : due).slice(0, most);
-    if (seeds.length === 0) return;
-    yield { seeds, isLast };
-  }
+  return (whole && methodOf(scenario).plan?.due(whole, outcomes)) ?? seeds;
 }

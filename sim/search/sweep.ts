@@ -1,13 +1,13 @@
 /** Combines the runs of a scenario into one verdict. */
 
 import type { Violation } from '../check/index.ts';
-import { isPartOfAgenda } from '../races/sweep.ts';
 import { hasLostService } from '../run/judging/reason.ts';
 import type { Outcome } from '../run/outcome.ts';
 import type { Scenario } from '../scenario/index.ts';
 import { isMaelstromNode, protocolsOf } from '../scenario/machines/spec.ts';
 import { isOpen } from '../scenario/open.ts';
 import type { FaultKind } from '../world/spec.ts';
+import { methodOf } from './method.ts';
 import { combinedAvailability, median, metricsOf } from './statistics.ts';
 import type { Medians, Sweep, SweepReason } from './sweep-result.ts';
 import { unproven } from './unproven.ts';
@@ -114,9 +114,8 @@ function inconclusiveReasons(
   if (seeds === 0) return [{ type: 'no-seeds' }];
   const inconclusive = outcomes.filter((outcome) => outcome.verdict === 'inconclusive');
   const notShown = unproven(scenario, outcomes);
-  // No other seed makes up for a part of an agenda.
   const refused = inconclusive.find(
-    ({ unsupported, seed }) => unsupported !== undefined || isPartOfAgenda(scenario, seed),
+    ({ unsupported, seed }) => unsupported !== undefined || methodOf(scenario).isShare(seed),
   );
   const isFew = seeds < rareSeedsMin;
   // A few runs cannot show how often a run is uneventful, so it is enough that one of them was eventful.

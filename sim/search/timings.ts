@@ -4,12 +4,12 @@
  */
 
 import { Choices, type RandomStream } from '../kernel/choices.ts';
-import { isExperiment } from '../races/sweep.ts';
 import type { Outcome } from '../run/outcome.ts';
 import type { Seed, Strategy } from '../run/strategy.ts';
 import type { Catalogue } from '../scenario/catalogue/catalogue.ts';
 import type { Scenario } from '../scenario/index.ts';
 import { runsProcesses } from '../scenario/machines/spec.ts';
+import { methodOf } from './method.ts';
 
 export const timing: Strategy = {
   name: 'timing',
@@ -37,7 +37,7 @@ export function timingSeeds(scenario: Scenario, outcomes: readonly Outcome[]): s
     ? ofPrograms
     : Math.min(max, Math.max(min, Math.floor(events / outcomes[0]!.events)));
   return Array.from(
-    { length: isExperiment(scenario) ? 1 : fitting },
+    { length: methodOf(scenario).isMinimal ? 1 : fitting },
     (_, index) => `${index + 1}+${timing.name}`,
   );
 }

@@ -86,7 +86,7 @@ test('a warning only fails if the scenario says so', async () => {
   writeService(['/draft']);
   const warned = await run('--bail');
   expect(warned).toMatchObject({ code: 0, report: { groups: [{ state: 'warning' }] } });
-  expect(warned.report.sweeps[0].stopped).toBeUndefined();
+  expect(warned.report.sweeps[0]!.stopped).toBeUndefined();
   expect(await run('--bail', '--set', 'warnings=fail')).toMatchObject({ code: 1 });
 });
 

@@ -6,7 +6,6 @@
 
 import type { Violation } from '../../check/index.ts';
 import type { ChoicesOptions, Tape } from '../../kernel/choices.ts';
-import { isExperiment } from '../../races/sweep.ts';
 import { causeOf, focusedOn } from '../../run/judging/causes.ts';
 import type { Outcome } from '../../run/outcome.ts';
 import type { ChosenSetting } from '../../run/settings/chosen.ts';
@@ -17,6 +16,7 @@ import { workloadOf } from '../../scenario/notation/workload-model.ts';
 import { isProtocol } from '../../scenario/open.ts';
 import { asRegression } from '../../scenario/regression.ts';
 import type { TimedFault } from '../../world/spec.ts';
+import { methodOf } from '../method.ts';
 import { parseSeed } from '../seed.ts';
 import { retimed } from '../timings.ts';
 import { type ShrinkBudget, Spending, shrinkBudgetDefault } from './budget.ts';
@@ -120,7 +120,7 @@ export async function shrink(
   if (check === undefined) return undefined;
   const small =
     scriptFor(outcome) ??
-    (isExperiment(scenario)
+    (methodOf(scenario).isMinimal
       ? {
           ...asRegression(scenario, check, options.catalogue),
           checks: scenario.checks,
