@@ -137,7 +137,7 @@ function interrupt(place: string): void {
   }
   const stack = stackHere();
   const asyncHooks = nodeInternals().require('internal/async_hooks');
-  // While Node calls async hooks, it hands out a copy of their state. If it were stopped there, no hook could ever be enabled again.
+  // If Node were stopped while it calls an async hook, no hook could be enabled again. Only then is this a plain array, and not a typed one.
   const isInHook = Array.isArray(asyncHooks.getHookArrays()[1]);
   looks += 1;
   if (isInHook ? looks < 2 * looksMax : whereItLoops(stack) === undefined && looks < looksMax) return;

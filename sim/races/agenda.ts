@@ -73,7 +73,7 @@ export async function agendaOf(given: TestedSystem): Promise<Agenda> {
     await lab.close();
   }
   outcomes.push(...lab.outcomes);
-  // Such a number would be taken for noise.
+  // Without a fresh start, a counter in memory would differ between repetitions, and so be taken for noise.
   for (const [f, { countsInMemory }] of profiles) if (countsInMemory) lab.remedies.set(f, freshStart);
 
   const requestOf = (f: string) => requests.find(({ name }) => name === f);
@@ -86,10 +86,12 @@ export async function agendaOf(given: TestedSystem): Promise<Agenda> {
     given.scenario,
   );
 
-  const footprint = [...profiles.values()].flatMap(({ situations }) =>
-    situations.flatMap(({ call }) => call.footprint),
-  );
-  const written = writtenBy(footprint);
+  const situations = [...profiles.values()].flatMap((profile) => profile.situations);
+  const footprint = situations.flatMap(({ call }) => call.footprint);
+  const written = [
+    ...writtenBy(footprint),
+    ...situations.flatMap((each) => profiler.writtenByWebhooks(each)),
+  ];
   const writes = [...profiles].filter(
     ([, { hasEffect, situations }]) => hasEffect || !isRead(situations[0]!.walk.at(-1)!),
   );

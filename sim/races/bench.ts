@@ -45,7 +45,7 @@ export interface InTurn {
   readonly isPatient?: boolean;
   /** From 0. Each repetition is slower than the one before, so that durations differ. */
   readonly repetition?: number;
-  /** Whether the sequences of databases leave out a number first. */
+  /** Whether the sequences of databases and mocks leave out a number first. */
   readonly skipsIds?: boolean;
 }
 
@@ -143,12 +143,9 @@ export class Bench {
       // Workers may still have jobs from the logins, which would otherwise come back with each undo.
       if (world.programs.accesses.log.some(({ atUs }) => atUs > this.startUs + quietUs))
         await this.#settle(warmUpUs.workers);
-      if (lateUs > 0) {
-        for (const { service } of world.machines) await service?.advanceSequences(sequenceShift);
-        for (const store of world.programs.stores) store.skipIds?.(sequenceShift);
-        await this.#clients.sleep(lateUs);
-      }
+      if (lateUs > 0) await this.#clients.sleep(lateUs);
       this.#stores = await this.#insist(() => trackChanges(world));
+      if (lateUs > 0) await this.#skipIds(sequenceShift);
       this.#noteSaved();
       this.#credentials.first = this.#credentials.saved;
     });
@@ -166,6 +163,11 @@ export class Bench {
       await this.#insist(() => this.#stores.save());
       this.#noteSaved();
     });
+  }
+
+  async #skipIds(count: number): Promise<void> {
+    for (const { service } of this.#run.world.machines) await service?.advanceSequences(count);
+    this.#stores.skipIds(count);
   }
 
   #noteSaved(): void {
@@ -305,7 +307,7 @@ export class Bench {
     );
     for (const worker of spare) worker.pause();
     this.#repetition = repetition;
-    if (skipsIds) for (const { service } of this.#run.world.machines) await service?.advanceSequences(1);
+    if (skipsIds) await this.#skipIds(1);
     for (const index of order) {
       if (index !== order[0]) await this.#settle(isPatient ? settleUs : 0);
       this.#credentials.saved();

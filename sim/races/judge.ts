@@ -18,6 +18,7 @@ import { idColumns, repeatedIds, withVaryingIds } from './ids.ts';
 import {
   type FieldPath,
   generalized,
+  isFields,
   leavesOf,
   type Mismatch,
   mismatches,
@@ -156,7 +157,9 @@ export function fitOf(seen: Observed, serial: SerialRuns, context: JudgeContext)
   }
 
   // The template admits any id and any time, but not all of them are possible.
-  const ids = deviations.length > 0 ? [] : repeatedIds(result, serial.results, serial.ids);
+  const ids = deviations.some(({ severity }) => severity !== 'warning')
+    ? []
+    : repeatedIds(result, serial.results, serial.ids);
   const times = deviations.some(({ severity }) => severity === 'data')
     ? []
     : wrongTimes(seen, result, serial);
@@ -176,7 +179,9 @@ export function fitOf(seen: Observed, serial: SerialRuns, context: JudgeContext)
       serial: expected.get(index)!.at(placeOf(wrong.serial, serial.results[0]!)),
       mismatches: found,
     };
-    const severity = ids.includes(wrong) ? 'data' : severityOf(sides, index, seen, serial, context);
+    const severity = ids.includes(wrong)
+      ? 'data'
+      : severityOf(sides, index, seen, serial, { ...context, noise: [] });
     deviations.push({ part, ...sides, severity });
   }
   return { serial, deviations: deviations.sort(bySeverity), omissions };
@@ -260,6 +265,14 @@ function isHarmless(
   return isDone && !hasToken && !given.some((text) => stored.includes(text));
 }
 
+/** The paths of all leaves, and of the lists and objects that are empty. */
+function fieldsIn(data: unknown, field: FieldPath): FieldPath[] {
+  const entries = Array.isArray(data)
+    ? data.map((part) => ['*', part] as const)
+    : Object.entries(isFields(data) ? data : {});
+  return entries.length === 0 ? [field] : entries.flatMap(([name, part]) => fieldsIn(part, [...field, name]));
+}
+
 /** No difference in the data is excused, but one that no request can notice is less severe. */
 function severityOf(
   { observed, serial, mismatches: found }: Omit<Deviation & { part: 'data' }, 'part' | 'severity'>,
@@ -287,9 +300,7 @@ function severityOf(
     );
     const isNoise = (field: FieldPath) => noise.some(({ path }) => path.join() === [group, ...field].join());
     const isTouch = found
-      .flatMap(({ field, ...values }) =>
-        leavesOf(values.observed ?? values.serial).map((leaf) => [...field, ...leaf.field]),
-      )
+      .flatMap(({ field, ...values }) => fieldsIn(values.observed ?? values.serial, field))
       .every(
         ([kind, ...field]) =>
           (kind === 'key' && sides.length === 1) ||

@@ -2,6 +2,7 @@
  * The one rule for noise: a value may differ if two runs of the same serial order differ in it. A *template* is what such runs have in
  * common (Plotkin, *A Note on Inductive Generalization*, 1970): JSON data in which some parts are `Varying`. Lists have no order.
  */
+import { addTo } from '../check/collections.ts';
 
 /** The fields that lead to a part of some data. `*` is any element of a list, or any field with a varying name. */
 export type FieldPath = readonly string[];
@@ -52,7 +53,8 @@ export const isFields = (value: unknown): value is Fields =>
   typeof value === 'object' && value !== null && !Array.isArray(value) && !(value instanceof Varying);
 
 /** The field under which a template lists the values whose names vary, as in a map from ids to things. */
-const unnamed = '*';
+const unnamed = '\0';
+const pathTo = (name: string, field: FieldPath): FieldPath => [...field, name === unnamed ? '*' : name];
 
 function withUnnamed(fields: Fields, known: Fields): Fields {
   const entries = Object.entries(fields);
@@ -105,12 +107,30 @@ export function mismatches(template: unknown, value: unknown, field: FieldPath =
     return [{ field, serial: sampleOf(template), observed: value }];
   const fields = unnamed in template ? withUnnamed(value, template) : value;
   return namesIn(template, fields).flatMap((name) =>
-    mismatches(template[name], fields[name], [...field, name]),
+    mismatches(template[name], fields[name], pathTo(name, field)),
   );
 }
 
-/** Of the elements that are not simply equal, each is compared with at most so many, the nearest ones. */
+/** Of the elements that are not simply equal, each is compared with at most so many. */
 const candidatesMax = 100;
+
+/** Returns a function that chooses among some values for a template: those that share its rarest leaf, or else the nearest ones. */
+function candidatesAmong(values: readonly unknown[], free: readonly number[]) {
+  const keysOf = (data: unknown) => leavesOf(data).map((leaf) => JSON.stringify(leaf));
+  const owners = new Map<string, number[]>();
+  for (const at of free.length > candidatesMax ? free : [])
+    for (const key of keysOf(values[at])) addTo(owners, key, at);
+  return (template: unknown, place: number): readonly number[] => {
+    if (free.length <= candidatesMax) return free;
+    const [rarest = free] = keysOf(template)
+      .flatMap((key) => (owners.has(key) ? [owners.get(key)!] : []))
+      .sort((left, right) => left.length - right.length);
+    const middle = Math.floor((place * rarest.length) / free.length);
+    return rarest.length <= candidatesMax
+      ? rarest
+      : rarest.slice(Math.max(0, middle - candidatesMax / 2), middle + candidatesMax / 2);
+  };
+}
 
 /**
  * The indexes of the elements that remain when as many values as possible have a template of their own (Kuhn's augmenting paths). They are
@@ -129,9 +149,10 @@ export function unmatched(
     (at) => equal.get(JSON.stringify(templates[at]))?.shift() === undefined,
   );
   const free = [...equal.values()].flat().sort((left, right) => left - right);
+  const candidatesFor = candidatesAmong(values, free);
   const links = new Map(
     open.map((left, at) => {
-      const near = free.slice(Math.max(0, at - candidatesMax / 2), at + candidatesMax / 2);
+      const near = candidatesFor(templates[left], at);
       return [
         left,
         near.map((right) => ({ left, right, distance: mismatches(templates[left], values[right]).length })),
@@ -140,13 +161,17 @@ export function unmatched(
   );
   const owners = new Map<number, number>();
   const place = (left: number, visited: Set<number>): boolean =>
-    links.get(left)!.some(({ right, distance }) => {
-      if (distance > 0 || visited.has(right)) return false;
-      visited.add(right);
-      if (owners.has(right) && !place(owners.get(right)!, visited)) return false;
-      owners.set(right, left);
-      return true;
-    });
+    // A value without an owner ends the search at once.
+    links
+      .get(left)!
+      .toSorted((first, other) => Number(owners.has(first.right)) - Number(owners.has(other.right)))
+      .some(({ right, distance }) => {
+        if (distance > 0 || visited.has(right)) return false;
+        visited.add(right);
+        if (owners.has(right) && !place(owners.get(right)!, visited)) return false;
+        owners.set(right, left);
+        return true;
+      });
   // An element that some run lacked takes what the others leave, and may go without.
   const isOptional = (left: number) => Number(templates[left] instanceof Varying && templates[left].mayLack);
   const lefts = new Set(
@@ -188,7 +213,7 @@ export function mapLeaves(
   if (Array.isArray(data)) return data.map((part) => mapLeaves(part, map, [...field, '*']));
   if (!isFields(data)) return map(data, field);
   return Object.fromEntries(
-    Object.entries(data).map(([name, part]) => [name, mapLeaves(part, map, [...field, name])]),
+    Object.entries(data).map(([name, part]) => [name, mapLeaves(part, map, pathTo(name, field))]),
   );
 }
 

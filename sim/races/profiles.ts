@@ -1,6 +1,7 @@
 /** Learns what a request reads and writes, whether it has any effect, and what it takes to undo it. */
 
 import { entriesOf } from '../scenario/machines/spec.ts';
+import { guessRoute } from '../world/programs/accesses.ts';
 import {
   changedBy,
   type Footprint,
@@ -67,8 +68,9 @@ export class Profiler {
   ambient: readonly string[] = [];
   readonly lab: Lab;
   readonly system: TestedSystem;
-  /** The first observation of each read that has succeeded. */
+  /** The latest observation of each read that has succeeded. */
   readonly #reads = new Map<string, Observed>();
+  #idleTasks = new Set<string>();
   #routineIn = routineOf([]);
 
   constructor(system: TestedSystem, lab: Lab) {
@@ -82,6 +84,15 @@ export class Profiler {
     const first = await watch(this.system.scenario.recoveryUs);
     const idle = first?.background.length ? await watch(idleUs) : undefined;
     this.ambient = [...new Set(idle?.changes.map(({ place }) => place))];
+    this.#idleTasks = new Set([
+      'background',
+      ...(idle?.background ?? []).map(({ task }) => guessRoute(task)),
+    ]);
+  }
+
+  /** What is written by the requests that no client has sent, and that do not come without any. */
+  writtenByWebhooks({ background }: Pick<Observed, 'background'>): string[] {
+    return writtenBy(background.filter(({ task }) => !this.#idleTasks.has(guessRoute(task))));
   }
 
   /** Learns what is done for every request. It must be called while only reads have a profile. */
@@ -163,7 +174,9 @@ export class Profiler {
       finishesLater(system, move) ||
       call.footprint.some(({ committedUs = 0 }) => committedUs > call.operation.returnUs! + quietUs) ||
       changedBy(first.background).some(
-        (place) => !this.ambient.includes(place) && first.changes.some((change) => change.place === place),
+        (place) =>
+          (!this.ambient.includes(place) || this.writtenByWebhooks(first).includes(place)) &&
+          first.changes.some((change) => change.place === place),
       );
     const situation = this.#situationOf(walk, first, isLate);
     if (situation === undefined) return undefined;
@@ -173,7 +186,7 @@ export class Profiler {
     if (isInMemory && !call.isRead) lab.remedies.set(move.f, freshStart);
 
     const settled = { ...experiment, settleUs: isLate ? recoveryUs : 0 };
-    // Times, ids from sequences and the number of all requests take a longer step before this run than before the next two.
+    // This pause keeps times, ids from sequences and the number of all requests from having a steady step, as a counter of this request has.
     const bystanders = new Moves(system.support.requests, 1)
       .probes([], [], false)
       .filter(({ f }) => f !== move.f);
@@ -233,7 +246,7 @@ export class Profiler {
   #situationOf(walk: MoveSequence, seen: Observed, isLate: boolean): Situation | undefined {
     const [[call], { changes, background }] = [seen.calls, seen];
     if (!hasSucceeded(call!) || call!.captured?.includes(undefined)) return undefined;
-    const written = writtenBy(call!.footprint);
+    const written = [...writtenBy(call!.footprint), ...this.writtenByWebhooks(seen)];
     const routine = this.#routineIn(seen);
     const telling = changes.filter(
       ({ place }) => !routine.includes(place) && (!this.ambient.includes(place) || written.includes(place)),

@@ -227,6 +227,19 @@ class RaceRun {
         pending.push(...all.get(item)!.suspects);
       }
       await confirm();
+      // Suspects that turn out to be false must not hide the schedules after them.
+      for (const [item, { isCutShort, suspects }] of all) {
+        if (
+          !isCutShort ||
+          suspects.some((each) => isDamage(each) && this.#replays.get(each.cause.name) === true)
+        )
+          continue;
+        all.set(item, await tryItem(item, context, true));
+        pending.push(...all.get(item)!.suspects.slice(suspects.length));
+        for (const { cause } of pending)
+          if (this.#replays.get(cause.name) !== true) this.#replays.delete(cause.name);
+        await confirm();
+      }
     } finally {
       await lab.close();
     }

@@ -51,6 +51,8 @@ export interface TriedItem {
   faults: number;
   readonly suspects: Suspect[];
   readonly omissions: Omission[];
+  /** Whether schedules were left out because others had already damaged data. */
+  isCutShort: boolean;
 }
 
 interface Judged {
@@ -64,12 +66,19 @@ const repairUs = 65_000_000;
 /** Once so many schedules of an item have damaged data, the others would only show the same. */
 const suspectsMax = 2;
 
-/** @throws WorldEnded the system cannot be simulated */
-export async function tryItem(item: AgendaItem, context: SearchContext): Promise<TriedItem> {
+/**
+ * @param isExhaustive whether to try all schedules, however many of them damage data
+ * @throws WorldEnded the system cannot be simulated
+ */
+export async function tryItem(
+  item: AgendaItem,
+  context: SearchContext,
+  isExhaustive = false,
+): Promise<TriedItem> {
   context.system.announce(`${item.round.length > 1 ? 'colliding' : 'disturbing'} ${item.name}`);
   let search!: ItemSearch;
   const finished = context.lab.untilRestored(item.round, () => {
-    search = new ItemSearch(item, context);
+    search = new ItemSearch(item, context, isExhaustive);
     return search.run();
   });
   if (!(await unlessAbandoned(finished.then(() => true))))
@@ -78,17 +87,19 @@ export async function tryItem(item: AgendaItem, context: SearchContext): Promise
 }
 
 class ItemSearch {
-  readonly tried: TriedItem = { collisions: 0, faults: 0, suspects: [], omissions: [] };
+  readonly tried: TriedItem = { collisions: 0, faults: 0, suspects: [], omissions: [], isCutShort: false };
   readonly #item: AgendaItem;
   readonly #context: SearchContext;
   /** Whether each experiment begins with a fresh start, so that there is nothing to check. */
   readonly #isExact: boolean;
   readonly #usesMemory: boolean;
+  readonly #isExhaustive: boolean;
   readonly #comparisons = new Map<number, Comparison>();
   /** For each move that may get a head start: the order that begins with it, and what that order does. */
   readonly #serial = new Map<Order, Observed>();
 
-  constructor(item: AgendaItem, context: SearchContext) {
+  constructor(item: AgendaItem, context: SearchContext, isExhaustive: boolean) {
+    this.#isExhaustive = isExhaustive;
     this.#item = item;
     this.#context = context;
     this.#isExact = context.lab.remedyFor(item.round) === freshStart;
@@ -184,7 +195,10 @@ class ItemSearch {
     const { suspects, omissions } = this.tried;
     const usualCalls = [...this.#serial.values()].flatMap(callsOf);
     for (const round of group) {
-      if (suspects.filter(({ cause }) => cause.severity === 'data').length === suspectsMax) break;
+      this.tried.isCutShort =
+        !this.#isExhaustive &&
+        suspects.filter(({ cause }) => cause.severity === 'data').length === suspectsMax;
+      if (this.tried.isCutShort) break;
       const hasFault = round.some(isFaulty);
       const restartUs = system.scenario.recoveryUs + Math.ceil(lab.startUs / 1e6) * 1e6;
       let judged = await this.#judge(order, round, hasFault ? restartUs : this.#item.settleUs);
@@ -225,7 +239,8 @@ class ItemSearch {
     if (!this.#comparisonAt(settleUs).isRepeatable) return undefined;
     this.#comparisons.delete(settleUs);
     const second = await this.#judge(order, round, settleUs);
-    return second && (interleavingOf(second.seen) === interleavingOf(first.seen) ? second : first);
+    const interleaving = interleavingOf(first.seen);
+    return second && (interleaving !== '' && interleaving === interleavingOf(second.seen) ? second : first);
   }
 
   /** Undefined if the state turns out not to be restored. */
@@ -248,10 +263,10 @@ class ItemSearch {
   }
 }
 
-/** Which request has made each access, in the order of time. */
+/** Who has made each access, in the order of time: one of the requests, or work in the background. */
 const interleavingOf = (seen: Observed): string =>
-  callsOf(seen)
-    .flatMap(({ footprint }, index) => footprint.map(({ atUs }) => ({ atUs, index })))
+  [...callsOf(seen).map(({ footprint }) => footprint), seen.background]
+    .flatMap((footprint, index) => footprint.map(({ atUs }) => ({ atUs, index })))
     .sort((left, right) => left.atUs - right.atUs)
     .map(({ index }) => index)
     .join('');

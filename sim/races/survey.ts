@@ -186,31 +186,32 @@ export class RequestSurvey {
     };
     const move = first.walk.at(-1)!;
     const others: Situation[] = [];
+    /** Those in which the request has used the last of something. */
     const lasts: Situation[] = [];
     /** A request may have several limits, such as the stock of an item and the quota of a user. */
     const refusals = new Set<string | undefined>();
-    // One key is as good as another.
+    // All values of the built-in `{key}` are alike, so only the other variables change.
     const starts = this.#withOtherValues(first.walk).filter(
       (walk) => valuesOf(walk.at(-1)!).key === valuesOf(move).key,
     );
     for (const start of [first.walk, ...starts]) {
       let latest = start === first.walk ? first : (await attempt(start)).situation;
       const isSought = mayRunOut(first) && lasts.length === 0;
-      // A way to repeat the request that has been refused is not tried again.
-      let way = 0;
+      // The index of the kind of repetition that has worked last. Those before it have been refused, and are not tried again.
+      let kind = 0;
       for (let count = 0; latest !== undefined; count += 1) {
         others.push(latest);
         if (count === (isSought ? repeatsMax : Number(start === first.walk))) break;
         const previous: Situation = latest;
         const walks = this.#repetitionsOf(previous, first, start !== first.walk);
-        const usual = way;
-        for (const walk of distinctBy(walks.slice(usual))) {
-          way = walks.indexOf(walk);
+        const lastKind = kind;
+        for (const walk of distinctBy(walks.slice(lastKind))) {
+          kind = walks.indexOf(walk);
           const { call, situation } = await attempt(walk);
           latest = situation;
           if (latest !== undefined) break;
           const refusal = call && courseOf({ call, appended: [] });
-          if (way > usual || refusals.has(refusal)) continue;
+          if (kind > lastKind || refusals.has(refusal)) continue;
           refusals.add(refusal);
           lasts.push(previous);
         }

@@ -52,16 +52,14 @@ class AgendaPlan implements SweepPlan {
   ): string[] {
     const { nemesis, faults, machines, varied = [], seeds: pinned } = this.#scenario;
     const length = outcomes.find(({ raceCoverage }) => raceCoverage)?.raceCoverage?.parts ?? count;
-    const first = seeds.find((seed) => !pinned.includes(seed) || seed === '1') ?? '';
-    const from = Number(/^[1-9]\d{0,13}(?=\+|$)/.exec(first)?.[0] ?? 1);
     const isVaried =
       nemesis !== undefined ||
       faults.length + varied.length > 0 ||
       withoutMachineFaults(machines) !== machines;
-    const parts = Array.from({ length }, (_, at) => String(from + at));
-    const random = seeds
-      .slice(0, isVaried ? undefined : 1)
-      .map((seed) => (seed.includes('+') ? seed : `${seed}+random`));
+    const parts = Array.from({ length }, (_, at) => String(at + 1));
+    const first = seeds.find((seed) => !pinned.includes(seed));
+    const chosen = seeds.filter((seed) => isVaried || seed === first || pinned.includes(seed));
+    const random = [...new Set(chosen.map((seed) => (seed.includes('+') ? seed : `${seed}+random`)))];
     return [parts, random].flatMap((all) => all.filter((_, place) => place % count === index - 1));
   }
 

@@ -194,10 +194,6 @@ class ServiceMachine implements Service {
     return this.#plan.dialect.contents((text, parameters) => this.queryNow(text, parameters));
   }
 
-  get hasSequences(): boolean {
-    return this.#plan.dialect.advanceSequences !== undefined;
-  }
-
   async advanceSequences(count: number): Promise<void> {
     const statement = this.#plan.dialect.advanceSequences?.(count);
     if (statement !== undefined) await this.query(statement).catch(() => {});

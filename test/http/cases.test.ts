@@ -120,6 +120,32 @@ describe('what a program keeps in memory is not taken for noise, although its fi
   });
 });
 
+test('the ids of a mock are not taken for a counter in memory', async () => {
+  const handler = `return (await fetch('http://bank/charges', { method: 'POST' })).json();`;
+  const bank = { routes: { 'POST /charges': { json: { id: 'ch_{id}' } } }, faults: {} };
+  const { outcomes } = await check(
+    serving(handler, { model: 'self', requests: { pay: 'POST /' } }, { bank }),
+  );
+  expect(outcomes[0]).toMatchObject({ verdict: 'passed', raceCoverage: { restarted: [] } });
+});
+
+test('what a webhook writes is compared, although a timer writes there, too', async () => {
+  const handler = `
+    const fs = await import('node:fs');
+    const read = () => (fs.existsSync('/account') ? JSON.parse(fs.readFileSync('/account')) : { credit: 0 });
+    const update = (fields) => fs.writeFileSync('/account', JSON.stringify({ ...read(), ...fields }));
+    if (url === '/start') return void setInterval(() => update({ checked: Date.now() }), 10_000);
+    if (url === '/webhook') return update({ credit: read().credit + 1 });
+    await fetch('http://bank/charges', { method: 'POST' });`;
+  const bank = {
+    routes: { 'POST /charges': { webhook: { url: 'http://api/webhook' } } },
+    faults: { twice: '50%' },
+  };
+  const workload = { model: 'self', setup: ['POST /start'], requests: { pay: 'POST /' } };
+  const { findings } = await check(serving(handler, workload, { bank }), { seeds: 1, bail: true });
+  expect(findings).toMatchObject([{ severity: 'data', name: expect.stringContaining('/webhook') }]);
+});
+
 test('a capture may search the whole response', async () => {
   const setup = [{ request: 'GET /', capture: { item: '$..id' } }];
   const workload = {

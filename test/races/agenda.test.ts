@@ -180,6 +180,10 @@ describe('a sweep with an agenda of nine parts', () => {
     expect(seedsRun({})).toBe('1 2 3 4 5 6 7 8 9 1+random');
   });
 
+  test('begins with the likeliest part, whichever seeds were asked for', () => {
+    expect(seedsRun({ whole: { seeds: ['500', '501'] } })).toBe('1 2 3 4 5 6 7 8 9 500+random');
+  });
+
   test('deals them out to shards', () => {
     expect(
       [1, 2].map((index) => seedsRun({ whole: { seeds: ['1', '2'], shard: { index, count: 2 } } })),

@@ -115,6 +115,13 @@ const cases: [title: string, collision: Observed, serial: SerialBehaviour, verdi
     transfer,
     'passed',
   ],
+  [
+    'a crash that only empties a list',
+    seen([killed()], [row('cart', { items: [1] }, { items: [] })]),
+    (count) =>
+      seen([ok], count > 0 ? [row('cart', { items: [1] }, { items: [] }), ...added('order', 1)] : []),
+    'data',
+  ],
   ['a crash that leaves a lock to expire', seen([killed()], [lock]), transfer, 'warning'],
   [
     'a crash that leaves a lock for ever',
@@ -224,7 +231,13 @@ describe.each<[string, (ms: number) => unknown]>([
   const expiring = (atS: number, days: number) =>
     seen(
       [ok, ok],
-      [row('member', { until: null }, { until: write(1_767_225_600_000 + atS * 1000 + days * 86_400_000) })],
+      [
+        row(
+          'member',
+          { until: write(1_700_000_000_000) },
+          { until: write(1_767_225_600_000 + atS * 1000 + days * 86_400_000) },
+        ),
+      ],
       {
         periodUs: [atS * 1e6, atS * 1e6 + 50_000],
       },
@@ -235,6 +248,10 @@ describe.each<[string, (ms: number) => unknown]>([
     expect(await verdictOf(expiring(900, 60), extending)).toBe('passed'));
   test('must not lose an extension', async () =>
     expect(await verdictOf(expiring(900, 30), extending)).toBe('data'));
+  test('must not be extended twice by a retry', async () => {
+    const once = (observation: Observed) => ({ ...observation, calls: [{ ...ok, wasRepeated: true }] });
+    expect(await verdictOf(once(expiring(900, 60)), extending)).toBe('data');
+  });
   test('may be anything if serial runs choose it at random', async () =>
     expect(await verdictOf(expiring(900, 70), (_, run) => expiring(2 * run, 60 + run))).toBe('passed'));
 });

@@ -73,3 +73,19 @@ test.each<[string, unknown[], boolean]>([
 ])('whether %s moves on by a steady step', (_, values, expected) => {
   expect(hasSteadyStep(values.map((value, at) => ({ value, noise: at * at })))).toBe(expected);
 });
+
+test('a field may be called *', () => {
+  const rights = () => ({ '*': { read: true } });
+  expect(mismatches(rights(), rights())).toEqual([]);
+});
+
+test('many rows with random keys are matched by their other columns', () => {
+  const rows = (run: number, users = 3000) =>
+    Array.from({ length: 3000 }, (_, at) => ({
+      id: `${run}/${at}`,
+      user: (at * (run === 0 ? 7 : 11)) % users,
+    }));
+  const template = generalized(rows(0), rows(1));
+  expect(mismatches(template, rows(2))).toEqual([]);
+  expect(mismatches(template, rows(2, 2999))).not.toEqual([]);
+});

@@ -32,6 +32,13 @@ test.each<[string, Change[], Change, boolean]>([
     user({ coins: 2 }),
     false,
   ],
+  ['a table that two reads count in', [user({ seen: 1 }), user({ views: 1 })], user({ coins: 2 }), false],
+  [
+    'another key with a number',
+    [key('rl_10.0.0.5', '1', '2'), key('rl_10.0.0.5', '1', '2')],
+    key('stock-42', '1', '0'),
+    false,
+  ],
   ['clearing a cache that reads fill', [fill(1), fill(2)], key('item:1', 'x', undefined), false],
 ])('whether %s is routine', (_, ofReads, change, isRoutine) => {
   const routineIn = routineOf(ofReads.map((each) => changing(each)));

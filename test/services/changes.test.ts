@@ -40,7 +40,7 @@ describe.skipIf(!hasServers)(`changes (${withoutServers})`, () => {
       yield 500;
       expect(world.machine('reader').service!.contents()).toEqual({ t: [{ n: 1 }] });
       yield* restart(world, 'db', 'wipe');
-      expect([log.isAvailable, log.undo()]).toEqual([true, false]);
+      expect(log.undo()).toBe(false);
     });
   });
 

@@ -50,7 +50,7 @@ export function* postgresSteps(world: World) {
   ].map((change) => ({ store: 'postgres', ...change }));
   expect(log.changes()).toEqual(changes);
   world.machine('db').kill('keep');
-  expect([log.isAvailable, log.undo()]).toEqual([false, false]);
+  expect(log.undo()).toBe(false);
   yield* restart(world, 'db');
   expect(log.changes()).toEqual(changes);
   expect(log.undo()).toBe(true);

@@ -8,7 +8,6 @@ interface SavedRecords extends Record<'effects' | 'responses' | 'fetchedMail', n
 
 /** What a mock remembers. It outlasts a restart of its machine. */
 export class MockRecords implements Store {
-  readonly isAvailable = true;
   /** The calls that have taken effect. */
   readonly effects: RecordedCall[] = [];
   /** The bodies of responses, by route and idempotency key. */

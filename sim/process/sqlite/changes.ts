@@ -75,8 +75,13 @@ export class SqliteStore implements Store {
       this.#knowledge = 'stale';
   }
 
-  get isAvailable(): boolean {
-    return succeeds(() => this.#refresh());
+  /** Only tables with `AUTOINCREMENT` have a sequence. The others hand out the same ids again after an undo. */
+  skipIds(count: number): void {
+    succeeds(() =>
+      this.#database.withWritable((native) =>
+        native.exec(`update main.sqlite_sequence set seq = seq + ${count}`),
+      ),
+    );
   }
 
   changes(): Change[] {

@@ -408,8 +408,8 @@ export const scenarioFile = map({
   warnings: nameOf('setting', ['pass', 'fail'])
     .optional()
     .describe(
-      'Whether a sweep fails if it only finds harmless race conditions, where only the status of an unconditional PUT ' +
-        'or DELETE differs. Default: `pass`, but `fail` in the regression test for a race condition.',
+      'Whether a sweep fails if it only finds warnings: a second success that changes nothing, or the leftovers of a ' +
+        'request that did not get through. Default: `pass`, but `fail` in the regression test for a race condition.',
     ),
   limits: limits.prefault({}).describe('A run ends when it exceeds one of these limits.'),
   ties: nameOf('order', ['random', 'fifo'])

@@ -42,10 +42,6 @@ export class PostgresStore implements Store {
     this.#all = [this.#main];
   }
 
-  get isAvailable(): boolean {
-    return this.#service.isAvailable() && succeeds(() => this.#existing().map((database) => database.log()));
-  }
-
   changes(): Change[] {
     return this.#existing().flatMap((database) => database.changes());
   }

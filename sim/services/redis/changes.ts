@@ -73,10 +73,6 @@ export class RedisStore implements Store {
     this.#service = service;
   }
 
-  get isAvailable(): boolean {
-    return succeeds(() => this.#refresh());
-  }
-
   changes(): Change[] {
     this.#refresh();
     return [...this.#current.keys()].sort().flatMap((id): Change[] => {

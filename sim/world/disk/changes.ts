@@ -13,7 +13,6 @@ interface SavedFile {
 const systemFolders = ['/', '/tmp/'];
 
 export class DiskStore implements Store {
-  readonly isAvailable = true;
   readonly #name: string;
   readonly #files: StoredFiles;
   readonly #databasePaths: () => string[];

@@ -28,8 +28,6 @@ export interface Service {
    * @throws Error as `queryNow`
    */
   contents(): Record<string, unknown>;
-  /** Whether the service is a kind of database that hands out ids from sequences. */
-  readonly hasSequences: boolean;
   /** Makes each sequence skip this many numbers. Does nothing if the server has none or refuses, as a replica does. */
   advanceSequences(count: number): Promise<void>;
   /** The connections that requests still held after their response was sent. Empty unless the run follows requests. */

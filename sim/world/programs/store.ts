@@ -35,16 +35,14 @@ export interface ChangeLog {
 
 /** Tracking begins with the first `save`. */
 export interface Store extends ChangeLog {
-  /** Whether `changes` can be used now. */
-  readonly isAvailable: boolean;
   /** Leaves out some of the ids that it would hand out next. */
   skipIds?(count: number): void;
 }
 
 /** Treats several stores as one. If one of them cannot be undone, the others still are. */
-export const combinedStore = (stores: () => readonly Store[]): Store => ({
-  get isAvailable() {
-    return stores().every((store) => store.isAvailable);
+export const combinedStore = (stores: () => readonly Store[]): Required<Store> => ({
+  skipIds(count) {
+    for (const store of stores()) store.skipIds?.(count);
   },
   changes: () => stores().flatMap((store) => store.changes()),
   undo: () => stores().filter((store) => !store.undo()).length === 0,
