@@ -135,13 +135,14 @@ test('what a webhook writes is compared, although a timer writes there, too', as
     const read = () => (fs.existsSync('/account') ? JSON.parse(fs.readFileSync('/account')) : { credit: 0 });
     const update = (fields) => fs.writeFileSync('/account', JSON.stringify({ ...read(), ...fields }));
     if (url === '/start') return void setInterval(() => update({ checked: Date.now() }), 10_000);
+    if (method === 'GET') return read().credit;
     if (url === '/webhook') return update({ credit: read().credit + 1 });
     await fetch('http://bank/charges', { method: 'POST' });`;
   const bank = {
     routes: { 'POST /charges': { webhook: { url: 'http://api/webhook' } } },
     faults: { twice: '50%' },
   };
-  const workload = { model: 'self', setup: ['POST /start'], requests: { pay: 'POST /' } };
+  const workload = { model: 'self', setup: ['POST /start'], requests: { pay: 'POST /', credit: 'GET /' } };
   const { findings } = await check(serving(handler, workload, { bank }), { seeds: 1, bail: true });
   expect(findings).toMatchObject([{ severity: 'data', name: expect.stringContaining('/webhook') }]);
 });
