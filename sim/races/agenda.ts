@@ -4,10 +4,12 @@ import type { Outcome } from '../run/outcome.ts';
 import type { Scenario } from '../scenario/scenario.ts';
 import { kindOfData, readBy, writtenBy } from '../world/programs/footprints.ts';
 import { behaviourOf, type Experiment } from './experiment.ts';
+import type { OtherRequests } from './judge.ts';
 import { type Concern, freshStart, Lab } from './lab.ts';
 import { Moves } from './moves.ts';
 import { type Meeting, meetingsOf } from './pairs.ts';
 import { Profiler } from './profiles.ts';
+import { Routine } from './routine.ts';
 import { allowedIn, disturbances, type HoldOptions } from './schedules.ts';
 import { RequestSurvey } from './survey.ts';
 import { steadyScenario, type TestedSystem } from './system.ts';
@@ -31,8 +33,7 @@ export interface Agenda {
   readonly remedies: ReadonlyMap<string, number>;
   /** What changes without any request, and is never written by one. */
   readonly ambient: readonly string[];
-  /** The tables and keys that some request reads. */
-  readonly read: readonly string[];
+  readonly others: OtherRequests;
   /** For each write that has succeeded: whether it has worked. */
   readonly writes: Readonly<Record<string, boolean>>;
   /** The writes for which no state was found in which they succeed. */
@@ -109,7 +110,10 @@ export async function agendaOf(given: TestedSystem): Promise<Agenda> {
         profiler.ambient.filter((place) => place.includes('/') && !written.includes(place)).map(widened),
       ),
     ],
-    read: readBy(footprint.filter((access) => access.writes.length === 0)),
+    others: {
+      read: readBy(footprint.filter((access) => access.writes.length === 0)),
+      routine: Routine.forLeftovers(profiler.reads),
+    },
     writes: Object.fromEntries(
       writes.map(([f, { hasEffect }]) => [f, hasEffect || requestOf(f)?.declaresSuccess === true]),
     ),

@@ -7,6 +7,7 @@ import {
   fitOf,
   hasFault,
   type Order,
+  type OtherRequests,
   ordersOf,
   type SerialRuns,
   serialRunsOf,
@@ -31,15 +32,14 @@ export class Comparison {
   isRepeatable = true;
   readonly #system: TestedSystem;
   readonly #sample: SerialSampler;
-  readonly #read: readonly string[];
+  readonly #others: OtherRequests;
   readonly #isPatient: boolean;
   readonly #sampled = new Map<string, Sampled>();
 
-  /** @param read the tables and keys that other requests read */
-  constructor(system: TestedSystem, round: Round, sample: SerialSampler, read: readonly string[] = []) {
+  constructor(system: TestedSystem, round: Round, sample: SerialSampler, others: OtherRequests) {
     this.#system = system;
     this.#sample = sample;
-    this.#read = read;
+    this.#others = others;
     this.#isPatient = round.some((move) => finishesLater(system, move));
   }
 
@@ -66,7 +66,7 @@ export class Comparison {
     const candidates: Sampled[] = [];
     const fitTo = ({ runs }: Pick<Sampled, 'runs'>) => {
       const noise = [...this.#sampled.values()].flatMap((other) => other.runs.noise);
-      return fitOf(seen, runs, { ...this.#system, read: this.#read, noise });
+      return fitOf(seen, runs, { ...this.#system, ...this.#others, noise });
     };
     const explains = async (candidate: Sampled, repetitions: number) => {
       for (let now = fitTo(candidate); now.deviations.length > 0; now = fitTo(candidate)) {

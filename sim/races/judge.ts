@@ -8,6 +8,7 @@ import type { Change } from '../world/programs/changes.ts';
 import {
   changedBy,
   intersect,
+  isSql,
   kindOfData,
   publishes,
   readBy,
@@ -17,8 +18,8 @@ import { type Call, callsOf, hasSucceeded, type Observed, statusOf } from './exp
 import { idColumns, repeatedIds, withVaryingIds } from './ids.ts';
 import {
   type FieldPath,
+  fieldsIn,
   generalized,
-  isFields,
   leavesOf,
   type Mismatch,
   mismatches,
@@ -27,6 +28,7 @@ import {
   Varying,
 } from './noise.ts';
 import { type ComparedResult, type Declarations, groupedChanges, resultLike } from './result.ts';
+import type { Routine } from './routine.ts';
 import { wrongTimes } from './times.ts';
 
 /** The indexes of the moves of a round, in the order in which they are sent. It may leave some out. */
@@ -107,10 +109,14 @@ export function ordersOf(seen: Observed): Order[] {
   return extend([], [...calls.keys()]).sort((left, right) => right.length - left.length);
 }
 
-/** What else is known about the system. */
-export interface JudgeContext extends Declarations {
-  /** The tables and keys that other requests read. */
+/** What is known from the requests that are not in the round. */
+export interface OtherRequests {
+  /** The tables and keys that they read. */
   readonly read: readonly string[];
+  readonly routine: Routine;
+}
+
+export interface JudgeContext extends Declarations, OtherRequests {
   /** The fields that vary in any order of these requests. */
   readonly noise: readonly Omission[];
 }
@@ -265,21 +271,13 @@ function isHarmless(
   return isDone && !hasToken && !given.some((text) => stored.includes(text));
 }
 
-/** The paths of all leaves, and of the lists and objects that are empty. */
-function fieldsIn(data: unknown, field: FieldPath): FieldPath[] {
-  const entries = Array.isArray(data)
-    ? data.map((part) => ['*', part] as const)
-    : Object.entries(isFields(data) ? data : {});
-  return entries.length === 0 ? [field] : entries.flatMap(([name, part]) => fieldsIn(part, [...field, name]));
-}
-
 /** No difference in the data is excused, but one that no request can notice is less severe. */
 function severityOf(
   { observed, serial, mismatches: found }: Omit<Deviation & { part: 'data' }, 'part' | 'severity'>,
   group: string,
   seen: Observed,
   { order, samples }: SerialRuns,
-  { read, noise }: JudgeContext,
+  { read, routine, noise }: JudgeContext,
 ): Severity {
   const sides = [observed, serial].flatMap((change) => change ?? []);
   const { store } = sides[0]!;
@@ -291,6 +289,7 @@ function severityOf(
     .flatMap(({ footprint }) => footprint.filter(({ writes }) => writes.length === 0));
   const isRead = intersect(places, [...read, ...readBy(queries)].map(kindOfData));
   const isSurplus = serial === undefined && observed!.before === undefined;
+  if (sides.every((change) => isAbandonedEntry(change, seen))) return 'warning';
   const isFaulty = hasFault(seen);
   if (isFaulty || order.length < seen.calls.length) {
     // These are the traces of a request that did not get through: locks and counters that expire, times of last use, logs, and the
@@ -310,26 +309,37 @@ function severityOf(
       changedBy(background.filter(({ task }) => task.name === 'background')),
     );
     const isTrace = store === 'file' || (isFaulty ? intersect(places, ofWorkers.map(kindOfData)) : isSurplus);
-    // A rate limit or a usage counter is charged before a request can fail, and for reads, too.
+    // A rate limit is charged before a request can fail.
     const chargesFirst = ({ footprint }: Call) =>
-      intersect(
-        places,
-        changedBy(
-          footprint
-            .filter(({ writes }) => writes.length > 0)
-            .slice(0, 1)
-            .filter(publishes),
-        ).map(kindOfData),
-      );
-    const reads = seen.probes.filter(({ footprint }) => footprint.length > 0);
+      footprint
+        .filter(({ writes }) => writes.length > 0)
+        .slice(0, 1)
+        .some((first) => publishes(first) && sides.some(({ place }) => first.writes.includes(place)));
+    const isOneThing =
+      observed?.place === serial?.place &&
+      (!isSql(observed!) ||
+        (observed!.before !== undefined && JSON.stringify(observed!.key) === JSON.stringify(serial!.key)));
     const isToll =
-      observed?.after !== undefined &&
-      callsOf(seen).every(chargesFirst) &&
-      (expires || (reads.length > 0 && reads.every(chargesFirst)));
+      (expires && observed?.after !== undefined && callsOf(seen).some(chargesFirst)) ||
+      (isOneThing
+        ? routine.includes({ ...observed!, before: serial!.after })
+        : sides.every((change) => routine.includes(change)));
     if ((expires && (isFaulty || isSurplus)) || isToll || isTouch || (!isRead && isTrace)) return 'warning';
   }
   const hasSurplusLine = store === 'file' && found.every((mismatch) => mismatch.serial === undefined);
   return !isRead && (isSurplus || hasSurplusLine) ? 'error' : 'data';
+}
+
+/** Whether a read has filled an entry of a cache that expires, and no longer looks at that entry when it is repeated. */
+function isAbandonedEntry({ store, place, after }: Change, seen: Observed): boolean {
+  const filler = callsOf(seen).find(({ footprint }) => writtenBy(footprint).includes(place));
+  if (store !== 'redis' || Object(after).expires !== true || !filler?.isRead) return false;
+  const { title, client } = filler.operation;
+  const ofClient = seen.probes.filter(({ operation }) => operation.client === client);
+  return (
+    (ofClient.length > 0 ? ofClient : seen.probes).some(({ operation }) => operation.title === title) &&
+    !intersect([place], readBy(seen.probes.flatMap(({ footprint }) => footprint)))
+  );
 }
 
 /** The order that explains the most: first by the severity of what remains, and then by the amount. */

@@ -223,6 +223,14 @@ export function leavesOf(data: unknown): { readonly field: FieldPath; readonly v
   return leaves;
 }
 
+/** The paths of all leaves, and of the lists and objects that are empty. */
+export function fieldsIn(data: unknown, field: FieldPath = []): FieldPath[] {
+  const entries = Array.isArray(data)
+    ? data.map((part) => ['*', part] as const)
+    : Object.entries(isFields(data) ? data : {});
+  return entries.length === 0 ? [field] : entries.flatMap(([name, part]) => fieldsIn(part, [...field, name]));
+}
+
 const sampleOf = (template: unknown): unknown =>
   mapLeaves(template, (leaf) => (leaf instanceof Varying ? leaf.sample : leaf));
 

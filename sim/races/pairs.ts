@@ -28,7 +28,7 @@ export interface Meeting {
 export const ranks = { unguardedTwin: 0, unguardedPair: 10, twin: 20, alone: 30, pair: 40, read: 50 };
 const probesMax = 12;
 
-export function meetingsOf({ profiles, lab, system }: Profiler, moves: Moves): Meeting[] {
+export function meetingsOf({ profiles, cachedReads, lab, system }: Profiler, moves: Moves): Meeting[] {
   const chosen = [...profiles].filter(([f]) => moves.requestOf({ f }).isChosen);
   const signatureOf = (move: ClientMove) => moves.requestOf(move).signature;
   const known = distinctBy(
@@ -51,6 +51,7 @@ export function meetingsOf({ profiles, lab, system }: Profiler, moves: Moves): M
   const probesFor = (state: MoveSequence, round: MoveSequence): MoveSequence => {
     const usesMemory = lab.remedyFor(round) > 0;
     const isTelling = ({ f }: ClientMove) => {
+      if (cachedReads.has(f) && lab.remedies.get(f)! > lab.remedyFor(round)) return false;
       const { footprint = [] } = profiles.get(f)?.situations[0]?.call ?? {};
       const isShown = round.some((move) => profiles.get(move.f)!.shownBy.includes(f));
       const isCached = footprint.some((access) => !isSql(access) && access.writes.length > 0);
@@ -80,6 +81,7 @@ export function meetingsOf({ profiles, lab, system }: Profiler, moves: Moves): M
       const queries = footprint.filter(({ reads }) => intersect(reads, changed)).length;
       const mayBeHurt =
         system.consistency === 'strict' ||
+        cachedReads.has(second.f) ||
         intersect(second.situation.routine, changed) ||
         (first.usesMemory && (!isInstant || changed.length > 0)) ||
         queries > 1 ||

@@ -11,7 +11,7 @@ import {
   readBy,
   writtenBy,
 } from '../world/programs/footprints.ts';
-import { quietUs } from './bench.ts';
+import { type InTurn, quietUs } from './bench.ts';
 import {
   behaviourOf,
   type Call,
@@ -22,9 +22,9 @@ import {
 } from './experiment.ts';
 import { freshStart, type Lab, remedyAfter, unlessAbandoned } from './lab.ts';
 import { type MoveSequence, Moves } from './moves.ts';
-import { generalized, hasSteadyStep, leavesOf, mismatches, scalarsIn } from './noise.ts';
+import { generalized, hasSteadyStep, leavesOf, type Mismatch, mismatches, scalarsIn } from './noise.ts';
 import { resultOf } from './result.ts';
-import { routineOf } from './routine.ts';
+import { Routine } from './routine.ts';
 import { finishesLater, type TestedSystem } from './system.ts';
 
 /** A state in which a request succeeds, and what it does there. */
@@ -68,10 +68,12 @@ export class Profiler {
   ambient: readonly string[] = [];
   readonly lab: Lab;
   readonly system: TestedSystem;
-  /** The latest observation of each read that has succeeded. */
-  readonly #reads = new Map<string, Observed>();
+  /** The reads that programs answer from their memory once they have looked the answer up. */
+  readonly cachedReads = new Set<string>();
+  /** What has led to the first situation of each profile. */
+  readonly #observations = new WeakMap<RequestProfile, Observed>();
   #idleTasks = new Set<string>();
-  #routineIn = routineOf([]);
+  #routine = new Routine();
 
   constructor(system: TestedSystem, lab: Lab) {
     this.system = system;
@@ -95,14 +97,22 @@ export class Profiler {
     return writtenBy(background.filter(({ task }) => !this.#idleTasks.has(guessRoute(task))));
   }
 
-  /** Learns what is done for every request. It must be called while only reads have a profile. */
+  /** An observation of each read that has a profile. */
+  get reads(): Observed[] {
+    return [...this.profiles.values()].flatMap((profile) =>
+      profile.situations[0]!.call.isRead ? this.#observations.get(profile)! : [],
+    );
+  }
+
+  /** Learns from the reads so far what is done for every request, and takes that out of the first situation of each profile. */
   learnRoutine(): void {
-    this.#routineIn = routineOf([...this.#reads.values()]);
+    this.#routine = new Routine(this.reads);
     for (const [f, profile] of this.profiles) {
-      const situation = this.#situationOf(profile.situations[0]!.walk, this.#reads.get(f)!, false)!;
-      if (situation.routine.length === 0) continue;
+      const [{ walk, changed }] = profile.situations as [Situation];
+      const situation = this.#situationOf(walk, this.#observations.get(profile)!, profile.isLate)!;
       profile.situations[0] = situation;
-      profile.hasEffect &&= situation.changed.length > 0 || this.lab.remedies.has(f);
+      if (changed.length > 0 && situation.changed.length === 0)
+        profile.hasEffect = profile.shownBy.length > 0 || this.lab.remedies.has(f);
     }
   }
 
@@ -136,25 +146,80 @@ export class Profiler {
     const { lab } = this;
     const { f } = walk.at(-1)!;
     const seemsCached = (read: ClientMove) => Number(this.profiles.get(read.f)?.seemsCached ?? true);
-    const probes = reads
-      .toSorted((left, right) => seemsCached(right) - seemsCached(left))
-      .slice(0, probesMax);
+    let probes = reads.toSorted((left, right) => seemsCached(right) - seemsCached(left)).slice(0, probesMax);
+    const shownBy: string[] = [];
+    const setAside = async (names: ReadonlySet<string>) => {
+      const cached = probes.filter((read) => names.has(read.f));
+      const shown = cached.length > 0 && (await unlessAbandoned(this.#onlyEvicts(walk, cached)));
+      if (!shown) return false;
+      probes = probes.filter((read) => !cached.includes(read));
+      shownBy.push(...shown);
+      return true;
+    };
+    await setAside(this.cachedReads);
     let behaviour: string | undefined;
     for (;;) {
       const remedy = lab.remedyFor(walk.slice(-1));
-      const result = await unlessAbandoned(this.#check(walk, probes));
+      const result = await unlessAbandoned(this.#check(walk, probes, shownBy));
       if (result === undefined && behaviour === undefined) return undefined;
       behaviour ??= result!.behaviours[0];
-      const isRestored = result?.readsAsBefore && result.behaviours.every((other) => other === behaviour);
-      if (isRestored || (result ? lab.remedyFor(walk.slice(-1)) : remedy) === freshStart)
+      const isRepeatable = result?.behaviours.every((other) => other === behaviour);
+      if (
+        (isRepeatable && result!.stale.size === 0) ||
+        (result ? lab.remedyFor(walk.slice(-1)) : remedy) === freshStart
+      )
         return result?.profile;
       // Otherwise the reads would show the effect from the beginning of the next check.
-      if (!result?.readsAsBefore) await lab.close();
-      lab.remedies.set(f, remedyAfter(remedy));
+      if (result?.stale.size !== 0) await lab.close();
+      const mayOnlyEvict =
+        isRepeatable && remedy === 0 && [...result!.stale].every((read) => this.#mayCache(read));
+      if (!mayOnlyEvict || !(await setAside(result!.stale))) lab.remedies.set(f, remedyAfter(remedy));
     }
   }
 
-  async #check(walk: MoveSequence, probes: MoveSequence) {
+  /** Whether a listed read has queried a database the first time, and less so when it was repeated. */
+  #mayCache(f: string): boolean {
+    const profile = this.profiles.get(f);
+    return (
+      this.system.support.requests.some(({ isChosen }) => isChosen) &&
+      profile?.seemsCached === true &&
+      profile.situations[0]!.call.footprint.some(isSql)
+    );
+  }
+
+  /**
+   * Finds out whether a write leaves nothing in memory by itself, so that only the reads after it do. The remedy then belongs to those
+   * reads, and collisions of writes do without both.
+   * @returns the names of the reads whose answers it changes, or undefined if it does leave something
+   */
+  async #onlyEvicts(walk: MoveSequence, probes: MoveSequence): Promise<string[] | undefined> {
+    const { lab } = this;
+    const experiment = this.experimentOf(walk.slice(0, -1), walk.slice(-1), probes);
+    const read = async (inTurn: InTurn, settleUs = experiment.settleUs) =>
+      resultOf(await lab.observe({ ...experiment, settleUs }, inTurn), this.system).probes;
+    try {
+      let usual: unknown = await read({ order: [] });
+      for (const repetition of [1, 2]) usual = generalized(usual, await read({ order: [], repetition }));
+      const differing = async (...how: Parameters<typeof read>) =>
+        mismatches(usual, await read(...how)).map(({ field }) => probes[Number(field[0])]!.f);
+      await lab.observe({ ...experiment, probes: [] }, alone);
+      if ((await differing({ order: [] })).length > 0) return undefined;
+      const shownBy = await differing(alone);
+      let stale = shownBy.filter((f) => !this.cachedReads.has(f));
+      for (let remedy = remedyAfter(0); stale.length > 0; remedy = remedyAfter(remedy)) {
+        for (const f of stale) lab.remedies.set(f, Math.max(remedy, lab.remedies.get(f) ?? 0));
+        const still = remedy === freshStart ? [] : await differing({ order: [] }, remedy);
+        stale = stale.filter((f) => still.includes(f));
+      }
+      for (const f of shownBy) this.cachedReads.add(f);
+      return shownBy;
+    } finally {
+      await lab.close();
+    }
+  }
+
+  /** @param alsoShownBy other reads, whose answers it is known to change */
+  async #check(walk: MoveSequence, probes: MoveSequence, alsoShownBy: readonly string[]) {
     const { lab, system } = this;
     const { recoveryUs, machines } = system.scenario;
     const move = walk.at(-1)!;
@@ -180,7 +245,6 @@ export class Profiler {
       );
     const situation = this.#situationOf(walk, first, isLate);
     if (situation === undefined) return undefined;
-    if (call.isRead) this.#reads.set(move.f, first);
     // Without a database, a fresh start is cheap, and a write that stores nothing has most likely changed some memory.
     const isInMemory = situation.changed.length === 0 && entriesOf(machines, 'service').length === 0;
     if (isInMemory && !call.isRead) lab.remedies.set(move.f, freshStart);
@@ -189,7 +253,7 @@ export class Profiler {
     // This pause keeps times, ids from sequences and the number of all requests from having a steady step, as a counter of this request has.
     const bystanders = new Moves(system.support.requests, 1)
       .probes([], [], false)
-      .filter(({ f }) => f !== move.f);
+      .filter(({ f }) => f !== move.f && !this.cachedReads.has(f));
     if (lab.remedyFor([move]) !== freshStart)
       await lab.observe({ ...experiment, probes: bystanders.slice(0, 1) }, { order: [], skipsIds: true });
     const slow = await lab.observe(settled, { ...alone, repetition: 1 });
@@ -210,21 +274,22 @@ export class Profiler {
       const later = await read(0, remedyAfter(0));
       if (strays(usual).every((field) => strays(later).includes(field))) usual = generalized(usual, later);
     }
-    const shownBy = mismatches(generalized(usual, before), results[3]!.probes).map(
-      ({ field }) => probes[Number(field[0])]!.f,
-    );
-    const hasEffect = situation.changed.length + shownBy.length > 0;
+    const namesOf = (found: readonly Mismatch[]) => found.map(({ field }) => probes[Number(field[0])]!.f);
+    const shownBy = [...namesOf(mismatches(generalized(usual, before), results[3]!.probes)), ...alsoShownBy];
+    const profile: RequestProfile = {
+      situations: [situation],
+      hasEffect: situation.changed.length + shownBy.length > 0,
+      seemsCached: again.calls[0]!.footprint.length < Math.max(1, call.footprint.length),
+      isLate,
+      shownBy,
+      countsInMemory: hasSteadyStep(results),
+    };
+    this.#observations.set(profile, first);
     return {
-      profile: {
-        situations: [situation],
-        hasEffect,
-        seemsCached: again.calls[0]!.footprint.length < Math.max(1, call.footprint.length),
-        isLate,
-        shownBy,
-        countsInMemory: hasSteadyStep(results),
-      },
+      profile,
       behaviours: [first, slow, again].map(({ calls }) => behaviourOf(calls[0]!)),
-      readsAsBefore: mismatches(usual, before).length === 0,
+      /** The reads that do not show what they did before. */
+      stale: new Set(namesOf(mismatches(usual, before))),
     };
   }
 
@@ -247,7 +312,7 @@ export class Profiler {
     const [[call], { changes, background }] = [seen.calls, seen];
     if (!hasSucceeded(call!) || call!.captured?.includes(undefined)) return undefined;
     const written = [...writtenBy(call!.footprint), ...this.writtenByWebhooks(seen)];
-    const routine = this.#routineIn(seen);
+    const routine = this.#routine.placesIn(seen);
     const telling = changes.filter(
       ({ place }) => !routine.includes(place) && (!this.ambient.includes(place) || written.includes(place)),
     );

@@ -4,21 +4,25 @@
  */
 import type { Violation } from '../check/index.ts';
 import type { Omission, Outcome } from '../run/outcome.ts';
+import { writtenBy } from '../world/programs/footprints.ts';
 import { Bench, type InTurn, WorldEnded } from './bench.ts';
 import { Comparison, repetitionsMax, type SerialSampler } from './comparison.ts';
 import {
   type ClientMove,
+  callsOf,
   type Experiment,
+  hasSucceeded,
   isDisturbed,
   type Observed,
   outlineOf,
   type Round,
   roundsOf,
 } from './experiment.ts';
-import type { Fit } from './judge.ts';
+import { type Fit, hasFault } from './judge.ts';
 import { freshStart, Lab, unlessAbandoned } from './lab.ts';
 import { distinctBy, labelOf, Moves, withValues } from './moves.ts';
 import { notComparedIn, undecided } from './outcomes.ts';
+import { Routine } from './routine.ts';
 import type { LaunchWorld, TestedSystem } from './system.ts';
 import { violationOf } from './violation.ts';
 
@@ -173,9 +177,23 @@ async function judgeAfresh(
     (await afterUndo(inTurn))[inTurn.repetition] ?? withOtherSeed(inTurn);
   // A script does not show what other requests read. One that tolerates no warning takes all data to be read.
   const read = system.scenario.warnings === 'fail' ? seen.changes.map(({ place }) => place) : [];
-  const fit = await new Comparison(system, round, cheaply, read).judge(seen);
+  const mayHaveLeftovers = hasFault(seen) || !callsOf(seen).every(hasSucceeded);
+  const reads = distinctBy(experiment.probes.filter(system.support.isRead), ({ f }) => f);
+  const alone = await remembered('reads', undoing, async () => {
+    const all: Observed[] = [];
+    for (const move of mayHaveLeftovers &&
+    seen.probes.some(({ footprint }) => writtenBy(footprint).length > 0)
+      ? reads
+      : [])
+      all.push(
+        await undoing.observe({ ...experiment, round: [move], probes: [], settleUs: 0 }, { order: [0] }),
+      );
+    return all;
+  });
+  const others = { read, routine: Routine.forLeftovers(alone) };
+  const fit = await new Comparison(system, round, cheaply, others).judge(seen);
   const fails = ({ deviations }: Fit) => deviations.some(({ severity }) => severity !== 'warning');
   if (fails(fit)) return fit;
-  const other = await new Comparison(system, round, withOtherSeed, read).judge(seen);
+  const other = await new Comparison(system, round, withOtherSeed, others).judge(seen);
   return fit.deviations.length === 0 || fails(other) ? other : fit;
 }

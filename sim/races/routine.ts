@@ -1,20 +1,22 @@
 /**
- * Separates a request's own work from what a service does for every request, such as counting it or renewing its session. Otherwise all
- * requests would conflict. This only chooses which requests meet: routine changes are compared like all others.
+ * Separates a request's own work from what a service does for every request, such as counting it or renewing its session. The evidence
+ * is that reads do the same. Such changes are no reason for two requests to meet, and a request that has not got through may leave them.
  */
 import type { Change } from '../world/programs/changes.ts';
 import { changedBy, isSql } from '../world/programs/footprints.ts';
 import { callsOf, type Observed } from './experiment.ts';
 import { distinctBy } from './moves.ts';
-import { leavesOf } from './noise.ts';
+import { fieldsIn } from './noise.ts';
 import { changedPart, parsed } from './result.ts';
 
-/** A change without its values, or a key that was written to no lasting effect. */
+/** A change without its values. */
 interface Trace extends Pick<Change, 'store' | 'place'> {
   /** The same for each user and each time window: `cache/rate:#:#`. */
   readonly pattern: string;
-  /** The names of the fields that were set, or what else has happened. */
-  readonly effect: string;
+  /** `touched`: a key was written, but has the same value as before. */
+  readonly effect: 'added' | 'set' | 'removed' | 'touched';
+  /** Those that were set. */
+  readonly fields: readonly string[];
 }
 
 /** A part of a name that contains a digit is taken for an id, apart from a leading word, as in `stock-42`. */
@@ -24,14 +26,15 @@ const patternOf = (place: string): string => place.replace(/\/.*/, withoutIds);
 
 function traceOf(change: Change): Trace {
   const { place, store } = change;
-  const pattern = isSql(change) ? place : patternOf(place);
-  if (change.after === undefined) return { store, place, pattern, effect: 'removed' };
-  // The first request in a window of time creates the key that later ones change.
+  const where = { store, place, pattern: isSql(change) ? place : patternOf(place) };
+  if (change.after === undefined) return { ...where, effect: 'removed', fields: [] };
+  if (change.before === undefined && isSql(change)) return { ...where, effect: 'added', fields: [] };
+  // The first request in a window of time creates the key that later ones change, so the two are alike.
   const [before, after] = [change.before, change.after].map((side) =>
     parsed(store === 'redis' ? Object(side).value : side, false),
   );
-  const fields = leavesOf(changedPart(before, after)).map(({ field }) => field.join(':'));
-  return { store, place, pattern, effect: `set:${distinctBy(fields).join(':')}` };
+  const fields = fieldsIn(changedPart(before, after)).map((field) => field.join(':'));
+  return { ...where, effect: 'set', fields: distinctBy(fields) };
 }
 
 function tracesOf(seen: Observed): Trace[] {
@@ -42,33 +45,55 @@ function tracesOf(seen: Observed): Trace[] {
   return [
     ...seen.changes.filter(({ store }) => store !== 'call').map(traceOf),
     ...touched.map(
-      (place): Trace => ({ store: 'redis', place, pattern: patternOf(place), effect: 'touched' }),
+      (place): Trace => ({ store: 'redis', place, pattern: patternOf(place), effect: 'touched', fields: [] }),
     ),
   ];
 }
 
-/**
- * Learns from reads, and returns a function that lists the places which a request has only changed as they do. A change is routine if two
- * different reads make it, or if each of at least three reads sets a field of its own in that key, as with statistics by route.
- * @param reads one observation of each
- */
-export function routineOf(reads: readonly Observed[]): (seen: Observed) => string[] {
-  const all = reads.map(tracesOf).filter(({ length }) => length > 0);
-  const isRoutine = ({ store, pattern, effect }: Trace) => {
-    const effects = all.map((traces) => traces.flatMap((own) => (own.pattern === pattern ? own.effect : [])));
-    const areAllDifferent =
-      store === 'redis' &&
-      effect.startsWith('set:') &&
-      all.length > 2 &&
-      effects.every(({ length }) => length === 1) &&
-      new Set(effects.flat()).size === all.length;
-    return (
-      areAllDifferent || effects.filter((own) => own.map(withoutIds).includes(withoutIds(effect))).length > 1
+export class Routine {
+  /** For each read that writes anything. */
+  readonly #traces: readonly (readonly Trace[])[];
+  readonly #readsMin: number;
+
+  /**
+   * @param reads one observation of each
+   * @param readsMin how many of them must make a change. A single one may be a write in disguise
+   */
+  constructor(reads: readonly Observed[] = [], readsMin = 2) {
+    this.#traces = reads.map(tracesOf).filter(({ length }) => length > 0);
+    this.#readsMin = readsMin;
+  }
+
+  /** For leftovers, the only read of a service is evidence enough. */
+  static forLeftovers(reads: readonly Observed[]): Routine {
+    return new Routine(reads, reads.length > 1 ? 2 : 1);
+  }
+
+  includes(change: Change): boolean {
+    return change.store !== 'call' && this.#covers(traceOf(change));
+  }
+
+  /** The places in which an observation has nothing but routine changes. */
+  placesIn(seen: Observed): string[] {
+    const traces = this.#traces.length === 0 ? [] : tracesOf(seen);
+    const own = traces.filter((trace) => !this.#covers(trace)).map(({ place }) => place);
+    return distinctBy(traces.map(({ place }) => place).filter((place) => !own.includes(place)));
+  }
+
+  #covers({ store, pattern, effect, fields }: Trace): boolean {
+    const byRead = this.#traces.map((traces) =>
+      traces.filter((other) => other.pattern === pattern && other.effect === effect),
     );
-  };
-  return (seen) => {
-    const traces = all.length > 1 ? tracesOf(seen) : [];
-    const telling = traces.filter((trace) => !isRoutine(trace)).map(({ place }) => place);
-    return distinctBy(traces.map(({ place }) => place).filter((place) => !telling.includes(place)));
-  };
+    const setsFields = (other: Trace) =>
+      fields.every((field) => other.fields.map(withoutIds).includes(withoutIds(field)));
+    if (byRead.filter((traces) => traces.some(setsFields)).length >= this.#readsMin) return true;
+    // Statistics by route are a hash in which each request has a field of its own.
+    const names = byRead.map((traces) => traces.flatMap((other) => other.fields));
+    return (
+      store === 'redis' &&
+      names.length > 2 &&
+      names.every(({ length }) => length === 1) &&
+      new Set(names.flat()).size === names.length
+    );
+  }
 }

@@ -16,6 +16,7 @@ import { type Concern, freshStart, Lab } from './lab.ts';
 import { distinctBy, duplicateOf, Moves, valuesOf } from './moves.ts';
 import { notComparedIn, totalOf, undecided } from './outcomes.ts';
 import { experimentsIn, replayScript } from './replay.ts';
+import { Routine } from './routine.ts';
 import { allowedIn, allowedLike } from './schedules.ts';
 import { type SearchContext, type Suspect, type TriedItem, tryItem } from './search.ts';
 import { hasAgenda, isExperiment, isJudgedSerially, isPartOfAgenda } from './sweep.ts';
@@ -131,7 +132,12 @@ class RaceRun {
     };
     const lab = new Lab(this.#systemOf(steady), this.#seed, agenda.remedies);
     if (index === 0) lab.concerns.push(...agenda.concerns);
-    const context = { system: this.#systemOf(steady), lab, allowed: allowedIn(scenario), read: agenda.read };
+    const context = {
+      system: this.#systemOf(steady),
+      lab,
+      allowed: allowedIn(scenario),
+      others: agenda.others,
+    };
     const tried = await this.#workThrough(parts[index]!, context);
     const names = [...tried].flatMap(([{ name, round }, { collisions }]) =>
       round.length > 1 && collisions > 0 ? name : [],
@@ -187,7 +193,14 @@ class RaceRun {
       moves.map(({ f }) => [f, freshStart]),
     );
     const tried = [
-      ...(await this.#workThrough(items, { system, lab, allowed: allowedLike(moves), read: [] })).values(),
+      ...(
+        await this.#workThrough(items, {
+          system,
+          lab,
+          allowed: allowedLike(moves),
+          others: { read: [], routine: new Routine() },
+        })
+      ).values(),
     ];
     if (lab.outcomes.length === 0) return this.replay(this.#scenario, this.#options);
     const schedules = tried.reduce((total, { collisions, faults }) => total + collisions + faults, 0);

@@ -14,7 +14,7 @@ import {
   outlineOf,
   type Round,
 } from './experiment.ts';
-import type { Fit, Order } from './judge.ts';
+import type { Fit, Order, OtherRequests } from './judge.ts';
 import { freshStart, type Lab, unlessAbandoned } from './lab.ts';
 import { distinctBy, withValues } from './moves.ts';
 import {
@@ -32,8 +32,7 @@ export interface SearchContext {
   readonly system: TestedSystem;
   readonly lab: Lab;
   readonly allowed: AllowedFaults;
-  /** The tables and keys that some request reads. */
-  readonly read: readonly string[];
+  readonly others: OtherRequests;
 }
 
 export interface Suspect {
@@ -75,7 +74,8 @@ export async function tryItem(
   context: SearchContext,
   isExhaustive = false,
 ): Promise<TriedItem> {
-  context.system.announce(`${item.round.length > 1 ? 'colliding' : 'disturbing'} ${item.name}`);
+  const how = context.lab.remedyFor(item.round) === freshStart ? ', each time from a fresh start' : '';
+  context.system.announce(`${item.round.length > 1 ? 'colliding' : 'disturbing'} ${item.name}${how}`);
   let search!: ItemSearch;
   const finished = context.lab.untilRestored(item.round, () => {
     search = new ItemSearch(item, context, isExhaustive);
@@ -138,12 +138,12 @@ class ItemSearch {
   }
 
   #comparisonAt(settleUs: number): Comparison {
-    const { system, lab, read } = this.#context;
+    const { system, lab, others } = this.#context;
     const experiment = { ...this.#item, settleUs };
     if (!this.#comparisons.has(settleUs))
       this.#comparisons.set(
         settleUs,
-        new Comparison(system, experiment.round, (inTurn) => lab.observe(experiment, inTurn), read),
+        new Comparison(system, experiment.round, (inTurn) => lab.observe(experiment, inTurn), others),
       );
     return this.#comparisons.get(settleUs)!;
   }

@@ -31,18 +31,30 @@ export class RequestSurvey {
   async introduce(): Promise<void> {
     const { profiles, lab } = this.#profiler;
     const missing = () => this.#requests.filter(({ name }) => !profiles.has(name));
-    // Reads show what is done for every request, and which answers come from a cache.
-    for (const request of missing().filter(({ isRead }) => isRead)) await this.#introduce(request, 1);
-    this.#profiler.learnRoutine();
+    // Reads come as early as they can, since they show what is done for every request, and which answers come from a cache.
+    const introduceReads = async (isReady: (read: ListedRequest) => boolean) => {
+      const count = profiles.size;
+      for (const read of missing()
+        .filter(({ isRead }) => isRead)
+        .filter(isReady))
+        await this.#introduce(read, 1);
+      if (profiles.size > count) this.#profiler.learnRoutine();
+    };
+    await introduceReads(() => true);
     for (let count = -1; count !== profiles.size; ) {
       count = profiles.size;
-      for (const request of missing()) await this.#introduce(request, attemptsMax.refused);
+      for (const request of missing()) {
+        if (!profiles.has(request.name)) await this.#introduce(request, attemptsMax.refused);
+        if (profiles.has(request.name))
+          await introduceReads(({ variables }) => variables.some(({ name }) => name in request.captures));
+      }
       if (count !== profiles.size || !missing().some(({ isChosen }) => isChosen)) continue;
       // The attempts themselves may have used up a login or a rate limit.
       await lab.close();
       this.#tried.clear();
       for (const request of missing()) await this.#introduce(request, 2);
     }
+    this.#profiler.learnRoutine();
   }
 
   async #introduce(request: ListedRequest, attempts: number): Promise<void> {

@@ -13,6 +13,7 @@ import { type Diagnosis, dataNames, diagnose } from './diagnosis.ts';
 import { type Call, callsOf, hasSucceeded, type Observed, routeOf, statusOf } from './experiment.ts';
 import type { Deviation, Fit } from './judge.ts';
 import { isFields, type Mismatch } from './noise.ts';
+import { parsed } from './result.ts';
 
 type WrongData = Deviation & { readonly part: 'data' };
 type WrongAnswer = Exclude<Deviation, WrongData>;
@@ -129,7 +130,11 @@ function ignoring(wrong: WrongData): string[] {
   const columns =
     isSql(change) && isOneThing(wrong) ? wrong.mismatches.flatMap(({ field }) => field[1] ?? []) : [];
   if (columns.length > 0) return [...new Set(columns)].map((column) => `${place.split('/')[1]}.${column}`);
-  return [isSql(change) || kindOfData(place) === place ? place : `${kindOfData(place).split('#')[0]}*`];
+  if (isSql(change) || kindOfData(place) === place) return [place];
+  // A key may begin with a prefix that all keys have, so the pattern reaches up to its first number or its last part.
+  return [
+    `${change.store === 'redis' && place.includes(':') ? place.replace(/(?<=:)(\d.*|[^:]{16}.*|[^:]*)$/, '') : kindOfData(place).split('#')[0]}*`,
+  ];
 }
 
 /** Leaves out the columns that vary anyway, unless nothing else is wrong with a row. */
@@ -175,10 +180,25 @@ function changedData(wrong: WrongData): ChangedData[] {
   const [first, expected, got] = sides.map((side) => {
     if (!isFields(side) || store === 'call') return side;
     if (isSql({ store })) return Object.fromEntries(Object.entries(side).filter(([name]) => differs(name)));
-    return named.includes('expires') ? side : (side.value ?? side.text ?? side);
+    return named.includes('expires') ? side : parsed(side.value ?? side.text ?? side, false);
   });
+  // Of a hash or of JSON in a key, too, only the fields that differ are of interest.
+  const telling = (side: unknown) =>
+    store === 'redis' && isFields(side) && isFields(expected) && isFields(got)
+      ? Object.fromEntries(
+          Object.entries(side).filter(
+            ([name]) => JSON.stringify(expected[name]) !== JSON.stringify(got[name]),
+          ),
+        )
+      : side;
   return [
-    { place, ...(key && before !== undefined && { key }), before: first, serial: expected, observed: got },
+    {
+      place,
+      ...(key && before !== undefined && { key }),
+      before: telling(first),
+      serial: telling(expected),
+      observed: telling(got),
+    },
   ];
 }
 

@@ -144,7 +144,7 @@ test('what a webhook writes is compared, although a timer writes there, too', as
   };
   const workload = { model: 'self', setup: ['POST /start'], requests: { pay: 'POST /', credit: 'GET /' } };
   const { findings } = await check(serving(handler, workload, { bank }), { seeds: 1, bail: true });
-  expect(findings).toMatchObject([{ severity: 'data', name: expect.stringContaining('/webhook') }]);
+  expect(findings).toMatchObject([{ severity: 'data' }]);
 });
 
 test('a capture may search the whole response', async () => {

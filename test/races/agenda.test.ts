@@ -39,6 +39,7 @@ describe('requests meet', () => {
     });
     const profiler = {
       profiles: new Map(profiles),
+      cachedReads: new Set(),
       lab: { remedyFor: () => 0 },
       system: { support, scenario: { workload } },
     };

@@ -54,7 +54,20 @@ const listed = (...ids: number[]) =>
 const inMemory: SerialBehaviour = (n) => seen([ok, ok], [], { probes: [read({ n })] });
 const charged = { footprint: footprintOf('w db/usage') };
 const metered = (status: number, n: number) =>
-  seen([call(200, 0, charged), call(status, 0, charged)], counted(n), { probes: [call(200, 0, charged)] });
+  seen([call(200, 0, charged), call(status, 0, charged)], counted(n + 1), {
+    probes: [call(200, 0, charged)],
+  });
+const visitor = (seenAt: number, coins: number) => [row('user', { seenAt: 0, coins: 9 }, { seenAt, coins })];
+const visiting = (calls: Call[], changes: Change[]) => seen(calls, changes, { probes: [read(0)] });
+const entry = (key: string): Change => ({
+  store: 'redis',
+  place: `cache/${key}`,
+  after: { value: 'old', expires: true },
+});
+const filling = (laterKey: string) =>
+  seen([ok, { ...read(0), footprint: footprintOf('w cache/g0') }], [entry('g0')], {
+    probes: [{ ...read(0), footprint: footprintOf(`r cache/${laterKey}`) }],
+  });
 const secret = (hash: number, name: number) => [row('user', { hash: 0, name: 0 }, { hash, name })];
 
 const cases: [title: string, collision: Observed, serial: SerialBehaviour, verdict: string][] = [
@@ -120,6 +133,24 @@ const cases: [title: string, collision: Observed, serial: SerialBehaviour, verdi
     seen([killed()], [row('cart', { items: [1] }, { items: [] })]),
     (count) =>
       seen([ok], count > 0 ? [row('cart', { items: [1] }, { items: [] }), ...added('order', 1)] : []),
+    'data',
+  ],
+  [
+    'a crash that leaves a column changed beside one that reads set',
+    visiting([killed()], visitor(1, 4)),
+    (count) => visiting([ok], count > 0 ? [...visitor(1, 4), ...counted(1)] : visitor(1, 9)),
+    'data',
+  ],
+  [
+    'a late entry of a cache that is no longer looked up',
+    filling('g1'),
+    () => ({ ...filling('g1'), changes: [] }),
+    'warning',
+  ],
+  [
+    'a late entry of a cache that is still looked up',
+    filling('g0'),
+    () => ({ ...filling('g0'), changes: [] }),
     'data',
   ],
   ['a crash that leaves a lock to expire', seen([killed()], [lock]), transfer, 'warning'],

@@ -1,8 +1,9 @@
 /** Observations as plain data, written in a few words each. */
 import { classify } from '../../sim/http/responses/classify.ts';
-import { Comparison } from '../../sim/races/comparison.ts';
+import { Comparison, type SerialSampler } from '../../sim/races/comparison.ts';
 import type { Call, Observed } from '../../sim/races/experiment.ts';
 import type { Fit } from '../../sim/races/judge.ts';
+import { Routine } from '../../sim/races/routine.ts';
 import type { TestedSystem } from '../../sim/races/system.ts';
 import type { Access } from '../../sim/world/programs/accesses.ts';
 import type { Change } from '../../sim/world/programs/changes.ts';
@@ -75,6 +76,8 @@ export function judged(
   behave: SerialBehaviour,
   declared: Partial<TestedSystem> = {},
 ): Promise<Fit> {
+  // What the reads change is what remains if no request of the round is sent.
+  const reads = observation.probes.length > 0 ? [{ ...behave(0, 0), calls: [] }] : [];
   const system = {
     consistency: 'relaxed',
     ignore: [],
@@ -82,10 +85,13 @@ export function judged(
     ...declared,
   } as TestedSystem;
   const round = observation.calls.map(() => ({ client: 'c1', f: 'request' }));
-  return new Comparison(system, round, async ({ order, repetition }) => {
+  const sample: SerialSampler = async ({ order, repetition }) => {
     const { calls, ...rest } = behave(order.length, repetition);
     return { ...rest, calls: round.map((_, index) => calls[order.indexOf(index)]) };
-  }).judge(observation);
+  };
+  return new Comparison(system, round, sample, { read: [], routine: Routine.forLeftovers(reads) }).judge(
+    observation,
+  );
 }
 
 export const verdictOf = async (...given: Parameters<typeof judged>) =>

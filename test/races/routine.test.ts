@@ -1,6 +1,6 @@
 /** Which changes are made for every request, and so are no reason for two requests to meet. */
 import { expect, test } from 'vitest';
-import { routineOf } from '../../sim/races/routine.ts';
+import { Routine } from '../../sim/races/routine.ts';
 import type { Change } from '../../sim/world/programs/changes.ts';
 import { call, footprintOf, row, seen } from './observations.ts';
 
@@ -41,11 +41,11 @@ test.each<[string, Change[], Change, boolean]>([
   ],
   ['clearing a cache that reads fill', [fill(1), fill(2)], key('item:1', 'x', undefined), false],
 ])('whether %s is routine', (_, ofReads, change, isRoutine) => {
-  const routineIn = routineOf(ofReads.map((each) => changing(each)));
-  expect(routineIn(changing(change))).toEqual(isRoutine ? [change.place] : []);
+  const routine = new Routine(ofReads.map((each) => changing(each)));
+  expect(routine.placesIn(changing(change))).toEqual(isRoutine ? [change.place] : []);
 });
 
 test('renewing a key is routine if reads do it', () => {
   const renewing = (id: number) => seen([call(200, 0, { footprint: footprintOf(`w cache/session:${id}`) })]);
-  expect(routineOf([renewing(1), renewing(1)])(renewing(2))).toEqual(['cache/session:2']);
+  expect(new Routine([renewing(1), renewing(1)]).placesIn(renewing(2))).toEqual(['cache/session:2']);
 });
