@@ -27,7 +27,14 @@ import {
   unmatched,
   Varying,
 } from './noise.ts';
-import { type ComparedResult, type Declarations, groupedChanges, resultLike } from './result.ts';
+import {
+  type ComparedResult,
+  changedPart,
+  type Declarations,
+  groupedChanges,
+  ignoreEntriesFor,
+  resultLike,
+} from './result.ts';
 import type { Routine } from './routine.ts';
 import { wrongTimes } from './times.ts';
 
@@ -157,6 +164,12 @@ export function fitOf(seen: Observed, serial: SerialRuns, context: JudgeContext)
     for (const [left, right] of unmatched(templates, entries)) {
       const sides = { serial: expected.get(group)?.[left], observed: observed.get(group)?.[right] };
       const found = mismatches(templates[left], entries[right]);
+      if ((hasFault(seen) || !callsOf(seen).every(hasSucceeded)) && isRoutine(sides, context.routine)) {
+        const change = (sides.observed ?? sides.serial)!;
+        for (const entry of ignoreEntriesFor(change, change.before === undefined ? [] : differingIn(sides)))
+          omissions.push({ reason: 'routine', path: [entry] });
+        continue;
+      }
       const severity = severityOf({ ...sides, mismatches: found }, group, seen, serial, context);
       deviations.push({ part: 'data', ...sides, mismatches: found, severity });
     }
@@ -271,13 +284,32 @@ function isHarmless(
   return isDone && !hasToken && !given.some((text) => stored.includes(text));
 }
 
-/** No difference in the data is excused, but one that no request can notice is less severe. */
+type Sides = Pick<Deviation & { part: 'data' }, 'observed' | 'serial'>;
+
+/** Whether a row or key differs only in what reads change, too. A request that has not got through may or may not have done that. */
+function isRoutine({ observed, serial }: Sides, routine: Routine): boolean {
+  const isOneThing =
+    observed?.place === serial?.place &&
+    (!isSql(observed!) ||
+      (observed!.before !== undefined && JSON.stringify(observed!.key) === JSON.stringify(serial!.key)));
+  return isOneThing
+    ? routine.includes({ ...observed!, before: serial!.after })
+    : [observed, serial].every((change) => change === undefined || routine.includes(change));
+}
+
+/** The columns in which the two sides of an existing row differ. */
+function differingIn({ observed, serial }: Sides): string[] {
+  const { before } = (observed ?? serial)!;
+  return Object.keys(Object(changedPart(serial?.after ?? before, observed?.after ?? before)));
+}
+
+/** A difference in the data that no request can notice is less severe. */
 function severityOf(
   { observed, serial, mismatches: found }: Omit<Deviation & { part: 'data' }, 'part' | 'severity'>,
   group: string,
   seen: Observed,
   { order, samples }: SerialRuns,
-  { read, routine, noise }: JudgeContext,
+  { read, noise }: JudgeContext,
 ): Severity {
   const sides = [observed, serial].flatMap((change) => change ?? []);
   const { store } = sides[0]!;
@@ -315,15 +347,7 @@ function severityOf(
         .filter(({ writes }) => writes.length > 0)
         .slice(0, 1)
         .some((first) => publishes(first) && sides.some(({ place }) => first.writes.includes(place)));
-    const isOneThing =
-      observed?.place === serial?.place &&
-      (!isSql(observed!) ||
-        (observed!.before !== undefined && JSON.stringify(observed!.key) === JSON.stringify(serial!.key)));
-    const isToll =
-      (expires && observed?.after !== undefined && callsOf(seen).some(chargesFirst)) ||
-      (isOneThing
-        ? routine.includes({ ...observed!, before: serial!.after })
-        : sides.every((change) => routine.includes(change)));
+    const isToll = expires && observed?.after !== undefined && callsOf(seen).some(chargesFirst);
     if ((expires && (isFaulty || isSurplus)) || isToll || isTouch || (!isRead && isTrace)) return 'warning';
   }
   const hasSurplusLine = store === 'file' && found.every((mismatch) => mismatch.serial === undefined);

@@ -153,10 +153,14 @@ export function unmatched(
   const links = new Map(
     open.map((left, at) => {
       const near = candidatesFor(templates[left], at);
-      return [
-        left,
-        near.map((right) => ({ left, right, distance: mismatches(templates[left], values[right]).length })),
-      ];
+      // If several values fit, the one that is most like the first run is the likeliest partner.
+      const sample = sampleOf(templates[left]);
+      const linked = near.map((right) => {
+        const distance = mismatches(templates[left], values[right]).length;
+        const isAmbiguous = distance === 0 && near.length > 1;
+        return { left, right, distance, drift: isAmbiguous ? mismatches(sample, values[right]).length : 0 };
+      });
+      return [left, linked.sort((first, other) => first.drift - other.drift)];
     }),
   );
   const owners = new Map<number, number>();

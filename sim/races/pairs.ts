@@ -1,5 +1,5 @@
 /** Chooses which listed requests meet, in which states, and with which clients and values. */
-import { intersect, isSql } from '../world/programs/footprints.ts';
+import { intersect, isSql, readBy } from '../world/programs/footprints.ts';
 import type { ClientMove } from './experiment.ts';
 import {
   distinctBy,
@@ -31,6 +31,14 @@ const probesMax = 12;
 export function meetingsOf({ profiles, cachedReads, lab, system }: Profiler, moves: Moves): Meeting[] {
   const chosen = [...profiles].filter(([f]) => moves.requestOf({ f }).isChosen);
   const signatureOf = (move: ClientMove) => moves.requestOf(move).signature;
+  const read = readBy(
+    chosen.flatMap(([, { situations }]) => situations.flatMap(({ call }) => call.footprint)),
+  );
+  const onlyLogs = ({ changed, appended, call }: Situation) =>
+    changed.length > 0 &&
+    changed.length === appended.length &&
+    call.footprint.every(isSql) &&
+    !intersect(changed, read);
   const known = distinctBy(
     chosen.flatMap(([f, { situations, hasEffect, shownBy }]) =>
       situations.map((situation) => ({
@@ -39,7 +47,7 @@ export function meetingsOf({ profiles, cachedReads, lab, system }: Profiler, mov
         shownBy,
         data: dataOf(situation),
         isSimplest: situation === situations[0],
-        isWrite: hasEffect || !situation.call.isRead,
+        isWrite: !situation.call.isRead || (hasEffect && !onlyLogs(situation)),
         usesMemory: lab.remedyFor(situation.walk.slice(-1)) > 0 || situation.call.footprint.length === 0,
       })),
     ),

@@ -253,7 +253,7 @@ export class Profiler {
     // This pause keeps times, ids from sequences and the number of all requests from having a steady step, as a counter of this request has.
     const bystanders = new Moves(system.support.requests, 1)
       .probes([], [], false)
-      .filter(({ f }) => f !== move.f && !this.cachedReads.has(f));
+      .filter(({ f }) => f !== move.f && this.profiles.has(f) && !this.cachedReads.has(f));
     if (lab.remedyFor([move]) !== freshStart)
       await lab.observe({ ...experiment, probes: bystanders.slice(0, 1) }, { order: [], skipsIds: true });
     const slow = await lab.observe(settled, { ...alone, repetition: 1 });
@@ -282,7 +282,7 @@ export class Profiler {
       seemsCached: again.calls[0]!.footprint.length < Math.max(1, call.footprint.length),
       isLate,
       shownBy,
-      countsInMemory: hasSteadyStep(results),
+      countsInMemory: (bystanders.length > 0 || !call.isRead) && hasSteadyStep(results),
     };
     this.#observations.set(profile, first);
     return {

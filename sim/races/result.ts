@@ -3,7 +3,7 @@ import { addTo } from '../check/collections.ts';
 import { withoutSelected } from '../scenario/json-path.ts';
 import type { Consistency } from '../scenario/serial.ts';
 import type { Change } from '../world/programs/changes.ts';
-import { isSql } from '../world/programs/footprints.ts';
+import { isSql, kindOfData } from '../world/programs/footprints.ts';
 import type { Call, Observed } from './experiment.ts';
 import { isFields, leavesOf, mapLeaves } from './noise.ts';
 
@@ -66,11 +66,23 @@ export function groupedChanges({ changes }: Observed, { ignore }: Declarations):
 const isNamed = ({ store }: Change): boolean => store === 'redis' || store === 'file';
 
 /** An entry such as `db/audit` or `cache/metrics:*` names whole places. */
-const isIgnored = (place: string, ignore: readonly string[]): boolean =>
+export const isIgnored = (place: string, ignore: readonly string[]): boolean =>
   ignore.some(
     (entry) =>
       entry.includes('/') && (entry.endsWith('*') ? place.startsWith(entry.slice(0, -1)) : place === entry),
   );
+
+/** What to write under `ignore` to leave out a change: the columns that differ, or else its table, or all keys or files of its kind. */
+export function ignoreEntriesFor(change: Change, columns: readonly string[]): string[] {
+  const { place, store } = change;
+  if (isSql(change) && columns.length > 0)
+    return [...new Set(columns)].map((column) => `${place.split('/')[1]}.${column}`);
+  if (isSql(change) || kindOfData(place) === place) return [place];
+  // All keys may have the same prefix, so the pattern reaches up to the first id, or else to the last part.
+  return store === 'redis' && place.includes(':')
+    ? [place.replace(/(?<=:)(\d.*|[^:]{16}.*|[^:]*)$/, '*')]
+    : [`${kindOfData(place).split('#')[0]}*`];
+}
 
 /** Undefined if the scenario ignores all that has changed. */
 function entryOf(change: Change, ignore: readonly string[]): object | undefined {

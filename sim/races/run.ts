@@ -265,11 +265,12 @@ class RaceRun {
   }
 
   async #confirmSuspect(
-    { experiment, cause: { name, severity }, mayFade }: Suspect,
-    steady: Scenario,
+    { experiment, cause: { name, severity }, mayFade, routine }: Suspect,
+    whole: Scenario,
   ): Promise<void> {
     const { state, round, settleUs } = experiment;
-
+    const ignore = [...(whole.workload.ignore ?? []), ...routine];
+    const steady = routine.length === 0 ? whole : { ...whole, workload: { ...whole.workload, ignore } };
     // A fix may move some work to the background, so a script leaves time for that if it can.
     const recoveryUs = Math.max(settleUs, mayFade ? quietUs : steady.recoveryUs);
     const script = this.#scriptOf(experiment, { ...steady, recoveryUs });

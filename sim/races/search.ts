@@ -17,6 +17,7 @@ import {
 import type { Fit, Order, OtherRequests } from './judge.ts';
 import { freshStart, type Lab, unlessAbandoned } from './lab.ts';
 import { distinctBy, withValues } from './moves.ts';
+import { isIgnored } from './result.ts';
 import {
   type AllowedFaults,
   disturbances,
@@ -42,6 +43,8 @@ export interface Suspect {
   readonly culprit: string | undefined;
   /** Whether all that is wrong may be gone a little later: keys that expire, and what programs have in memory. */
   readonly mayFade: boolean;
+  /** Entries for `ignore`. A script may lack the reads which have shown that these differences are routine. */
+  readonly routine: readonly string[];
 }
 
 export interface TriedItem {
@@ -227,7 +230,13 @@ class ItemSearch {
         other.cause.severity === cause!.severity &&
         other.cause.kind === cause!.kind,
     );
-    suspects.push({ experiment, culprit, cause: alike?.cause ?? cause!, mayFade: mayFade(fit) });
+    suspects.push({
+      experiment,
+      culprit,
+      cause: alike?.cause ?? cause!,
+      mayFade: mayFade(fit),
+      routine: routineIn(fit),
+    });
   }
 
   /**
@@ -270,6 +279,15 @@ const interleavingOf = (seen: Observed): string =>
     .sort((left, right) => left.atUs - right.atUs)
     .map(({ index }) => index)
     .join('');
+
+function routineIn({ omissions, deviations }: Fit): string[] {
+  const wrong = deviations.flatMap((each) =>
+    each.part === 'data' ? (each.observed ?? each.serial)!.place : [],
+  );
+  return distinctBy(omissions.flatMap(({ reason, path }) => (reason === 'routine' ? path : []))).filter(
+    (entry) => !wrong.some((place) => isIgnored(place, [entry])),
+  );
+}
 
 const mayFade = ({ deviations }: Fit): boolean =>
   deviations.every((wrong) =>

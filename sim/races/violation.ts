@@ -8,12 +8,12 @@ import {
   type Violation,
 } from '../check/index.ts';
 import type { Change } from '../world/programs/changes.ts';
-import { isSql, kindOfData, readBy, writtenBy } from '../world/programs/footprints.ts';
+import { isSql, readBy, writtenBy } from '../world/programs/footprints.ts';
 import { type Diagnosis, dataNames, diagnose } from './diagnosis.ts';
 import { type Call, callsOf, hasSucceeded, type Observed, routeOf, statusOf } from './experiment.ts';
 import type { Deviation, Fit } from './judge.ts';
 import { isFields, type Mismatch } from './noise.ts';
-import { parsed } from './result.ts';
+import { ignoreEntriesFor, parsed } from './result.ts';
 
 type WrongData = Deviation & { readonly part: 'data' };
 type WrongAnswer = Exclude<Deviation, WrongData>;
@@ -123,19 +123,11 @@ export function violationOf(seen: Observed, fit: Fit, entries: ReadonlyMap<strin
 
 const changeOf = ({ observed, serial }: WrongData): Change => (observed ?? serial)!;
 
-/** The columns that differ, or else a table, or all keys or files of a kind. */
-function ignoring(wrong: WrongData): string[] {
-  const change = changeOf(wrong);
-  const { place } = change;
-  const columns =
-    isSql(change) && isOneThing(wrong) ? wrong.mismatches.flatMap(({ field }) => field[1] ?? []) : [];
-  if (columns.length > 0) return [...new Set(columns)].map((column) => `${place.split('/')[1]}.${column}`);
-  if (isSql(change) || kindOfData(place) === place) return [place];
-  // A key may begin with a prefix that all keys have, so the pattern reaches up to its first number or its last part.
-  return [
-    `${change.store === 'redis' && place.includes(':') ? place.replace(/(?<=:)(\d.*|[^:]{16}.*|[^:]*)$/, '') : kindOfData(place).split('#')[0]}*`,
-  ];
-}
+const ignoring = (wrong: WrongData): string[] =>
+  ignoreEntriesFor(
+    changeOf(wrong),
+    isOneThing(wrong) ? wrong.mismatches.flatMap(({ field }) => field[1] ?? []) : [],
+  );
 
 /** Leaves out the columns that vary anyway, unless nothing else is wrong with a row. */
 function withoutNoise(wrong: WrongData, { omissions }: Fit): WrongData {

@@ -149,6 +149,7 @@ export interface Omission {
    * Because of evidence:
    * - `varying`: a field differs between runs of the same serial order, or holds the ids of new things.
    * - `ambient`: a table, key or file changes without any request.
+   * - `routine`: reads change this, too, so a request that was refused or met a fault may have. The path is an entry for `ignore`.
    *
    * Of answers. What their requests have changed is still compared:
    * - `overlap`: a read overlapped a write, and the consistency is `relaxed`.
@@ -168,6 +169,7 @@ export interface Omission {
     | 'partial'
     | 'varying'
     | 'ambient'
+    | 'routine'
     | 'overlap'
     | 'refusal'
     | 'error'

@@ -83,7 +83,7 @@ const cases: [title: string, collision: Observed, serial: SerialBehaviour, verdi
     'a refusal that is counted as every request is',
     metered(409, 2),
     (count) => metered(200, count),
-    'warning',
+    'passed',
   ],
   [
     'a refusal that is logged',
@@ -239,6 +239,11 @@ test.each([
 test('a pass lists the fields that it has not compared', async () => {
   const { omissions } = await judged(touching(1, 7), touching);
   expect(omissions).toEqual([{ reason: 'varying', path: ['db/session', 'at'] }]);
+});
+
+test('a pass lists the routine changes of a refused request', async () => {
+  const { omissions } = await judged(metered(409, 2), (count) => metered(200, count));
+  expect(omissions).toContainEqual({ reason: 'routine', path: ['usage.n'] });
 });
 
 test('the random ids of a state are compared even if each repetition builds it with other ones', async () => {
