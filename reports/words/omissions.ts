@@ -10,6 +10,7 @@ const titles: Readonly<Record<Omission['reason'], string>> = {
   abandoned: 'the other schedules of requests that violate another check',
   varying: 'values that also vary one at a time, such as new ids and times',
   ambient: 'data that changes without any request',
+  dead: 'entries of a cache that are no longer looked up',
   routine: 'what even reads change, if a request did not get through',
   overlap: 'reads during a write',
   refusal: 'the wording of refusals under contention',

@@ -33,6 +33,7 @@ import {
   type Declarations,
   groupedChanges,
   ignoreEntriesFor,
+  isDeadEntry,
   resultLike,
 } from './result.ts';
 import type { Routine } from './routine.ts';
@@ -130,7 +131,11 @@ export interface JudgeContext extends Declarations, OtherRequests {
 
 export function fitOf(seen: Observed, serial: SerialRuns, context: JudgeContext): Fit {
   const [sample, result] = [serial.samples[0]!, resultLike(serial.samples[0]!, seen, context)];
-  const omissions = [...serial.noise];
+  const dead = [seen, sample].flatMap((each) => each.changes.filter((change) => isDeadEntry(change, each)));
+  const omissions = [
+    ...serial.noise,
+    ...dead.map((change): Omission => ({ reason: 'dead', path: ignoreEntriesFor(change, []) })),
+  ];
   const deviations: Deviation[] = [];
   const callsAt = (part: 'answers' | 'probes', index: number) =>
     [seen, sample].map(({ calls, probes }) => (part === 'answers' ? calls : probes)[index]) as [Call, Call?];
@@ -321,7 +326,6 @@ function severityOf(
     .flatMap(({ footprint }) => footprint.filter(({ writes }) => writes.length === 0));
   const isRead = intersect(places, [...read, ...readBy(queries)].map(kindOfData));
   const isSurplus = serial === undefined && observed!.before === undefined;
-  if (sides.every((change) => isAbandonedEntry(change, seen))) return 'warning';
   const isFaulty = hasFault(seen);
   if (isFaulty || order.length < seen.calls.length) {
     // These are the traces of a request that did not get through: locks and counters that expire, times of last use, logs, and the
@@ -352,18 +356,6 @@ function severityOf(
   }
   const hasSurplusLine = store === 'file' && found.every((mismatch) => mismatch.serial === undefined);
   return !isRead && (isSurplus || hasSurplusLine) ? 'error' : 'data';
-}
-
-/** Whether a read has filled an entry of a cache that expires, and no longer looks at that entry when it is repeated. */
-function isAbandonedEntry({ store, place, after }: Change, seen: Observed): boolean {
-  const filler = callsOf(seen).find(({ footprint }) => writtenBy(footprint).includes(place));
-  if (store !== 'redis' || Object(after).expires !== true || !filler?.isRead) return false;
-  const { title, client } = filler.operation;
-  const ofClient = seen.probes.filter(({ operation }) => operation.client === client);
-  return (
-    (ofClient.length > 0 ? ofClient : seen.probes).some(({ operation }) => operation.title === title) &&
-    !intersect([place], readBy(seen.probes.flatMap(({ footprint }) => footprint)))
-  );
 }
 
 /** The order that explains the most: first by the severity of what remains, and then by the amount. */

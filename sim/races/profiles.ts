@@ -24,7 +24,7 @@ import { freshStart, type Lab, remedyAfter, unlessAbandoned } from './lab.ts';
 import { type MoveSequence, Moves } from './moves.ts';
 import { generalized, hasSteadyStep, leavesOf, type Mismatch, mismatches, scalarsIn } from './noise.ts';
 import { resultOf } from './result.ts';
-import { Routine } from './routine.ts';
+import { patternOf, Routine } from './routine.ts';
 import { finishesLater, type TestedSystem } from './system.ts';
 
 /** A state in which a request succeeds, and what it does there. */
@@ -177,13 +177,13 @@ export class Profiler {
     }
   }
 
-  /** Whether a listed read has queried a database the first time, and less so when it was repeated. */
+  /** Whether a listed read has used a store the first time, and less so when it was repeated. */
   #mayCache(f: string): boolean {
     const profile = this.profiles.get(f);
     return (
       this.system.support.requests.some(({ isChosen }) => isChosen) &&
       profile?.seemsCached === true &&
-      profile.situations[0]!.call.footprint.some(isSql)
+      profile.situations[0]!.call.footprint.length > 0
     );
   }
 
@@ -344,10 +344,18 @@ export function dataOf({ call, background, changed, appended, routine }: Situati
   const kinds = (places: readonly string[]) => [
     ...new Set([...places, ...places.map(general)].map(kindOfData)),
   ];
+  // If all keys have one prefix, they are all of one kind, and the key of a rate limit would tie each request to all others.
+  const routineKeys = routine.filter((place) => keys.includes(place));
   const unlocked = call.footprint.filter(({ writes, syntax }) => writes.length === 0 && !syntax?.takesLock);
   return {
-    writes: kinds(written),
-    dependsOn: kinds([...readBy(footprint), ...written.filter((place) => !isLog(place))]),
+    writes: [...kinds(written), ...written.filter((place) => keys.includes(place)).map(patternOf)],
+    dependsOn: [
+      ...kinds([
+        ...readBy(footprint).filter((place) => !routineKeys.includes(place)),
+        ...written.filter((place) => !isLog(place)),
+      ]),
+      ...routineKeys.map(patternOf),
+    ],
     /** What it reads without a lock. */
     peeksAt: kinds(readBy(unlocked)),
   };

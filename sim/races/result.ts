@@ -3,8 +3,8 @@ import { addTo } from '../check/collections.ts';
 import { withoutSelected } from '../scenario/json-path.ts';
 import type { Consistency } from '../scenario/serial.ts';
 import type { Change } from '../world/programs/changes.ts';
-import { isSql, kindOfData } from '../world/programs/footprints.ts';
-import type { Call, Observed } from './experiment.ts';
+import { intersect, isSql, kindOfData, readBy, writtenBy } from '../world/programs/footprints.ts';
+import { type Call, callsOf, type Observed } from './experiment.ts';
 import { isFields, leavesOf, mapLeaves } from './noise.ts';
 
 /** What a scenario says about the comparison. */
@@ -56,11 +56,27 @@ export function resultLike(
 }
 
 /** By table or mock. Keys and files may have random names, so each of the two is one group. */
-export function groupedChanges({ changes }: Observed, { ignore }: Declarations): Map<string, Change[]> {
+export function groupedChanges(seen: Observed, { ignore }: Declarations): Map<string, Change[]> {
   const groups = new Map<string, Change[]>();
-  for (const change of changes.filter((each) => entryOf(each, ignore) !== undefined))
+  for (const change of seen.changes.filter(
+    (each) => entryOf(each, ignore) !== undefined && !isDeadEntry(each, seen),
+  ))
     addTo(groups, isNamed(change) ? change.store : change.place, change);
   return groups;
+}
+
+/** Whether a read has filled an entry of a cache that expires, and no longer looks at that entry when it is repeated. */
+export function isDeadEntry({ store, place, after }: Change, seen: Observed): boolean {
+  if (store !== 'redis' || Object(after).expires !== true) return false;
+  const writers = callsOf(seen).filter(({ footprint }) => writtenBy(footprint).includes(place));
+  const [filler] = writers;
+  if (filler === undefined || !writers.every(({ isRead }) => isRead)) return false;
+  const { title, client } = filler.operation;
+  const ofClient = seen.probes.filter(({ operation }) => operation.client === client);
+  return (
+    (ofClient.length > 0 ? ofClient : seen.probes).some(({ operation }) => operation.title === title) &&
+    !intersect([place], readBy(seen.probes.flatMap(({ footprint }) => footprint)))
+  );
 }
 
 const isNamed = ({ store }: Change): boolean => store === 'redis' || store === 'file';

@@ -22,7 +22,7 @@ interface Trace extends Pick<Change, 'store' | 'place'> {
 /** A part of a name that contains a digit is taken for an id, apart from a leading word, as in `stock-42`. */
 const withoutIds = (text: string): string =>
   text.replace(/[^:/]+/g, (part) => (/\d/.test(part) ? `${/^[a-z]+[_.-]/.exec(part) ?? ''}#` : part));
-const patternOf = (place: string): string => place.replace(/\/.*/, withoutIds);
+export const patternOf = (place: string): string => place.replace(/\/.*/, withoutIds);
 
 function traceOf(change: Change): Trace {
   const { place, store } = change;

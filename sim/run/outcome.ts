@@ -149,6 +149,7 @@ export interface Omission {
    * Because of evidence:
    * - `varying`: a field differs between runs of the same serial order, or holds the ids of new things.
    * - `ambient`: a table, key or file changes without any request.
+   * - `dead`: a read has put an entry that expires into a cache, and no longer looks it up.
    * - `routine`: reads change this, too, so a request that was refused or met a fault may have. The path is an entry for `ignore`.
    *
    * Of answers. What their requests have changed is still compared:
@@ -169,6 +170,7 @@ export interface Omission {
     | 'partial'
     | 'varying'
     | 'ambient'
+    | 'dead'
     | 'routine'
     | 'overlap'
     | 'refusal'

@@ -85,11 +85,22 @@ describe.skipIf(!hasServers)(`a service with a read (${withoutServers})`, () => 
     expect({ code, out }).toEqual({ code: 0, out: expect.not.stringContaining('suspects') });
   });
 
-  test('starts afresh, and says so, if only that empties its cache', async () => {
+  test('fails if the read fills its cache too late', async () => {
+    const { code, out } = await run(`
+      if (method === 'GET') return (cached ??= await ask('GET likes'));
+      await ask('INCR likes');
+      cached = undefined;`);
+    expect({ code, out }).toEqual({
+      code: 1,
+      out: expect.stringContaining('returned 0; one at a time, it returns 1'),
+    });
+  });
+
+  test('starts afresh for a cached read alone, and says so', async () => {
     const { code, out } = await run(`
       if (method === 'GET') return (cached ??= ask('GET likes'));
       await ask('INCR likes');
       cached = undefined;`);
-    expect({ code, out }).toEqual({ code: 0, out: expect.stringMatching(/slow, since .*: like/) });
+    expect({ code, out }).toEqual({ code: 0, out: expect.stringMatching(/slow, since .*: likes$/m) });
   });
 });

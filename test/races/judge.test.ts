@@ -145,7 +145,7 @@ const cases: [title: string, collision: Observed, serial: SerialBehaviour, verdi
     'a late entry of a cache that is no longer looked up',
     filling('g1'),
     () => ({ ...filling('g1'), changes: [] }),
-    'warning',
+    'passed',
   ],
   [
     'a late entry of a cache that is still looked up',
