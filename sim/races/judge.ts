@@ -164,12 +164,13 @@ export function fitOf(seen: Observed, serial: SerialRuns, context: JudgeContext)
   for (const index of seen.probes.keys()) compare('probes', index);
 
   const [observed, expected] = [groupedChanges(seen, context), groupedChanges(sample, context)];
+  const mayHaveLeftovers = hasFault(seen) || serial.order.length < seen.calls.length;
   for (const group of new Set([...observed.keys(), ...expected.keys()])) {
     const [templates = [], entries = []] = [serial.template.data[group], result.data[group]];
     for (const [left, right] of unmatched(templates, entries)) {
       const sides = { serial: expected.get(group)?.[left], observed: observed.get(group)?.[right] };
       const found = mismatches(templates[left], entries[right]);
-      if ((hasFault(seen) || !callsOf(seen).every(hasSucceeded)) && isRoutine(sides, context.routine)) {
+      if (mayHaveLeftovers && isRoutine(sides, context.routine)) {
         const change = (sides.observed ?? sides.serial)!;
         for (const entry of ignoreEntriesFor(change, change.before === undefined ? [] : differingIn(sides)))
           omissions.push({ reason: 'routine', path: [entry] });
