@@ -76,8 +76,8 @@ export class Routine {
   /** The places in which an observation has nothing but routine changes. */
   placesIn(seen: Observed): string[] {
     const traces = this.#traces.length === 0 ? [] : tracesOf(seen);
-    const own = traces.filter((trace) => !this.#covers(trace)).map(({ place }) => place);
-    return distinctBy(traces.map(({ place }) => place).filter((place) => !own.includes(place)));
+    const telling = traces.filter((trace) => !this.#covers(trace)).map(({ place }) => place);
+    return distinctBy(traces.map(({ place }) => place).filter((place) => !telling.includes(place)));
   }
 
   #covers({ store, pattern, effect, fields }: Trace): boolean {

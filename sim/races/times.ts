@@ -5,7 +5,6 @@
  */
 import { addTo } from '../check/collections.ts';
 import type { Observed } from './experiment.ts';
-import type { SerialRuns } from './judge.ts';
 import { type FieldPath, leavesOf, type Mismatch, Varying } from './noise.ts';
 import type { ComparedResult } from './result.ts';
 
@@ -14,15 +13,21 @@ const slackMs = { serial: 2_000, collision: 60_000 };
 /** Two runs could agree by chance. */
 const samplesMin = 2;
 
+const months = 'Jan Feb Mar Apr May Jun Jul Aug Sep Oct Nov Dec'.split(' ');
+const isoPattern = /^(\d{4})-(\d\d?)-(\d\d)[T ](\d\d):(\d\d):([\d.]+) ?(?:Z|([+-])(\d\d):?(\d\d)?)?$/;
+
 /** In milliseconds. It reads ISO 8601, SQL, HTTP dates, and the Unix times of this century in seconds or milliseconds. Otherwise NaN. */
 function timeOf(value: unknown): number {
   const text = String(value);
   if (/^[1-3]\d{9}(\.\d+)?$/.test(text)) return 1000 * Number(text);
   if (/^[1-3]\d{12}(\.\d+)?$/.test(text)) return Number(text);
-  if (/^\w{3}, .* GMT$/.test(text)) return Date.parse(text);
-  const [, day, time, zone = 'Z'] =
-    /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d:[\d.]+) ?(Z|[+-][\d:]+)?$/.exec(text) ?? [];
-  return Date.parse(`${day}T${time}${zone.length === 3 ? `${zone}:00` : zone}`);
+  const [, day, month = '', year, clock] = /^\w{3}, (\d\d) (\w{3}) (\d{4}) (\S+) GMT$/.exec(text) ?? [];
+  const iso = clock === undefined ? text : `${year}-${months.indexOf(month) + 1}-${day} ${clock}`;
+  const [, ...parts] = isoPattern.exec(iso) ?? [];
+  const [y, mo, d, h, mi, s] = parts.map(Number);
+  const [sign, zoneHours = 0, zoneMinutes = 0] = parts.slice(6);
+  const zoneMs = (sign === '-' ? -1 : 1) * (60 * Number(zoneHours) + Number(zoneMinutes)) * 60_000;
+  return Date.UTC(y!, mo! - 1, d, h, mi) + 1000 * s! - zoneMs;
 }
 
 interface Distance {
@@ -47,7 +52,11 @@ const durationMsOf = ({ periodUs: [fromUs, toUs] }: Observed): number => (toUs -
 export function wrongTimes(
   seen: Observed,
   result: ComparedResult,
-  { samples, results, template }: SerialRuns,
+  {
+    samples,
+    results,
+    template,
+  }: { samples: readonly Observed[]; results: readonly ComparedResult[]; template: ComparedResult },
 ): Mismatch[] {
   if (samples.length < samplesMin) return [];
   const [first, ...others] = results.map((each, at) => distancesIn(each, samples[at]!));

@@ -59,9 +59,9 @@ export function* batchesOf(
   branches?: Branches,
 ): Generator<SeedBatch> {
   const bailing = { ...plan, bail: true };
-  const own = methodOf(scenario).plan;
-  if (own !== undefined && plan.whole !== undefined)
-    return yield* own.batches(plan.whole, outcomes, {
+  const ofMethod = methodOf(scenario).plan;
+  if (ofMethod !== undefined && plan.whole !== undefined)
+    return yield* ofMethod.batches(plan.whole, outcomes, {
       stopsAt: (outcome) => endsSweep(scenario, plan, outcome),
       mayBail: plan.bail === true,
       takesAnyFailure: plan.untilFailure === true,
