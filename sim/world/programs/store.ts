@@ -13,7 +13,8 @@ export interface Change {
   readonly after?: unknown;
 }
 
-export interface ChangeLog {
+/** Tracking begins with the first `save`. */
+export interface Store {
   /**
    * The net committed changes since the saved state, in a deterministic order. Can be called repeatedly.
    * @throws Error with a `code`: a store is not available
@@ -31,10 +32,6 @@ export interface ChangeLog {
   save(): void;
   /** Like `undo`, but returns to the first state that was saved, and makes that the saved one again. */
   reset(): boolean;
-}
-
-/** Tracking begins with the first `save`. */
-export interface Store extends ChangeLog {
   /** Leaves out some of the ids that it would hand out next. */
   skipIds?(count: number): void;
 }
