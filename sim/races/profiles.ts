@@ -92,7 +92,7 @@ export class Profiler {
     ]);
   }
 
-  /** What is written by the requests that no client has sent, and that do not come without any. */
+  /** What is written by requests that a program gets from others than the clients, unless it also gets them while it is idle. */
   writtenByWebhooks({ background }: Pick<Observed, 'background'>): string[] {
     return writtenBy(background.filter(({ task }) => !this.#idleTasks.has(guessRoute(task))));
   }

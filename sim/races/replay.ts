@@ -177,14 +177,14 @@ async function judgeAfresh(
     (await afterUndo(inTurn))[inTurn.repetition] ?? withOtherSeed(inTurn);
   // A script does not show what other requests read. One that tolerates no warning takes all data to be read.
   const read = system.scenario.warnings === 'fail' ? seen.changes.map(({ place }) => place) : [];
-  const mayHaveLeftovers = hasFault(seen) || !callsOf(seen).every(hasSucceeded);
-  const reads = distinctBy(experiment.probes.filter(system.support.isRead), ({ f }) => f);
+  // What reads change only matters if a request has not got through.
+  const needsRoutine =
+    (hasFault(seen) || !callsOf(seen).every(hasSucceeded)) &&
+    seen.probes.some(({ footprint }) => writtenBy(footprint).length > 0);
+  const reads = needsRoutine ? distinctBy(experiment.probes.filter(system.support.isRead), ({ f }) => f) : [];
   const alone = await remembered('reads', undoing, async () => {
     const all: Observed[] = [];
-    for (const move of mayHaveLeftovers &&
-    seen.probes.some(({ footprint }) => writtenBy(footprint).length > 0)
-      ? reads
-      : [])
+    for (const move of reads)
       all.push(
         await undoing.observe({ ...experiment, round: [move], probes: [], settleUs: 0 }, { order: [0] }),
       );

@@ -80,11 +80,6 @@ describe.skipIf(!hasServers)(`a service with a read (${withoutServers})`, () => 
     expect({ code, out }).toEqual({ code: 0, out: expect.not.stringContaining('slow') });
   });
 
-  test('is not suspected if it counts requests for each second of the clock', async () => {
-    const { code, out } = await run(`await ask('INCR rate:' + Math.floor(Date.now() / 1000)); ${counting}`);
-    expect({ code, out }).toEqual({ code: 0, out: expect.not.stringContaining('suspects') });
-  });
-
   test('fails if the read fills its cache too late', async () => {
     const { code, out } = await run(`
       if (method === 'GET') return (cached ??= await ask('GET likes'));

@@ -1,0 +1,43 @@
+/** Which schedules become suspects, with a lab that only hands out data. */
+import { expect, test } from 'vitest';
+import type { InTurn } from '../../sim/races/bench.ts';
+import { Routine } from '../../sim/races/routine.ts';
+import { type SearchContext, tryItem } from '../../sim/races/search.ts';
+import { call, footprintOf, row, seen } from './observations.ts';
+
+const round = ['c1', 'c2'].map((client) => ({ client, f: 'add' }));
+const item = { state: [], round, probes: [], settleUs: 0, name: 'add × add', isVariant: false, controls: [] };
+const adding = (n: number, accesses = ['r db/usage', 'w db/usage']) =>
+  seen(
+    round.map(() => call(200, 0, { footprint: footprintOf(...accesses) })),
+    [row('usage', { n: 0 }, { n })],
+  );
+
+/** @param collide gets the number of the collision, from 0. Serial orders always count to 2 */
+function tried(collide: (index: number) => ReturnType<typeof adding>, isExhaustive = false) {
+  let collisions = 0;
+  const lab = {
+    entries: new Map(),
+    startUs: 0,
+    remedyFor: () => 0,
+    untilRestored: (_: unknown, task: () => Promise<boolean>) => task(),
+    observe: async (_: unknown, inTurn?: InTurn) => (inTurn ? adding(2) : collide(collisions++)),
+  };
+  const system = { announce() {}, support: { requests: [] }, ignore: [], scenario: { recoveryUs: 0 } };
+  const context = { system, lab, allowed: () => [], others: { read: [], routine: new Routine() } };
+  return tryItem(item, context as unknown as SearchContext, isExhaustive);
+}
+
+test('a difference that the same interleaving does not show again is no suspect', async () => {
+  expect((await tried((index) => adding(index === 0 ? 1 : 2))).suspects).toEqual([]);
+});
+
+test('a difference stays a suspect if its repetition has interleaved in another way', async () => {
+  const { suspects } = await tried((index) => (index === 0 ? adding(1) : adding(2, ['w db/usage'])));
+  expect(suspects).toHaveLength(1);
+});
+
+test('two suspects end an item, unless it is to be exhausted', async () => {
+  expect(await tried(() => adding(1))).toMatchObject({ collisions: 2, isCutShort: true });
+  expect(await tried(() => adding(1), true)).toMatchObject({ collisions: 4, isCutShort: false });
+});
