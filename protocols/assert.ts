@@ -1,14 +1,19 @@
 /**
  * `skerry/assert` provides assertions that you can put in your application code. A simulation evaluates them and reports them
- * like any other check. Outside a simulation they do nothing, and the module has no dependencies.
+ * like any other check. With `expose` and `log`, a program also shows its state and its decisions. Outside a simulation all of these do nothing, and the module has no dependencies.
  *
  * Each assertion is identified by its name, which should be a short, constant phrase.
  *
  * @module skerry/assert
  */
 
-/** What a simulation does with assertions. `kind`: how often the condition must be true. */
-type Monitor = (kind: 'always' | 'sometimes', isTrue: boolean, name: string) => void;
+/** What a simulation does with the calls of this module. For an assertion, `kind` says how often the condition must be true. */
+type Monitor = (
+  ...call:
+    | [kind: 'always' | 'sometimes', isTrue: boolean, name: string]
+    | [kind: 'expose', view: () => object]
+    | [kind: 'log', event: string, detail: object | undefined]
+) => void;
 
 /** Under this name, a simulation adds its monitor to the global object while programs run. */
 const monitorKey = Symbol.for('skerry.assert');
@@ -53,3 +58,28 @@ export const sometimes = (condition: boolean, name: string): void => check('some
  * }
  */
 export const reachable = (name: string): void => check('sometimes', true, name);
+
+/**
+ * Shows the state of this machine to checks such as `agrees` and `durable`, to `skerry replay --until` and to the cluster view. Faults
+ * that aim at the `leader` strike the machines whose `role` is `'leader'`. A later call replaces the view.
+ *
+ * The view is called after every event, and must be cheap and have no side effects. If it throws, the run fails.
+ *
+ * @example
+ * import { expose } from 'skerry/assert';
+ *
+ * export function watch(raft: { term: number; isLeader: boolean }) {
+ *   expose(() => ({ term: raft.term, role: raft.isLeader ? 'leader' : 'follower' }));
+ * }
+ */
+export const expose = (view: () => object): void => check('expose', view);
+
+/**
+ * Records an event of this machine. Counterexamples show the events that led to a failure, and faults can wait for one.
+ *
+ * @example
+ * import { log } from 'skerry/assert';
+ *
+ * export const onElected = (term: number) => log('leader elected', { term });
+ */
+export const log = (event: string, detail?: object): void => check('log', event, detail);

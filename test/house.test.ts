@@ -233,6 +233,13 @@ const layers: readonly Layer[] = [
     isPortable: false,
   },
   {
+    name: 'sim/functions',
+    at: ['sim/functions/'],
+    mayImport: ['sim/check', 'sim/scenario', ...interfaces],
+    mayImportTypes: ['sim/world'],
+    isPortable: true,
+  },
+  {
     name: 'sim/http',
     at: ['sim/http/'],
     mayImport: [
@@ -278,8 +285,9 @@ const layers: readonly Layer[] = [
       'protocols',
       'sim/check',
       'sim/http/index.ts',
+      'sim/functions/workloads.ts',
       'sim/world/machines/clock.ts',
-      ...['catalogue', 'grace', 'think', 'with-options'].map((name) => `sim/scenario/catalogue/${name}.ts`),
+      ...['catalogue', 'grace', 'key-writes', 'think', 'with-options'].map((name) => `sim/scenario/catalogue/${name}.ts`),
     ],
     mayImportTypes: ['sim/index'],
     isPortable: true,

@@ -4,14 +4,16 @@
  *
  *   --seconds 30    give up after this much processor time, which includes the start of the command
  *   --from 1        the first seed
+ *   --programs      run the protocols as ordinary programs
  *   --skerry FILE   another build of the command, to compare with
  */
 import { execFile } from 'node:child_process';
-import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
+import { parse } from 'yaml';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 const subfolders = (folder) =>
@@ -24,6 +26,7 @@ const { values, positionals } = parseArgs({
   options: {
     seconds: { type: 'string', default: '30' },
     from: { type: 'string', default: '1' },
+    programs: { type: 'boolean' },
     skerry: { type: 'string', default: join(root, 'dist/skerry.js') },
   },
 });
@@ -38,13 +41,20 @@ function bugsOf(operand) {
   return names.map((bug) => ({ folder: resolve(folder), bug }));
 }
 
+/** Every program gets the name of the bug in its environment. */
+function pathsOfBug(scenario) {
+  if (!values.programs) return ['options.bug'];
+  const entries = Object.keys(parse(readFileSync(scenario, 'utf8')).machines);
+  return [...entries.map((entry) => `machines.${entry}`), 'workload'].map((path) => `${path}.env.BUG`);
+}
+
 /** The budget of `skerry run` is in real time, which depends on what else is running. So the shell limits and measures the search. */
 function search({ folder, bug }) {
   const script = `ulimit -t ${values.seconds}; "$@"; code=$?; times; exit $code`;
-  const command = [process.execPath, resolve(values.skerry), 'run', join(folder, 'scenario.yaml')];
-  const flags = `--set options.bug=${bug} --seeds ${seeds} --budget 1h --jobs 1 --bail --no-shrink`.split(
-    ' ',
-  );
+  const scenario = join(folder, values.programs ? 'programs.yaml' : 'scenario.yaml');
+  const command = [process.execPath, resolve(values.skerry), 'run', scenario];
+  const sets = pathsOfBug(scenario).flatMap((path) => ['--set', `${path}=${bug}`]);
+  const flags = [...sets, ...`--seeds ${seeds} --budget 1h --jobs 1 --bail --no-shrink`.split(' ')];
   const cwd = mkdtempSync(join(tmpdir(), 'skerry-unseen-'));
   return new Promise((done) => {
     execFile('bash', ['-c', script, 'bash', ...command, ...flags], { cwd }, (error, output, errors) => {

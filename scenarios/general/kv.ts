@@ -2,26 +2,9 @@
 import { type KvClient, kvClients, type Value } from '../../protocols/clients.ts';
 import { duration, integer } from '../../protocols/options.ts';
 import type { Workload } from '../../sim/index.ts';
+import { operateOnKeys, preservingWrites, writesOption } from '../../sim/scenario/catalogue/key-writes.ts';
 import { createWorkload, nothing, percentage, readingKeys, weight, writesUntil } from './workload.ts';
 
-const knownValues = () => new Map<string, Value>();
-
-/** Replaces the key `a` by `a-2`, `a-3` and so on. Reads stay with a retired key until the next write begins. */
-function retiringKeys() {
-  const generations = new Map<string, number>();
-  const retired = new Set<string>();
-  const forRead = (name: string) => (generations.has(name) ? `${name}-${generations.get(name)}` : name);
-  return {
-    forRead,
-    forWrite(name: string) {
-      if (retired.has(forRead(name))) generations.set(name, (generations.get(name) ?? 1) + 1);
-      return forRead(name);
-    },
-    retire: (key: string) => retired.add(key),
-  };
-}
-
-/** Every write has a unique value, so that a read identifies the write that it returns. */
 export const kv = createWorkload({
   name: 'kv',
   about: 'get, put, cas and delete on a few keys',
@@ -42,16 +25,9 @@ export const kv = createWorkload({
       0,
       'Writes come in bursts of this length, with pauses of the same length. Later writes may hide that a copy is wrong. Use 0 for no pauses.',
     ),
-    writes: {
-      type: 'choice',
-      of: ['overwrite', 'retire', 'chain'],
-      default: 'overwrite',
-      about:
-        'How to keep later writes from hiding a lost one. `retire`: once a write is acknowledged, a new key takes the place of its key. `chain`: every write is a cas that builds on the one before; with `cas: 0`, keys are retired instead.',
-    },
+    writes: writesOption,
   },
-  // A chain leaves fewer keys to read back, and has found more.
-  preserving: { option: 'writes', values: ['retire', 'chain', 'chain'] },
+  preserving: preservingWrites,
   operations: ['get', 'put', 'cas', 'delete'],
   checks: ['linearizable', 'progress'],
   readBack: readingKeys('get'),
@@ -65,15 +41,10 @@ export const kv = createWorkload({
       return operate({ f, key, value }, async () => ({ ok: await store.cas(key, from, to) }));
     },
   }),
-  async run(
-    perform,
-    { host, options, think, anyKey, choose, fresh, elapsedMs, shared = (create) => create() },
-  ) {
+  async run(perform, context) {
+    const { host, options, think, anyKey, choose, elapsedMs } = context;
     const { gets, puts, cas, deletes, readers } = options;
-    const isChained = options.writes === 'chain' && cas > 0;
-    const keys = options.writes === 'overwrite' || isChained ? undefined : shared(retiringKeys);
-    /** The last known value of each key, so that a cas can succeed. */
-    const seen = isChained ? shared(knownValues) : knownValues();
+    const operate = operateOnKeys(context, cas > 0, perform);
     const isReader = readers > 0 && host.random.below(100, 'reader') < readers;
     const quietMs = isReader ? 0 : options.writesUntil || Number.POSITIVE_INFINITY;
     const burstMs = options.bursts || Number.POSITIVE_INFINITY;
@@ -82,25 +53,7 @@ export const kv = createWorkload({
       await think();
       const name = anyKey();
       const drawn = choose({ get: gets, put: puts, cas, delete: deletes });
-      const f = drawn === 'get' || isQuiet() ? 'get' : isChained ? 'cas' : drawn;
-      const key = (f === 'get' ? keys?.forRead(name) : keys?.forWrite(name)) ?? name;
-      if (f === 'get') {
-        const reply = await perform({ f, key });
-        if (reply !== undefined) seen.set(key, reply.value as Value);
-      } else if (f === 'put') {
-        const value = fresh();
-        seen.set(key, value);
-        if ((await perform({ f, key, value })) !== undefined) keys?.retire(key);
-      } else if (f === 'cas') {
-        const to = fresh();
-        const reply = await perform({ f, key, value: [seen.get(key) ?? null, to] });
-        if (reply?.ok !== true) continue;
-        seen.set(key, to);
-        keys?.retire(key);
-      } else {
-        seen.set(key, null);
-        await perform({ f, key });
-      }
+      await operate(isQuiet() ? 'get' : drawn, name);
     }
   },
 });

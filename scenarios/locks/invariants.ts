@@ -43,7 +43,8 @@ export const leasesDoNotOverlap = mutualExclusion(
       resource: key,
       isShared,
       ...(limit > 0 && { limit }),
-      untilUs: atUs + Math.floor(remainingMs * 1000),
+      // The clients of the workload `mutex` know nothing of leases.
+      ...(remainingMs !== undefined && { untilUs: atUs + Math.floor(remainingMs * 1000) }),
     })),
 );
 

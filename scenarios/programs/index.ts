@@ -1,5 +1,6 @@
 /** What clients do in scenarios with `machines`, and what is guaranteed there. */
 import { programClients } from '../../protocols/clients.ts';
+import { createMutexWorkload } from '../../sim/functions/workloads.ts';
 import { httpChecks, httpMachineKinds, httpWorkload, patientAnswers } from '../../sim/http/index.ts';
 import type { Workload } from '../../sim/index.ts';
 
@@ -19,6 +20,6 @@ const none: Workload = {
   program: () => () => {},
 };
 
-export const workloads = [none, httpWorkload];
+export const workloads = [none, httpWorkload, createMutexWorkload()];
 export const checks = httpChecks;
 export const machineKinds = httpMachineKinds;

@@ -32,6 +32,8 @@ export interface Answer {
   readonly kind: AnswerKind;
   /** What people call it, such as `409`. Checkers show it, and tell two answers apart by it, but never look inside. */
   readonly label?: string;
+  /** The machine that was asked, if the client had a choice. */
+  readonly by?: string;
 }
 
 interface Ended {

@@ -9,6 +9,13 @@ export interface Outgoing {
   readonly body?: string | Uint8Array<ArrayBuffer>;
   /** A status that counts as a success, whatever it would mean otherwise. */
   readonly expectedStatus?: number;
+  /** Set for an operation of a built-in model, which only a clear response acknowledges. */
+  readonly model?: {
+    /** The statuses which promise that a request had no effect. */
+    readonly refusals: readonly number[];
+    /** Whether it is a compare-and-set for which the scenario does not say where the response has the result. */
+    readonly isBareCas: boolean;
+  };
 }
 
 export interface Received {
@@ -19,7 +26,7 @@ export interface Received {
   /** The text as JSON, if it is that. Null if it is empty. */
   readonly body: unknown;
   /** What it means; see `classify`. */
-  readonly answer: Required<Answer>;
+  readonly answer: Answer & { readonly label: string };
   readonly changesCookies: boolean;
 }
 

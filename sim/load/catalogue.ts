@@ -1,5 +1,6 @@
 /** The built-in catalogue, with what a scenario adds. Each part is imported on first use, so that workers load only what they need. */
 import { resolve } from 'node:path';
+import { callsFunctions } from '../scenario/cluster.ts';
 import type { Programs } from '../scenario/index.ts';
 import { unnamed } from '../scenario/machines/spec.ts';
 import { type CatalogueOptions, type Resolved, withProtocol } from './protocols.ts';
@@ -27,6 +28,10 @@ export async function loadCatalogue(
     loaded = { ...loaded, ...(await withInvariants(loaded, Object.values(invariants))) };
   }
   const run = workload?.settings?.run;
+  if (callsFunctions({ machines, workload })) {
+    const { withFunctionCalls } = await import('./function-calls.ts');
+    return { ...loaded, ...(await withFunctionCalls(loaded, workload?.settings)) };
+  }
   if (typeof run !== 'string') return loaded;
   const { withWorkloadModule } = await import('./workload-module.ts');
   return { ...loaded, ...(await withWorkloadModule(loaded, run)) };

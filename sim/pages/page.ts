@@ -23,7 +23,7 @@ import { formatScenario, hostsOf, type Scenario, type Sweep, type System, system
 import { version } from '../installation.ts';
 import type { Loaded } from '../load/load.ts';
 import { countsOf } from '../scenario/alternatives.ts';
-import { hasQuorum, protocolsOf, runsProcesses } from '../scenario/machines/spec.ts';
+import { protocolsOf, runsProcesses, soleProtocol } from '../scenario/machines/spec.ts';
 import { workloadOf } from '../scenario/notation/workload-model.ts';
 import { isOpen } from '../scenario/open.ts';
 import { bundleSimulator, type PageSimulator, pageText } from './page-simulator.ts';
@@ -143,7 +143,7 @@ export function setupOf({
 /** Includes the servers that only some seeds have. */
 function rolesIn({ nodes: given, machines, varied }: Scenario, system: System): PageSetup['roles'] {
   const roles = Object.entries(system.roles);
-  if (roles.length < 2 || !hasQuorum(machines)) return {};
+  if (roles.length < 2 || soleProtocol(machines) === undefined) return {};
   const nodes = Object.fromEntries(
     roles.map(([name, role]) => [
       name,

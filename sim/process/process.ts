@@ -5,6 +5,7 @@ import { isSkerry, type LoadedModule, realFile } from '../modules/modules.ts';
 import { type Survey, survey } from '../modules/survey.ts';
 import { isInPackage, relativePath } from '../paths.ts';
 import type { ProcessHost } from '../world/programs/process-host.ts';
+import { offerExports } from './exporter.ts';
 import { createGlobals } from './globals.ts';
 import { addMocks, type ProgramMocks } from './mocks.ts';
 import { Project } from './project.ts';
@@ -65,7 +66,13 @@ export async function loadProgram(
     const env = { ...launch.defaults, ...launch.env, ...options.env };
     const all = { ...options, argv, env, execArgv, directory, hasTypeScript, isRelevant };
     const { realm, runtime } = createGlobals(host, project, all);
-    runtime.start(() => realm.runMain(entry, text, hasTypeScript));
+    const loaded = () => host.run.exported.areCalled && offerExports(host, runtime.loop, realm.mainExports());
+    runtime.start(() => {
+      const pending = realm.runMain(entry, text, hasTypeScript);
+      if (pending === undefined) loaded();
+      else pending.then(loaded, () => {});
+      return pending;
+    });
     return runtime.writeLine;
   };
   return {

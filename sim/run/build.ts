@@ -5,6 +5,7 @@ import { Choices, type ChoicesOptions } from '../kernel/choices.ts';
 import { limitsDefault } from '../kernel/loop.ts';
 import type { Catalogue } from '../scenario/catalogue/catalogue.ts';
 import type { FinishedRun } from '../scenario/catalogue/content.ts';
+import { callsFunctions, isClusterOfPrograms } from '../scenario/cluster.ts';
 import { changesMembers, hostsOf, operatorId, testHostId } from '../scenario/hosts.ts';
 import type { Scenario } from '../scenario/index.ts';
 import type { Machines } from '../scenario/machines/spec.ts';
@@ -105,6 +106,7 @@ export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, opti
   const followsRequests = driver.followsRequests === true || needsAccesses(scenario);
   world.programs.accesses.isFollowing = world.observers.isTraced || followsRequests;
   world.programs.absences.trustsTasks = followsRequests;
+  world.programs.exported.areCalled = callsFunctions(scenario);
   checks.watchMessages(world);
   const faults = new Faults(world, new Set(scenario.without));
   // V8 creates a function in the old generation if it is assigned to a property right away, and there it would keep the whole run alive.
@@ -267,7 +269,8 @@ function createMachines(
 
 const sitesByMachines = new WeakMap<Machines, HandlerSites>();
 
-function worldSpec({ machines, network, clocks, disk, ties, buggify, limits }: Scenario): WorldSpec {
+function worldSpec(scenario: Scenario): WorldSpec {
+  const { machines, network, clocks, disk, ties, buggify, limits } = scenario;
   const handlerSites = sitesByMachines.get(machines) ?? new HandlerSites();
   sitesByMachines.set(machines, handlerSites);
   const spec = {
@@ -276,6 +279,7 @@ function worldSpec({ machines, network, clocks, disk, ties, buggify, limits }: S
     disk,
     ties,
     handlerSites,
+    hasReplicas: isClusterOfPrograms(scenario),
     limits: Object.assign({}, limitsDefault, limits),
   };
   return buggify === undefined ? spec : { buggify, ...spec };

@@ -2,6 +2,7 @@
 
 import { runsFromSource } from '../installation.ts';
 import type { Loaded } from '../load/load.ts';
+import { callsFunctions } from '../scenario/cluster.ts';
 import { runsProcesses } from '../scenario/machines/spec.ts';
 import { type Batch, WorkerError, Workers } from '../threads/workers.ts';
 import { abortedOutcome } from './aborted.ts';
@@ -82,8 +83,9 @@ export class WorkerPool implements JobRunner {
     if (!runsProcesses(machines)) return {};
     if (this.#catalogue !== catalogue) this.#loadings += 1;
     this.#catalogue = catalogue;
+    const { run, env } = workload.settings ?? {};
     return {
-      programs: JSON.stringify([this.#loadings, machines, invariants, workload.settings?.run, services]),
+      programs: JSON.stringify([this.#loadings, machines, invariants, callsFunctions(scenario), run, env, services]),
     };
   }
 

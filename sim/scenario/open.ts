@@ -3,11 +3,12 @@ import type { OptionTable } from '../../protocols/options.ts';
 import { allowsFault } from '../world/faults/permissions.ts';
 import { alternativesOf, countsOf } from './alternatives.ts';
 import type { Catalogue } from './catalogue/catalogue.ts';
-import { hasQuorum, protocolsOf, runsProcesses, soleProtocol } from './machines/spec.ts';
+import { hasShortRuns, isCluster, isClusterOfPrograms } from './cluster.ts';
+import { protocolsOf, soleProtocol } from './machines/spec.ts';
 import { systemOf } from './machines/system.ts';
 import { type DataMap, isMap } from './notation/source.ts';
+import { workloadOf } from './notation/workload-model.ts';
 import type { Scenario, VariedSetting } from './scenario.ts';
-import { isComparedSerially } from './serial.ts';
 
 /** The settings of swarm testing: the kinds of faults, how often they start, and how long they last. */
 const swarmPaths = ['nemesis.faults', 'nemesis.every', 'nemesis.lasts'];
@@ -56,7 +57,7 @@ export function variedSettings(
   return [...drawn.map((path) => (open.includes(path) ? { path } : { path, isRequested: true })), ...listed];
 }
 
-/** Lets the seeds of a scenario of programs draw incidents, unless the file says which faults occur, or when. */
+/** Lets the seeds of a service draw incidents, unless the file says which faults occur, or when. */
 export function withIncidents(scenario: Scenario, written: DataMap, catalogue: Catalogue): Scenario {
   const { nemesis, machines, faults, varied = [] } = scenario;
   const isDescribed =
@@ -66,6 +67,7 @@ export function withIncidents(scenario: Scenario, written: DataMap, catalogue: C
     nemesis === undefined ||
     isDescribed ||
     protocolsOf(machines).length > 0 ||
+    isCluster(scenario) ||
     !isRandom(scenario, catalogue)
   )
     return scenario;
@@ -81,19 +83,21 @@ function isWritten(data: unknown, [key, ...rest]: readonly string[]): boolean {
 
 /** The paths of the settings that seeds would draw if the scenario gave none of them. */
 export function drawableSettings(scenario: Scenario, catalogue: Catalogue): string[] {
-  if (!isSearch(scenario, catalogue)) return [];
+  // Other scenarios describe one system, one course of events or one measurement, so what they leave out has its default.
+  if (!isRandom(scenario, catalogue) || !hasShortRuns(scenario)) return [];
   const { network, workload } = scenario;
   const { roles, options, assumes } = systemOf(scenario, catalogue);
-  const isCounted = soleProtocol(scenario.machines)?.count !== undefined;
+  // A program knows its peers from its own configuration.
+  const isCounted = isClusterOfPrograms(scenario) || soleProtocol(scenario.machines)?.count !== undefined;
   const sizes = Object.keys(roles).filter((name) => !isCounted && countsOf(roles[name]!).length > 0);
   const names = (section: string, keys: readonly string[]) => keys.map((key) => `${section}.${key}`);
   const varying = (table: OptionTable) =>
     Object.keys(table).filter((name) => alternativesOf(table[name]!).length > 0);
   const hasOneLatency = network.links.length === 0 && network.between === undefined;
   const allowsPackets = (variant: string) => allowsFault(scenario.nemesis!, 'packet', variant);
-  const { preserving } = catalogue.workloads.get(workload.type)!;
+  const { preserving, operations, options: workloadOptions } = workloadOf(workload, catalogue);
   const mayBeSlow = !assumes?.synchrony;
-  const hasClients = workload.clients > 0 && catalogue.workloads.get(workload.type)!.operations?.length !== 0;
+  const hasClients = workload.clients > 0 && operations?.length !== 0;
   return [
     ...(namesMachines(scenario)
       ? []
@@ -111,22 +115,12 @@ export function drawableSettings(scenario: Scenario, catalogue: Catalogue): stri
     ]),
     ...(mayBeSlow ? ['disk.sync'] : []),
     ...(hasClients ? ['workload.rate', 'workload.keys'] : []),
-    ...names('workload', varying(catalogue.workloads.get(workload.type)!.options)),
+    ...names('workload', varying(workloadOptions)),
+    ...(isClusterOfPrograms(scenario) && 'timeout' in workloadOptions ? ['workload.timeout'] : []),
     ...names('workload', preserving ? [preserving.option] : []),
     ...swarmPaths,
   ];
 }
-
-/**
- * Whether a scenario is a random search for failures of a protocol. Others describe one system, one course of events or one
- * measurement, and the settings that they leave out have their defaults.
- */
-const isSearch = (scenario: Scenario, catalogue: Catalogue): boolean =>
-  isRandom(scenario, catalogue) && isProtocol(scenario);
-
-/** Whether a scenario runs a single protocol, without ordinary programs or serial runs. Such runs are cheap. */
-export const isProtocol = ({ machines, workload }: Scenario): boolean =>
-  hasQuorum(machines) && !runsProcesses(machines) && !isComparedSerially(workload);
 
 /** Whether faults and operations are random, and no check measures time. */
 function isRandom({ nemesis, workload, checks }: Scenario, catalogue: Catalogue): boolean {

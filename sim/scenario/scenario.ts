@@ -85,6 +85,7 @@ export const temporarySettings = [
   'network.reorder',
   'disk.sync',
   'workload.rate',
+  'workload.timeout',
 ] as const;
 
 export type TemporarySetting = (typeof temporarySettings)[number];

@@ -2,6 +2,7 @@
  * Settings that only apply to the safety phase. A protocol must be safe under any latency and load, but it can only be expected to make
  * progress once they are moderate (Dwork, Lynch and Stockmeyer, *Consensus in the Presence of Partial Synchrony*, JACM 1988).
  */
+import { duration } from '../../protocols/options.ts';
 import { scenarioFile } from './notation/schema.ts';
 import type { Scenario } from './scenario.ts';
 
@@ -11,6 +12,9 @@ const defaults = {
   disk: shape.disk.parse({}),
   workload: shape.workload.parse({}),
 };
+
+/** The option `timeout` of the workloads for programs. It is less than the check `progress` allows by default. */
+export const timeoutOption = duration(2000, 'How long a client waits for a response.');
 
 /** What links, disks and clients do in the recovery phase. */
 export function recoverySettings(scenario: Scenario): Pick<Scenario, 'network' | 'disk' | 'workload'> {
@@ -24,6 +28,10 @@ export function recoverySettings(scenario: Scenario): Pick<Scenario, 'network' |
       ...(temporary['network.reorder'] && { reorder: defaults.network.reorder }),
     },
     disk: { ...disk, ...(temporary['disk.sync'] && { sync: defaults.disk.sync }) },
-    workload: { ...workload, ...(temporary['workload.rate'] && { rate: defaults.workload.rate }) },
+    workload: {
+      ...workload,
+      ...(temporary['workload.rate'] && { rate: defaults.workload.rate }),
+      ...(temporary['workload.timeout'] && { options: { ...workload.options, timeout: timeoutOption.default } }),
+    },
   };
 }

@@ -1,6 +1,7 @@
 /** Which seeds a sweep runs, and how machines share them. */
 
 import type { SearchSubject, Strategy } from '../run/strategy.ts';
+import { isClusterOfPrograms } from '../scenario/cluster.ts';
 import { runsProcesses } from '../scenario/machines/spec.ts';
 import { isOpen } from '../scenario/open.ts';
 import { failsWithinDefault, type Scenario } from '../scenario/scenario.ts';
@@ -62,13 +63,13 @@ export function seedsBetween(from: number, to: number, scenario: SearchSubject):
 const furtherSeedsMax = 100;
 
 /**
- * The seeds that follow those of a sweep, in case it lacks evidence. Only a random search of a protocol gets any: runs of programs are
+ * The seeds that follow those of a sweep, in case it lacks evidence. Only a random search of a cluster gets any: runs of services are
  * too slow, and a single seed asks for one particular run.
  */
 export function seedsForEvidence(scenario: Scenario, seeds: readonly string[]): string[] {
   const { nemesis, machines, expect } = scenario;
-  const isProtocol = !runsProcesses(machines);
-  if (!isProtocol || nemesis === undefined || expect.verdict !== 'passed' || seeds.length < 2) return [];
+  const areCheap = !runsProcesses(machines) || isClusterOfPrograms(scenario);
+  if (!areCheap || nemesis === undefined || expect.verdict !== 'passed' || seeds.length < 2) return [];
   const last = Number.parseInt(seeds.at(-1)!, 10) || 0;
   return seedsBetween(last + 1, last + furtherSeedsMax, scenario).filter((seed) => !seeds.includes(seed));
 }

@@ -22,7 +22,8 @@ interface Position {
 
 /**
  * `message` is the kind of message, with the names of its mounts: `raft/appendEntries`. Sockets send `tcp/connect`,
- * `tcp/accept`, `tcp/data`, `tcp/end`, `tcp/reset` and `udp/data`.
+ * `tcp/accept`, `tcp/data`, `tcp/end`, `tcp/reset` and `udp/data`. In a cluster, `data` gives way to a name that is guessed from the
+ * contents: `udp/vote`.
  */
 export interface PacketFacts extends Partial<SocketFacts> {
   readonly role: PacketRole;

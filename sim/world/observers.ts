@@ -33,7 +33,7 @@ export interface Subscriber<M> {
   event?(name: string, index: number): void;
   /** Like `RunObserver.turn`. */
   turn?(machine: M): void;
-  /** Called with every datagram that a machine sends to another one. */
+  /** Called with every datagram that a machine sends to another one. Between replicas, also with the data of TCP. */
   departure?(packet: Packet): void;
   /** Called with the timeout of every call, and the length of every timer of a server. Those of clients are mostly pauses. */
   wait?(us: number, isCall: boolean): void;
@@ -104,7 +104,7 @@ export class Observers<M extends ObservedMachine = ObservedMachine> {
     this.trace('operation', client, () => operation);
   }
 
-  /** A machine sends a datagram to another one. */
+  /** A machine sends a message to another one. */
   departs(packet: Packet): void {
     for (const subscriber of this.#subscribers) subscriber.departure?.(packet);
   }

@@ -36,6 +36,8 @@ export interface WorldSpec {
   readonly limits: Limits;
   /** Where handlers were registered in earlier runs of the same programs. */
   readonly handlerSites?: HandlerSites;
+  /** Whether what programs write to their sockets counts as messages, each of a kind that is guessed from its contents. */
+  readonly hasReplicas?: boolean;
 }
 
 export interface WorldMachine {
@@ -86,6 +88,7 @@ export class World implements WorldContext, NetworkContext {
   /** The members of the cluster, if they can change. */
   readonly membership: Membership | undefined;
   readonly hasRandomTies: boolean;
+  readonly hasReplicas: boolean;
   readonly hasTimeService: boolean;
   readonly buggify: Buggify | undefined;
   /** Decides the order of events, and must be set before the run. Without it, each latency is drawn independently. */
@@ -113,6 +116,7 @@ export class World implements WorldContext, NetworkContext {
     this.loop = new Loop(this.dispatcher, spec.limits);
     this.handlerSites = spec.handlerSites ?? new HandlerSites();
     this.hasRandomTies = spec.ties === 'random';
+    this.hasReplicas = spec.hasReplicas ?? false;
     this.buggify =
       spec.buggify === undefined
         ? undefined

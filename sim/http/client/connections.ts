@@ -18,6 +18,8 @@ export interface Destination {
   readonly url: URL;
   /** The id of the operation to which the request belongs. It travels beside the bytes. */
   readonly operation: string | undefined;
+  /** One of the machines that the name in the URL stands for. */
+  readonly machine?: string | undefined;
 }
 
 /** Hears of one response. The last call is `ended` or `failed`. */
@@ -46,10 +48,11 @@ export class Connections {
    * @param request its head and its body
    * @returns a function that hangs up, unless the response has ended
    */
-  send({ url, operation }: Destination, request: Buffer, isHead: boolean, listener: Listener): () => void {
-    const idle = this.#idle.get(url.origin) ?? new Map<Connection, Timer>();
-    this.#idle.set(url.origin, idle);
-    const connection = [...idle.keys()].findLast(({ socket }) => socket.writable) ?? this.#open(url, idle);
+  send({ url, operation, machine }: Destination, request: Buffer, isHead: boolean, listener: Listener): () => void {
+    const origin = machine === undefined ? url.origin : `${url.protocol}//${machine}:${url.port}`;
+    const idle = this.#idle.get(origin) ?? new Map<Connection, Timer>();
+    this.#idle.set(origin, idle);
+    const connection = [...idle.keys()].findLast(({ socket }) => socket.writable) ?? this.#open(url, machine, idle);
     forget(idle, connection);
     announceCall(connection.socket, { operation });
     return connection.send(request, isHead, listener);
@@ -59,8 +62,8 @@ export class Connections {
     for (const idle of this.#idle.values()) for (const { socket } of [...idle.keys()]) socket.destroy();
   }
 
-  #open({ protocol, hostname, port }: URL, idle: Map<Connection, Timer>): Connection {
-    const host = hostname.replace(/^\[|\]$/g, '');
+  #open({ protocol, hostname, port }: URL, machine: string | undefined, idle: Map<Connection, Timer>): Connection {
+    const host = machine ?? hostname.replace(/^\[|\]$/g, '');
     const net = this.#library.require('net');
     const secure = { ALPNProtocols: ['http/1.1'], servername: net.isIP(host) ? undefined : host };
     const socket: Socket =

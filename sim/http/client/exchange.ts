@@ -2,7 +2,9 @@
 
 import type { ProgramClient } from '../../../protocols/clients.ts';
 import { type Host, isRefused, isTimedOut, Refused, TimedOut } from '../../../protocols/host.ts';
-import { isServerFailure } from '../../check/index.ts';
+import { type Answer, isServerFailure } from '../../check/index.ts';
+import type { ServerChoice } from '../../scenario/catalogue/server-choice.ts';
+import { entryNamedBy } from '../../scenario/hosts.ts';
 import { type Outgoing, parsed, type Received } from '../messages.ts';
 import { classify } from '../responses/classify.ts';
 import type { CookieJar } from './cookies.ts';
@@ -15,6 +17,10 @@ export interface Sender {
   readonly timeoutMs: number;
   /** The id of the operation to which the request belongs. It is not sent. */
   readonly operation?: string;
+  /** Where to connect for a URL. Default: to whichever machine its name resolves to. */
+  machineFor?(url: URL): string | undefined;
+  /** In a cluster, the client itself chooses among the machines that a name stands for. */
+  readonly replicas?: { readonly choice: ServerChoice; readonly servers: readonly string[] };
 }
 
 export interface Retries {
@@ -45,17 +51,44 @@ export async function sendWithRetries(
     const isImpatient = attempt === 0 && !isLast && retries.hangUpMs !== undefined;
     if (isUnknown) retries.onRepeat();
     try {
-      const received = await send(sender, request, isImpatient ? retries.hangUpMs : undefined);
+      const received = await sendToReplica(sender, request, isImpatient ? retries.hangUpMs : undefined);
       if (!isServerFailure(received.answer.kind) || isLast) return received;
-      isUnknown = true;
+      isUnknown ||= request.model?.refusals.includes(received.status) !== true;
     } catch (error) {
       isUnknown ||= !isRefused(error);
       if (isLast) {
         const last = isUnknown ? new Error((error as Error).message, { cause: error }) : (error as Error);
-        throw isTimedOut(error) ? last : Object.assign(last, { answer: { kind: 'disconnected' } });
+        const { by } = error as Pick<Answer, 'by'>;
+        const kind = isTimedOut(error) ? 'none' : 'disconnected';
+        throw kind === 'none' && by === undefined ? last : Object.assign(last, { answer: { kind, ...(by && { by }) } });
       }
     }
     if (!isImpatient) await clock.sleep(backoffMs * (attempt + 1));
+  }
+}
+
+/** Like `send`. In a cluster, the answer or the error says `by` which machine, and the client learns whom to ask next. */
+async function sendToReplica(sender: Sender, request: Outgoing, patienceMs: number | undefined): Promise<Received> {
+  const { choice, servers = [] } = sender.replicas ?? {};
+  const { hostname } = new URL(request.url);
+  const named = servers.filter((id) => entryNamedBy(id) === hostname);
+  if (choice === undefined || named.length < 2) return send(sender, request, patienceMs);
+  const asked = [choice.next(named)];
+  // A redirect names the leader.
+  const machineFor = ({ hostname: next }: URL) => {
+    if (named.includes(next)) asked.push(next);
+    return next === hostname ? asked.at(-1) : undefined;
+  };
+  try {
+    const received = await send({ machineFor, ...sender }, request, patienceMs);
+    const by = asked.at(-1)!;
+    if (by !== asked[0]) choice.failed(asked[0]!);
+    if (['success', 'missing', 'conflict'].includes(received.answer.kind)) choice.served(by);
+    else choice.failed(by);
+    return { ...received, answer: { by, ...received.answer } };
+  } catch (error) {
+    for (const id of asked) choice.failed(id);
+    throw Object.assign(error as Error, { by: asked.at(-1) });
   }
 }
 
@@ -98,7 +131,8 @@ async function follow(
   for (let redirects = 0; ; redirects += 1) {
     const cookie = [request.headers.cookie, jar.header(url, host.clock.now())].filter(Boolean).join('; ');
     const headers = { ...request.headers, ...(cookie !== '' && { cookie }) };
-    const init = { method, headers, signal, operation, ...(body !== undefined && { body }) };
+    const machine = sender.machineFor?.(url);
+    const init = { method, headers, signal, operation, machine, ...(body !== undefined && { body }) };
     const response = await client.fetch(url.href, { redirect: 'manual', ...init }).catch((error) => {
       const { code } = (error as { readonly cause?: { readonly code?: string } }).cause ?? {};
       throw redirects === 0 && (code === 'ECONNREFUSED' || code === 'ENOTFOUND') ? new Refused(code) : error;

@@ -29,13 +29,14 @@ interface Asked extends Destination {
 export async function clientFetch(
   connections: Connections,
   url: string,
-  init: RequestInit & Partial<Pick<Destination, 'operation'>> = {},
+  init: RequestInit & Partial<Pick<Destination, 'operation' | 'machine'>> = {},
 ): Promise<Response> {
   const { signal, redirect = 'follow', method = 'GET' } = init;
   const headers = new Headers(init.headers);
   let asked: Asked = {
     url: new URL(url),
     operation: init.operation,
+    machine: init.machine,
     method: method.toUpperCase(),
     headers,
     body: await encodeBody(init.body, headers),

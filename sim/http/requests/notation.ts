@@ -20,7 +20,7 @@ const line = text(10_000)
   .describe(
     'A method, a URL and an optional body: `PUT /items/{key} {value}`. `{name}` or `{{name}}` is replaced by a ' +
       'variable, and `\\{name}` stays as `{name}`. For models other than `self`, `-> item.price` at the end is the ' +
-      'JSONPath of the value in the response, and `-> *.id` returns a list.',
+      'JSONPath of the value in the response, and `-> *.id` returns a list. For `cas`, it is the path of a value that says whether it has succeeded.',
   );
 
 const fields = z.record(z.string(), z.union([z.string(), z.number(), z.boolean()]));
@@ -155,6 +155,13 @@ export const requestKeys = {
     .describe(
       'Requests that each client sends after `setup`. Each client keeps its own captured variables and cookies.',
     ),
+  refusals: z
+    .array(whole(300, 599))
+    .optional()
+    .describe(
+      'With a built-in model: the statuses which promise that a request had no effect, such as `[307, 503]`. By default, only ' +
+        'statuses from 400 to 499 do. After any other response that is not a clear success, the outcome is unknown.',
+    ),
   observe: steps
     .optional()
     .describe(
@@ -205,6 +212,7 @@ export interface RequestSettings {
   readonly variables?: Readonly<Record<string, unknown[] | { readonly min: number; readonly max: number }>>;
   readonly setup?: readonly WrittenStep[];
   readonly login?: readonly WrittenStep[];
+  readonly refusals?: readonly number[];
   readonly observe?: readonly WrittenStep[];
   readonly leftOut?: Readonly<Record<string, readonly string[]>>;
 }

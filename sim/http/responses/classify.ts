@@ -16,7 +16,9 @@ const byStatus: Readonly<Record<number, AnswerKind>> = {
   503: 'unavailable',
 };
 
-const tooManyRequests = 429;
+const [accepted, tooManyRequests] = [202, 429];
+/** A request has timed out, perhaps while it was being carried out. 499 is the status of nginx for that. */
+const timedOut = [408, 499];
 /** A `Retry-After` of this many seconds says that the client has used up a quota. A service that is only busy asks for less. */
 const quotaSecondsMin = 5;
 
@@ -24,12 +26,24 @@ export function classify(request: Outgoing, response: Response): Received['answe
   const { status, headers } = response;
   const label = String(status);
   if (status === request.expectedStatus) return { kind: 'success', label };
+  if (request.model?.refusals.includes(status)) return { kind: 'unavailable', label };
+  if (request.model !== undefined && isUnclear(request.model, response))
+    return { kind: 'failed', label: status < 300 && status !== accepted ? `${status} with ${JSON.stringify(response.body).slice(0, 60)}` : label };
   if (status === tooManyRequests)
     return { kind: Number(headers.get('retry-after')) >= quotaSecondsMin ? 'exhausted' : 'busy', label };
   if (status >= 400) return { kind: byStatus[status] ?? (status < 500 ? 'rejected' : 'error'), label };
   return reportsOnlyErrors(request, response)
     ? { kind: 'failed', label: `${status} with errors` }
     : { kind: 'success', label };
+}
+
+/** Whether a response says neither that an operation has taken effect, nor that it has not, although it is no error of the server. */
+function isUnclear({ isBareCas }: NonNullable<Outgoing['model']>, { status, body }: Response): boolean {
+  if (status >= 400) return timedOut.includes(status);
+  if (status >= 300 || status === accepted) return true;
+  const fields = (typeof body === 'object' && body !== null ? body : { ok: body }) as Readonly<Record<string, unknown>>;
+  const isDenial = (name: string) => fields[name] === false && (isBareCas || /^(ok|success)$/.test(name));
+  return Boolean(fields.error) || Object.keys(fields).some(isDenial);
 }
 
 /** GraphQL (October 2021, §7.1) and JSON-RPC 2.0 (§5) report errors in the body of a response with the status 200. */

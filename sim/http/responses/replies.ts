@@ -27,23 +27,27 @@ interface Asked {
   readonly resultAt: string | undefined;
   /** An earlier attempt may have taken effect. */
   readonly wasRepeated: boolean;
+  /** The scenario lists the status of the response among those that have no effect. */
+  readonly isRefusal: boolean;
 }
 
 /**
  * For the operations of a model, such as `get` and `put`. A request without a value reads, so its reply is in the body of the response.
  * Client errors say that a request had no effect; after other errors, that is unknown.
  */
-export function modelReply(response: Received, { value, resultAt, wasRepeated }: Asked): Reply {
+export function modelReply(response: Received, { value, resultAt, wasRepeated, isRefusal }: Asked): Reply {
   const { answer, body } = response;
   const isCompareAndSet = Array.isArray(value);
   if (answer.kind === 'success') {
-    // Reports of such operations show values, and a label only if something went wrong.
-    const success = { answer: { kind: answer.kind } };
-    if (value !== undefined) return isCompareAndSet ? { ok: true, ...success } : success;
-    return { value: resultAt === undefined ? valueIn(body) : valueAt(resultAt, body), ...success };
+    if (value === undefined) return { value: resultAt === undefined ? valueIn(body) : valueAt(resultAt, body), answer };
+    if (!isCompareAndSet) return { answer };
+    const ok = resultAt === undefined ? true : select(body, resultAt)[0]?.value;
+    // A repeated compare-and-set may have failed on the value that its first attempt wrote.
+    if (ok === undefined || (!ok && wasRepeated)) throw unknownOutcome({ ...response, answer: { ...answer, kind: 'failed' } });
+    return { ok: Boolean(ok), answer };
   }
   if (value === undefined && answer.kind === 'missing') return { value: null, answer };
-  if (isServerFailure(answer.kind) || answer.kind === 'failed' || wasRepeated) throw unknownOutcome(response);
+  if ((isServerFailure(answer.kind) && !isRefusal) || answer.kind === 'failed' || wasRepeated) throw unknownOutcome(response);
   if (isCompareAndSet && answer.kind === 'conflict') return { ok: false, answer };
   throw Object.assign(new Refused(`status ${answer.label}`), { answer });
 }

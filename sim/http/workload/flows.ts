@@ -1,6 +1,7 @@
 /** What clients do with the requests that a scenario lists. */
 
-import type { WorkloadContext } from '../../scenario/catalogue/content.ts';
+import type { Reader, WorkloadContext } from '../../scenario/catalogue/content.ts';
+import { operateOnKeys } from '../../scenario/catalogue/key-writes.ts';
 import type { Invocation } from '../../scenario/catalogue/session.ts';
 import { think } from '../../scenario/catalogue/think.ts';
 import type { Flow, RequestTemplate } from '../requests/plan.ts';
@@ -8,8 +9,11 @@ import type { Bindings } from './memory.ts';
 import { isSuccess, type Sent, type User } from './user.ts';
 import { lasting } from './variables.ts';
 
-/** Flows at the rate of the scenario, as operations on keys with numbers as values. */
-export async function runAtRate(context: WorkloadContext, user: User): Promise<void> {
+/**
+ * Flows at the rate of the scenario, as operations on keys with numbers as values.
+ * @param isStore whether all requests are operations of the model `kv` on a key
+ */
+export async function runAtRate(context: WorkloadContext, user: User, isStore: boolean): Promise<void> {
   const { host, plan } = user;
   const { keys, options } = context;
   const quietMs = Number(options.writesUntil) || Number.POSITIVE_INFINITY;
@@ -18,6 +22,8 @@ export async function runAtRate(context: WorkloadContext, user: User): Promise<v
   const reads = plan.flows.filter(({ steps }) => !steps.some(hasValue));
   /** The last known value of each key, so that a `cas` can succeed. */
   const seen = new Map<string, unknown>();
+  const hasCas = plan.flows.some(({ weight, steps }) => weight > 0 && steps[0]!.name === 'cas');
+  const operate = operateOnKeys(context, hasCas, (invocation) => user.repeat(invocation));
   for (;;) {
     await think(context, host);
     const flow = choose(
@@ -27,6 +33,10 @@ export async function runAtRate(context: WorkloadContext, user: User): Promise<v
     if (flow === undefined) continue;
     const hasKey = ({ variables }: RequestTemplate) => variables.includes('key');
     const key = flow.steps.some(hasKey) ? keys[host.random.below(keys.length, 'key')]! : '';
+    if (isStore) {
+      await operate(flow.steps[0]!.name, key);
+      continue;
+    }
     let value: number | undefined;
     const reply = await runFlow(user, flow.steps, (request) => {
       value = hasValue(request) ? context.fresh() : undefined;
@@ -41,6 +51,18 @@ export async function runAtRate(context: WorkloadContext, user: User): Promise<v
     if (reply !== undefined && reply.ok !== false) seen.set(key, value ?? reply.value);
   }
 }
+
+/** For the final reads: sends each read of the scenario, for every key that an operation has named. */
+export const readerOf = (user: User): Reader => ({
+  perform: (invocation) => user.repeat(invocation),
+  async readBack({ history, ask }) {
+    const keys = [...new Set(history.flatMap(({ key }) => key ?? []))];
+    for (const { name: f, isRead, variables } of usable(user, user.plan.flows).flatMap(({ steps }) => steps)) {
+      if (!isRead && f !== 'get' && f !== 'read') continue;
+      for (const key of variables.includes('key') ? keys : [undefined]) await ask({ f, ...(key && { key }) });
+    }
+  },
+});
 
 /** Stops at the first request that does not succeed. Returns the last reply. */
 async function runFlow(

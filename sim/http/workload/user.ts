@@ -4,6 +4,7 @@ import type { ProgramClient } from '../../../protocols/clients.ts';
 import { hashText } from '../../../protocols/hash.ts';
 import type { Host } from '../../../protocols/host.ts';
 import type { WorkloadContext } from '../../scenario/catalogue/content.ts';
+import { ServerChoice } from '../../scenario/catalogue/server-choice.ts';
 import type { Invocation, Reply, Session } from '../../scenario/catalogue/session.ts';
 import type { Gate } from '../../scenario/interruption.ts';
 import { drawHangUpMs, type Sender, sendWithRetries } from '../client/exchange.ts';
@@ -62,6 +63,8 @@ interface UserOptions {
   readonly plan: RequestPlan;
   /** Whether operations contain whole requests and responses, rather than the keys and values of a model. */
   readonly recordsResponses: boolean;
+  /** Set if operations belong to a built-in model: the statuses which promise that a request had no effect. */
+  readonly refusals: readonly number[] | undefined;
 }
 
 interface SendOptions {
@@ -85,6 +88,8 @@ export class User {
   readonly references: References;
   readonly #context: WorkloadContext<ProgramClient>;
   readonly #recordsResponses: boolean;
+  readonly #refusals: UserOptions['refusals'];
+  readonly #choice: ServerChoice | undefined;
   readonly #client: ProgramClient;
   readonly #identity: Identity;
   /** A session records one operation at a time. */
@@ -93,11 +98,13 @@ export class User {
   constructor(
     context: WorkloadContext<ProgramClient>,
     host: Host<never>,
-    { plan, recordsResponses }: UserOptions,
+    { plan, recordsResponses, refusals }: UserOptions,
   ) {
     this.host = host;
     this.plan = plan;
     this.#recordsResponses = recordsResponses;
+    this.#refusals = refusals;
+    this.#choice = context.isCluster ? new ServerChoice(context, host) : undefined;
     this.memory = context.shared!(createMemory);
     this.variables = new Variables(context, plan);
     this.references = new References(context, this.memory);
@@ -114,7 +121,7 @@ export class User {
   }
 
   /** Performs an operation of a script or of another run. Does nothing if it refers to a response that this run lacks. */
-  async repeat(invocation: Invocation, gate?: Gate): Promise<void> {
+  async repeat(invocation: Invocation, gate?: Gate): Promise<Reply | undefined> {
     const { f, value } = invocation;
     const {
       label: _,
@@ -128,7 +135,7 @@ export class User {
       template === undefined
         ? [...flows.flatMap(({ steps }) => steps), ...observe].find(({ name }) => name === f)!
         : unlisted(f, template, Object.keys(bindings));
-    await this.perform(request, bindings, invocation, { gate });
+    return (await this.perform(request, bindings, invocation, { gate }))?.reply;
   }
 
   /**
@@ -193,9 +200,12 @@ export class User {
           note.wasRepeated = true;
         },
       };
+      const refusals = this.#refusals;
+      const isBareCas = Array.isArray(recorded.value) && request.resultAt === undefined;
+      const replicas = this.#choice && { choice: this.#choice, servers: this.#context.servers };
       const response = await sendWithRetries(
-        { operation: label, ...this.sender({ jar }) },
-        outgoing,
+        { operation: label, ...(replicas && { replicas }), ...this.sender({ jar }) },
+        refusals === undefined ? outgoing : { model: { refusals, isBareCas }, ...outgoing },
         retries,
       ).catch((error) => {
         result.error = error;
@@ -208,6 +218,7 @@ export class User {
         value,
         resultAt: request.resultAt,
         wasRepeated: note.wasRepeated === true,
+        isRefusal: refusals?.includes(response.status) === true,
       });
     };
     const reply = await gate(label, () => this.#record(recorded, exchange));

@@ -2,16 +2,18 @@
 
 import { type ProgramClient, programClients } from '../../../protocols/clients.ts';
 import type { Host } from '../../../protocols/host.ts';
-import { duration } from '../../../protocols/options.ts';
 import type { ConfiguredWorkload, Workload, WorkloadContext } from '../../scenario/catalogue/content.ts';
+import { patientProgress } from '../../scenario/catalogue/grace.ts';
+import { preservingWrites, writesOption } from '../../scenario/catalogue/key-writes.ts';
 import { think } from '../../scenario/catalogue/think.ts';
 import type { WorkloadSpec } from '../../scenario/scenario.ts';
 import { isComparedSerially } from '../../scenario/serial.ts';
+import { timeoutOption } from '../../scenario/temporary.ts';
 import { patientAnswers } from '../checks.ts';
 import { requestIssues } from '../requests/issues.ts';
 import { type RequestSettings, requestKeys } from '../requests/notation.ts';
 import { planRequests, type RequestPlan } from '../requests/plan.ts';
-import { runAtRate } from './flows.ts';
+import { readerOf, runAtRate } from './flows.ts';
 import { prepare, runTurns, type WorkloadFunctions } from './functions.ts';
 import { createMemory } from './memory.ts';
 import { serialSupportOf } from './serial-support.ts';
@@ -34,12 +36,11 @@ const unconfigured: Workload<ProgramClient> = {
       default: 0,
       about: 'After this time, clients only send requests that have no value. Use 0 to disable this.',
     },
-    // Less than the check `progress` allows by default.
-    timeout: duration(2000, 'How long a client waits for a response.'),
+    timeout: timeoutOption,
+    writes: writesOption,
   },
   checks: ['connections-returned', 'requests-answered', 'progress', 'graceful-shutdown'],
-  // Long enough for the usual circuit breakers and reconnection delays, which last up to half a minute.
-  checkOptions: { ...patientAnswers, progress: { grace: 60_000 } },
+  checkOptions: { ...patientAnswers, ...patientProgress },
   program: () => () => {},
 };
 
@@ -56,7 +57,14 @@ function configure(
   const plan = planRequests(settings);
   const steps = plan.flows.flatMap((flow) => flow.steps);
   const recordsResponses = isComparedSerially(spec);
-  const userOn = (context: Context, host: Host<never>) => new User(context, host, { plan, recordsResponses });
+  const refusals = spec.model === undefined || recordsResponses ? undefined : (settings.refusals ?? []);
+  const userOn = (context: Context, host: Host<never>) => new User(context, host, { plan, recordsResponses, refusals });
+  const clientOn = (context: Context, host: Host<never>) => {
+    const user = userOn(context, host);
+    if (refusals !== undefined) context.offerReader?.(host, readerOf(user));
+    return user;
+  };
+  const isStore = spec.model === 'kv' && steps.every(({ name, variables }) => ['get', 'put', 'cas', 'delete'].includes(name) && variables.includes('key'));
   const hasSetUp = recordsResponses || (settings.setup ?? settings.login ?? settings.run) !== undefined;
   const functionsOf = (context: Context) => instantiate && context.shared!(instantiate);
 
@@ -66,6 +74,7 @@ function configure(
       operations: [...steps, ...plan.observe].map(({ name }) => name),
       mustReadBack: spec.model === undefined,
     }),
+    ...(isStore && { preserving: preservingWrites }),
     requiredOperations: plan.flows.flatMap((flow) =>
       flow.weight === 0 ? [] : flow.steps.map(({ name }) => name),
     ),
@@ -79,13 +88,13 @@ function configure(
       return failure;
     },
     program: (context) => (host: Host<never>) => {
-      const [user, functions] = [userOn(context, host), functionsOf(context)];
+      const [user, functions] = [clientOn(context, host), functionsOf(context)];
       return functions === undefined
-        ? runAtRate(context, user)
+        ? runAtRate(context, user, isStore)
         : runTurns(user, functions, () => think(context, host));
     },
     performer(context, host) {
-      const user = userOn(context, host);
+      const user = clientOn(context, host);
       return (invocation, gate) => user.repeat(invocation, gate);
     },
     routeOf: (context, id) => context.shared!(createMemory).notes.get(id)?.route,

@@ -128,6 +128,7 @@ export class EventLoop {
         this.#drain();
         if (!this.isRunning) throw ended;
       },
+      noteTimer: (ms, isCleared) => this.#host.noteTimer(ms, isCleared),
       alarm: () => {
         this.#isTimerDue = true;
         if (this.#isStalled) return;

@@ -1,6 +1,7 @@
 /** What libuv does for the module `timers`, of which each thread has a copy: it keeps one alarm, and calls back. */
 import type { Clock, Timer } from '../../../protocols/host.ts';
-import { derive, type NodeLibrary, nodeInternals } from '../node-library.ts';
+import { derive, type NodeLibrary, nodeInternals, type Untyped } from '../node-library.ts';
+import { mainGlobal } from '../realm/intrinsics.ts';
 import type { ThreadClock } from './clock.ts';
 
 /** What timers need of their event loop. */
@@ -10,12 +11,29 @@ interface Loop {
   drain(): void;
   /** Called in a new event when a timer is due. */
   alarm(): void;
+  /** See `ProcessHost.noteTimer`. */
+  noteTimer(ms: number, isCleared: boolean): void;
 }
 
 interface Callbacks {
   /** Returns when the next timer is due, negated if it is not referenced; 0 if there is none. */
   processTimers(nowMs: number): number;
   processImmediate(): void;
+}
+
+/** Node's modules run in another realm than programs. On behalf of a program, they only set timers that resolve a promise or abort a signal. */
+const isOfNode = (callback: () => void): boolean =>
+  Object.getPrototypeOf(callback) === mainGlobal.Function.prototype && !['', 'abort'].includes(callback.name);
+
+/** A module in which one function first passes its timer to a listener. */
+function watched(exports: Untyped, name: string, listener: (timer: unknown) => void): unknown {
+  exports[name] = new Proxy(exports[name], {
+    apply(original, self, args) {
+      listener(args[0]);
+      return Reflect.apply(original, self, args);
+    },
+  });
+  return exports;
 }
 
 export class TimerBinding {
@@ -44,7 +62,17 @@ export class TimerBinding {
         toggleTimerRef() {},
         toggleImmediateRef() {},
       });
-    library.add({ copies: /^(timers|timers\/promises|internal\/timers)$/, bindings: { timers } });
+    const modules = {
+      'internal/timers': () =>
+        watched(library.evaluate('internal/timers'), 'insert', (timer) => this.#note(timer, false)),
+      timers: () => watched(library.evaluate('timers'), 'clearTimeout', (timer) => this.#note(timer, true)),
+    };
+    library.add({ copies: /^timers\/promises$/, modules, bindings: { timers } });
+  }
+
+  #note(timer: Untyped, isCleared: boolean): void {
+    const { _onTimeout: callback, _idleTimeout: ms, _destroyed: hasFired } = timer ?? {};
+    if (typeof callback === 'function' && !hasFired && !isOfNode(callback)) this.#loop.noteTimer(ms, isCleared);
   }
 
   get immediates(): number {

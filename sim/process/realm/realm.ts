@@ -47,6 +47,8 @@ const monitorKey = Symbol.for('skerry.assert');
 
 export class Realm {
   readonly global = createContext(constants.DONT_CONTEXTIFY) as Global;
+  /** What the main module exports, once it has been loaded. */
+  mainExports = (): Readonly<Record<string, unknown>> => ({});
   readonly #intrinsics = new Intrinsics(this.global);
   readonly #project: Project;
   readonly #simulated: Simulated;
@@ -112,7 +114,9 @@ export class Realm {
       set: (other) => Object.defineProperty(process, 'mainModule', { value: other, writable: true }),
       configurable: true,
     });
-    return this.#loader.run(file, text).pending;
+    const { pending, exports } = this.#loader.run(file, text);
+    this.mainExports = exports;
+    return pending;
   }
 
   /** Like `run`, after the modules that `--require` and `--import` name. */

@@ -2,6 +2,7 @@
 
 import type { AnyProgram, Host, HostId } from '../../../protocols/host.ts';
 import type { Reader, SetUpFailure, WorkloadContext } from '../../scenario/catalogue/content.ts';
+import { isCluster } from '../../scenario/cluster.ts';
 import { clientIds, hostsOf, keyNames } from '../../scenario/hosts.ts';
 import { alarm } from '../../world/machines/host.ts';
 import type { Incarnation } from '../../world/machines/incarnation.ts';
@@ -84,7 +85,7 @@ export class Clients {
 
   #createContext(): WorkloadContext {
     const { scenario, system, workload, world, recorder, recovery } = this.run;
-    const { clients, keys, options } = scenario.workload;
+    const { clients, keys } = scenario.workload;
     const connect = workload.needs.of(system);
     if (connect === undefined) throw new TypeError(`${system.name} has no ${workload.needs.name} client`);
     const servers = hostsOf(system, scenario).servers.map(({ id }) => id);
@@ -96,8 +97,14 @@ export class Clients {
       get thinkUs() {
         return Math.round((1_000_000 * clients) / recovery.settings.workload.rate);
       },
+      get options() {
+        return recovery.settings.workload.options;
+      },
+      get isRecovering() {
+        return recovery.phaseUs !== undefined;
+      },
+      isCluster: isCluster(scenario),
       keys: keyNames(keys),
-      options,
       connect: (host: Host<never>) => connect(host, servers, scenario.options as never),
       session: (host) => recorder.session(host),
       shared<T>(create: () => T) {

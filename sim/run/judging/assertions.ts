@@ -6,6 +6,12 @@ import type { World } from '../../world/world.ts';
 
 const monitorKey = Symbol.for('skerry.assert');
 
+/** What `skerry/assert` passes to its monitor. */
+type Call =
+  | [kind: 'always' | 'sometimes', isTrue: boolean, name: string]
+  | [kind: 'expose', view: () => object]
+  | [kind: 'log', event: string, detail: object | undefined];
+
 export class Assertions {
   /** Whether each `sometimes` was true, by name. */
   readonly sometimes: Record<string, boolean> = {};
@@ -36,12 +42,15 @@ export class Assertions {
     });
   }
 
-  readonly #check = (kind: 'always' | 'sometimes', isTrue: boolean, name: string): void => {
+  readonly #check = (...call: Call): void => {
     const host = this.#world.runningHost();
     // The code of a killed program may keep running for a moment. Ignore its assertions.
     if (host === undefined) return;
-    const { up, files } = this.#world.machine(host);
-    if (!up) return;
+    const { incarnation, files } = this.#world.machine(host);
+    if (incarnation === undefined) return;
+    if (call[0] === 'expose') return incarnation.exposeProgram(call[1]);
+    if (call[0] === 'log') return incarnation.log(call[1], call[2]);
+    const [kind, isTrue, name] = call;
     this.hasAsserted = true;
     if (kind === 'sometimes') {
       this.sometimes[name] = isTrue || this.sometimes[name] === true;

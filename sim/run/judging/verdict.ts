@@ -2,7 +2,7 @@
 
 import type { Violation } from '../../check/index.ts';
 import type { Stop } from '../../kernel/loop.ts';
-import { hasQuorum } from '../../scenario/machines/spec.ts';
+import { soleProtocol } from '../../scenario/machines/spec.ts';
 import { finishedRun, type Run } from '../build.ts';
 import { testCheck } from '../driver.ts';
 import type { GuardReports, Judgement } from '../outcome.ts';
@@ -84,8 +84,8 @@ const isRecording = ({ scenario: { nemesis, seeds, faults }, seed }: Run): boole
 function vacuity({ scenario, workload, seed, driver, recorder, script }: Run): RunReason[] {
   const mayFail =
     driver.controlsRun ||
-    // With `atLeast.operations` at 0, a scenario may test that operations fail. A random workload on a quorum must still get some through.
-    (scenario.atLeast.operations === 0 && (driver.isScripted || !hasQuorum(scenario.machines))) ||
+    // With `atLeast.operations` at 0, a scenario may test that operations fail. A random workload on a protocol must still get some through.
+    (scenario.atLeast.operations === 0 && (driver.isScripted || !soleProtocol(scenario.machines))) ||
     // For a workload without operations, the sweep decides whether anything was tested.
     workload.operations?.length === 0 ||
     // An exploration needs successful operations in its first run only.

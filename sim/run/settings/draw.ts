@@ -9,10 +9,13 @@
 import type { OptionTable } from '../../../protocols/options.ts';
 import type { Choices, Odds } from '../../kernel/choices.ts';
 import { alternativesOf, countsOf } from '../../scenario/alternatives.ts';
-import { type Catalogue, entryOf } from '../../scenario/catalogue/catalogue.ts';
+import type { Catalogue } from '../../scenario/catalogue/catalogue.ts';
+import type { Workload } from '../../scenario/catalogue/content.ts';
+import { isClusterOfPrograms } from '../../scenario/cluster.ts';
 import { type System, systemOf } from '../../scenario/machines/system.ts';
 import { writeOption } from '../../scenario/notation/options.ts';
-import { formatOdds, rounded } from '../../scenario/notation/units.ts';
+import { formatDuration, formatOdds, rounded } from '../../scenario/notation/units.ts';
+import { workloadOf } from '../../scenario/notation/workload-model.ts';
 import { writeDistribution, writeReorder } from '../../scenario/notation/write-values.ts';
 import { isOpen } from '../../scenario/open.ts';
 import type { Changes, Scenario, TemporarySetting } from '../../scenario/scenario.ts';
@@ -46,8 +49,8 @@ interface Pace {
   readonly operationUs: number;
 }
 
-/** One seed in so many keeps the default of all times, which makes a long, quiet run. */
-const longSeeds = 32;
+/** One seed in so many keeps the default of all times, which makes a long, quiet run. For programs, it costs as much as fifty short ones. */
+const longSeeds = { protocols: 32, programs: 256 };
 /** About the most operations and faults of a run whose length the scenario has fixed. */
 const operationsMax = 1000;
 const faultsMax = 100;
@@ -60,6 +63,7 @@ class Draws {
   readonly #choices: Choices;
   readonly #options: DrawOptions;
   readonly #system: System;
+  readonly #workload: Workload;
   readonly #isContended: boolean;
   readonly #settings: ChosenSetting[] = [];
 
@@ -68,6 +72,7 @@ class Draws {
     this.#choices = choices;
     this.#options = options;
     this.#system = systemOf(scenario, options.catalogue);
+    this.#workload = workloadOf(scenario.workload, options.catalogue);
     this.#isContended = choices.chance(options.contention, 'draw contention');
   }
 
@@ -91,12 +96,14 @@ class Draws {
     this.#drawSystem();
     const clients = this.#drawWorkload();
     this.#drawCore();
-    const isShort = timescales !== undefined && this.#below('length', longSeeds) > 0;
+    const seeds = longSeeds[isClusterOfPrograms(this.#scenario) ? 'programs' : 'protocols'];
+    const isShort = timescales !== undefined && this.#below('length', seeds) > 0;
     const pace = isShort ? this.#drawPace(timescales) : this.#usualPace();
     if (isShort) {
       this.#drawRate(pace, this.#drawDensity(pace), clients);
       this.#drawLength(pace, timescales);
       this.#drawPreserving();
+      this.#drawPatience(pace);
     }
     this.#drawDisks(pace);
     this.#drawLinks(pace);
@@ -126,7 +133,7 @@ class Draws {
     if (clients !== workload.clients) this.#set('workload.clients', clients, { workload: { clients } });
     const keys = this.#isContended ? 1 : this.#pick('workload.keys', [workload.keys, 1, 1, 2, 2, 3, 12]);
     if (keys !== workload.keys) this.#set('workload.keys', keys, { workload: { keys } });
-    const { options } = entryOf('workload', this.#options.catalogue.workloads, workload.type);
+    const { options } = this.#workload;
     const quarters = this.#pick('workload', this.#isContended ? [0, 0, 2] : [0, 2, 3]);
     this.#drawOptions('workload', options, quarters, (values) => ({ workload: { options: values } }));
     return this.#isOpen('workload.clients') ? clients : workload.clients;
@@ -134,16 +141,20 @@ class Draws {
 
   /** Only in short runs: a long one would leave hundreds of keys to read back. */
   #drawPreserving(): void {
-    const { preserving } = entryOf(
-      'workload',
-      this.#options.catalogue.workloads,
-      this.#scenario.workload.type,
-    );
+    const { preserving } = this.#workload;
     if (preserving === undefined || !this.#isOpen('duration') || !this.#isOpen('workload.keys')) return;
     const path = `workload.${preserving.option}`;
     const value = this.#pick(path, [undefined, ...preserving.values]);
     if (value !== undefined)
       this.#set(path, value, { workload: { options: { [preserving.option]: value } } });
+  }
+
+  /** A client that keeps waiting for a server which is cut off would miss most of a short run. */
+  #drawPatience({ timeoutUs, operationUs }: Pace): void {
+    if (!isClusterOfPrograms(this.#scenario)) return;
+    const us = rounded(Math.max(timeoutUs, 4 * operationUs) * this.#pick('workload.timeout', [4, 2, 2]));
+    const changes = { workload: { options: { timeout: us / 1000 } } };
+    this.#setTemporarily('workload.timeout', formatDuration(us), changes);
   }
 
   /** @param quarters the share of the options that change */
@@ -267,7 +278,7 @@ class Draws {
     const shortRunEvents = rounded(
       startEvents + operationEvents * this.#pick('duration', [32, 32, 64, 64, 128]),
     );
-    const { isTimed } = entryOf('workload', this.#options.catalogue.workloads, this.#scenario.workload.type);
+    const { isTimed } = this.#workload;
     const durationUs = Math.max(this.#scenario.durationUs, isTimed ? 0 : 16 * timeoutUs);
     this.#set('duration', `${shortRunEvents} events`, { durationUs, shortRunEvents });
   }

@@ -157,6 +157,11 @@ export interface WorkloadContext<Client = unknown> {
    */
   offerReader?(host: Host<never>, reader: Reader): void;
 
+  /** Whether the faults are over. Available only in simulations. */
+  readonly isRecovering?: boolean;
+  /** Whether the servers are a cluster, which may have a leader. Available only in simulations. */
+  readonly isCluster?: boolean;
+
   /** The options of the workload. */
   readonly options: OptionValues;
   /** Creates a client of the kind that the workload needs. */

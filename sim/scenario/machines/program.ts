@@ -6,7 +6,7 @@ import { map, positiveDuration, text, whole } from '../notation/values.ts';
 import type { MachineKind } from './kind.ts';
 import type { ProgramSpec } from './spec.ts';
 
-const variables = z.record(z.string(), z.union([z.string(), z.number(), z.boolean()]));
+export const variables = z.record(z.string(), z.union([z.string(), z.number(), z.boolean()]));
 
 const asTexts = (env: z.output<typeof variables>) =>
   Object.fromEntries(Object.entries(env).map(([key, value]) => [key, String(value)]));

@@ -106,9 +106,6 @@ export function soleProtocol(machines: Machines): ProtocolSpec | undefined {
   return first?.kind === 'protocol' && second === undefined ? first : undefined;
 }
 
-/** Whether all servers belong to one protocol, so that a majority of them means something. */
-export const hasQuorum = (machines: Machines): boolean => soleProtocol(machines) !== undefined;
-
 /** `./broadcast.js#maelstrom` is a program for Maelstrom, which a protocol wraps. */
 export const isMaelstromNode = (protocol: string): boolean =>
   splitModulePath(protocol).protocol === 'maelstrom';

@@ -3,7 +3,7 @@ import type { Protocol, Role } from '../../../protocols/protocol.ts';
 import { combine, type Part } from '../../../protocols/system.ts';
 import { type Catalogue, entryOf } from '../catalogue/catalogue.ts';
 import { readOptions } from '../notation/options.ts';
-import { entriesOf, hasQuorum, type Machines, systemName, unnamed } from './spec.ts';
+import { entriesOf, type Machines, soleProtocol, systemName, unnamed } from './spec.ts';
 
 /** A role is called like its entry. The roles of a protocol in the short form keep their names, and the system has its options. */
 export type System = Omit<Protocol, 'guarantee'>;
@@ -17,7 +17,7 @@ export function systemOf({ machines }: { readonly machines: Machines }, catalogu
   const others = Object.entries(machines).flatMap(([name, spec]): [string, Role][] =>
     spec.kind === 'protocol' ? [] : [[name, entryOf('machine', catalogue.roles ?? new Map(), name)(spec)]],
   );
-  const assumes = hasQuorum(machines) ? parts[0]?.protocol.assumes : undefined;
+  const assumes = soleProtocol(machines) && parts[0]?.protocol.assumes;
   return {
     name: systemName(machines),
     about: `Machines: ${Object.keys(machines).join(', ')}.`,

@@ -2,10 +2,11 @@
 import type { Assumptions, Protocol } from '../../../protocols/protocol.ts';
 import type { NemesisKind } from '../../world/spec.ts';
 import type { Catalogue } from '../catalogue/catalogue.ts';
+import { callsFunctions, isCluster } from '../cluster.ts';
 import { nemesis as nemesisSection } from '../faults/nemesis.ts';
-import { hasQuorum, isMaelstromNode, type Machines, shortForm, soleProtocol } from '../machines/spec.ts';
+import { entriesOf, isMaelstromNode, type Machines, shortForm, soleProtocol } from '../machines/spec.ts';
 import { nothingRequired } from '../regression.ts';
-import type { Scenario } from '../scenario.ts';
+import type { Scenario, WorkloadSpec } from '../scenario.ts';
 import { isComparedSerially } from '../serial.ts';
 import type { Sections } from './schema.ts';
 import { type DataMap, isMap } from './source.ts';
@@ -21,27 +22,30 @@ export function withDefaults(parsed: Sections, written: DataMap, catalogue: Cata
   const machines = given.protocol === undefined ? given.machines : shortForm(given.protocol);
   if (machines === undefined) return given;
   const { protocol } = soleProtocol(machines) ?? {};
-  if (protocol === undefined) return forAnySystem({ ...given, machines }, written, catalogue);
+  // Protocols and libraries are meant to survive faults, so they get some unless the file says what happens.
+  const isFaultTolerant = protocol === undefined ? callsFunctions(given) : !isMaelstromNode(protocol);
   const sections = {
     ...given,
     machines,
-    ...(impliesNemesis(protocol, written) && { nemesis: nemesisSection.parse({}) }),
+    ...(isFaultTolerant && !describesRun(written) && { nemesis: nemesisSection.parse({}) }),
   };
+  if (protocol === undefined) return forAnySystem(sections, written, catalogue);
   const known = catalogue.protocols.get(protocol);
   return known === undefined ? sections : withAssumptions(sections, written, known);
 }
 
-/** Whether the scenario gets a default nemesis. Protocols should survive faults, so they do unless the file says what happens. */
-function impliesNemesis(protocol: string, written: DataMap): boolean {
-  const hasScript = isMap(written.workload) && 'script' in written.workload;
-  const isDescribed = ['nemesis', 'faults', 'regression'].some((key) => key in written);
-  return !hasScript && !isDescribed && !isMaelstromNode(protocol);
-}
+const describesRun = (written: DataMap): boolean =>
+  (isMap(written.workload) && 'script' in written.workload) ||
+  ['nemesis', 'faults', 'regression'].some((key) => key in written);
 
-/** Machines of several kinds have no majority: any of them may be down, all must recover, and clients do only what the file says. */
+/**
+ * Nothing says what such machines promise, so all must recover, and clients do only what the file says. Any of them may be down, unless
+ * they are a cluster, which gets nothing done without a majority.
+ */
 function forAnySystem(sections: Sections, written: DataMap, { workloads }: Catalogue): Sections {
   const { nemesis, core, workload } = sections;
   const isLimited = isMap(written.nemesis) && 'budget' in written.nemesis;
+  const hasMajority = isCluster(sections) && entriesOf(sections.machines!, 'program').some(([, { count }]) => count > 2);
   const described = [...workloads.values()].find(({ notation }) =>
     Object.keys(workload ?? {}).some((key) => Object.hasOwn(notation?.keys ?? {}, key)),
   );
@@ -49,7 +53,7 @@ function forAnySystem(sections: Sections, written: DataMap, { workloads }: Catal
     ...sections,
     ...(workload && { workload: Object.assign({ type: described?.name ?? 'none' }, workload) }),
     ...(core && !('core' in written) && { core: 'all' }),
-    ...(nemesis && !isLimited && { nemesis: { ...nemesis, down: 'none' } }),
+    ...(nemesis && !isLimited && !hasMajority && { nemesis: { ...nemesis, down: 'none' } }),
   };
 }
 
@@ -82,6 +86,6 @@ export function withoutMajority(scenario: Scenario, written: DataMap): Scenario 
   return { ...scenario, nemesis: { ...nemesis, down: 'none' } };
 }
 
-/** Whether clients can read back at the end of a run. Programs, and runs that are compared serially, have final reads of their own. */
-export const readsBack = (machines: Machines, workload: { readonly model?: string | undefined }): boolean =>
-  hasQuorum(machines) && !isComparedSerially(workload);
+/** Whether clients can read back at the end of a run. Runs that are compared serially have final reads of their own. */
+export const readsBack = (machines: Machines, workload: Pick<WorkloadSpec, 'model'> & { readonly type?: string | undefined }): boolean =>
+  isCluster({ machines, workload }) && !isComparedSerially(workload);

@@ -37,7 +37,7 @@ export function readScenario(value: unknown, options: ParseOptions): Parsed {
 
 /** The parts of a scenario that may name files with code. */
 export interface Programs extends Partial<Pick<Scenario, 'machines' | 'invariants'>> {
-  readonly workload?: Pick<Scenario['workload'], 'settings'>;
+  readonly workload?: Partial<Pick<Scenario['workload'], 'type' | 'settings'>>;
 }
 
 /** What a draft runs. Its modules must be loaded before it can be parsed. The workload's settings are not validated yet. */
@@ -51,7 +51,7 @@ export function programsOf(draft: Draft, catalogue: Catalogue, set: readonly str
   return {
     machines: check(sections.machines, source.root.machines, []).data,
     invariants: check(sections.invariants, source.root.invariants, []).data,
-    ...(isMap(workload) && { workload: { settings: workload } }),
+    ...(isMap(workload) && { workload: { type: String(workload.type), settings: workload } }),
   };
 }
 

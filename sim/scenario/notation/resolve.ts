@@ -11,7 +11,7 @@ import type { Check, Workload } from '../catalogue/content.ts';
 import { workloadKeys } from '../catalogue/validation.ts';
 import { hostsOf } from '../hosts.ts';
 import { invariantIssues } from '../invariants.ts';
-import { hasQuorum, type MachineSpec, unnamed } from '../machines/spec.ts';
+import { type MachineSpec, unnamed } from '../machines/spec.ts';
 import { type System, systemOf } from '../machines/system.ts';
 import { isModulePath } from '../module-path.ts';
 import { listed } from '../nearest.ts';
@@ -561,7 +561,7 @@ class Resolver {
     const { readBack, machines, workload } = this.#sections;
     if (readBack === undefined || machines === undefined || workload === undefined) return;
     if (readsBack(machines, workload)) return;
-    const message = `readBack has no effect together with ${hasQuorum(machines) ? 'model: self' : 'machines other than a single protocol'}`;
+    const message = `readBack has no effect together with ${isComparedSerially(workload) ? 'model: self' : 'machines that are not a cluster'}`;
     this.#reject(['readBack'], { code: 'no-effect', message, hint: 'remove it' });
   }
 

@@ -1,4 +1,5 @@
 /** Ways to make a scenario smaller or simpler. Each yields candidates, the most effective first. */
+import { isClusterOfPrograms } from '../../scenario/cluster.ts';
 import type { HostId } from '../../../protocols/host.ts';
 import { conditions } from '../../scenario/conditions.ts';
 import { clientIds } from '../../scenario/hosts.ts';
@@ -69,6 +70,8 @@ const within = (scenario: Scenario, durationUs: number): Scenario => ({
 
 /** Fewer servers, but enough for the protocol, and all that the core and the operations name. */
 export const nodes: Reduction = function* (scenario, { system }) {
+  // The others would go on looking for a replica that is missing.
+  if (isClusterOfPrograms(scenario)) return;
   for (const [role, count] of Object.entries(scenario.nodes)) {
     for (const fewer of [1, 2, 3, 4, 5, 7]) {
       if (fewer >= count) break;

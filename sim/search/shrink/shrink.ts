@@ -10,10 +10,10 @@ import { causeOf, focusedOn } from '../../run/judging/causes.ts';
 import type { Outcome } from '../../run/outcome.ts';
 import type { ChosenSetting } from '../../run/settings/chosen.ts';
 import type { Catalogue } from '../../scenario/catalogue/catalogue.ts';
+import { hasShortRuns } from '../../scenario/cluster.ts';
 import type { Scenario, ScriptedOperation } from '../../scenario/index.ts';
 import { systemOf } from '../../scenario/machines/system.ts';
 import { workloadOf } from '../../scenario/notation/workload-model.ts';
-import { isProtocol } from '../../scenario/open.ts';
 import { asRegression } from '../../scenario/regression.ts';
 import type { TimedFault } from '../../world/spec.ts';
 import { methodOf } from '../method.ts';
@@ -279,7 +279,7 @@ class Search {
     }
     const isCutShort = this.#spending.isSpent(1);
     await this.#softenReadBack();
-    const necessity = await (isProtocol(this.#best) ? this.#necessityWithTimings() : this.#necessity());
+    const necessity = await (hasShortRuns(this.#best) ? this.#necessityWithTimings() : this.#necessity());
     const outcome = await this.#trial(this.#best, this.#seed, 'full');
 
     const draws = isCutShort || this.#isCostly ? undefined : await this.#decisiveDraws(outcome);
@@ -341,7 +341,7 @@ class Search {
   /** Replaces what the links do at random by the few single faults that the failure needs. */
   async #singleOutPackets(): Promise<void> {
     const { loss, reorder } = this.#best.network;
-    if (loss[0] + reorder.odds[0] === 0 || !isProtocol(this.#best) || this.#needsLoad || this.#isOver) return;
+    if (loss[0] + reorder.odds[0] === 0 || !hasShortRuns(this.#best) || this.#needsLoad || this.#isOver) return;
     const { record } = await this.#trial(this.#best, this.#seed, 'full');
     if (record?.mishaps === undefined || record.mishaps.length > mishapsMax) return;
     if (await this.#breaks(withSingleFaults(this.#best, record), 0))

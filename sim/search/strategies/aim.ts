@@ -2,7 +2,7 @@
 
 import type { RandomStream } from '../../kernel/choices.ts';
 import type { Stage } from '../../run/strategy.ts';
-import { hasQuorum } from '../../scenario/machines/spec.ts';
+import { isCluster } from '../../scenario/cluster.ts';
 import type { Nemesis, PlannedFault } from '../../world/faults/nemesis.ts';
 import type { Machine } from '../../world/machines/machine.ts';
 import { Timeouts } from '../../world/machines/timeouts.ts';
@@ -13,8 +13,8 @@ import { killOf } from './events/kill-moments.ts';
 /** Learns timeouts while the run goes on, so that they include those which a seed has drawn, and those which only follow a fault. */
 export function watchTimeouts({ world, scenario }: Pick<Stage, 'world' | 'scenario'>): Timeouts {
   const timeouts = new Timeouts();
-  // Only the timers of a single protocol are worth aiming at. Those of ordinary programs mostly belong to their libraries.
-  if (hasQuorum(scenario.machines)) world.observers.subscribe({ wait: (us) => timeouts.note(us) });
+  // Only the timers of a cluster are worth aiming at. Those of a service mostly belong to its connection pools.
+  if (isCluster(scenario)) world.observers.subscribe({ wait: (us) => timeouts.note(us) });
   return timeouts;
 }
 

@@ -11,7 +11,7 @@ import type { HostId } from '../../../protocols/host.ts';
 import type { RandomStream } from '../../kernel/choices.ts';
 import type { Stage, Strategy } from '../../run/strategy.ts';
 import { replicasAmong } from '../../scenario/hosts.ts';
-import { hasQuorum } from '../../scenario/machines/spec.ts';
+import { isCluster } from '../../scenario/cluster.ts';
 import { isOpen } from '../../scenario/open.ts';
 import { createSampler, medianUs } from '../../world/distribution.ts';
 import type { Nemesis } from '../../world/faults/nemesis.ts';
@@ -94,7 +94,7 @@ class Splits {
     this.#replicas = replicas;
     this.#timeouts = watchTimeouts(stage);
     const random = stage.world.choices.stream('majorities');
-    const isOneCluster = hasQuorum(stage.scenario.machines);
+    const isOneCluster = isCluster(stage.scenario);
     const allowed = isOneCluster ? allowedFates(nemesis) : [];
     const create = (wanted: readonly Fate[], spans: readonly FaultSpan[]) =>
       new MessageFaults(stage, nemesis, {

@@ -5,6 +5,7 @@ import type { Nemesis } from '../../world/faults/nemesis.ts';
 import type { Machine } from '../../world/machines/machine.ts';
 import type { Timeouts } from '../../world/machines/timeouts.ts';
 import type { MessageKind, Packet } from '../../world/network/packet.ts';
+import { Segment } from '../../world/sockets/segments.ts';
 import type { FaultOf } from '../../world/spec.ts';
 import { onAcknowledgedWrite, restartInstantly, watchTimeouts } from './aim.ts';
 
@@ -114,9 +115,9 @@ export class MessageFaults {
       restartInstantly(sender, label, nemesis, world);
       return;
     }
-    // A call takes the first reply, and ignores all others.
+    // A call takes the first reply, and ignores all others. TCP ignores every copy.
     if (
-      (isReply(packet) && fate === 'copied') ||
+      ((isReply(packet) || packet.carrier instanceof Segment) && fate === 'copied') ||
       ![sender, receiver].some((host) => nemesis.permissions.mayStrike(host))
     )
       return;
@@ -186,7 +187,10 @@ export class MessageFaults {
       turn: ({ index, incarnation }) => {
         const isBack = index === machine.index && machine.boots > boots && incarnation !== undefined;
         // A program reads its disk before it listens.
-        if (!isBack || !(isSender || incarnation.handlers[packet.kind.number] !== undefined)) return;
+        const listens =
+          incarnation?.handlers[packet.kind.number] !== undefined ||
+          (packet.carrier !== undefined && world.network.stackOf(index).open.size > 0);
+        if (!isBack || !(isSender || listens)) return;
         unsubscribe();
         release(isSender ? random.below(this.#nemesis.typicalGapUs) : 0);
       },

@@ -4,7 +4,7 @@
  */
 
 import type { Strategy } from '../../run/strategy.ts';
-import { hasQuorum } from '../../scenario/machines/spec.ts';
+import { isCluster } from '../../scenario/cluster.ts';
 import { allowsFault } from '../../world/faults/permissions.ts';
 import { someOf, startThinned } from './aim.ts';
 import { allowedFates, MessageFaults, spans } from './message-faults.ts';
@@ -12,8 +12,8 @@ import { allowedFates, MessageFaults, spans } from './message-faults.ts';
 export const messages: Strategy = {
   name: 'messages',
   about: 'Individual messages are lost, arrive much later, or are followed by a restart.',
-  appliesTo: ({ nemesis, machines = {} }) =>
-    hasQuorum(machines) &&
+  appliesTo: ({ nemesis, ...system }) =>
+    isCluster(system) &&
     nemesis !== undefined &&
     (allowsFault(nemesis, 'packet') || allowsFault(nemesis, 'kill')),
   contention: [1, 6],

@@ -6,7 +6,7 @@
 import type { HostId } from '../../../protocols/host.ts';
 import type { Stage, Strategy } from '../../run/strategy.ts';
 import { replicasAmong } from '../../scenario/hosts.ts';
-import { hasQuorum } from '../../scenario/machines/spec.ts';
+import { isCluster } from '../../scenario/cluster.ts';
 import { createSampler } from '../../world/distribution.ts';
 import type { Nemesis } from '../../world/faults/nemesis.ts';
 import { allowsFault } from '../../world/faults/permissions.ts';
@@ -16,8 +16,8 @@ import { allowedFates, isReply, MessageFaults } from './message-faults.ts';
 export const overlaps: Strategy = {
   name: 'overlaps',
   about: 'Two quorums overlap in one machine, which keeps restarting.',
-  appliesTo: ({ nemesis, machines = {} }) =>
-    hasQuorum(machines) &&
+  appliesTo: ({ nemesis, ...system }) =>
+    isCluster(system) &&
     nemesis !== undefined &&
     allowsFault(nemesis, 'kill') &&
     allowsFault(nemesis, 'partition', 'bridge'),

@@ -6,7 +6,7 @@
 
 import type { Strategy } from '../../run/strategy.ts';
 import { replicasAmong } from '../../scenario/hosts.ts';
-import { hasQuorum } from '../../scenario/machines/spec.ts';
+import { isCluster } from '../../scenario/cluster.ts';
 import { allowsFault } from '../../world/faults/permissions.ts';
 import type { Packet } from '../../world/network/packet.ts';
 import type { World } from '../../world/world.ts';
@@ -17,8 +17,8 @@ import { starveMessages } from './starvation.ts';
 export const quorums: Strategy = {
   name: 'quorums',
   about: 'Each broadcast reaches only a bare majority in time.',
-  appliesTo: ({ nemesis, machines = {} }) =>
-    hasQuorum(machines) &&
+  appliesTo: ({ nemesis, ...system }) =>
+    isCluster(system) &&
     nemesis !== undefined &&
     (allowsFault(nemesis, 'packet', 'loss') || allowsFault(nemesis, 'packet', 'delay')),
   contention: [1, 2],
@@ -53,21 +53,28 @@ const fateMixes: readonly (readonly Fate[])[] = [
 
 const spanMixes: readonly (readonly FaultSpan[])[] = [['retry'], ['write'], ['retry', 'write', 'timeout']];
 
-/** Calls `task` when a machine has sent requests of one kind to all other replicas at the same instant. */
+/** A program sends the parts of a broadcast within this time: it may have to look up each name first. */
+const broadcastUsMax = 1000;
+
+/** Calls `task` when a machine has sent requests of one kind to all other replicas at once. */
 function onBroadcast(
   world: World,
   replicas: ReadonlySet<number>,
   task: (packets: readonly Packet[]) => void,
 ): void {
-  let packets: Packet[] = [];
-  let sentUs = -1;
+  const latest = new Map<string | undefined, { readonly packets: Packet[]; readonly untilUs: number }>();
   world.observers.subscribe({
     departure(packet) {
-      const { role, kind, from, to } = packet;
+      const { role, kind, from, to, carrier } = packet;
       if ((role !== 'send' && role !== 'call') || !replicas.has(to)) return;
-      const [first] = packets;
-      if (sentUs !== world.nowUs || first?.kind !== kind || first.from !== from) packets = [];
-      sentUs = world.nowUs;
+      const source = carrier && `${from} ${kind.number}`;
+      let broadcast = latest.get(source);
+      const first = broadcast?.packets[0];
+      if (first?.kind !== kind || first.from !== from || world.nowUs > broadcast!.untilUs) {
+        broadcast = { packets: [], untilUs: world.nowUs + (carrier ? broadcastUsMax : 0) };
+        latest.set(source, broadcast);
+      }
+      const { packets } = broadcast!;
       packets.push(packet);
       if (packets.length === replicas.size - Number(replicas.has(from))) task(packets);
     },

@@ -83,7 +83,7 @@ function intercept(fault: FaultOf<'packet'>, targets: readonly Machine[], contex
     matches: ({ from, to, kind }) =>
       isTarget[to] === 1 &&
       (fault.from === undefined || fault.from === world.names[from]) &&
-      (fault.message === undefined || fault.message === kind.name),
+      kind.isCalled(fault.message),
     fate,
     delayUs: fault.held
       ? undefined

@@ -54,6 +54,8 @@ export interface WorldContext {
   readonly handlerSites: HandlerSites;
   /** Whether the order of events at one instant is random, rather than first in, first out. */
   readonly hasRandomTies: boolean;
+  /** See `WorldSpec.hasReplicas`. */
+  readonly hasReplicas: boolean;
   readonly names: readonly HostId[];
   /** The `peers` of every machine. */
   readonly servers: readonly HostId[];

@@ -164,10 +164,7 @@ class SimulatedHost<W extends Wire> implements Host<W>, Omit<ProcessHost, keyof 
   }
 
   log(event: string, detail?: object): void {
-    const incarnation = this.#incarnation;
-    if (!incarnation.alive) return;
-    const { world, index } = incarnation.machine;
-    world.observers.trace('log', index, () => ({ name: this.#prefix + event, fields: { ...detail } }));
+    this.#incarnation.log(this.#prefix + event, detail);
   }
 
   exit(status: number, restartMs?: number, error?: Error): void {
@@ -196,6 +193,11 @@ class SimulatedHost<W extends Wire> implements Host<W>, Omit<ProcessHost, keyof 
       before?.();
       handler();
     };
+  }
+
+  noteTimer(ms: number, isCleared: boolean): void {
+    const { world, index } = this.#incarnation.machine;
+    if (world.hasReplicas) world.observers.waits(index, ms, isCleared);
   }
 
   afterWork(ms: number, task: () => void): void {
@@ -519,7 +521,8 @@ class SimulatedClock implements Clock {
     const timer = new SimulatedTimer(incarnation, task, dueUs);
     if (!incarnation.alive) return timer;
     timer.handle = machine.schedule(machine.clock.virtualUs(ms), eventKind.timer, timer);
-    machine.world.observers.waits(machine.index, ms, false);
+    // The event loop of a process sets one alarm for many timers, and reports those itself.
+    if (!machine.world.hasReplicas) machine.world.observers.waits(machine.index, ms, false);
     return timer;
   }
 }

@@ -47,6 +47,7 @@ export class Incarnation {
   /** The cached state of a program that exposes only its mounts. Each mount's view is only called when its part is read. */
   #mounts: { readonly count: number; readonly state: object } | undefined;
   #sockets: Sockets | undefined;
+  #programView: (() => object) | undefined;
 
   constructor(machine: MachineContext, number: number) {
     this.machine = machine;
@@ -98,6 +99,27 @@ export class Incarnation {
     } catch (error) {
       if (this.alive) world.dispatcher.uncaught(index, error);
     }
+  }
+
+  log(name: string, detail: object | undefined): void {
+    const { world, index } = this.machine;
+    if (this.alive) world.observers.trace('log', index, () => ({ name, fields: { ...detail } }));
+  }
+
+  /** For `expose` of `skerry/assert`. A view that throws is a mistake in the program, which no handler of the program may hide. */
+  exposeProgram(view: () => object): void {
+    const { world, index } = this.machine;
+    const guarded = (): object => {
+      try {
+        return this.#programView?.() ?? {};
+      } catch (error) {
+        this.#programView = () => ({});
+        world.observers.uncaught(index, error);
+        return {};
+      }
+    };
+    if (this.#programView === undefined) this.views.push({ prefix: '', view: guarded });
+    this.#programView = view;
   }
 
   /** What the program itself exposes, without its mounts. */

@@ -133,7 +133,7 @@ export class NetworkPath {
   *packetFaultsFor(packet: Packet): Generator<PacketFault> {
     if (this.packetFaults.length === 0 || this.#isHealed(packet)) return;
     for (const fault of this.packetFaults) {
-      if (fault.message !== undefined && fault.message !== packet.kind.name) continue;
+      if (!packet.kind.isCalled(fault.message)) continue;
       if (fault.hosts[packet.from] === 1 || fault.hosts[packet.to] === 1) yield fault;
     }
   }

@@ -5,8 +5,9 @@
 import type { HostId, Ratio } from '../../../protocols/host.ts';
 import type { Sockets } from '../sockets/api.ts';
 import { MessageTransport } from '../sockets/messages.ts';
+import { kindOfMessage } from '../sockets/payload.ts';
 import { Ports, type PortsContext } from '../sockets/ports.ts';
-import { SegmentPath } from '../sockets/segment-path.ts';
+import { SegmentPath, type Transport } from '../sockets/segment-path.ts';
 import type { NetworkStack, SocketOwner } from '../sockets/stack.ts';
 import type { NetworkSpec } from '../spec.ts';
 import type { Link } from './link.ts';
@@ -30,6 +31,8 @@ const loopbackUs = 5;
  * livelock.
  */
 const releasedAtOnceMax = 10_000;
+/** With more kinds than this, the names that are guessed for the messages of programs must be noise. */
+const kindsMax = 100;
 
 /** A datagram that its link has lost or delayed by chance, without any fault. Times are in virtual microseconds. */
 export interface Mishap {
@@ -70,7 +73,9 @@ export class Network {
     this.wire = new Wire(spec, context);
     this.path = this.wire.path;
     this.counters = this.wire.counters;
-    this.#segments = new SegmentPath(this.wire, spec, context, this.kinds('tcp/'));
+    this.#segments = new SegmentPath(this.wire, spec, context, this.kinds('tcp/'), (transport, bytes) =>
+      this.#kindOfData(transport, bytes),
+    );
     if (spec.transport === 'stream') this.#streams = new MessageTransport(this.#segments);
   }
 
@@ -84,7 +89,6 @@ export class Network {
       path: this.#segments,
       aliases: this.aliases,
       publishers: this.publishers,
-      kind: this.#kind('udp/data'),
       transmit: (packet) => this.#transmitAlone(packet),
       portsOn: (other) => this.#ports.get(other),
       socketsOn: (other) => this.#ports.get(other)?.datagramSockets ?? [],
@@ -347,10 +351,17 @@ export class Network {
     this.#context.observers.trace('held', packet.from, () => this.wire.describe(packet));
   }
 
-  #kind(name: string): MessageKind {
+  #kindOfData(transport: Transport, bytes: Uint8Array): MessageKind {
+    const general = transport === 'tcp' ? 'tcp/data' : 'udp/data';
+    const guessed = this.#context.hasReplicas ? kindOfMessage(bytes) : undefined;
+    const name = guessed === undefined ? general : `${transport}/${guessed}`;
+    return this.#kind(this.#kinds.size < kindsMax || this.#kinds.has(name) ? name : general, general);
+  }
+
+  #kind(name: string, alias?: string): MessageKind {
     let kind = this.#kinds.get(name);
     if (kind === undefined) {
-      kind = new MessageKind(name, this.#kinds.size, this.#context.names.length);
+      kind = new MessageKind(name, this.#kinds.size, this.#context.names.length, alias);
       this.#kinds.set(name, kind);
     }
     return kind;

@@ -83,6 +83,8 @@ export class MessageKind {
   /** The index of this kind in the table of handlers, from 0. It is -1 for replies, which have no handler. */
   readonly number: number;
   readonly hash: number;
+  /** For the data of sockets: the name that also stands for all other messages of its transport, `tcp/data` or `udp/data`. */
+  readonly alias: string | undefined;
   readonly #machines: number;
   /**
    * The number of packets sent on each link. Counters are single bytes for as long as that suffices, so that the links
@@ -91,11 +93,17 @@ export class MessageKind {
   #sent: Uint8Array | Uint32Array | undefined;
   #reply: MessageKind | undefined;
 
-  constructor(name: string, number: number, machines: number) {
+  constructor(name: string, number: number, machines: number, alias?: string) {
     this.name = name;
+    this.alias = alias;
     this.number = number;
     this.hash = hashText(name);
     this.#machines = machines;
+  }
+
+  /** Whether a fault that names these messages applies. One that names none applies to all. */
+  isCalled(name: string | undefined): boolean {
+    return name === undefined || name === this.name || name === this.alias;
   }
 
   /** The kind of the packets that reply to this one. */

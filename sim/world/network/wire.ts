@@ -50,6 +50,8 @@ export interface NetworkContext {
   readonly choices: Choices;
   readonly fingerprint: Fingerprint;
   readonly hasRandomTies: boolean;
+  /** See `WorldSpec.hasReplicas`. */
+  readonly hasReplicas: boolean;
   readonly nowUs: number;
   readonly loop: Loop;
   readonly order: EventOrder | undefined;

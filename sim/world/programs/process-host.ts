@@ -38,6 +38,8 @@ export interface ProcessHost extends Host<never> {
   uncaught(error: unknown): void;
   /** Adds a function that is called after each event, when all that the event made runnable has run. */
   onTurn(handler: () => void): void;
+  /** Says that the program has set or cleared a timer, so that faults can aim at its length. One that is cleared was a timeout. */
+  noteTimer(ms: number, isCleared: boolean): void;
   /** Like `clock.after`, for the end of work in the thread pool. After a stall, it need not keep its place among the timers. */
   afterWork(ms: number, task: () => void): void;
   /** Draws the order in which a thread handles what has arrived while it was blocked. */

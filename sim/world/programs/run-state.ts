@@ -5,6 +5,7 @@ import type { Observers } from '../observers.ts';
 import { Absences } from './absences.ts';
 import { Accesses } from './accesses.ts';
 import { Disturbances } from './disturbances.ts';
+import { ExportedFunctions } from './exported.ts';
 import type { ProgramInspector } from './inspector.ts';
 import { SetUp } from './set-up.ts';
 import { SqliteDatabases } from './sqlite-databases.ts';
@@ -23,6 +24,7 @@ export class SharedRunState {
   readonly disturbances = new Disturbances(() => this.nowUs);
   readonly accesses = new Accesses();
   readonly absences = new Absences();
+  readonly exported = new ExportedFunctions();
   readonly sqlite = new SqliteDatabases();
   /** The stores of services and mocks. */
   readonly stores = new Set<Store>();

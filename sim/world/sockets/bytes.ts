@@ -50,14 +50,3 @@ export function hashOf(bytes: Uint8Array): number {
   for (let at = 0; at < bytes.length; at += 1) hash = Math.imul(hash ^ bytes[at]!, 0x01000193);
   return hash;
 }
-
-/** How much of the data in a packet the trace contains. */
-const contentBytesMax = 2048;
-
-/** What the trace says about the data in a packet. */
-export function describeData(chunks: readonly Uint8Array[]): { bytes: number; content: string } {
-  let content = '';
-  for (const chunk of chunks)
-    content += String.fromCharCode(...chunk.subarray(0, contentBytesMax - content.length));
-  return { bytes: lengthOf(chunks), content };
-}

@@ -16,7 +16,7 @@ interface Retransmitter {
 }
 
 /** An ACK is never delivered as a packet, so traces do not show it and faults are not aimed at it. */
-const segmentTypes = ['connect', 'accept', 'data', 'end', 'reset', 'ack'] as const;
+const segmentTypes = ['connect', 'accept', 'end', 'reset', 'ack'] as const;
 type SegmentType = (typeof segmentTypes)[number];
 
 /** The size of the headers of a packet; see `Bandwidth`. */
@@ -45,17 +45,22 @@ export const packetOf = (
   carrier,
 });
 
+export type Transport = 'tcp' | 'udp';
+
 export class SegmentPath {
   readonly wire: Wire;
   readonly context: NetworkContext;
   /** The network stack of each machine. */
   readonly stacks: readonly NetworkStack[];
   readonly kinds: Readonly<Record<SegmentType, MessageKind>>;
+  /** The kind of what a program writes to a socket. */
+  readonly kindOfData: (transport: Transport, bytes: Uint8Array) => MessageKind;
   readonly retransmitters = new Set<Retransmitter>();
   readonly #resetOdds: Ratio;
 
-  constructor(wire: Wire, spec: NetworkSpec, context: NetworkContext, kinds: MessageKinds) {
+  constructor(wire: Wire, spec: NetworkSpec, context: NetworkContext, kinds: MessageKinds, kindOfData: SegmentPath['kindOfData']) {
     this.wire = wire;
+    this.kindOfData = kindOfData;
     this.context = context;
     this.stacks = context.names.map((_, index) => new NetworkStack(index));
     this.kinds = Object.fromEntries(segmentTypes.map((type) => [type, kinds.of(type)])) as this['kinds'];

@@ -2,7 +2,7 @@
  * A TCP connection that carries bytes. It keeps no boundaries between writes: those of one turn may share a segment, long ones are cut
  * at multiples of the segment size, and the program reads all that has arrived at once.
  */
-import type { Packet, SocketFacts } from '../network/packet.ts';
+import type { MessageKind, Packet, SocketFacts } from '../network/packet.ts';
 import type { PendingResult, SocketNotes } from '../programs/accesses.ts';
 import {
   type Endpoint,
@@ -11,7 +11,8 @@ import {
   type StreamHandler,
   type StreamSocket,
 } from './api.ts';
-import { ByteQueue, describeData, hashOf, joined } from './bytes.ts';
+import { ByteQueue, hashOf, joined } from './bytes.ts';
+import { describeData } from './payload.ts';
 import { KeepAlive, WindowProbes } from './probes.ts';
 import { packetOf, type SegmentPath } from './segment-path.ts';
 import type { SocketOwner } from './stack.ts';
@@ -61,6 +62,8 @@ export class TcpSocket extends Tcp implements StreamSocket {
   #holds: readonly { readonly offset: number }[] = [];
   /** The event of the last write. */
   #written = -1;
+  /** The kind of the last write. */
+  #kind: MessageKind | undefined = undefined;
   /** The state of this end's FIN. */
   #end: 'none' | 'due' | 'sent' = 'none';
   /** The state of the other end's FIN. */
@@ -145,10 +148,12 @@ export class TcpSocket extends Tcp implements StreamSocket {
 
   write(bytes: Uint8Array, afterMs = 0): boolean {
     const { context } = this.path;
-    if (!this.#plan.owner.effect(this.path.kinds.data)) return false;
+    const kind = this.path.kindOfData('tcp', bytes);
+    if (!this.#plan.owner.effect(kind)) return false;
     if (this.isBroken) throw new SocketError(this.#error ?? 'EPIPE');
     if (bytes.length > 0) {
       context.fingerprint.add(hashOf(bytes));
+      this.#kind = kind;
       this.#unsent.add(new Uint8Array(bytes));
       if (afterMs > 0) this.earliestUs = context.nowUs + Math.round(afterMs * 1000);
       else if (this.#written === context.loop.event) this.#fillLastSegment();
@@ -278,10 +283,11 @@ export class TcpSocket extends Tcp implements StreamSocket {
     const { path, from, to } = this;
     while (this.maySend && this.#unsent.length > 0 && this.#windowBytes > 0) {
       const count = this.#packetBytes(Math.min(this.#unsent.length, this.#windowBytes));
-      const packet = packetOf(path.kinds.data, from, to, undefined, this.#unsent.take(count), count);
+      const packet = packetOf(this.#kind!, from, to, undefined, this.#unsent.take(count), count);
       this.#sentBytes += count;
       this.#windowProbes?.stop();
       this.#windowProbes = undefined;
+      if (path.context.hasReplicas && !this.isLocal) path.context.observers.departs(packet);
       this.send(packet, count, this.#written);
     }
     if (this.maySend && this.#unsent.length === 0 && this.#end === 'due') {

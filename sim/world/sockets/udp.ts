@@ -18,7 +18,8 @@ import {
   type Endpoint,
   SocketError,
 } from './api.ts';
-import { describeData, hashOf } from './bytes.ts';
+import { hashOf } from './bytes.ts';
+import { describeData } from './payload.ts';
 import { packetOf, type SegmentPath } from './segment-path.ts';
 import type { NetworkStack, SocketOwner } from './stack.ts';
 import { localUs } from './tcp.ts';
@@ -31,7 +32,6 @@ const overheadBytes = 768;
 /** How a socket reaches others. */
 export interface DatagramRoutes {
   readonly path: SegmentPath;
-  readonly kind: MessageKind;
   transmit(packet: Packet): void;
   /** The open sockets of a machine. */
   socketsOn(machine: number): readonly UdpSocket[];
@@ -93,14 +93,15 @@ export class UdpSocket implements DatagramSocket, BoundSocket, Waiter {
     if (bytes.length > payloadBytesMax) throw new SocketError('EMSGSIZE');
     if (isBroadcast(address) && !this.broadcasts) throw new SocketError('EACCES');
     const { machine, source, destination } = this.#routeTo(address);
-    if (!this.#owner.effect(routes.kind)) return;
+    const kind = routes.path.kindOfData('udp', bytes);
+    if (!this.#owner.effect(kind)) return;
     routes.path.context.fingerprint.add(hashOf(bytes));
     const from = { address: source, port: this.local.port };
     const to = { address: destination, port };
     const copy = new Uint8Array(bytes);
     for (const receiver of isForMany(address) ? this.#audience(to) : [machine]) {
       if (receiver === this.#stack.index) this.#arrive(receiver, { bytes: copy, from }, to);
-      else routes.transmit(this.#packetTo(receiver, { bytes: copy, from }, to));
+      else routes.transmit(this.#packetTo(receiver, kind, { bytes: copy, from }, to));
     }
   }
 
@@ -140,8 +141,8 @@ export class UdpSocket implements DatagramSocket, BoundSocket, Waiter {
     return sockets.filter((socket) => socket.local.port === to.port && covers(socket, to.address));
   }
 
-  #packetTo(machine: number, { bytes, from }: Datagram, to: Endpoint): Packet {
-    const { kind, path } = this.#routes;
+  #packetTo(machine: number, kind: MessageKind, { bytes, from }: Datagram, to: Endpoint): Packet {
+    const { path } = this.#routes;
     const carrier = {
       arrive: (packet: Packet) => {
         path.context.dispatcher.arrived(packet);

@@ -1,0 +1,131 @@
+/** One client of a workload that calls the functions of programs. */
+import { type Host, type HostId, isRefused, Refused, TimedOut } from '../../protocols/host.ts';
+import type { Answer } from '../check/index.ts';
+import type { SetUpFailure, WorkloadContext } from '../scenario/catalogue/content.ts';
+import { ServerChoice } from '../scenario/catalogue/server-choice.ts';
+import type { Exporter } from '../world/programs/exported.ts';
+import type { ProcessHost } from '../world/programs/process-host.ts';
+
+/** Starts the program that a scenario names as `workload.run` on the machine of a client. */
+export type StartClient = (host: ProcessHost) => void;
+
+/** What a function has returned, and where. */
+export interface Returned {
+  readonly result: unknown;
+  readonly answer: Answer;
+  readonly process: Exporter;
+}
+
+/** Programs may take this long to load their main module. */
+const loadMsMax = 60_000;
+const labelLengthMax = 60;
+
+const createStarted = () => new Set<Host<never>>();
+
+export class Caller {
+  readonly host: ProcessHost;
+  readonly #context: WorkloadContext;
+  /** The machines on which it may find the functions. */
+  readonly #machines: readonly HostId[];
+  readonly #choice: ServerChoice;
+
+  /** @param startClient if given, the client calls a program of its own instead of those of the servers */
+  constructor(context: WorkloadContext, host: Host<never>, startClient: StartClient | undefined) {
+    this.host = host as ProcessHost;
+    this.#context = context;
+    this.#machines = startClient === undefined ? context.servers : [host.id];
+    this.#choice = new ServerChoice(context, host);
+    const started = context.shared!(createStarted);
+    if (!started.has(host)) startClient?.(this.host);
+    started.add(host);
+  }
+
+  /** The machines whose programs have exported a function, whether or not they still run. */
+  exporters(name: string): HostId[] {
+    return this.#machines.filter((id) => this.#processOn(id)?.find(name) !== undefined);
+  }
+
+  /** Resolves with whether a program has exported the function in time. */
+  async awaitExport(name: string, withinMs = Number.POSITIVE_INFINITY): Promise<boolean> {
+    const { clock } = this.host;
+    for (let waitedMs = 0; this.exporters(name).length === 0 && waitedMs < withinMs; ) {
+      const ms = 2 + Math.min(waitedMs / 4, 250);
+      await clock.sleep(ms);
+      waitedMs += ms;
+    }
+    return this.exporters(name).length > 0;
+  }
+
+  /** Says what is wrong unless programs export, for each of these lists, one of its functions. */
+  async tryOut(...needed: readonly (readonly string[])[]): Promise<SetUpFailure | undefined> {
+    await this.awaitExport(needed[0]![0]!, loadMsMax);
+    const missing = needed.find((names) => names.every((name) => this.exporters(name).length === 0));
+    if (missing === undefined) return undefined;
+    return {
+      path: ['workload', 'type'],
+      message: `no program exports a function called ${missing.join(' or ')}`,
+      hint: `write export async function ${missing[0]}(key) { … } in the file that the machines run, and let that file finish loading`,
+    };
+  }
+
+  /**
+   * Calls a function on one of the machines. If it is refused, the next machine is tried, as a client library would do.
+   * @throws Refused if it had no effect; any other error, with an `answer`, if its outcome is unknown
+   */
+  async call(name: string, args: readonly unknown[], timeoutMs?: number): Promise<Returned> {
+    const machines = this.exporters(name);
+    for (let left = machines.length; left > 0; left -= 1) {
+      const by = this.#choice.next(machines);
+      try {
+        const returned = await this.callOn(by, name, args, timeoutMs);
+        this.#choice.served(by);
+        return returned;
+      } catch (error) {
+        this.#choice.failed(by);
+        if (!isRefused(error) || left === 1) throw error;
+      }
+    }
+    throw new Refused(`no program exports ${name}`);
+  }
+
+  /** Like `call`, on a given machine. */
+  async callOn(
+    machine: HostId,
+    name: string,
+    args: readonly unknown[],
+    timeoutMs?: number,
+  ): Promise<Returned> {
+    const { host } = this;
+    const process = this.#processOn(machine)!;
+    const place = machine === host.id ? {} : { by: machine };
+    const task = process.isRunning ? process.find(name) : undefined;
+    if (task === undefined)
+      throw Object.assign(new Refused(), { answer: { kind: 'unavailable', label: 'not running', ...place } });
+    const returned = process.run(host, () => task(...args));
+    try {
+      const result = await (timeoutMs === undefined ? returned : this.#within(timeoutMs, returned));
+      return { result, answer: { kind: 'success', ...place }, process };
+    } catch (error) {
+      const output = String((error as Error | undefined)?.message ?? error);
+      const label = output.length > labelLengthMax ? `${output.slice(0, labelLengthMax)}…` : output;
+      const kind = isRefused(error) ? 'unavailable' : error instanceof TimedOut ? 'none' : 'error';
+      throw Object.assign(isRefused(error) ? new Refused() : new Error(), { answer: { kind, label, ...place }, output });
+    }
+  }
+
+  /** How long it waits for a function that should return soon. */
+  get timeoutMs(): number {
+    return Number(this.#context.options.timeout);
+  }
+
+  #within<T>(ms: number, promise: Promise<T>): Promise<T> {
+    return new Promise((resolve, reject) => {
+      const timer = this.host.clock.after(ms, () => reject(new TimedOut()));
+      promise.then(resolve, reject).finally(() => timer.cancel());
+    });
+  }
+
+  #processOn(machine: HostId): Exporter | undefined {
+    return this.host.run.exported.byMachine.get(machine);
+  }
+}

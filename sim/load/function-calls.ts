@@ -1,0 +1,21 @@
+/** Loads what the clients need to call the functions of programs. */
+import { createKvWorkload, createMutexWorkload } from '../functions/workloads.ts';
+import { loadCommand } from '../project/programs.ts';
+import { programSchema } from '../scenario/machines/program.ts';
+import type { ProcessHost } from '../world/programs/process-host.ts';
+import { joinModules, type WithMachines } from './machines.ts';
+
+/**
+ * Replaces the workloads `kv` and `mutex` by those that call functions.
+ * @throws ModuleError the program that `workload.run` names is missing or has a syntax error
+ */
+export async function withFunctionCalls({ catalogue, module }: WithMachines, { run, env }: Readonly<Record<string, unknown>> = {}): Promise<WithMachines> {
+  // Parsing the scenario reports what is wrong with these keys.
+  const { data: spec } = programSchema.safeParse({ run, env });
+  const client = spec && await loadCommand(spec, module.file, ['workload', 'run']);
+  const startClient = client && ((host: ProcessHost) => client.start(host, () => {}));
+  const workloads = new Map(catalogue.workloads);
+  for (const workload of [createKvWorkload(workloads.get('kv')!, startClient), createMutexWorkload(startClient)])
+    workloads.set(workload.name, workload);
+  return { catalogue: { ...catalogue, workloads }, module: (client?.modules ?? []).reduce(joinModules, module) };
+}

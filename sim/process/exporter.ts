@@ -1,0 +1,49 @@
+/** Lets a workload call the functions that the main module of a process exports. */
+import type { Host } from '../../protocols/host.ts';
+import type { Exporter } from '../world/programs/exported.ts';
+import type { ProcessHost } from '../world/programs/process-host.ts';
+import type { EventLoop } from './loop/event-loop.ts';
+
+type Exports = Readonly<Record<string, unknown>>;
+
+/** A result takes this long to reach its caller, so that no operation ends at the instant of its call. */
+const returnMs = 0.001;
+
+/** To be called when the main module has been loaded. A module without functions is left to end by itself. */
+export function offerExports(host: ProcessHost, loop: EventLoop, exports: Exports): void {
+  // The methods of an object need their `this`.
+  const owners = [exports.default, exports].filter((owner) => typeof owner === 'object' && owner !== null) as Exports[];
+  const ownerOf = (name: string) => owners.find((owner) => typeof owner[name] === 'function');
+  if (ownerOf('get') === undefined && ownerOf('acquire') === undefined) return;
+  loop.keepAliveWhile(() => true);
+  const waiting = new Set<(error: Error) => void>();
+  const endedError = () => new Error('its process ended');
+  void host.ended.then(() => {
+    for (const fail of waiting) fail(endedError());
+  });
+  const exporter: Exporter = {
+    get isRunning() {
+      return loop.isRunning;
+    },
+    find(name) {
+      const owner = ownerOf(name);
+      return owner && (owner[name] as () => unknown).bind(owner);
+    },
+    run: (caller: Host<never>, task) =>
+      new Promise((resolve, reject) => {
+        const settle = (action: () => void) => waiting.delete(fail) && caller.clock.after(returnMs, action);
+        const fail = (error: unknown) => settle(() => reject(error));
+        waiting.add(fail);
+        if (!loop.isRunning) fail(endedError());
+        // The code of a process that was killed may run on for a moment, but nobody learns what it returns.
+        loop.poll(() => {
+          (async () => task())().then(
+            (result) => loop.isRunning && settle(() => resolve(result)),
+            (error) => loop.isRunning && fail(error),
+          );
+        });
+      }),
+    sleep: (ms) => new Promise((resolve) => void host.clock.after(ms, loop.bind('Timeout', resolve))),
+  };
+  host.run.exported.byMachine.set(host.id, exporter);
+}

@@ -1,0 +1,72 @@
+/** Chooses the keys and values of the operations on a key-value store, whichever way they reach it. */
+import type { Option } from '../../../protocols/options.ts';
+import type { WorkloadContext } from './content.ts';
+import type { Invocation, Reply } from './session.ts';
+
+export const writesOption = {
+  type: 'choice',
+  of: ['overwrite', 'retire', 'chain'],
+  default: 'overwrite',
+  about:
+    'How to keep later writes from hiding a lost one. `retire`: once a write is acknowledged, a new key takes the place of its key. `chain`: every write is a cas that builds on the one before; without cas, keys are retired instead.',
+} as const satisfies Option;
+
+/** A chain leaves fewer keys to read back, and has found more. */
+export const preservingWrites = { option: 'writes', values: ['retire', 'chain', 'chain'] };
+
+const knownValues = () => new Map<string, unknown>();
+
+/** Replaces the key `a` by `a-2`, `a-3` and so on. Reads stay with a retired key until the next write begins. */
+function retiringKeys() {
+  const generations = new Map<string, number>();
+  const retired = new Set<string>();
+  const forRead = (name: string) => (generations.has(name) ? `${name}-${generations.get(name)}` : name);
+  return {
+    forRead,
+    forWrite(name: string) {
+      if (retired.has(forRead(name))) generations.set(name, (generations.get(name) ?? 1) + 1);
+      return forRead(name);
+    },
+    retire: (key: string) => retired.add(key),
+  };
+}
+
+/**
+ * Returns a function with which one client performs `get`, `put`, `cas` or `delete` on one of the workload's keys. Every write has a
+ * unique value, so that a read identifies the write that it returns.
+ */
+export function operateOnKeys(
+  { options: { writes }, fresh, shared = (create) => create() }: Pick<WorkloadContext, 'options' | 'fresh' | 'shared'>,
+  hasCas: boolean,
+  perform: (invocation: Invocation) => Promise<Reply | undefined>,
+): (wanted: string, name: string) => Promise<void> {
+  const isChained = writes === 'chain' && hasCas;
+  const keys = writes === 'overwrite' || isChained ? undefined : shared(retiringKeys);
+  /** The last known value of each key, so that a cas can succeed. */
+  const seen = isChained ? shared(knownValues) : knownValues();
+  return async (wanted, name) => {
+    const f = wanted !== 'get' && isChained ? 'cas' : wanted;
+    const key = (f === 'get' ? keys?.forRead(name) : keys?.forWrite(name)) ?? name;
+    if (f === 'get') {
+      const reply = await perform({ f, key });
+      if (reply !== undefined) seen.set(key, reply.value);
+    } else if (f === 'put') {
+      const value = fresh();
+      seen.set(key, value);
+      if ((await perform({ f, key, value })) !== undefined) keys?.retire(key);
+    } else if (f === 'cas') {
+      const to = fresh();
+      const reply = await perform({ f, key, value: [seen.get(key) ?? null, to] });
+      if (reply?.ok !== true) return;
+      seen.set(key, to);
+      keys?.retire(key);
+    } else {
+      seen.set(key, null);
+      await perform({ f, key });
+    }
+  };
+}
+
+/** What a read has returned, as a model sees it. Clients write numbers, which may return as text. */
+export const writtenValue = (value: unknown): unknown =>
+  typeof value === 'string' && /^-?\d+$/.test(value) ? Number(value) : (value ?? null);

@@ -1,0 +1,36 @@
+/** Which of several servers a client of a cluster turns to. */
+import type { Host, HostId } from '../../../protocols/host.ts';
+import type { WorkloadContext } from './content.ts';
+
+/**
+ * A client picks servers at random until one has failed it or sent it elsewhere. From then on it follows the one that served it last,
+ * which is the leader if there is one. Until the recovery phase it still tries others now and then, since they may answer wrongly.
+ */
+export class ServerChoice {
+  readonly #context: WorkloadContext;
+  readonly #host: Host<never>;
+  #serving: HostId | undefined;
+  #failed: HostId | undefined;
+
+  constructor(context: WorkloadContext, host: Host<never>) {
+    this.#context = context;
+    this.#host = host;
+  }
+
+  next(servers: readonly HostId[]): HostId {
+    const { random } = this.#host;
+    const strays = !this.#context.isRecovering && random.chance([1, 4], 'tries another server');
+    if (this.#failed === undefined || strays) return servers[random.below(servers.length, 'server')]!;
+    if (servers.includes(this.#serving!)) return this.#serving!;
+    return servers[(servers.indexOf(this.#failed) + 1) % servers.length]!;
+  }
+
+  served(server: HostId): void {
+    this.#serving = server;
+  }
+
+  failed(server: HostId): void {
+    this.#failed = server;
+    if (this.#serving === server) this.#serving = undefined;
+  }
+}

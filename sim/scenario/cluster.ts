@@ -1,0 +1,39 @@
+/** Which systems are clusters. This decides how they are searched, and never how a run is judged. */
+import { entriesOf, type Machines, protocolsOf, runsProcesses, soleProtocol } from './machines/spec.ts';
+import { isComparedSerially } from './serial.ts';
+
+interface Subject {
+  readonly machines?: Machines | undefined;
+  readonly workload?: { readonly type?: string | undefined; readonly model?: string | undefined } | undefined;
+}
+
+/** The workloads that can call the functions which a program exports. */
+const callers = ['kv', 'mutex'];
+
+/** Whether clients call the functions that programs export, instead of sending messages or requests. */
+export const callsFunctions = ({ machines = {}, workload }: Subject): boolean =>
+  callers.includes(workload?.type ?? '') && protocolsOf(machines).length === 0;
+
+/**
+ * Whether the system keeps its own state on several machines: a protocol, a library, or copies of a program. Copies that share a
+ * database or a disk have their state there, so they are a service instead.
+ */
+export function isCluster(subject: Subject): boolean {
+  const { machines = {}, workload = {} } = subject;
+  if (soleProtocol(machines) !== undefined) return true;
+  if (isComparedSerially(workload)) return false;
+  if (callsFunctions(subject)) return true;
+  return (
+    Object.values(machines).every(({ kind }) => kind !== 'service' && kind !== 'protocol') &&
+    entriesOf(machines, 'program').some(([, { count, disk }]) => count > 1 && disk === 'own')
+  );
+}
+
+/** Whether the machines of a cluster run ordinary programs. */
+export const isClusterOfPrograms = (subject: Subject): boolean =>
+  isCluster(subject) && soleProtocol(subject.machines ?? {}) === undefined;
+
+/** Whether runs are short and many: those of a cluster, unless they are compared serially or a Maelstrom node may take real time. */
+export const hasShortRuns = (subject: Required<Subject>): boolean =>
+  isClusterOfPrograms(subject) ||
+  (isCluster(subject) && !runsProcesses(subject.machines!) && !isComparedSerially(subject.workload!));

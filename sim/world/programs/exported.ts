@@ -1,0 +1,24 @@
+/** The functions that the main modules of programs export, for workloads that call them. */
+import type { Host, HostId } from '../../../protocols/host.ts';
+
+/** A process whose main module has been loaded. */
+export interface Exporter {
+  /** False once the process has ended. */
+  readonly isRunning: boolean;
+  /** Undefined unless the module, or the object that is its default export, has such a function. */
+  find(name: string): ((...args: unknown[]) => unknown) | undefined;
+  /**
+   * Runs a task as a callback of the process, and settles like its result in a later turn of the caller. No network lies in between.
+   * Rejects if the process ends first.
+   */
+  run<T>(caller: Host<never>, task: () => T | Promise<T>): Promise<T>;
+  /** For such tasks: resolves after this time, by the clock of the process. */
+  sleep(ms: number): Promise<void>;
+}
+
+export class ExportedFunctions {
+  /** Whether the workload calls functions. Only then are processes listed here, and kept alive for their callers. */
+  areCalled = false;
+  /** The latest process of each machine. */
+  readonly byMachine = new Map<HostId, Exporter>();
+}

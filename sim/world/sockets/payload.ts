@@ -1,0 +1,55 @@
+/**
+ * What the bytes of a socket say. The search treats messages of one kind alike, and reports show their contents. Both are guesses that
+ * need no knowledge of the protocol, and neither changes what a program receives.
+ */
+import { joined } from './bytes.ts';
+
+/** How much of a packet the trace contains, and how much is searched for a name. */
+const [contentBytesMax, nameBytesMax] = [2048, 400];
+
+/** What the trace says about the data in a packet. */
+export function describeData(chunks: readonly Uint8Array[]): { bytes: number; content: string } {
+  const bytes = joined(chunks);
+  return { bytes: bytes.length, content: textOf(bytes, contentBytesMax) };
+}
+
+/** The beginning of some data with one character for each byte, and without the frames of a WebSocket. */
+const textOf = (bytes: Uint8Array, most: number): string =>
+  String.fromCharCode.apply(null, (unframed(bytes, most) ?? bytes.subarray(0, most)) as number[]);
+
+/** The unmasked data of whole WebSocket frames (RFC 6455 §5.2). Undefined if the bytes are anything else. */
+function unframed(bytes: Uint8Array, most: number): number[] | undefined {
+  const data: number[] = [];
+  let at = 0;
+  while (bytes[at] === 0x81 || bytes[at] === 0x82) {
+    const [isMasked, short] = [bytes[at + 1]! >= 0x80, bytes[at + 1]! & 0x7f];
+    const length = short === 126 ? 256 * bytes[at + 2]! + bytes[at + 3]! : short;
+    const mask = at + (short === 126 ? 4 : 2);
+    const start = mask + (isMasked ? 4 : 0);
+    for (let index = 0; index < length && data.length < most; index += 1)
+      data.push(bytes[start + index]! ^ (isMasked ? bytes[mask + (index % 4)]! : 0));
+    at = start + length;
+  }
+  return at > 0 && at === bytes.length ? data : undefined;
+}
+
+const httpHead = /^(?:([A-Z]+)( \/[a-z]{3,20}(?=[ /?]))?\S* ?\S* HTTP\/1\.[01]|HTTP\/1\.[01] (\d{3}).*)\r\n/;
+/** A field that says what a message is, in JSON or MessagePack. */
+const typeField =
+  /(?:"|[\xa1-\xbf])_?(?:t|type|kind|action|method|cmd|command|op|event|rpc)(?:": ?"?|[\xa1-\xbf])([A-Za-z][A-Za-z._/-]{0,30}|\d\d?(?=[,}]))/g;
+/** Identifiers and numbers differ from one message to the next, so only plain words count. */
+const word = /(?<![\w-])[A-Za-z][A-Za-z_]{2,30}(?![\w-])/g;
+
+/**
+ * A name for the kind of a message, such as `appendEntries` or `POST /vote`. It comes from the fields that usually hold the type, or
+ * else from the first words. Undefined if the message has no words.
+ */
+export function kindOfMessage(bytes: Uint8Array): string | undefined {
+  const text = textOf(bytes, nameBytesMax);
+  const [head, method, path = '', status] = httpHead.exec(text) ?? [];
+  const body = head === undefined ? text : (text.split('\r\n\r\n', 2)[1] ?? '');
+  const types = [...body.matchAll(typeField)].map(([, type]) => type!);
+  const words = head === undefined && types.length === 0 ? (body.match(word) ?? []) : types;
+  const start = head === undefined ? [] : [status ?? method + path];
+  return [...start, ...words].slice(0, 2).join(' ') || undefined;
+}
