@@ -2,8 +2,11 @@
  * `skerry/host` defines the interface that you write protocols against. The simulator and `skerry/node` both implement it and are
  * tested with the same suite, so a protocol runs unmodified on either.
  *
- * A protocol must get time, randomness, files and messages only from its `Host`. It must not keep state in module-level
- * variables, because many machines and many runs share one process.
+ * A protocol must get files and messages only from its `Host`. It must not keep state in module-level variables, because many
+ * machines and many runs share one process.
+ *
+ * In a simulation, the global timers, `Date`, `performance.now` and `Math.random` belong to the machine that calls them, so a
+ * library that uses them runs unedited.
  *
  * @module skerry/host
  */
@@ -185,7 +188,7 @@ export interface Host<W extends Wire = Wire> {
    *
    * `view` is called after every event on this machine, and once more if a crash interrupts an event, so it must be cheap and
    * free of side effects. It can return live data structures instead of copies, because the result is not kept until the next
-   * event.
+   * event. It cannot use the global timers, `Date.now` or `Math.random`.
    *
    * HTML reports show `role`, `term` and other short values. To show more, include a `sketch` function that returns a `Sketch`.
    * It is called only in recorded runs.
@@ -233,7 +236,10 @@ export interface CallOptions {
  */
 export const clockResolutionMs = 0.001;
 
-/** A machine's clocks and timers. All times are in milliseconds and can be fractional. */
+/**
+ * A machine's clocks and timers. All times are in milliseconds and can be fractional. In a simulation, `Date.now`,
+ * `performance.now` and `setTimeout` use this clock, too.
+ */
 export interface Clock {
   /** Returns the wall-clock time since the Unix epoch. This clock can be wrong, drift, or jump forwards and backwards. */
   now(): number;

@@ -284,8 +284,8 @@ describe(isRelease ? 'next to the newest versions of its peers, on Node 24' : 'n
         roles: { node: { prefix: 'n', count: 1, program: () => (host) => void host.clock.after(5, task) } },
       });
       test.each([
-        ['Date.now', () => Date.now()],
-        ['setTimeout', () => setTimeout(() => {}, 1)],
+        ['WeakRef', () => new WeakRef({})],
+        ['did not catch Error: 2026', () => setTimeout(() => { throw new Error(new Date().getUTCFullYear()); }, 200)],
         ['process.hrtime', () => process.hrtime()],
         ['did not catch Error: lost', () => void Promise.reject(new Error('lost'))],
       ])('%s', async (what, task) => {

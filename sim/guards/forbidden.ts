@@ -1,12 +1,20 @@
-/** What a simulated program must not use, and what it uses instead. `guards.ts` enforces these tables. */
+/**
+ * What a simulated program must not use, and what it uses instead. `guards.ts` enforces these tables, except that a machine
+ * which runs a protocol gets the functions in `machine-globals.ts` during its turns.
+ */
+import { isMachineTimer } from './machine-globals.ts';
 
 export interface Forbidden {
-  /** What to use instead: the end of the sentence `Date.now is not available in a simulated program: …`. */
+  /** What to use instead: the end of the sentence `fetch is not allowed in a simulated program: …`. */
   readonly instead: string;
   /** Only these calls are forbidden; all calls if omitted. */
   readonly when?: (args: readonly unknown[], isNew: boolean) => boolean;
 }
 
+/** The advice for a function that a machine would have got. */
+export const outsideTurn =
+  'only the code that a machine runs has timers, a clock and random numbers; checks, invariants and exposed views do not';
+const clearing: Forbidden = { instead: outsideTurn, when: ([timer]) => isMachineTimer(timer) };
 const now = 'use host.clock.now() for wall time, or host.clock.elapsed() to measure durations';
 const timer = 'use host.clock.after(ms, task) or await host.clock.sleep(ms)';
 const random = 'use host.random.below(limit, label) or host.random.chance(odds, label)';
@@ -22,15 +30,15 @@ const collected = 'garbage collection is not deterministic; use an ordinary refe
 
 /** The forbidden globals, by their path from the global object. They are replaced while protocol code runs. */
 export const globals: Readonly<Record<string, Forbidden>> = {
-  Date: { instead: now, when: (args, isNew) => !isNew || args.length === 0 },
-  'Date.now': { instead: now },
+  Date: { instead: outsideTurn, when: (args, isNew) => !isNew || args.length === 0 },
+  'Date.now': { instead: outsideTurn },
   'Temporal.Now.instant': { instead: now },
   'Temporal.Now.zonedDateTimeISO': { instead: now },
   'Temporal.Now.plainDateTimeISO': { instead: now },
   'Temporal.Now.plainDateISO': { instead: now },
   'Temporal.Now.plainTimeISO': { instead: now },
   'Temporal.Now.timeZoneId': { instead: machine },
-  'performance.now': { instead: now },
+  'performance.now': { instead: outsideTurn },
   'performance.timeOrigin': { instead: now },
   'performance.mark': { instead: now },
   'performance.measure': { instead: now },
@@ -40,15 +48,18 @@ export const globals: Readonly<Record<string, Forbidden>> = {
   'console.timeEnd': { instead: now },
   'Intl.DateTimeFormat.prototype.format': { instead: now, when: ([date]) => date === undefined },
   'Intl.DateTimeFormat.prototype.formatToParts': { instead: now, when: ([date]) => date === undefined },
-  setTimeout: { instead: timer },
-  setInterval: { instead: timer },
-  setImmediate: { instead: timer },
-  'AbortSignal.timeout': { instead: 'use an AbortController, and host.clock.after to abort it' },
+  setTimeout: { instead: outsideTurn },
+  setInterval: { instead: outsideTurn },
+  setImmediate: { instead: outsideTurn },
+  clearTimeout: clearing,
+  clearInterval: clearing,
+  clearImmediate: clearing,
+  'AbortSignal.timeout': { instead: outsideTurn },
   'Atomics.wait': { instead: timer },
   'Atomics.waitAsync': { instead: timer },
-  'Math.random': { instead: random },
-  'crypto.randomUUID': { instead: random },
-  'crypto.getRandomValues': { instead: random },
+  'Math.random': { instead: outsideTurn },
+  'crypto.randomUUID': { instead: outsideTurn },
+  'crypto.getRandomValues': { instead: outsideTurn },
   'crypto.subtle': {
     instead: 'it finishes at an unpredictable real time; use the synchronous functions of node:crypto',
   },
@@ -84,7 +95,10 @@ export const modules: Readonly<Record<string, ForbiddenModule>> = {
   http: { instead: network },
   https: { instead: network },
   http2: { instead: network },
-  timers: { instead: timer, only: ['setTimeout', 'setInterval', 'setImmediate'] },
+  timers: {
+    instead: outsideTurn,
+    only: ['setTimeout', 'setInterval', 'setImmediate', 'clearTimeout', 'clearInterval', 'clearImmediate'],
+  },
   'timers/promises': { instead: timer },
   child_process: { instead: 'a simulated program cannot start processes; move the work to another machine' },
   cluster: { instead: 'a simulated program cannot start processes; move the work to another machine' },

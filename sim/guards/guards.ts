@@ -1,5 +1,6 @@
 /**
  * Keeps protocol code from using real time, real randomness and the outside world. A *slice* is an uninterrupted piece of
+ * a run.
  *
  * Invariants
  * 1. Nothing is guarded outside a slice: globals are restored (but see `keepWrappers`), and wrappers pass calls through.
@@ -8,7 +9,8 @@
  */
 
 import { createRequire, syncBuiltinESMExports } from 'node:module';
-import { allowed, type Forbidden, globals, modules, processFunctions } from './forbidden.ts';
+import { allowed, type Forbidden, globals, modules, outsideTurn, processFunctions } from './forbidden.ts';
+import { type GlobalsSource, machineGlobals } from './machine-globals.ts';
 import {
   framesOf,
   isOwnFrame,
@@ -29,9 +31,10 @@ export interface HeldGuards extends Guards {
 type AnyFunction = (...args: unknown[]) => unknown;
 type Owner = Record<PropertyKey, unknown>;
 
-/** Reports the first forbidden call in a slice, even if the program catches the error. */
 interface Sentry {
-  report(report: NondeterminismReport): void;
+  /** Reports the first forbidden call in a slice, even if the program catches the error. Without it, nothing is forbidden. */
+  report?(report: NondeterminismReport): void;
+  machineInTurn(): GlobalsSource | undefined;
 }
 
 /** The guard of the current slice. */
@@ -49,8 +52,12 @@ let restoreModules = () => {};
  * Wraps the functions of Node's modules, including named imports such as `import { readFileSync } from 'node:fs'`, and
  * returns the guards that a pump switches on and off around each slice.
  * @param onNondeterminism hears of the first source of nondeterminism only; what it does itself is not guarded
+ * @param machineInTurn the machine whose protocol code is running, if any
  */
-export function holdGuards(onNondeterminism: (report: NondeterminismReport) => void): HeldGuards {
+export function holdGuards(
+  onNondeterminism: (report: NondeterminismReport) => void,
+  machineInTurn: Sentry['machineInTurn'] = () => undefined,
+): HeldGuards {
   // Streams that are created while `fs` is wrapped would keep the wrappers.
   void process.stdout;
   void process.stderr;
@@ -59,6 +66,7 @@ export function holdGuards(onNondeterminism: (report: NondeterminismReport) => v
   let held = true;
   let isReported = false;
   const sentry: Sentry = {
+    machineInTurn,
     report(first) {
       if (isReported) return;
       isReported = true;
@@ -112,12 +120,15 @@ export function keepWrappers(): () => void {
   return swapOut;
 }
 
-/** Like `whileLoading`, for an instance of a program that is created in the middle of a slice. */
+/** Like `whileLoading`, for an instance of a program that is created in the middle of a slice. It gets the globals of its machine. */
 export function whileInstantiating<T>(create: () => T): T {
+  const sentry = armed;
   swapIn();
+  armed = sentry && { machineInTurn: sentry.machineInTurn };
   try {
-    return unguarded(create);
+    return create();
   } finally {
+    armed = sentry;
     swapOut();
   }
 }
@@ -146,19 +157,28 @@ export function unguarded<T>(task: () => T): T {
 
 /** Reports a forbidden call and returns the error to throw; undefined if no slice is open, or if Node itself made the call. */
 function caught(what: string, instead: string): NondeterminismError | undefined {
-  const sentry = armed;
-  if (sentry === undefined) return undefined;
+  const tell = armed?.report;
+  if (tell === undefined || isCalledByNode()) return undefined;
   return unguarded(() => {
-    const frames = framesOf(stackHere());
-    // For example, Node calls setImmediate through the public module when it handles an uncaught error, and
-    // `assert` reads the line that has failed.
-    const caller = frames.find((frame) => !isOwnFrame(frame));
-    if (/^node:internal\/(process|assert)\//.test(caller?.file ?? '')) return undefined;
-    const where = whereIn(frames);
-    const report = { what, instead, ...(where !== undefined && { where }) };
-    sentry.report(report);
+    const where = whereIn(framesOf(stackHere()));
+    const advice = what in machineGlobals ? outsideTurn : instead;
+    const report = { what, instead: advice, ...(where !== undefined && { where }) };
+    tell(report);
     return new NondeterminismError(report);
   });
+}
+
+/** For example, Node calls setImmediate through the public module when it handles an uncaught error, and `assert` reads the line that has failed. */
+function isCalledByNode(): boolean {
+  const caller = unguarded(() => framesOf(stackHere())).find((frame) => !isOwnFrame(frame));
+  return /^node:internal\/(process|assert)\//.test(caller?.file ?? '');
+}
+
+/** The machine that takes the place of the real world in this call; undefined if there is none. */
+function machineFor(what: string): GlobalsSource | undefined {
+  // Stack traces are slow, and Node needs no other of these functions for itself.
+  if (!(what in machineGlobals) || (what === 'timers.setImmediate' && isCalledByNode())) return undefined;
+  return armed?.machineInTurn();
 }
 
 const originals = new WeakMap<object, unknown>();
@@ -174,6 +194,8 @@ function forbid<F extends AnyFunction>(original: F, what: string, { instead, whe
       if (armed !== undefined && (when === undefined || when(args, false))) {
         const substitute = running()?.substituteFor(what);
         if (substitute !== undefined) return Reflect.apply(substitute, self, args);
+        const machine = machineFor(what);
+        if (machine !== undefined) return machineGlobals[what]!(machine, ...(args as never[]));
         const error = caught(what, instead);
         if (error !== undefined) throw error;
       }
@@ -183,6 +205,9 @@ function forbid<F extends AnyFunction>(original: F, what: string, { instead, whe
       if (armed !== undefined && (when === undefined || when(args, true))) {
         const substitute = running()?.substituteFor(`new ${what}`);
         if (substitute !== undefined) return Reflect.apply(substitute, undefined, args) as object;
+        const machine = machineFor(`new ${what}`);
+        if (machine !== undefined)
+          return Reflect.construct(target, machineGlobals[`new ${what}`]!(machine) as unknown[], newTarget);
         const error = caught(`new ${what}`, instead);
         if (error !== undefined) throw error;
       }
@@ -311,7 +336,10 @@ function wrapModules(): () => void {
   for (const [name, forbidden] of Object.entries(modules)) {
     const owner = require(`node:${name}`) as Owner;
     const prefix = name.replace('/', '.');
-    for (const key of forbidden.only ?? Object.keys(owner)) wrap(owner, key, `${prefix}.${key}`, forbidden);
+    for (const key of forbidden.only ?? Object.keys(owner)) {
+      // A function that is also a global variable follows the same rule.
+      wrap(owner, key, `${prefix}.${key}`, (name === 'timers' && globals[key]) || forbidden);
+    }
   }
   wrap(process.hrtime as unknown as Owner, 'bigint', 'process.hrtime.bigint', processFunctions.hrtime!);
   for (const [key, forbidden] of Object.entries(processFunctions)) {

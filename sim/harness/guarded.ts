@@ -2,6 +2,7 @@
 
 import { onPrint, type Print } from '../guards/console.ts';
 import { holdGuards, keepWrappers } from '../guards/guards.ts';
+import type { GlobalsSource } from '../guards/machine-globals.ts';
 import type { NondeterminismReport } from '../guards/nondeterminism.ts';
 import { type Guards, makePump } from '../guards/pump.ts';
 import { onRestart, type Preparation } from '../guards/restart.ts';
@@ -53,12 +54,16 @@ class Watch implements Guards {
   #report: (source: NondeterminismReport) => void = () => {};
   #refuse: (refusal: Refusal) => void = () => {};
   #print: Print | undefined;
+  #machineInTurn: () => GlobalsSource | undefined = () => undefined;
   readonly #isWorker: boolean;
   #removeWrappers: (() => void) | undefined;
 
   readonly hooks: RunOptions = {
     watchConsole: (print) => {
       this.#print = print;
+    },
+    watchGlobals: (machineInTurn) => {
+      this.#machineInTurn = machineInTurn;
     },
     watchNondeterminism: (report) => {
       this.#report = report;
@@ -68,11 +73,14 @@ class Watch implements Guards {
     },
   };
 
-  readonly #guards = holdGuards((source) => {
-    // A program has its own time and randomness. If it gets to the real ones through Node, that is a gap in the simulation.
-    if (running()?.presence === undefined) this.#report(source);
-    else this.#refuse(refusalHere(source.what, insteadDefault));
-  });
+  readonly #guards = holdGuards(
+    (source) => {
+      // A program has its own time and randomness. If it gets to the real ones through Node, that is a gap in the simulation.
+      if (running()?.presence === undefined) this.#report(source);
+      else this.#refuse(refusalHere(source.what, insteadDefault));
+    },
+    () => (running()?.presence === undefined ? this.#machineInTurn() : undefined),
+  );
 
   readonly #restart = (prepare: Preparation): void => {
     this.preparations.add(prepare);

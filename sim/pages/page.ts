@@ -22,6 +22,7 @@ import { catalogue as builtIn } from '../../scenarios/catalogue.ts';
 import { formatScenario, hostsOf, type Scenario, type Sweep, type System, systemOf } from '../index.ts';
 import { version } from '../installation.ts';
 import type { Loaded } from '../load/load.ts';
+import type { Diagnostics } from '../run/outcome.ts';
 import { countsOf } from '../scenario/alternatives.ts';
 import { hasQuorum, protocolsOf, runsProcesses } from '../scenario/machines/spec.ts';
 import { workloadOf } from '../scenario/notation/workload-model.ts';
@@ -34,7 +35,7 @@ const slowestShown = 3;
 
 /** The text of a page that explains one failure. */
 export async function findingPage(loaded: Loaded, finding: ReportedFinding): Promise<string> {
-  const simulator = await simulatorOf([loaded]);
+  const simulator = await simulatorOf([loaded], outcomesOf(finding));
   return pageWith(simulator, { runs: [pageRun(loaded, finding)] });
 }
 
@@ -75,7 +76,10 @@ export async function sweepPage(results: readonly LoadedResult[]): Promise<strin
       pace: paceOf(result.sweep),
     };
   });
-  const simulator = await simulatorOf(results.map(({ loaded }) => loaded));
+  const simulator = await simulatorOf(
+    results.map(({ loaded }) => loaded),
+    results.flatMap(({ result }) => result.findings.flatMap(outcomesOf)),
+  );
   return pageWith(simulator, { runs, sweeps });
 }
 
@@ -90,15 +94,16 @@ function paceOf({ outcomes }: Sweep): PageSweep['pace'] {
 
 /**
  * The text of a page on which a run can be watched and changed.
- * @param record runs it; only called if the page cannot do so itself
+ * @param record runs it; only called if the protocol is a user's, or if the page cannot run it itself
  */
 export async function playgroundPage(
   loaded: Loaded,
   seed: string,
   record: () => Promise<ReportedFinding>,
 ): Promise<string> {
-  const simulator = await simulatorOf([loaded]);
-  const runs = 'whyNotRunnable' in simulator ? [pageRun(loaded, await record())] : [];
+  const tried = loaded.module === undefined ? undefined : await record();
+  const simulator = await simulatorOf([loaded], tried && outcomesOf(tried));
+  const runs = 'whyNotRunnable' in simulator ? [pageRun(loaded, tried ?? (await record()))] : [];
   return pageWith(simulator, { runs, playground: { ...setupOf(loaded), seed } });
 }
 
@@ -176,13 +181,26 @@ function pageWith(simulator: PageSimulator, data: Omit<PageData, 'version'>): st
   );
 }
 
-/** A simulator that can run these scenarios. */
-async function simulatorOf(loaded: readonly Loaded[]): Promise<PageSimulator> {
+const outcomesOf = ({ outcome, run }: ReportedFinding): Diagnostics[] => [outcome, run?.outcome ?? outcome];
+
+/**
+ * A simulator that can run these scenarios.
+ * @param shown the runs that it must be able to repeat
+ */
+async function simulatorOf(
+  loaded: readonly Loaded[],
+  shown: readonly Diagnostics[] = [],
+): Promise<PageSimulator> {
   // The clients that loading adds for named entries use Node's sockets.
   const needsNode = ({ scenario, catalogue }: Loaded) =>
     runsProcesses(scenario.machines) || catalogue.clients !== undefined;
   if (loaded.some(({ isInMemory }) => isInMemory)) return { whyNotRunnable: 'only its test can run it' };
   if (loaded.some(needsNode)) return { whyNotRunnable: 'its programs need Node' };
+  if (shown.some(({ usesGlobals }) => usesGlobals))
+    return {
+      whyNotRunnable:
+        'its protocol uses global timers, clocks or random numbers, which skerry only simulates in Node',
+    };
   const names = loaded.flatMap(({ scenario, catalogue: { workloads } }) => [
     ...protocolsOf(scenario.machines),
     scenario.workload.type,

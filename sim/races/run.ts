@@ -2,6 +2,7 @@
 import { bySeverity, serialEquivalenceCheck, type Violation } from '../check/index.ts';
 import { hashText } from '../kernel/choices.ts';
 import type { Pump } from '../kernel/loop.ts';
+import { guardHooksOf } from '../run/judging/guard-reports.ts';
 import type { RunControls, RunHooks } from '../run/options.ts';
 import type { Omission, Outcome } from '../run/outcome.ts';
 import { runOnce, runScenario } from '../run/run.ts';
@@ -101,12 +102,11 @@ class RaceRun {
   }
 
   #systemOf(scenario: Scenario): TestedSystem {
-    const { watchNondeterminism, watchUnsupported, watchConsole } = this.#options;
     const announce = (activity: string) => {
       this.#pump.heartbeat.activity = activity;
     };
     return testedSystem(scenario, this.#catalogue, {
-      launch: this.#launcher({ watchNondeterminism, watchUnsupported, watchConsole }),
+      launch: this.#launcher(guardHooksOf(this.#options)),
       announce,
     });
   }
@@ -343,15 +343,9 @@ class RaceRun {
   }
 
   async #record(script: Scenario): Promise<ReplayedScript> {
-    const {
-      remember = (_, __, run) => run(),
-      watchNondeterminism,
-      watchUnsupported,
-      watchConsole,
-    } = this.#options;
-
+    const { remember = (_, __, run) => run() } = this.#options;
     const outcome = await remember(script, this.#seed, () =>
-      this.replay(script, { watchNondeterminism, watchUnsupported, watchConsole, record: 'full' }),
+      this.replay(script, { record: 'full', ...guardHooksOf(this.#options) }),
     );
     if (outcome.unsupported ?? outcome.nondeterminismSource) throw new WorldEnded(outcome);
     return { script, outcome };

@@ -82,7 +82,8 @@ export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, opti
   const observer: WorldObserver = {
     turn(machine) {
       if (!machine.up) recorder.killed(machine.id);
-      recording?.observe(machine, world);
+      if (recording !== undefined) recording.observe(machine, world);
+      else machine.incarnation?.tryViews(world.usesGlobals);
       if (checks.observe(machine, world)) end();
       const violation =
         faults.areHeld || checks.violations.length > 0 ? undefined : run.invariants.observe(machine);

@@ -99,6 +99,8 @@ export interface Diagnostics {
   readonly sometimes: Readonly<Record<string, boolean>>;
   /** Set if a protocol wrote to `console`. In a recorded run, the output appears in the trace as log events named `console`. */
   readonly hasPrinted?: true;
+  /** Set if a protocol used global timers, clocks or random numbers, such as `setTimeout`. HTML pages cannot repeat such a run. */
+  readonly usesGlobals?: true;
   /** What the programs had to run without, such as addons, commands or outside hosts. Absent if nothing was missing. */
   readonly absences?: readonly Absence[];
   /** The programs that died or never served a client. Absent if there are none. */

@@ -7,7 +7,7 @@ import { type BuildOptions, buildRun, drawsSettings, type Run } from './build.ts
 import type { Driver } from './driver.ts';
 import { measuredScenario, observeTimescales } from './fault-free-run.ts';
 import { withCause } from './judging/causes.ts';
-import { watchGuards } from './judging/guard-reports.ts';
+import { guardHooksOf, watchGuards } from './judging/guard-reports.ts';
 import { traceWaits } from './judging/hangs.ts';
 import { tryStart } from './judging/start-up.ts';
 import { judge } from './judging/verdict.ts';
@@ -27,9 +27,9 @@ export async function runScenario(
   pump: Pump,
   options: RunControls & RunHooks,
 ): Promise<Outcome> {
-  const { watchNondeterminism, watchUnsupported, watchConsole, timescalesCache } = options;
+  const { timescalesCache } = options;
   const runAside = (other: Scenario, base: string, more: SingleRunOptions) => {
-    const hooks = { ...more, watchNondeterminism, watchUnsupported, watchConsole };
+    const hooks = { ...more, ...guardHooksOf(options) };
     return runOnce(other, plainSeed(base), catalogue, pump, hooks);
   };
   const runWith = (other: Scenario, base: string, driver: Driver) => runAside(other, base, { driver });

@@ -29,6 +29,7 @@ export class Dispatcher implements EventHandler, PacketDispatcher {
 
   dispatch(queue: EventQueue): boolean {
     const { kind, subject, payload } = queue;
+    this.#world.actor = undefined;
     if (kind === eventKind.deliver && this.#world.order?.postpones?.(payload as Packet)) return false;
     this.#world.fingerprint.addTime(queue.timeUs);
     this.#world.fingerprint.add(Math.imul(subject + 2, 31) + kind);
@@ -66,6 +67,7 @@ export class Dispatcher implements EventHandler, PacketDispatcher {
   #handle(machine: Machine, kind: number, payload: unknown): boolean {
     const { index } = machine;
     this.current = index;
+    this.#world.actor = machine.incarnation;
     switch (kind) {
       case eventKind.deliver:
         return this.#world.network.arrive(payload as Packet) && this.receive(payload as Packet);
@@ -115,9 +117,11 @@ export class Dispatcher implements EventHandler, PacketDispatcher {
   settle(): void {
     const { observers } = this.#world;
     if (observers.failure !== undefined) throw observers.failure.error;
-    if (this.current < 0) return;
-    observers.stateChanged(this.current);
-    this.#world.machines[this.current]!.incarnation?.onTurn?.();
+    if (this.current >= 0) {
+      observers.stateChanged(this.current);
+      this.#world.machines[this.current]!.incarnation?.onTurn?.();
+    }
+    this.#world.actor = undefined;
   }
 
   unhandled(reason: unknown): void {

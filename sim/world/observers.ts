@@ -9,6 +9,7 @@ import type {
   WorldEventFields,
   WorldEventType,
 } from './events.ts';
+import { actingAs, type HasActor } from './machines/actor.ts';
 import type { Packet } from './network/packet.ts';
 
 /** Callbacks of the code that runs a world. */
@@ -58,7 +59,7 @@ interface ObservedMachine {
   readonly incarnation: { readonly effectsUntilKill: number } | undefined;
 }
 
-interface ObservedWorld<M> {
+interface ObservedWorld<M> extends HasActor {
   readonly loop: Loop;
   readonly machines: readonly M[];
   readonly serverMachines: readonly M[];
@@ -127,17 +128,26 @@ export class Observers<M extends ObservedMachine = ObservedMachine> {
   /** Shows a machine after a turn of its program, or after a change from outside. */
   stateChanged(index: number): void {
     const machine = this.#world.machines[index]!;
-    this.#observer.turn?.(machine);
-    for (const subscriber of this.#subscribers) subscriber.turn?.(machine);
+    try {
+      actingAs(this.#world, undefined, () => {
+        this.#observer.turn?.(machine);
+        for (const subscriber of this.#subscribers) subscriber.turn?.(machine);
+      });
+    } catch (error) {
+      // A guard has refused what a view or an invariant did. It has already reported that, and stopped the run.
+      if ((error as Error | undefined)?.name !== 'NondeterminismError') throw error;
+    }
   }
 
   /** Announces an effect to the subscribers, which may kill the program. */
   beforeEffect(index: number, kind: unknown, request: Packet | undefined): void {
     if (this.#subscribers.length === 0) return;
     const machine = this.#world.machines[index]!;
-    for (const subscriber of this.#subscribers) if (machine.up) subscriber.effect?.(machine, kind, request);
-    if (typeof kind !== 'object' || !machine.up || machine.incarnation?.effectsUntilKill === 0) return;
-    for (const subscriber of this.#subscribers) subscriber.send?.(machine, request);
+    actingAs(this.#world, undefined, () => {
+      for (const subscriber of this.#subscribers) if (machine.up) subscriber.effect?.(machine, kind, request);
+      if (typeof kind !== 'object' || !machine.up || machine.incarnation?.effectsUntilKill === 0) return;
+      for (const subscriber of this.#subscribers) subscriber.send?.(machine, request);
+    });
   }
 
   /** Tells the subscribers that a coverage point was reached. */

@@ -15,6 +15,7 @@ import { Dispatcher } from './dispatcher.ts';
 import type { EventOrder } from './event-order.ts';
 import { eventKind, type WorldContext } from './machines/context.ts';
 import { HandlerSites } from './machines/handler-sites.ts';
+import type { Incarnation } from './machines/incarnation.ts';
 import { Machine } from './machines/machine.ts';
 import type { Membership } from './machines/membership.ts';
 import { TimeService } from './machines/time-service.ts';
@@ -90,6 +91,9 @@ export class World implements WorldContext, NetworkContext {
   readonly buggify: Buggify | undefined;
   /** Decides the order of events, and must be set before the run. Without it, each latency is drawn independently. */
   order: EventOrder | undefined;
+  actor: Incarnation | undefined = undefined;
+  /** Whether a protocol has used the global timers, clocks or random numbers. */
+  usesGlobals = false;
 
   readonly #indices = new Map<HostId, number>();
 

@@ -138,7 +138,7 @@ describe('2 and 3: no verdict', slow, () => {
   test('3: a program reads the real clock', async () => {
     const { code, report } = await reportedByProcess('run', 'real-time.yaml', '--seeds', '2');
     expect(report.results[0]!.nondeterminismSource).toMatchObject({
-      what: 'Date.now',
+      what: 'process.hrtime.bigint',
       host: 'n1',
       instead: expect.stringContaining('host.clock.now()'),
       where: {

@@ -9,6 +9,7 @@ import { diagramOfSteps } from '../../reports/diagram.ts';
 import type { CheckReport, Result } from '../../reports/index.ts';
 import type { PageData, PageRun } from '../../reports/page/data.ts';
 import { makePump } from '../../sim/guards/pump.ts';
+import { runGuarded } from '../../sim/harness/guarded.ts';
 import {
   buildFinding,
   historyOf,
@@ -71,6 +72,29 @@ test('the page of a long run leaves out what it can simulate again', async () =>
   expect(hasContents(embedded())).toBe(true);
   const long = embedded(await findingPage(loaded, { ...finding, run }));
   expect([long.isSlim, hasContents(long)]).toEqual([true, false]);
+});
+
+/** A scenario whose protocol calls `Math.random`. */
+async function withGlobals() {
+  const source = `import { storeWith } from ${JSON.stringify(fixture('store'))};
+    const { random } = Math;
+    export const protocol = storeWith({ onGet() { try { random(); } catch {} } });`;
+  writeFileSync(join(folder, 'globals.ts'), source);
+  writeFileSync(join(folder, 'globals.yaml'), scenarioText('./globals.ts'));
+  const loading = await loadScenario(join(folder, 'globals.yaml'));
+  if (!loading.ok) throw new Error(JSON.stringify(loading.problems));
+  return loading.loaded;
+}
+
+test('a run that has used the globals is shown as a recording', async () => {
+  const custom = await withGlobals();
+  const run = await runGuarded(custom.scenario, '3', custom.catalogue, { record: 'full' });
+  const recorded = { ...buildFinding(custom.scenario, run, custom.catalogue.checks), replay: '' };
+  const playground = await playgroundPage(custom, '3', async () => recorded);
+  for (const page of [playground, await findingPage(custom, recorded)]) {
+    expect(page).toMatch(/id="simulator"[^>]*><\//);
+    expect(embedded(page).run!.fingerprint).toBe(run.fingerprint);
+  }
 });
 
 describe.skipIf(browserPath === undefined)('in a browser (skipped without Chromium)', () => {
@@ -186,6 +210,11 @@ describe.skipIf(browserPath === undefined)('in a browser (skipped without Chromi
     const { page, complaints } = await open(save(await playgroundPage(custom, '3', async () => finding)));
     expect(await fingerprintOn(page)).toBe(run.fingerprint);
     expect(complaints).toEqual([]);
+  });
+
+  test('it refuses to simulate a protocol that uses the globals, even if that catches the error', async () => {
+    const { page } = await open(save(await playgroundPage(await withGlobals(), '3', async () => finding)));
+    await page.getByText('Math.random').waitFor();
   });
 
   test('it says why a protocol cannot run in a browser', async () => {

@@ -332,13 +332,13 @@ describe('toBeDeterministic', () => {
       ...split,
       protocol: {
         ...forgetfulPair,
-        roles: { node: { prefix: 'n', count: 2, program: () => () => void Date.now() } },
+        roles: { node: { prefix: 'n', count: 2, program: () => () => void process.hrtime() } },
       },
     };
     await expect(clockwatcher).not.toBeDeterministic();
     const { failure } = await check(clockwatcher);
     expect(failure!.outcome.nondeterminismSource).toMatchObject({
-      what: 'Date.now',
+      what: 'process.hrtime',
       where: { file: 'test/testing/check.test.ts', line: expect.any(Number), column: expect.any(Number) },
     });
   });

@@ -14,6 +14,9 @@ class Quiet {
   }
 }
 
+// Captured at load, because `refuseGlobals` replaces it.
+const nowMs = performance.now.bind(performance);
+
 /** For one run at a time, in a worker of its own. */
 export function browserPump(): Pump {
   let onUnhandled: (reason: unknown) => void = () => {};
@@ -39,7 +42,7 @@ export function browserPump(): Pump {
       tasks.push(task);
       channel.port2.postMessage(undefined);
     },
-    nowMs: () => performance.now(),
+    nowMs,
     enter(unhandled) {
       onUnhandled = unhandled;
     },

@@ -3,15 +3,19 @@ import type { Catalogue } from '../../../sim/scenario/catalogue/catalogue.ts';
 import { simulate } from '../../../sim/search/simulate.ts';
 import type { SimulationReply, SimulationRequest } from '../data.ts';
 import { PlaygroundBranches } from './branches.ts';
+import { refuseGlobals } from './globals.ts';
 import { browserPump } from './pump.ts';
 
 export { createCatalogue, withModule } from '../../../sim/scenario/catalogue/catalogue.ts';
+
+// Before users' modules are loaded, because they may keep copies.
+const throwIfRefused = refuseGlobals();
 
 /** Answers requests. The page sends the next one when it has the answer. */
 export function serve(catalogue: Catalogue): void {
   const pump = browserPump();
   const branches = new PlaygroundBranches(catalogue, (scenario, seed) =>
-    simulate(scenario, seed, catalogue, pump, { record: 'full' }),
+    simulate(scenario, seed, catalogue, pump, { record: 'full' }).finally(throwIfRefused),
   );
   addEventListener('message', async ({ data }: MessageEvent<SimulationRequest>) => {
     const reply: SimulationReply = await branches.run(data).then(

@@ -1,4 +1,6 @@
 /** Receives what the guards around a run notice. */
+import { globalsOf } from '../../world/machines/host.ts';
+import type { MachineGlobals } from '../../world/machines/incarnation.ts';
 import type { Encounter } from '../../world/programs/absences.ts';
 import type { World } from '../../world/world.ts';
 import type { GuardReports, NondeterminismSource, Unsupported } from '../outcome.ts';
@@ -12,6 +14,14 @@ export interface GuardHooks {
   readonly watchConsole?: (print: (text: () => string) => boolean) => void;
   /** Receives a function that reports a capability which a program needs and which is not simulated. */
   readonly watchUnsupported?: (report: (refusal: Omit<Unsupported, 'host' | 'atUs'>) => void) => void;
+  /** Receives a function to call whenever code uses a global timer, clock or random number. It returns undefined if that is forbidden. */
+  readonly watchGlobals?: (machineInTurn: () => MachineGlobals | undefined) => void;
+}
+
+/** The hooks without other options, for the further worlds that a run needs. */
+export function guardHooksOf(options: GuardHooks): GuardHooks {
+  const { watchNondeterminism, watchConsole, watchUnsupported, watchGlobals } = options;
+  return { watchNondeterminism, watchConsole, watchUnsupported, watchGlobals };
 }
 
 /** Returns an object that is filled in while the run goes on. */
@@ -32,5 +42,10 @@ export function watchGuards(world: World, hooks: GuardHooks): GuardReports {
   };
   world.programs.absences.onFailure = blame;
   hooks.watchConsole?.((text) => world.observers.print(world.dispatcher.current, text));
+  hooks.watchGlobals?.(() => {
+    if (!world.actor?.mayUseGlobals) return undefined;
+    world.usesGlobals = true;
+    return globalsOf(world.actor);
+  });
   return reports;
 }

@@ -28,6 +28,7 @@ export function describeRun(
     ...unhealthyIn(run),
     ...(absences.length > 0 && { absences }),
     ...(world.observers.hasPrinted && { hasPrinted: true }),
+    ...(world.usesGlobals && { usesGlobals: true }),
     ...(recording && {
       record: recording.finish(world, run.faults, {
         history: run.recorder.history(),

@@ -15,6 +15,7 @@ import type { Observers } from '../observers.ts';
 import type { ListeningPlace, ProgramOutput } from '../programs/process-host.ts';
 import type { SharedRunState } from '../programs/run-state.ts';
 import type { Storage } from '../spec.ts';
+import type { HasActor } from './actor.ts';
 import type { MachineClock } from './clock.ts';
 import type { HandlerSites } from './handler-sites.ts';
 
@@ -34,7 +35,7 @@ export const eventKind = {
 } as const;
 
 /** A world as its machines see it. Machines are given by index unless they have the type `HostId`. */
-export interface WorldContext {
+export interface WorldContext extends HasActor {
   readonly loop: Loop;
   readonly network: Network;
   readonly choices: Choices;

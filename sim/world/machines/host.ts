@@ -26,9 +26,10 @@ import type { MessageKind, MessageKinds, NetworkCall, Packet, PacketRole } from 
 import type { OutputStream, ProcessHost } from '../programs/process-host.ts';
 import type { SharedRunState } from '../programs/run-state.ts';
 import type { Sockets } from '../sockets/api.ts';
+import { actingAs } from './actor.ts';
 import { CallRefused, PendingCall } from './call.ts';
 import { eventKind, type MachineContext } from './context.ts';
-import { type Handler, type Incarnation, neverSettles } from './incarnation.ts';
+import { type Handler, type Incarnation, type MachineGlobals, neverSettles } from './incarnation.ts';
 import type { ShutdownPolicy } from './shutdown.ts';
 import { orderAfterStall, type Ready } from './stall-order.ts';
 
@@ -149,8 +150,8 @@ class SimulatedHost<W extends Wire> implements Host<W>, Omit<ProcessHost, keyof 
   }
 
   expose(view: () => object): void {
-    const { views } = this.#incarnation;
-    const exposed = { prefix: this.#prefix, view };
+    const { views, machine } = this.#incarnation;
+    const exposed = { prefix: this.#prefix, view: () => actingAs(machine.world, undefined, view) };
     const index = views.findIndex(({ prefix }) => prefix === this.#prefix);
     if (index < 0) views.push(exposed);
     else views[index] = exposed;
@@ -183,6 +184,7 @@ class SimulatedHost<W extends Wire> implements Host<W>, Omit<ProcessHost, keyof 
 
   setShutdown(policy: ShutdownPolicy): void {
     this.#incarnation.shutdownPolicy = policy;
+    this.#incarnation.mayUseGlobals = false;
   }
 
   uncaught(error: unknown): void {
@@ -239,6 +241,17 @@ export function startProgram(incarnation: Incarnation, program: AnyProgram): voi
   } catch (error) {
     fail(error);
   }
+}
+
+/** Each incarnation has its own random numbers, so what a dead one still draws does not affect the next. */
+export function globalsOf(incarnation: Incarnation): MachineGlobals {
+  if (incarnation.globals !== undefined) return incarnation.globals;
+  const { id, world } = incarnation.machine;
+  const name = `${id} Math.random in boot ${incarnation.number}`;
+  const stream = world.choices.stream(name);
+  const word = () => stream.below(2 ** 32);
+  incarnation.globals = { name, clock: new SimulatedClock(incarnation), word };
+  return incarnation.globals;
 }
 
 /** Passes a message to its handler. Returns false if there is none. */

@@ -1,6 +1,6 @@
 /** One life of a program, from boot to crash or stop. */
 
-import type { HostId, Shape } from '../../../protocols/host.ts';
+import type { Clock, HostId, Shape } from '../../../protocols/host.ts';
 import type { Packet } from '../network/packet.ts';
 import type { ListeningPlace } from '../programs/process-host.ts';
 import type { Sockets } from '../sockets/api.ts';
@@ -13,6 +13,15 @@ export type Handler = (request: never, from: HostId) => unknown;
 /** The promise of an operation that a dead incarnation started. */
 export const neverSettles = <T>(): Promise<T> => new Promise<T>(() => {});
 
+/** What the global timers, clocks and random numbers of a protocol are made from. */
+export interface MachineGlobals {
+  /** Unique in the run. */
+  readonly name: string;
+  readonly clock: Clock;
+  /** 32 random bits, unsigned. */
+  word(): number;
+}
+
 export class Incarnation {
   readonly machine: MachineContext;
   /** Counts the boots of the machine, from 1. */
@@ -21,6 +30,10 @@ export class Incarnation {
   readonly bootedUs: number;
   alive = true;
   hasListened = false;
+  /** False for an ordinary process, which has a realm of its own, and for the body of a test. */
+  mayUseGlobals = true;
+  /** Undefined until the program uses them. */
+  globals: MachineGlobals | undefined = undefined;
   diskOperationsBegun = 0;
   diskOperationsEnded = 0;
   /** How many more effects the program may have before it is killed; -1 if no kill is planned. */
@@ -47,6 +60,7 @@ export class Incarnation {
   /** The cached state of a program that exposes only its mounts. Each mount's view is only called when its part is read. */
   #mounts: { readonly count: number; readonly state: object } | undefined;
   #sockets: Sockets | undefined;
+  #viewsTried = 0;
 
   constructor(machine: MachineContext, number: number) {
     this.machine = machine;
@@ -98,6 +112,16 @@ export class Incarnation {
     } catch (error) {
       if (this.alive) world.dispatcher.uncaught(index, error);
     }
+  }
+
+  /**
+   * Calls the views, so that one which uses a global timer or random number is refused even if nothing records it.
+   * @param isRepeated false to save time, and only call them if there is a new one
+   */
+  tryViews(isRepeated: boolean): void {
+    if (!isRepeated && this.#viewsTried === this.views.length) return;
+    this.#viewsTried = this.views.length;
+    for (const { view } of this.views) view();
   }
 
   /** What the program itself exposes, without its mounts. */

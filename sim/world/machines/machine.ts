@@ -24,6 +24,7 @@ import type { Packet } from '../network/packet.ts';
 import type { ListeningPlace, ProgramOutput } from '../programs/process-host.ts';
 import type { Service } from '../programs/service.ts';
 import type { Storage } from '../spec.ts';
+import { actingAs } from './actor.ts';
 import { MachineClock } from './clock.ts';
 import { eventKind, type MachineContext, type WorldContext } from './context.ts';
 import { forgetProcess, handleMessage, replyFailure, type SimulatedTimer, startProgram } from './host.ts';
@@ -157,6 +158,7 @@ export class Machine implements MachineContext {
     this.incarnation = incarnation;
     this.world.network.stackOf(this.index).boot();
     this.world.observers.trace('boot', this.index, () => ({ incarnation: incarnation.number }));
+    this.world.actor = incarnation;
     startProgram(incarnation, this.#program);
   }
 
@@ -234,10 +236,12 @@ export class Machine implements MachineContext {
     if (incarnation === undefined) return;
     if (incarnation.stopping !== undefined) return incarnation.ended;
     this.#beginGracePeriod(incarnation);
+    // If the simulator has asked for the stop, the rest of its event is a turn of this machine.
+    this.world.actor ??= incarnation;
     const stopping = async () => {
       for (const task of [...incarnation.stopTasks].reverse()) {
         try {
-          await task();
+          await actingAs(this.world, incarnation, task);
         } catch (error) {
           if (incarnation.alive) this.world.dispatcher.uncaught(this.index, error);
         }

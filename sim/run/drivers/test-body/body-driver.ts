@@ -104,6 +104,7 @@ class RunningBody implements ActiveDriver {
     this.#hasBegun = true;
     const { world, end } = this.#run;
     const incarnation = world.machine(host.id).incarnation!;
+    incarnation.mayUseGlobals = false;
     const testWorld = new SimulatedTestWorld(host, incarnation, this.#run, this.#clients, this.#waits);
     await alarm(incarnation, bootedUs);
     try {
