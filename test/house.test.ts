@@ -80,7 +80,7 @@ const layers: readonly Layer[] = [
   {
     name: 'sim/world',
     at: ['sim/world/'],
-    mayImport: ['sim/kernel', 'protocols/host.ts', 'protocols/message.ts'],
+    mayImport: ['sim/kernel', 'protocols/host.ts', 'protocols/message.ts', '@msgpack/msgpack'],
     isPortable: true,
   },
   {

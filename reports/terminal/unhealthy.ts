@@ -52,7 +52,7 @@ export function startUpLines(
     const evidence = evidenceLines(program, envOf(program));
     const open = listened.find(({ address }) => address === undefined);
     // A program that listens, has not exited and has printed nothing needs no explanation.
-    if (open !== undefined && url === undefined && !exitStatus && evidence.length === 0) return [];
+    if ((open !== undefined || program.needsNoPort) && url === undefined && !exitStatus && evidence.length === 0) return [];
     const address =
       url && open && !exitStatus && (isAddressed(program) || shown.length === 1)
         ? [`To reach it, write ${url.protocol}//${host}:${open.port}.`]
@@ -104,12 +104,12 @@ function variableLines({ unset = [] }: UnhealthyProgram, place: string): string[
 const placeText = ({ port, address }: UnhealthyProgram['listened'][number]): string =>
   address === undefined ? `port ${port}` : `port ${port} of ${address}`;
 
-function fateOf({ exitStatus, listened, crash }: UnhealthyProgram): string {
+function fateOf({ exitStatus, listened, needsNoPort, crash }: UnhealthyProgram): string {
   if (exitStatus === undefined && crash !== undefined) return 'crashed';
   if (exitStatus === undefined) {
-    if (listened.length === 0) return 'never listened on a port';
+    if (listened.length === 0) return needsNoPort ? 'was running' : 'never listened on a port';
     const isLocal = listened.every(({ address = '' }) => address.startsWith('127.') || address === '::1');
     return `listened on ${listened.map(placeText).join(' and ')}${isLocal ? ', which other machines cannot reach (use 0.0.0.0)' : ''}`;
   }
-  return `exited with status ${exitStatus}${listened.length === 0 ? ' before it listened on a port' : ''}`;
+  return `exited with status ${exitStatus}${listened.length === 0 && !needsNoPort ? ' before it listened on a port' : ''}`;
 }

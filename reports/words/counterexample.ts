@@ -2,7 +2,7 @@
 import type { CounterexampleStep, Operation, TraceEventOf } from '../../sim/index.ts';
 import { counted, span } from '../numbers.ts';
 import { faultBegan, faultEnded, listed } from './faults.ts';
-import { bytesText, fieldsText, messageText } from './messages.ts';
+import { bytesText, fieldsText, lossTexts, messageText } from './messages.ts';
 import { briefly, sessionText, statementText } from './statements.ts';
 import { valueText } from './values.ts';
 
@@ -82,13 +82,13 @@ function recoveryText({ unhealed }: Extract<CounterexampleStep, { type: 'recover
  */
 export function killText(kill: TraceEventOf<'kill'>, back?: string): string {
   const how = kill.storage === 'keep' || kill.storage === 'wipe' ? '' : ' by a power failure';
-  return listed([`was killed${how}`, ...lossTexts(kill), ...(back === undefined ? [] : [back])]);
+  return listed([`was killed${how}`, ...diskLossTexts(kill), ...(back === undefined ? [] : [back])]);
 }
 
 /** At most this many of the files that have lost writes are named. */
 const filesMax = 2;
 
-function lossTexts({ storage, changesLost, namesLost = [], writesLost }: TraceEventOf<'kill'>): string[] {
+function diskLossTexts({ storage, changesLost, namesLost = [], writesLost }: TraceEventOf<'kill'>): string[] {
   if (storage === 'wipe') return ['lost its disk'];
   // The last rename says most: programs commit their data with it.
   const name = namesLost.findLast(({ kind }) => kind === 'rename') ?? namesLost.at(-1);
@@ -109,11 +109,14 @@ function nameChangeText({ kind, name, to }: NonNullable<TraceEventOf<'kill'>['na
   return `${kind === 'create' ? 'creation' : 'removal'} of ${name}`;
 }
 
-/** `the expire message (key "a") from c3 to n1 was lost`. */
+const contentsMax = 200;
+
+/** `the expire message (key "a") from c3 to n1 was lost`; for sockets `n1 → n2 (dropped by a partition): {type: "vote"}`. */
 function packetText({
   event,
   underWayUs,
   firstAttempt,
+  isOnTime,
 }: Extract<CounterexampleStep, { type: 'packet' }>): string {
   const { type, message, from, to } = event;
   const became = {
@@ -122,7 +125,11 @@ function packetText({
     duplicated: 'arrived twice',
     deliver: `took ${span(underWayUs)} to arrive`,
   }[type];
-  const contents = event.content === undefined ? fieldsText(event.body) : messageText(message, event);
+  if (event.content !== undefined) {
+    const fate = type === 'lost' ? lossTexts[event.why] : became;
+    return `${from} → ${to}${isOnTime ? '' : ` (${fate.replace(/^was /, '')})`}: ${messageText(message, event, contentsMax)}`;
+  }
+  const contents = fieldsText(event.body);
   const packet = `the ${message} message${contents === '' ? '' : ` (${contents})`}`;
   return firstAttempt === undefined
     ? `${packet} from ${from} to ${to} ${became}`
@@ -135,6 +142,7 @@ function packetText({
  */
 export function operationText(operation: Operation, isOverlapping = true): string {
   const { client, callUs = 0, type } = operation;
+  const { by } = operation.answer ?? {};
   const said = answerText(operation);
   const answer = said === '' ? '' : ` → ${said}`;
   const notes = [
@@ -142,17 +150,19 @@ export function operationText(operation: Operation, isOverlapping = true): strin
     ...(type === 'fail' ? ['refused'] : type === 'info' ? [unknownText(operation)] : []),
   ];
   const ended = notes.length === 0 ? '' : ` (${notes.join(', ')})`;
-  return `${client ?? 'a client'}: ${invocationText(operation)}${answer}${ended}`;
+  return `${client ?? 'a client'}: ${invocationText(operation)}${by === undefined ? '' : ` on ${by}`}${(answer + ended).replace(/(\(status \d+)\) \(/, '$1, ')}`;
 }
 
 const unknownText = ({ returnUs }: Operation): string =>
   returnUs === null ? 'still running' : 'outcome unknown';
 
-/** `25`, `409 { error: "sold out" }`. Empty if there is nothing to show. */
-export const answerText = ({ answer, output }: Pick<Operation, 'answer' | 'output'>): string =>
-  [answer?.label, output === undefined ? undefined : valueText(output)]
-    .filter((part) => part !== undefined)
-    .join(' ');
+/** `25`, `409 { error: "sold out" }`; for the operation of a model, `25 (status 200)`. Empty if there is nothing to show. */
+export function answerText({ answer, output, key }: Pick<Operation, 'answer' | 'output' | 'key'>): string {
+  const { label } = answer ?? {};
+  const value = output === undefined ? undefined : valueText(output);
+  if (label === undefined || !/^\d{3}\b/.test(label) || key === undefined) return [label, value].filter((part) => part !== undefined).join(' ');
+  return value === undefined ? `status ${label}` : `${value} (status ${label})`;
+}
 
 /** `put "a" 25`. */
 export const invocationText = ({

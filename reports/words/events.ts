@@ -2,6 +2,7 @@
 import type { TraceEvent, TraceEventOf } from '../../sim/index.ts';
 import { lifeText } from '../terminal/state.ts';
 import { faultBegan, faultEnded } from './faults.ts';
+import { lossTexts } from './messages.ts';
 
 export function traceEventText(event: TraceEvent): string {
   switch (event.type) {
@@ -37,16 +38,6 @@ export function traceEventText(event: TraceEvent): string {
       return lifeText(event) ?? event.type;
   }
 }
-
-/** Why a message did not arrive: the end of a sentence that begins with the message. */
-export const lossTexts: Readonly<Record<TraceEventOf<'lost'>['why'], string>> = {
-  lost: 'was lost on the way',
-  cut: 'was dropped by a partition',
-  killed: 'reached a machine that was down',
-  corrupted: 'was corrupt and dropped',
-  overflowed: 'was dropped from a full queue',
-  reset: 'was lost when its connection was reset',
-};
 
 function operationText({ stage, f, key, value }: TraceEventOf<'operation'>): string {
   const what = `${f}${key === undefined ? '' : ` ${JSON.stringify(key)}`}`;

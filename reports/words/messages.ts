@@ -9,8 +9,11 @@ export type Contents = Pick<TraceEventOf<'deliver'>, 'body' | 'content' | 'bytes
 
 const lengthMax = 90;
 
-const cut = (text: string): string =>
-  text.length > lengthMax ? `${text.slice(0, lengthMax).trimEnd()}…` : text;
+const cut = (text: string, most = lengthMax): string =>
+  text.length > most ? `${text.slice(0, most).trimEnd()}…` : text;
+
+/** The kind that was guessed for the data of a socket: `vote` for `udp/vote`. */
+const guessedKind = (message: string): string | undefined => /^(?:tcp|udp)\/(?!data$)(.+)/.exec(message)?.[1];
 
 /** Packets of sockets that carry no data. */
 const signals: ReadonlyMap<string, string> = new Map([
@@ -23,16 +26,35 @@ const signals: ReadonlyMap<string, string> = new Map([
 /** A message without its contents, as far as it has a name: `prepare`, `POST /webhook`. */
 export function messageName(message: string, { content, bytes }: Contents): string {
   if (content === undefined) return signals.get(message) ?? message.slice(message.lastIndexOf('/') + 1);
-  return cut(dataText(content, bytes).split(' ', 2).join(' '));
+  const text = dataText(content, bytes);
+  const isNameless = /^[[{]|^\d+ bytes?$/.test(text);
+  return (isNameless ? guessedKind(message) : undefined) ?? cut(text.split(' ', 2).join(' '));
 }
 
 /** `prepare (key "a", ballot 3)`, `POST /webhook {"plan":2}`, `200 OK [1,2]`, `SET lock a NX`. */
-export function messageText(message: string, contents: Contents): string {
+export function messageText(message: string, contents: Contents, most = lengthMax): string {
   const { content, bytes, body } = contents;
-  if (content !== undefined) return bytesText(content, bytes);
+  if (content !== undefined) {
+    const [text, kind] = [dataText(content, bytes), guessedKind(message)];
+    if (kind === undefined) return cut(text, most);
+    if (/^\d+ bytes?$/.test(text)) return `${kind} (${text})`;
+    return cut(text.replace(/[[{]\s*["[{].*/, (json) => compactJson(json, most)), most);
+  }
   const name = messageName(message, contents);
   const fields = fieldsText(body);
   return fields === '' ? name : `${name} (${fields})`;
+}
+
+/** JSON without the quotes around its keys, and with short UUIDs. If it is still too long, empty fields are left out. */
+function compactJson(text: string, most: number): string {
+  let short = text
+    .replace(/"([\w$-]+)":\s*/g, '$1:')
+    .replace(/(?<=[\da-f]{8})(-[\da-f]{4}){3}-[\da-f]{12}/g, '…');
+  for (let before = ''; short.length > most && short !== before; ) {
+    before = short;
+    short = short.replace(/(?<=[{,])[\w$-]+:(null|false|0|""|\[\]|\{\})(,|(?=\}))/g, '').replace(/,(?=\})/g, '');
+  }
+  return short.replace(/([:,])(?=(?:[^"]*"[^"]*")*[^"]*$)(?! |\/\/)/g, '$1 ');
 }
 
 /** `key "a", ballot 3`; empty if the message has no contents. */
@@ -89,3 +111,13 @@ function plainText(content: string): string | undefined {
   // The last character may have been cut in two.
   return /[^\P{Cc}\t\n\r]|\uFFFD./u.test(text) ? undefined : text;
 }
+
+/** Why a message did not arrive: the end of a sentence that begins with the message. */
+export const lossTexts: Readonly<Record<TraceEventOf<'lost'>['why'], string>> = {
+  lost: 'was lost on the way',
+  cut: 'was dropped by a partition',
+  killed: 'reached a machine that was down',
+  corrupted: 'was corrupt and dropped',
+  overflowed: 'was dropped from a full queue',
+  reset: 'was lost when its connection was reset',
+};

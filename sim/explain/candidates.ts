@@ -22,11 +22,13 @@ export type CounterexampleStep = { readonly atUs: number } & (
       readonly event: TraceEventOf<'recovery'>;
       readonly unhealed: readonly Unhealed[];
     }
-  /** A packet that was lost, duplicated, late or a client's retry, and that mattered. */
+  /** A packet that was lost, duplicated, late or a client's retry, and that mattered. Between programs, also one that an operation has caused. */
   | {
       readonly type: 'packet';
       readonly event: TraceEventOf<PacketEventType>;
       readonly underWayUs: number;
+      /** Set if nothing happened to the packet: it is shown for its contents. */
+      readonly isOnTime?: true;
       /** For a retry: the arrival of the request that it repeats. */
       readonly firstAttempt?: TraceEventOf<'deliver'>;
     }
@@ -160,7 +162,9 @@ function eventCandidates(scene: Scene): Candidate[] {
       showsAllFaults && (event.type === 'fault' || (event.type === 'kill' && scripted.has(event.seq)));
     if (event.host !== undefined && !past.has(event.event) && !isNeeded && !hasSurvived) continue;
     const fields = event.type === 'log' ? event.fields : {};
-    const values = Object.values(fields).flat();
+    // A printed line names things with its words.
+    const words = scene.options.isClusterOfPrograms && typeof fields.line === 'string' ? fields.line.split(/[^\w-]+/) : [];
+    const values = [...Object.values(fields).flat(), ...words];
     const isOfHosts =
       hostsOf(event).some((host) => hosts.has(host)) || values.some((value) => hosts.has(value as string));
     const isNamed = values.some((value) => scene.names.has(value));
@@ -168,7 +172,7 @@ function eventCandidates(scene: Scene): Candidate[] {
     if (!isNamed && Object.keys(fields).some((field) => scene.nameFields.has(field))) continue;
     found.push({
       step: { type: 'event', atUs: event.atUs, event, ...bootAfter(event, boots) },
-      ...groupOf(event),
+      ...groupOf(event, scene.options.isClusterOfPrograms),
       hasSurvived,
       // What a fault does at once comes after it.
       seq: event.type === 'fault' ? firstSeq - 0.5 : event.seq,
@@ -197,8 +201,14 @@ function bootAfter(event: TraceEvent, boots: readonly TraceEventOf<'boot'>[]) {
   return boot === undefined ? {} : { boot };
 }
 
-function groupOf(event: TraceEventOf<CounterexampleEventType>): { readonly group?: string } {
-  if (event.type === 'log') return { group: `${event.host} ${event.name}` };
+/** What a printed line has in common with similar ones: its first words. Undefined for other events. */
+const lineShapeOf = ({ name, fields: { line } }: TraceEventOf<'log'>): string | undefined =>
+  (name === 'stdout' || name === 'stderr') && typeof line === 'string'
+    ? line.match(/(?<![\w"-])[a-z]{3,}(?![\w-])/gi)?.slice(0, 3).join(' ')
+    : undefined;
+
+function groupOf(event: TraceEventOf<CounterexampleEventType>, isCluster = false): { readonly group?: string } {
+  if (event.type === 'log') return { group: `${event.host} ${(isCluster && lineShapeOf(event)) || event.name}` };
   return event.type === 'heal' ? {} : { group: 'fault' };
 }
 

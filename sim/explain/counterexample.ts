@@ -2,6 +2,7 @@
 import { addTo } from '../check/collections.ts';
 import type { Outcome } from '../run/outcome.ts';
 import { type Candidate, type CounterexampleStep, candidatesIn, score } from './candidates.ts';
+import { isRoutine, messageCandidates } from './cluster.ts';
 import { withEffectsOfFaults } from './fault-effects.ts';
 import { hangSteps } from './hang.ts';
 import { type Pattern, patternOf } from './patterns.ts';
@@ -23,7 +24,8 @@ export interface Counterexample {
    * services.
    *
    * For a shrunk run, the steps include every operation and fault, unless there are more than 20 operations or 24 faults. For a
-   * protocol, they also include the end of each fault and up to 36 logged events.
+   * cluster, they also include the end of each fault and up to 36 logged events or printed lines. If its machines run programs, they
+   * include the messages that the operations have caused, and some that faults have lost or delayed.
    */
   readonly steps: readonly CounterexampleStep[];
 }
@@ -57,12 +59,14 @@ export function buildCounterexample(
   const { evidence } = violation;
   const isAboutRequests = ['serial', 'hang', 'leak'].includes(evidence?.type ?? '');
   // A race or a hang brings its own operations and logs, so the usual ones must not take up the room that faults need.
+  const isCluster = options.isClusterOfPrograms === true && !isAboutRequests;
   const others = candidates.filter(
-    (candidate) => !candidate.hasSurvived && (!isAboutRequests || staysInRace(candidate)),
+    (candidate) =>
+      !candidate.hasSurvived && (isAboutRequests ? staysInRace(candidate) : !(isCluster && isRoutine(candidate, scene))),
   );
   const room = Math.max(othersMin, stepsMax - 1 - survivors.length);
   const events =
-    scene.isShrunk && processes === undefined && !isAboutRequests
+    isCluster || (scene.isShrunk && processes === undefined && !isAboutRequests)
       ? wholeStory(survivors, others, room, scene)
       : [...survivors, ...choose(others, room)];
   const chosen = (
@@ -70,7 +74,7 @@ export function buildCounterexample(
       ? raceSteps(violation, evidence, record.trace, events)
       : evidence?.type === 'hang' || evidence?.type === 'leak'
         ? hangSteps(evidence, record, events)
-        : [...events, ...statementsAround(events, scene)]
+        : [...events, ...statementsAround(events, scene), ...(isCluster ? messageCandidates(events, scene) : [])]
   ).sort((left, right) => left.step.atUs - right.step.atUs || left.seq - right.seq);
   const { guarantee } = options;
   const steps = chosen.map(({ step }) => {
@@ -101,10 +105,12 @@ function wholeStory(
     ({ group }, at, all) => all.slice(0, at).filter((other) => other.group === group).length < similarLogsMax,
   );
   const rest = choose(
-    others.filter((other) => typeOf(other) !== 'heal'),
+    others.filter((other) => typeOf(other) !== 'heal' && !(scene.options.isClusterOfPrograms && typeOf(other) === 'log')),
     room,
   ).filter((other) => typeOf(other) !== 'log');
-  return [...withEffectsOfFaults([...survivors, ...rest], scene), ...retryCandidates(scene), ...logs];
+  // What a program writes to a socket does not say whether it repeats a request.
+  const retries = scene.options.isClusterOfPrograms ? [] : retryCandidates(scene);
+  return [...withEffectsOfFaults([...survivors, ...rest], scene), ...retries, ...logs];
 }
 
 /** Chooses one candidate after the other, so that repetitions make room for something else. */

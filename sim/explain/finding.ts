@@ -1,5 +1,6 @@
 /** A failed run with everything that it takes to explain it: what every reporter, test runner and command starts from. */
 
+import { isClusterOfPrograms } from '../scenario/cluster.ts';
 import type { Moment } from '../run/observing/probe.ts';
 import type { Outcome } from '../run/outcome.ts';
 import { type ChosenSetting, hasSetting, isAboutPhases } from '../run/settings/chosen.ts';
@@ -58,6 +59,7 @@ export function buildFinding(
   const check = checks.get(run.outcome.violations[0]?.check ?? '');
   const counterexample = buildCounterexample(run.outcome, {
     ...shrunk,
+    isClusterOfPrograms: isClusterOfPrograms(scenario),
     ...(check !== undefined && { guarantee: check.about, isMissing: check.kind === 'eventually' }),
   });
   const settings = (outcome.record?.settings ?? []).filter((setting) =>

@@ -17,6 +17,8 @@ export interface CounterexampleOptions {
   readonly draws?: Tape;
   /** Whether the check expects something to happen, such as an answer: then what matters is when it began to be missing. */
   readonly isMissing?: boolean;
+  /** Whether the machines are replicas that run ordinary programs: then their messages and what they print are shown. */
+  readonly isClusterOfPrograms?: boolean;
 }
 
 /** At most this many of the operations that contradict each other are shown. */

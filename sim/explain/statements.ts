@@ -1,5 +1,6 @@
 /** Selects the SQL statements and Redis commands of a counterexample. */
 
+import { groupBy } from '../check/collections.ts';
 import type { TraceEventOf } from '../world/events.ts';
 import { intersect } from '../world/programs/footprints.ts';
 import type { Candidate } from './candidates.ts';
@@ -18,7 +19,7 @@ export function statementsAround(chosen: readonly Candidate[], scene: Scene): Ca
   const telling = tellingStatements(sent, scene);
   const ofServices = sent.filter(({ connection, unanswered }) => connection !== undefined && !unanswered);
   const others = scene.options.isMissing === true ? withoutRetries(ofServices) : ofServices;
-  const all = telling.length > 0 ? telling : withoutRepetitions(others);
+  const all = telling.length > 0 ? telling : withoutRepetitions(scene.options.isClusterOfPrograms ? aboutKey(others, scene) : others);
   /** How many statements came before a moment. */
   const rankOf = (momentUs: number) => all.findLastIndex(({ atUs }) => atUs <= momentUs) + 1;
   const ends = [scene.seenUs, ...scene.evidence.flatMap(({ returnUs }) => returnUs ?? [])].map(rankOf);
@@ -33,6 +34,15 @@ export function statementsAround(chosen: readonly Candidate[], scene: Scene): Ca
     .sort((left, right) => left.distance - right.distance)
     .slice(0, statementsMax)
     .map(({ event }) => ({ step: { type: 'event', atUs: event.atUs, event }, seq: event.seq, score: 0 }));
+}
+
+/** The statements that name the key of the violation, if any do. Of those with the same text and answer, only the first and the last. */
+function aboutKey(sent: Period, { about: { key } }: Scene): Period {
+  const textOf = ({ text, parameters = [] }: StatementEvent) => [text, ...parameters].join(' ');
+  const naming = sent.filter((event) => key !== undefined && textOf(event).split(/[^\w-]+/).includes(key));
+  const alike = groupBy(naming.length > 0 ? naming : sent, (event) => `${event.client} ${textOf(event)} ${event.result}`);
+  const kept = new Set([...alike.values()].flatMap((events) => [events[0], events.at(-1)]));
+  return sent.filter((event) => kept.has(event));
 }
 
 /** The statements of the requests that a violation names, or of the first one that hangs. Empty if there are no such requests. */

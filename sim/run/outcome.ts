@@ -370,6 +370,8 @@ export interface UnhealthyProgram {
   readonly exitStatus?: number;
   /** Where it has listened at some time. */
   readonly listened: readonly ListeningPlace[];
+  /** Set if it has started without listening: it has bound a UDP socket, or exported the functions that clients call. */
+  readonly needsNoPort?: true;
   /** The last lines of its standard output. */
   readonly stdout: readonly string[];
   /** The last lines of its standard error. */

@@ -2,7 +2,7 @@
 import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
 import { span } from '../../numbers.ts';
-import { lossTexts } from '../../words/events.ts';
+import { lossTexts } from '../../words/messages.ts';
 import { faultName } from '../../words/faults.ts';
 import { Contents } from '../contents.tsx';
 import { seconds } from '../text.tsx';

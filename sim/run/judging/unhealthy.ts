@@ -32,10 +32,11 @@ export const crashOf = (host: string, violations: readonly Violation[]): Violati
 
 /** The output, ports and missing variables of the program on a machine. */
 export function healthOf(
-  { id, entry, output, listened, unsetVariables, world }: Machine,
+  { id, entry, output, listened, hasDatagramSocket, unsetVariables, world }: Machine,
   violations: readonly Violation[],
 ): UnhealthyProgram {
-  const limit = listened.length === 0 ? limits.unstarted : limits.started;
+  const needsNoPort = listened.length === 0 && (hasDatagramSocket || world.programs.exported.byMachine.has(id));
+  const limit = listened.length === 0 && !needsNoPort ? limits.unstarted : limits.started;
   const [stdout, stderr] = [endOf(output.stdout, limit), endOf(output.stderr, limit)];
   const crash = endOf(crashOf(id, violations)?.message.split('\n') ?? [], limits.unstarted);
   const words = new Set([...stdout, ...stderr, ...crash].join(' ').match(/\b[A-Z][A-Z\d_]+\b/g));
@@ -50,6 +51,7 @@ export function healthOf(
     entry,
     ...(output.exitStatus !== undefined && { exitStatus: output.exitStatus }),
     ...{ listened: [...listened], stdout, stderr },
+    ...(needsNoPort && { needsNoPort }),
     ...(crash.length > 0 && { crash }),
     ...(output.hasGivenUp && { hasGivenUp: true }),
     ...(missed.length > 0 && { missed }),

@@ -10,7 +10,7 @@ import { causeOf, focusedOn } from '../../run/judging/causes.ts';
 import type { Outcome } from '../../run/outcome.ts';
 import type { ChosenSetting } from '../../run/settings/chosen.ts';
 import type { Catalogue } from '../../scenario/catalogue/catalogue.ts';
-import { hasShortRuns } from '../../scenario/cluster.ts';
+import { hasShortRuns, isClusterOfPrograms } from '../../scenario/cluster.ts';
 import type { Scenario, ScriptedOperation } from '../../scenario/index.ts';
 import { systemOf } from '../../scenario/machines/system.ts';
 import { workloadOf } from '../../scenario/notation/workload-model.ts';
@@ -265,7 +265,7 @@ class Search {
     await this.#removeEntries();
     this.#part = 1;
     // A failure needs several coincidences. In a shorter run, another seed may provide them.
-    for (const otherSeeds of this.#isCostly ? [2] : [6, 12]) {
+    for (const otherSeeds of this.#isCostly || isClusterOfPrograms(this.#best) ? [2] : [6, 12]) {
       this.#otherSeeds = otherSeeds;
       let size = -1;
       while (size !== complexityOf(this.#best) && !this.#isOver) {
@@ -279,10 +279,13 @@ class Search {
     }
     const isCutShort = this.#spending.isSpent(1);
     await this.#softenReadBack();
-    const necessity = await (hasShortRuns(this.#best) ? this.#necessityWithTimings() : this.#necessity());
+    const areRunsCheap = hasShortRuns(this.#best) && !isClusterOfPrograms(this.#best);
+    const necessity = await (areRunsCheap ? this.#necessityWithTimings() : this.#necessity());
     const outcome = await this.#trial(this.#best, this.#seed, 'full');
 
-    const draws = isCutShort || this.#isCostly ? undefined : await this.#decisiveDraws(outcome);
+    // The counterexample of a cluster of programs shows late and lost messages in any case.
+    const skipsDraws = isCutShort || this.#isCostly || isClusterOfPrograms(this.#best);
+    const draws = skipsDraws ? undefined : await this.#decisiveDraws(outcome);
     const { runs, wallMs, ranOutOfTime } = this.#spending;
     return {
       scenario: { ...this.#best, seeds: [this.#seed] },

@@ -78,6 +78,7 @@ export interface MachineContext {
   readonly sharesDisk: boolean;
   readonly output: ProgramOutput;
   readonly unsetVariables: Map<string, boolean>;
+  hasDatagramSocket: boolean;
   readonly listened: ListeningPlace[];
   /** The disk faults in force. */
   readonly diskFaults: readonly DiskFaultHooks[];

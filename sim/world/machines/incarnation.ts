@@ -104,6 +104,10 @@ export class Incarnation {
       listened.push(added);
   }
 
+  binds(): void {
+    this.machine.hasDatagramSocket = true;
+  }
+
   /** Runs the handler of one of the program's sockets. */
   run(handler: () => void): void {
     const { world, index } = this.machine;

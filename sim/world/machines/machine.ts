@@ -60,6 +60,8 @@ export class Machine implements MachineContext {
   readonly output: ProgramOutput = { stdout: [], stderr: [] };
   /** Where the machine's programs have listened since the start of the run, each place once. */
   readonly listened: ListeningPlace[] = [];
+  /** Whether one of its programs has bound a UDP socket. */
+  hasDatagramSocket = false;
   readonly unsetVariables = new Map<string, boolean>();
   readonly shutdowns: Shutdown[] = [];
   readonly diskFaults: DiskFaultHooks[] = [];

@@ -2,6 +2,8 @@
  * What the bytes of a socket say. The search treats messages of one kind alike, and reports show their contents. Both are guesses that
  * need no knowledge of the protocol, and neither changes what a program receives.
  */
+import { decodeMulti } from '@msgpack/msgpack';
+import { contentsOf } from '../network/contents.ts';
 import { joined } from './bytes.ts';
 
 /** How much of a packet the trace contains, and how much is searched for a name. */
@@ -10,7 +12,27 @@ const [contentBytesMax, nameBytesMax] = [2048, 400];
 /** What the trace says about the data in a packet. */
 export function describeData(chunks: readonly Uint8Array[]): { bytes: number; content: string } {
   const bytes = joined(chunks);
-  return { bytes: bytes.length, content: textOf(bytes, contentBytesMax) };
+  const data = Uint8Array.from(unframed(bytes, bytes.length) ?? bytes);
+  return { bytes: bytes.length, content: textOf(unpacked(data) ?? data, contentBytesMax) };
+}
+
+/** The objects in MessagePack or JSON as lines of JSON, also after a prefix with their length. Undefined for other data. */
+function unpacked(data: Uint8Array): Uint8Array | undefined {
+  for (const start of [0, 2, 4]) {
+    const first = data[start]!;
+    const isPrefixed = start > 0 && data.subarray(0, start).includes(0);
+    if (isPrefixed && (first === 0x7b || first === 0x5b)) return data.subarray(start);
+    // These bytes begin a map or an array.
+    if ((start > 0 && !isPrefixed) || !((first >= 0x81 && first <= 0x9f) || first === 0xdc || first === 0xde)) continue;
+    try {
+      const values = [...decodeMulti(data.subarray(start))];
+      if (values.every((value) => typeof value === 'object'))
+        return new TextEncoder().encode(values.map((value) => JSON.stringify(contentsOf(value))).join('\n'));
+    } catch {
+      // It only looked like MessagePack.
+    }
+  }
+  return undefined;
 }
 
 /** The beginning of some data with one character for each byte, and without the frames of a WebSocket. */

@@ -131,6 +131,7 @@ export class Ports implements Sockets {
     checkFree(bound, this.datagramSockets);
     const socket = new UdpSocket(this.#context, this.#stack, this.#owner, bound);
     this.#datagramSockets.push(socket);
+    this.#owner.binds?.();
     return this.#unlessDead(socket);
   }
 

@@ -11,6 +11,8 @@ export interface SocketOwner {
   run(handler: () => void): void;
   /** Called when the program has begun to listen on a TCP port. */
   listens?(address: string, port: number): void;
+  /** Called when the program has bound a UDP socket. */
+  binds?(): void;
 }
 
 export class NetworkStack {
