@@ -39,6 +39,8 @@ const programs = [
   'test/http/races.test.ts',
   'test/http/verdicts/',
   'test/http/models.test.ts',
+  'test/http/clusters.test.ts',
+  'test/functions/',
   'test/http/servers/mock.test.ts',
   'test/runner/explore.test.ts',
   'test/runner/mutation.test.ts',

@@ -287,7 +287,9 @@ const layers: readonly Layer[] = [
       'sim/http/index.ts',
       'sim/functions/workloads.ts',
       'sim/world/machines/clock.ts',
-      ...['catalogue', 'grace', 'key-writes', 'think', 'with-options'].map((name) => `sim/scenario/catalogue/${name}.ts`),
+      ...['catalogue', 'grace', 'key-writes', 'think', 'with-options'].map(
+        (name) => `sim/scenario/catalogue/${name}.ts`,
+      ),
     ],
     mayImportTypes: ['sim/index'],
     isPortable: true,

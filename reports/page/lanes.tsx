@@ -1,7 +1,6 @@
 /** Draws a space-time diagram: time runs downwards, and every machine has a lane. */
 import type { ComponentChildren } from 'preact';
-import { lossTexts } from '../words/messages.ts';
-import { messageName, messageText } from '../words/messages.ts';
+import { lossTexts, messageName, messageText } from '../words/messages.ts';
 import type { DiagramArrow, DiagramMark, DiagramStretch, Sign } from './trace.ts';
 
 export interface LanesProps {

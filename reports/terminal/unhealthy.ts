@@ -52,7 +52,13 @@ export function startUpLines(
     const evidence = evidenceLines(program, envOf(program));
     const open = listened.find(({ address }) => address === undefined);
     // A program that listens, has not exited and has printed nothing needs no explanation.
-    if ((open !== undefined || program.needsNoPort) && url === undefined && !exitStatus && evidence.length === 0) return [];
+    if (
+      (open !== undefined || program.needsNoPort) &&
+      url === undefined &&
+      !exitStatus &&
+      evidence.length === 0
+    )
+      return [];
     const address =
       url && open && !exitStatus && (isAddressed(program) || shown.length === 1)
         ? [`To reach it, write ${url.protocol}//${host}:${open.port}.`]

@@ -160,7 +160,8 @@ const unknownText = ({ returnUs }: Operation): string =>
 export function answerText({ answer, output, key }: Pick<Operation, 'answer' | 'output' | 'key'>): string {
   const { label } = answer ?? {};
   const value = output === undefined ? undefined : valueText(output);
-  if (label === undefined || !/^\d{3}\b/.test(label) || key === undefined) return [label, value].filter((part) => part !== undefined).join(' ');
+  if (label === undefined || !/^\d{3}\b/.test(label) || key === undefined)
+    return [label, value].filter((part) => part !== undefined).join(' ');
   return value === undefined ? `status ${label}` : `${value} (status ${label})`;
 }
 

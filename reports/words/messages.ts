@@ -38,7 +38,10 @@ export function messageText(message: string, contents: Contents, most = lengthMa
     const [text, kind] = [dataText(content, bytes), guessedKind(message)];
     if (kind === undefined) return cut(text, most);
     if (/^\d+ bytes?$/.test(text)) return `${kind} (${text})`;
-    return cut(text.replace(/[[{]\s*["[{].*/, (json) => compactJson(json, most)), most);
+    return cut(
+      text.replace(/[[{]\s*["[{].*/, (json) => compactJson(json, most)),
+      most,
+    );
   }
   const name = messageName(message, contents);
   const fields = fieldsText(body);
@@ -52,7 +55,9 @@ function compactJson(text: string, most: number): string {
     .replace(/(?<=[\da-f]{8})(-[\da-f]{4}){3}-[\da-f]{12}/g, '…');
   for (let before = ''; short.length > most && short !== before; ) {
     before = short;
-    short = short.replace(/(?<=[{,])[\w$-]+:(null|false|0|""|\[\]|\{\})(,|(?=\}))/g, '').replace(/,(?=\})/g, '');
+    short = short
+      .replace(/(?<=[{,])[\w$-]+:(null|false|0|""|\[\]|\{\})(,|(?=\}))/g, '')
+      .replace(/,(?=\})/g, '');
   }
   return short.replace(/([:,])(?=(?:[^"]*"[^"]*")*[^"]*$)(?! |\/\/)/g, '$1 ');
 }

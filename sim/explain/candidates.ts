@@ -163,7 +163,10 @@ function eventCandidates(scene: Scene): Candidate[] {
     if (event.host !== undefined && !past.has(event.event) && !isNeeded && !hasSurvived) continue;
     const fields = event.type === 'log' ? event.fields : {};
     // A printed line names things with its words.
-    const words = scene.options.isClusterOfPrograms && typeof fields.line === 'string' ? fields.line.split(/[^\w-]+/) : [];
+    const words =
+      scene.options.isClusterOfPrograms && typeof fields.line === 'string'
+        ? fields.line.split(/[^\w-]+/)
+        : [];
     const values = [...Object.values(fields).flat(), ...words];
     const isOfHosts =
       hostsOf(event).some((host) => hosts.has(host)) || values.some((value) => hosts.has(value as string));
@@ -204,11 +207,18 @@ function bootAfter(event: TraceEvent, boots: readonly TraceEventOf<'boot'>[]) {
 /** What a printed line has in common with similar ones: its first words. Undefined for other events. */
 const lineShapeOf = ({ name, fields: { line } }: TraceEventOf<'log'>): string | undefined =>
   (name === 'stdout' || name === 'stderr') && typeof line === 'string'
-    ? line.match(/(?<![\w"-])[a-z]{3,}(?![\w-])/gi)?.slice(0, 3).join(' ')
+    ? line
+        .match(/(?<![\w"-])[a-z]{3,}(?![\w-])/gi)
+        ?.slice(0, 3)
+        .join(' ')
     : undefined;
 
-function groupOf(event: TraceEventOf<CounterexampleEventType>, isCluster = false): { readonly group?: string } {
-  if (event.type === 'log') return { group: `${event.host} ${(isCluster && lineShapeOf(event)) || event.name}` };
+function groupOf(
+  event: TraceEventOf<CounterexampleEventType>,
+  isCluster = false,
+): { readonly group?: string } {
+  if (event.type === 'log')
+    return { group: `${event.host} ${(isCluster && lineShapeOf(event)) || event.name}` };
   return event.type === 'heal' ? {} : { group: 'fault' };
 }
 

@@ -38,13 +38,20 @@ export function messageCandidates(chosen: readonly Candidate[], scene: Scene): C
     shown.add(identityOf(event));
     const underWayUs = flow.underWayUs(event);
     const isOnTime = event.type === 'deliver' && !flow.isLate(event);
-    const step = { type: 'packet', atUs: event.atUs, event, underWayUs, ...(isOnTime && { isOnTime }) } as const;
+    const step = {
+      type: 'packet',
+      atUs: event.atUs,
+      event,
+      underWayUs,
+      ...(isOnTime && { isOnTime }),
+    } as const;
     return [{ step, seq: event.seq, score: 0 }];
   });
 }
 
 /** Is equal for the copies and the retransmissions of a message, and for its repetitions. */
-const identityOf = ({ from, to, content }: Pick<Passage, 'from' | 'to' | 'content'>) => `${from} ${to} ${content}`;
+const identityOf = ({ from, to, content }: Pick<Passage, 'from' | 'to' | 'content'>) =>
+  `${from} ${to} ${content}`;
 
 class Flow {
   readonly #scene: Scene;
@@ -61,22 +68,32 @@ class Flow {
     for (const { event, cause, atUs, type } of trace) {
       if (this.#atUs.has(event)) continue;
       this.#atUs.set(event, atUs);
-      if (type !== 'timer' || atUs - (this.#atUs.get(cause) ?? 0) < reactionUsMax) addTo(this.#effects, cause, event);
+      if (type !== 'timer' || atUs - (this.#atUs.get(cause) ?? 0) < reactionUsMax)
+        addTo(this.#effects, cause, event);
     }
     const clients = new Set(record.hosts.flatMap(({ host, isServer }) => (isServer ? [] : [host])));
-    const services = new Set(trace.flatMap((event) => (event.type === 'statement' && event.connection ? [event.host] : [])));
+    const services = new Set(
+      trace.flatMap((event) => (event.type === 'statement' && event.connection ? [event.host] : [])),
+    );
     const last = new Map<string, Passage>();
     for (const event of trace) {
       if ((event.type !== 'deliver' && event.type !== 'lost') || event.content === undefined) continue;
-      last.set(event.message.startsWith('tcp/') ? `${this.#sentBy(event)} ${identityOf(event)}` : String(event.seq), event);
+      last.set(
+        event.message.startsWith('tcp/') ? `${this.#sentBy(event)} ${identityOf(event)}` : String(event.seq),
+        event,
+      );
     }
     const all = [...last.values()].sort((left, right) => left.seq - right.seq);
     const delays = all.map((event) => this.underWayUs(event)).sort((left, right) => left - right);
     this.#lateUs = Math.max(reactionUsMax, lateFactor * (delays[delays.length >> 1] ?? 0));
     // Operations and statements already say what has reached a client of HTTP or a service in time.
     const isToldAnyway = ({ from, to, message }: Passage) =>
-      [from, to].some((host) => services.has(host) || (clients.has(host) && /^tcp\/([A-Z]+|\d+)( |$)/.test(message)));
-    this.#passages = all.filter((event) => !isToldAnyway(event) || event.type === 'lost' || this.isLate(event));
+      [from, to].some(
+        (host) => services.has(host) || (clients.has(host) && /^tcp\/([A-Z]+|\d+)( |$)/.test(message)),
+      );
+    this.#passages = all.filter(
+      (event) => !isToldAnyway(event) || event.type === 'lost' || this.isLate(event),
+    );
   }
 
   underWayUs(event: Passage): number {
@@ -95,18 +112,29 @@ class Flow {
     const untilUs = (type === 'info' ? undefined : returnUs) ?? Number.POSITIVE_INFINITY;
     const events = new Set(call === undefined ? [] : [call.event]);
     for (const event of events)
-      for (const effect of this.#effects.get(event) ?? []) if (this.#atUs.get(effect)! <= untilUs) events.add(effect);
+      for (const effect of this.#effects.get(event) ?? [])
+        if (this.#atUs.get(effect)! <= untilUs) events.add(effect);
     const caused = this.#passages.filter((event) => events.has(this.#sentBy(event)) && event.atUs <= untilUs);
     // What has arrived says more than what has not.
-    const ordered = [...caused.filter(({ type }) => type === 'deliver'), ...caused.filter(({ type }) => type === 'lost')];
-    return [...new Set([...firstOfEach(ordered, ({ type, message }) => `${type} ${message}`), ...firstOfEach(ordered, identityOf)])].slice(0, most);
+    const ordered = [
+      ...caused.filter(({ type }) => type === 'deliver'),
+      ...caused.filter(({ type }) => type === 'lost'),
+    ];
+    return [
+      ...new Set([
+        ...firstOfEach(ordered, ({ type, message }) => `${type} ${message}`),
+        ...firstOfEach(ordered, identityOf),
+      ]),
+    ].slice(0, most);
   }
 
   /** The first messages that a fault of the network has lost or delayed, of different kinds. */
   disturbedBy({ fault, label, seq, atUs }: TraceEventOf<'fault'>): Passage[] {
     if (fault.kind !== 'partition' && fault.kind !== 'packet' && fault.kind !== 'hold') return [];
     const { trace, seenUs } = this.#scene;
-    const endUs = trace.find((event) => event.type === 'heal' && event.label === label && event.seq > seq)?.atUs ?? seenUs;
+    const endUs =
+      trace.find((event) => event.type === 'heal' && event.label === label && event.seq > seq)?.atUs ??
+      seenUs;
     const hit = this.#passages.filter((event) => {
       const isDuring = event.atUs >= atUs && event.atUs - this.underWayUs(event) <= endUs;
       const isOfFault = event.type === 'lost' && (event.why === 'cut') === (fault.kind === 'partition');

@@ -62,7 +62,8 @@ export function buildCounterexample(
   const isCluster = options.isClusterOfPrograms === true && !isAboutRequests;
   const others = candidates.filter(
     (candidate) =>
-      !candidate.hasSurvived && (isAboutRequests ? staysInRace(candidate) : !(isCluster && isRoutine(candidate, scene))),
+      !candidate.hasSurvived &&
+      (isAboutRequests ? staysInRace(candidate) : !(isCluster && isRoutine(candidate, scene))),
   );
   const room = Math.max(othersMin, stepsMax - 1 - survivors.length);
   const events =
@@ -74,7 +75,11 @@ export function buildCounterexample(
       ? raceSteps(violation, evidence, record.trace, events)
       : evidence?.type === 'hang' || evidence?.type === 'leak'
         ? hangSteps(evidence, record, events)
-        : [...events, ...statementsAround(events, scene), ...(isCluster ? messageCandidates(events, scene) : [])]
+        : [
+            ...events,
+            ...statementsAround(events, scene),
+            ...(isCluster ? messageCandidates(events, scene) : []),
+          ]
   ).sort((left, right) => left.step.atUs - right.step.atUs || left.seq - right.seq);
   const { guarantee } = options;
   const steps = chosen.map(({ step }) => {
@@ -105,7 +110,9 @@ function wholeStory(
     ({ group }, at, all) => all.slice(0, at).filter((other) => other.group === group).length < similarLogsMax,
   );
   const rest = choose(
-    others.filter((other) => typeOf(other) !== 'heal' && !(scene.options.isClusterOfPrograms && typeOf(other) === 'log')),
+    others.filter(
+      (other) => typeOf(other) !== 'heal' && !(scene.options.isClusterOfPrograms && typeOf(other) === 'log'),
+    ),
     room,
   ).filter((other) => typeOf(other) !== 'log');
   // What a program writes to a socket does not say whether it repeats a request.

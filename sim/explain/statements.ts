@@ -19,7 +19,10 @@ export function statementsAround(chosen: readonly Candidate[], scene: Scene): Ca
   const telling = tellingStatements(sent, scene);
   const ofServices = sent.filter(({ connection, unanswered }) => connection !== undefined && !unanswered);
   const others = scene.options.isMissing === true ? withoutRetries(ofServices) : ofServices;
-  const all = telling.length > 0 ? telling : withoutRepetitions(scene.options.isClusterOfPrograms ? aboutKey(others, scene) : others);
+  const all =
+    telling.length > 0
+      ? telling
+      : withoutRepetitions(scene.options.isClusterOfPrograms ? aboutKey(others, scene) : others);
   /** How many statements came before a moment. */
   const rankOf = (momentUs: number) => all.findLastIndex(({ atUs }) => atUs <= momentUs) + 1;
   const ends = [scene.seenUs, ...scene.evidence.flatMap(({ returnUs }) => returnUs ?? [])].map(rankOf);
@@ -39,8 +42,17 @@ export function statementsAround(chosen: readonly Candidate[], scene: Scene): Ca
 /** The statements that name the key of the violation, if any do. Of those with the same text and answer, only the first and the last. */
 function aboutKey(sent: Period, { about: { key } }: Scene): Period {
   const textOf = ({ text, parameters = [] }: StatementEvent) => [text, ...parameters].join(' ');
-  const naming = sent.filter((event) => key !== undefined && textOf(event).split(/[^\w-]+/).includes(key));
-  const alike = groupBy(naming.length > 0 ? naming : sent, (event) => `${event.client} ${textOf(event)} ${event.result}`);
+  const naming = sent.filter(
+    (event) =>
+      key !== undefined &&
+      textOf(event)
+        .split(/[^\w-]+/)
+        .includes(key),
+  );
+  const alike = groupBy(
+    naming.length > 0 ? naming : sent,
+    (event) => `${event.client} ${textOf(event)} ${event.result}`,
+  );
   const kept = new Set([...alike.values()].flatMap((events) => [events[0], events.at(-1)]));
   return sent.filter((event) => kept.has(event));
 }

@@ -109,7 +109,10 @@ export class Caller {
       const output = String((error as Error | undefined)?.message ?? error);
       const label = output.length > labelLengthMax ? `${output.slice(0, labelLengthMax)}…` : output;
       const kind = isRefused(error) ? 'unavailable' : error instanceof TimedOut ? 'none' : 'error';
-      throw Object.assign(isRefused(error) ? new Refused() : new Error(), { answer: { kind, label, ...place }, output });
+      throw Object.assign(isRefused(error) ? new Refused() : new Error(), {
+        answer: { kind, label, ...place },
+        output,
+      });
     }
   }
 

@@ -26,7 +26,11 @@ const keys = {
 };
 
 function forPrograms(workload: Omit<ConfiguredWorkload, 'needs'>): Workload {
-  const listed = { ...workload, needs: programClients, options: { ...workload.options, timeout: timeoutOption } };
+  const listed = {
+    ...workload,
+    needs: programClients,
+    options: { ...workload.options, timeout: timeoutOption },
+  };
   // A lock may be held for that long after the faults.
   const configure = ({ options: { hold = 0 } }: WorkloadSpec) => ({
     ...listed,
@@ -34,7 +38,15 @@ function forPrograms(workload: Omit<ConfiguredWorkload, 'needs'>): Workload {
   });
   const check = ({ settings = {} }: WorkloadSpec): Issue[] =>
     'env' in settings && !('run' in settings)
-      ? [{ path: ['workload', 'env'], at: 'key', code: 'no-effect', message: 'env has no effect without run', hint: 'move it to an entry of machines' }]
+      ? [
+          {
+            path: ['workload', 'env'],
+            at: 'key',
+            code: 'no-effect',
+            message: 'env has no effect without run',
+            hint: 'move it to an entry of machines',
+          },
+        ]
       : [];
   return { ...listed, notation: { keys, check, configure } };
 }
@@ -70,7 +82,10 @@ function withStore(context: WorkloadContext, caller: Caller): WorkloadContext {
       const result = await call('cas', key, from, to);
       if (typeof result === 'boolean') return result;
       const output = 'cas must return true or false';
-      throw Object.assign(new Error(output), { answer: { ...answer, kind: 'failed', label: output }, output });
+      throw Object.assign(new Error(output), {
+        answer: { ...answer, kind: 'failed', label: output },
+        output,
+      });
     },
   };
   const session = (host: Host<never>): Session => {
@@ -80,7 +95,11 @@ function withStore(context: WorkloadContext, caller: Caller): WorkloadContext {
   const missing = Object.entries({ puts: 'put', cas: 'cas', deletes: 'delete' }).flatMap(([option, name]) =>
     caller.exporters(name).length === 0 ? [[option, 0]] : [],
   );
-  const changed = { connect: () => store, session, options: { ...context.options, ...Object.fromEntries(missing) } };
+  const changed = {
+    connect: () => store,
+    session,
+    options: { ...context.options, ...Object.fromEntries(missing) },
+  };
   return Object.defineProperties({} as WorkloadContext, {
     ...Object.getOwnPropertyDescriptors(context),
     ...Object.getOwnPropertyDescriptors(changed),

@@ -9,13 +9,22 @@ import { joinModules, type WithMachines } from './machines.ts';
  * Replaces the workloads `kv` and `mutex` by those that call functions.
  * @throws ModuleError the program that `workload.run` names is missing or has a syntax error
  */
-export async function withFunctionCalls({ catalogue, module }: WithMachines, { run, env }: Readonly<Record<string, unknown>> = {}): Promise<WithMachines> {
+export async function withFunctionCalls(
+  { catalogue, module }: WithMachines,
+  { run, env }: Readonly<Record<string, unknown>> = {},
+): Promise<WithMachines> {
   // Parsing the scenario reports what is wrong with these keys.
   const { data: spec } = programSchema.safeParse({ run, env });
-  const client = spec && await loadCommand(spec, module.file, ['workload', 'run']);
+  const client = spec && (await loadCommand(spec, module.file, ['workload', 'run']));
   const startClient = client && ((host: ProcessHost) => client.start(host, () => {}));
   const workloads = new Map(catalogue.workloads);
-  for (const workload of [createKvWorkload(workloads.get('kv')!, startClient), createMutexWorkload(startClient)])
+  for (const workload of [
+    createKvWorkload(workloads.get('kv')!, startClient),
+    createMutexWorkload(startClient),
+  ])
     workloads.set(workload.name, workload);
-  return { catalogue: { ...catalogue, workloads }, module: (client?.modules ?? []).reduce(joinModules, module) };
+  return {
+    catalogue: { ...catalogue, workloads },
+    module: (client?.modules ?? []).reduce(joinModules, module),
+  };
 }

@@ -12,7 +12,9 @@ const returnMs = 0.001;
 /** To be called when the main module has been loaded. A module without functions is left to end by itself. */
 export function offerExports(host: ProcessHost, loop: EventLoop, exports: Exports): void {
   // The methods of an object need their `this`.
-  const owners = [exports.default, exports].filter((owner) => typeof owner === 'object' && owner !== null) as Exports[];
+  const owners = [exports.default, exports].filter(
+    (owner) => typeof owner === 'object' && owner !== null,
+  ) as Exports[];
   const ownerOf = (name: string) => owners.find((owner) => typeof owner[name] === 'function');
   if (ownerOf('get') === undefined && ownerOf('acquire') === undefined) return;
   loop.keepAliveWhile(() => true);

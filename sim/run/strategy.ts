@@ -28,7 +28,8 @@ export interface Strategy {
 }
 
 /** What decides which strategies suit a sweep. */
-export interface SearchSubject extends Partial<Pick<Scenario, 'nemesis' | 'machines' | 'workload' | 'varied'>> {
+export interface SearchSubject
+  extends Partial<Pick<Scenario, 'nemesis' | 'machines' | 'workload' | 'varied'>> {
   /** Whether a test asks for priorities although there are no random faults. */
   readonly wantsPriorities?: boolean;
 }

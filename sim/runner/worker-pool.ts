@@ -85,7 +85,15 @@ export class WorkerPool implements JobRunner {
     this.#catalogue = catalogue;
     const { run, env } = workload.settings ?? {};
     return {
-      programs: JSON.stringify([this.#loadings, machines, invariants, callsFunctions(scenario), run, env, services]),
+      programs: JSON.stringify([
+        this.#loadings,
+        machines,
+        invariants,
+        callsFunctions(scenario),
+        run,
+        env,
+        services,
+      ]),
     };
   }
 

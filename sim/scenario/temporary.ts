@@ -31,7 +31,9 @@ export function recoverySettings(scenario: Scenario): Pick<Scenario, 'network' |
     workload: {
       ...workload,
       ...(temporary['workload.rate'] && { rate: defaults.workload.rate }),
-      ...(temporary['workload.timeout'] && { options: { ...workload.options, timeout: timeoutOption.default } }),
+      ...(temporary['workload.timeout'] && {
+        options: { ...workload.options, timeout: timeoutOption.default },
+      }),
     },
   };
 }

@@ -118,8 +118,12 @@ export class Dispatcher implements EventHandler, PacketDispatcher {
     const { observers } = this.#world;
     if (observers.failure !== undefined) throw observers.failure.error;
     if (this.current >= 0) {
-      observers.stateChanged(this.current);
-      this.#world.machines[this.current]!.incarnation?.onTurn?.();
+      const machine = this.#world.machines[this.current]!;
+      // A process runs most of its callbacks in `onTurn`, and what it exposes must include their effects.
+      const isShownFirst = machine.incarnation?.onTurn === undefined || !(this.#world.hasReplicas || machine.incarnation.hasProgramView);
+      if (isShownFirst) observers.stateChanged(machine.index);
+      machine.incarnation?.onTurn?.();
+      if (!isShownFirst) observers.stateChanged(machine.index);
     }
     this.#world.actor = undefined;
   }

@@ -40,3 +40,35 @@ test.each([
 ])('with the status 200: %s', (_, request, body, kind) => {
   expect(classify(request, { status: 200, headers: new Headers(), body }).kind).toBe(kind);
 });
+
+const ofModel = (more: object = {}) => ({ ...rest, model: { refusals: [], isBareCas: false, ...more } });
+
+test.each([
+  [200, null, 'success'],
+  [201, { created: false }, 'success'],
+  [200, { error: null, ok: true }, 'success'],
+  [400, null, 'rejected'],
+  [202, null, 'failed'],
+  [303, null, 'failed'],
+  [307, null, 'failed'],
+  [408, null, 'failed'],
+  [200, false, 'failed'],
+  [200, { ok: false }, 'failed'],
+  [200, { error: 'not the leader' }, 'failed'],
+])('for a model, the status %d with %j is %s', (status, body, kind) => {
+  expect(classify(ofModel(), { status, headers: new Headers(), body }).kind).toBe(kind);
+});
+
+test('a scenario can say what an unclear response means', () => {
+  const response = { status: 307, headers: new Headers(), body: null };
+  expect(classify(ofModel({ refusals: [307] }), response).kind).toBe('unavailable');
+  expect(classify({ ...ofModel(), expectedStatus: 307 }, response).kind).toBe('success');
+});
+
+test('any false field makes the response to a compare-and-set unclear', () => {
+  const response = { status: 200, headers: new Headers(), body: { swapped: false } };
+  expect(classify(ofModel({ isBareCas: true }), response)).toEqual({
+    kind: 'failed',
+    label: '200 with {"swapped":false}',
+  });
+});

@@ -56,10 +56,16 @@ function workshop(): string {
   symlinkSync(root, join(modules, 'skerry'), 'dir');
   for (const name of ['fast-check', 'vitest', '@types'])
     symlinkSync(join(root, 'node_modules', name), join(modules, name), 'dir');
-  for (const name of hasPackages ? ['express', 'pg'] : [])
+  for (const name of hasPackages ? ['express', 'pg', 'ioredis', 'redlock'] : [])
     symlinkSync(inPackages(`node_modules/${name}`), join(modules, name), 'dir');
   writeFileSync(join(folder, 'package.json'), '{ "type": "module" }');
   return folder;
+}
+
+/** Installs a package that is too large for `scenarios/packages`, beside the project, where Node finds it, too. */
+function install(name: string, folder: string): void {
+  const { status, stderr } = run(`npm install --ignore-scripts --prefix .. ${name}`, folder);
+  expect(status, stderr).toBe(0);
 }
 
 function run(command: string, folder: string) {
@@ -144,9 +150,16 @@ describe.each(pages)('%s', (page) => {
   }
 
   for (const { line, output, after } of commandsOf(fences)) {
-    if (notHere.test(line)) continue;
+    const [, large] = /^npm install --ignore-scripts (@coaty\S+)$/.exec(line) ?? [];
+    if (large !== undefined && (isRelease || update))
+      test(line, { timeout: 300_000 }, () => install(large, folder));
+    if (
+      notHere.test(line) ||
+      (line.includes(' raft.yaml') && page.endsWith('clusters.md') && !isRelease && !update)
+    )
+      continue;
     const needsPostgres =
-      /(databases|services)\.md$/.test(page) ||
+      /(databases|services|clusters)\.md$/.test(page) ||
       (page === 'README.md' && /skerry (init|run --bail)$/.test(line));
     const skip = needsPostgres && !(hasPackages && hasServers);
     // Later fences may change the files that init writes, so it always runs.

@@ -2,8 +2,8 @@
 import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
 import { span } from '../../numbers.ts';
-import { lossTexts } from '../../words/messages.ts';
 import { faultName } from '../../words/faults.ts';
+import { lossTexts } from '../../words/messages.ts';
 import { Contents } from '../contents.tsx';
 import { seconds } from '../text.tsx';
 import { type Action, type Controls, isAllowed } from './actions.ts';

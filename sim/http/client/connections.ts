@@ -48,11 +48,17 @@ export class Connections {
    * @param request its head and its body
    * @returns a function that hangs up, unless the response has ended
    */
-  send({ url, operation, machine }: Destination, request: Buffer, isHead: boolean, listener: Listener): () => void {
+  send(
+    { url, operation, machine }: Destination,
+    request: Buffer,
+    isHead: boolean,
+    listener: Listener,
+  ): () => void {
     const origin = machine === undefined ? url.origin : `${url.protocol}//${machine}:${url.port}`;
     const idle = this.#idle.get(origin) ?? new Map<Connection, Timer>();
     this.#idle.set(origin, idle);
-    const connection = [...idle.keys()].findLast(({ socket }) => socket.writable) ?? this.#open(url, machine, idle);
+    const connection =
+      [...idle.keys()].findLast(({ socket }) => socket.writable) ?? this.#open(url, machine, idle);
     forget(idle, connection);
     announceCall(connection.socket, { operation });
     return connection.send(request, isHead, listener);
@@ -62,7 +68,11 @@ export class Connections {
     for (const idle of this.#idle.values()) for (const { socket } of [...idle.keys()]) socket.destroy();
   }
 
-  #open({ protocol, hostname, port }: URL, machine: string | undefined, idle: Map<Connection, Timer>): Connection {
+  #open(
+    { protocol, hostname, port }: URL,
+    machine: string | undefined,
+    idle: Map<Connection, Timer>,
+  ): Connection {
     const host = machine ?? hostname.replace(/^\[|\]$/g, '');
     const net = this.#library.require('net');
     const secure = { ALPNProtocols: ['http/1.1'], servername: net.isIP(host) ? undefined : host };

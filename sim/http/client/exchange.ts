@@ -60,7 +60,9 @@ export async function sendWithRetries(
         const last = isUnknown ? new Error((error as Error).message, { cause: error }) : (error as Error);
         const { by } = error as Pick<Answer, 'by'>;
         const kind = isTimedOut(error) ? 'none' : 'disconnected';
-        throw kind === 'none' && by === undefined ? last : Object.assign(last, { answer: { kind, ...(by && { by }) } });
+        throw kind === 'none' && by === undefined
+          ? last
+          : Object.assign(last, { answer: { kind, ...(by && { by }) } });
       }
     }
     if (!isImpatient) await clock.sleep(backoffMs * (attempt + 1));
@@ -68,7 +70,11 @@ export async function sendWithRetries(
 }
 
 /** Like `send`. In a cluster, the answer or the error says `by` which machine, and the client learns whom to ask next. */
-async function sendToReplica(sender: Sender, request: Outgoing, patienceMs: number | undefined): Promise<Received> {
+async function sendToReplica(
+  sender: Sender,
+  request: Outgoing,
+  patienceMs: number | undefined,
+): Promise<Received> {
   const { choice, servers = [] } = sender.replicas ?? {};
   const { hostname } = new URL(request.url);
   const named = servers.filter((id) => entryNamedBy(id) === hostname);

@@ -58,7 +58,15 @@ function keyIssues(settings: RequestSettings, spec: WorkloadSpec): Issue[] {
   }
   if (settings.refusals !== undefined && (spec.model === undefined || isComparedSerially(spec))) {
     const message = 'refusals only applies to a built-in model';
-    return [{ path: ['workload', 'refusals'], at: 'key', code: 'no-effect', message, hint: 'write model: kv, or remove it' }];
+    return [
+      {
+        path: ['workload', 'refusals'],
+        at: 'key',
+        code: 'no-effect',
+        message,
+        hint: 'write model: kv, or remove it',
+      },
+    ];
   }
   if (openapi !== undefined) {
     const message = 'openapi can only be used in a scenario file or a test';

@@ -28,7 +28,13 @@ export function classify(request: Outgoing, response: Response): Received['answe
   if (status === request.expectedStatus) return { kind: 'success', label };
   if (request.model?.refusals.includes(status)) return { kind: 'unavailable', label };
   if (request.model !== undefined && isUnclear(request.model, response))
-    return { kind: 'failed', label: status < 300 && status !== accepted ? `${status} with ${JSON.stringify(response.body).slice(0, 60)}` : label };
+    return {
+      kind: 'failed',
+      label:
+        status < 300 && status !== accepted
+          ? `${status} with ${JSON.stringify(response.body).slice(0, 60)}`
+          : label,
+    };
   if (status === tooManyRequests)
     return { kind: Number(headers.get('retry-after')) >= quotaSecondsMin ? 'exhausted' : 'busy', label };
   if (status >= 400) return { kind: byStatus[status] ?? (status < 500 ? 'rejected' : 'error'), label };
@@ -41,7 +47,9 @@ export function classify(request: Outgoing, response: Response): Received['answe
 function isUnclear({ isBareCas }: NonNullable<Outgoing['model']>, { status, body }: Response): boolean {
   if (status >= 400) return timedOut.includes(status);
   if (status >= 300 || status === accepted) return true;
-  const fields = (typeof body === 'object' && body !== null ? body : { ok: body }) as Readonly<Record<string, unknown>>;
+  const fields = (typeof body === 'object' && body !== null ? body : { ok: body }) as Readonly<
+    Record<string, unknown>
+  >;
   const isDenial = (name: string) => fields[name] === false && (isBareCas || /^(ok|success)$/.test(name));
   return Boolean(fields.error) || Object.keys(fields).some(isDenial);
 }

@@ -39,15 +39,18 @@ export function modelReply(response: Received, { value, resultAt, wasRepeated, i
   const { answer, body } = response;
   const isCompareAndSet = Array.isArray(value);
   if (answer.kind === 'success') {
-    if (value === undefined) return { value: resultAt === undefined ? valueIn(body) : valueAt(resultAt, body), answer };
+    if (value === undefined)
+      return { value: resultAt === undefined ? valueIn(body) : valueAt(resultAt, body), answer };
     if (!isCompareAndSet) return { answer };
     const ok = resultAt === undefined ? true : select(body, resultAt)[0]?.value;
     // A repeated compare-and-set may have failed on the value that its first attempt wrote.
-    if (ok === undefined || (!ok && wasRepeated)) throw unknownOutcome({ ...response, answer: { ...answer, kind: 'failed' } });
+    if (ok === undefined || (!ok && wasRepeated))
+      throw unknownOutcome({ ...response, answer: { ...answer, kind: 'failed' } });
     return { ok: Boolean(ok), answer };
   }
   if (value === undefined && answer.kind === 'missing') return { value: null, answer };
-  if ((isServerFailure(answer.kind) && !isRefusal) || answer.kind === 'failed' || wasRepeated) throw unknownOutcome(response);
+  if ((isServerFailure(answer.kind) && !isRefusal) || answer.kind === 'failed' || wasRepeated)
+    throw unknownOutcome(response);
   if (isCompareAndSet && answer.kind === 'conflict') return { ok: false, answer };
   throw Object.assign(new Refused(`status ${answer.label}`), { answer });
 }

@@ -57,7 +57,9 @@ export const readerOf = (user: User): Reader => ({
   perform: (invocation) => user.repeat(invocation),
   async readBack({ history, ask }) {
     const keys = [...new Set(history.flatMap(({ key }) => key ?? []))];
-    for (const { name: f, isRead, variables } of usable(user, user.plan.flows).flatMap(({ steps }) => steps)) {
+    for (const { name: f, isRead, variables } of usable(user, user.plan.flows).flatMap(
+      ({ steps }) => steps,
+    )) {
       if (!isRead && f !== 'get' && f !== 'read') continue;
       for (const key of variables.includes('key') ? keys : [undefined]) await ask({ f, ...(key && { key }) });
     }

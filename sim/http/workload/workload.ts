@@ -58,13 +58,18 @@ function configure(
   const steps = plan.flows.flatMap((flow) => flow.steps);
   const recordsResponses = isComparedSerially(spec);
   const refusals = spec.model === undefined || recordsResponses ? undefined : (settings.refusals ?? []);
-  const userOn = (context: Context, host: Host<never>) => new User(context, host, { plan, recordsResponses, refusals });
+  const userOn = (context: Context, host: Host<never>) =>
+    new User(context, host, { plan, recordsResponses, refusals });
   const clientOn = (context: Context, host: Host<never>) => {
     const user = userOn(context, host);
     if (refusals !== undefined) context.offerReader?.(host, readerOf(user));
     return user;
   };
-  const isStore = spec.model === 'kv' && steps.every(({ name, variables }) => ['get', 'put', 'cas', 'delete'].includes(name) && variables.includes('key'));
+  const isStore =
+    spec.model === 'kv' &&
+    steps.every(
+      ({ name, variables }) => ['get', 'put', 'cas', 'delete'].includes(name) && variables.includes('key'),
+    );
   const hasSetUp = recordsResponses || (settings.setup ?? settings.login ?? settings.run) !== undefined;
   const functionsOf = (context: Context) => instantiate && context.shared!(instantiate);
 

@@ -72,7 +72,8 @@ export class TimerBinding {
 
   #note(timer: Untyped, isCleared: boolean): void {
     const { _onTimeout: callback, _idleTimeout: ms, _destroyed: hasFired } = timer ?? {};
-    if (typeof callback === 'function' && !hasFired && !isOfNode(callback)) this.#loop.noteTimer(ms, isCleared);
+    if (typeof callback === 'function' && !hasFired && !isOfNode(callback))
+      this.#loop.noteTimer(ms, isCleared);
   }
 
   get immediates(): number {

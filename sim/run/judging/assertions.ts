@@ -48,8 +48,9 @@ export class Assertions {
     if (host === undefined) return;
     const { incarnation, files } = this.#world.machine(host);
     if (incarnation === undefined) return;
-    if (call[0] === 'expose') return incarnation.exposeProgram(call[1]);
-    if (call[0] === 'log') return incarnation.log(call[1], call[2]);
+    if (call[0] === 'expose') incarnation.exposeProgram(call[1]);
+    if (call[0] === 'log') incarnation.log(call[1], call[2]);
+    if (call[0] === 'expose' || call[0] === 'log') return;
     const [kind, isTrue, name] = call;
     this.hasAsserted = true;
     if (kind === 'sometimes') {

@@ -35,7 +35,8 @@ export function healthOf(
   { id, entry, output, listened, hasDatagramSocket, unsetVariables, world }: Machine,
   violations: readonly Violation[],
 ): UnhealthyProgram {
-  const needsNoPort = listened.length === 0 && (hasDatagramSocket || world.programs.exported.byMachine.has(id));
+  const needsNoPort =
+    listened.length === 0 && (hasDatagramSocket || world.programs.exported.byMachine.has(id));
   const limit = listened.length === 0 && !needsNoPort ? limits.unstarted : limits.started;
   const [stdout, stderr] = [endOf(output.stdout, limit), endOf(output.stderr, limit)];
   const crash = endOf(crashOf(id, violations)?.message.split('\n') ?? [], limits.unstarted);

@@ -36,7 +36,11 @@ function retiringKeys() {
  * unique value, so that a read identifies the write that it returns.
  */
 export function operateOnKeys(
-  { options: { writes }, fresh, shared = (create) => create() }: Pick<WorkloadContext, 'options' | 'fresh' | 'shared'>,
+  {
+    options: { writes },
+    fresh,
+    shared = (create) => create(),
+  }: Pick<WorkloadContext, 'options' | 'fresh' | 'shared'>,
   hasCas: boolean,
   perform: (invocation: Invocation) => Promise<Reply | undefined>,
 ): (wanted: string, name: string) => Promise<void> {

@@ -45,7 +45,8 @@ const describesRun = (written: DataMap): boolean =>
 function forAnySystem(sections: Sections, written: DataMap, { workloads }: Catalogue): Sections {
   const { nemesis, core, workload } = sections;
   const isLimited = isMap(written.nemesis) && 'budget' in written.nemesis;
-  const hasMajority = isCluster(sections) && entriesOf(sections.machines!, 'program').some(([, { count }]) => count > 2);
+  const hasMajority =
+    isCluster(sections) && entriesOf(sections.machines!, 'program').some(([, { count }]) => count > 2);
   const described = [...workloads.values()].find(({ notation }) =>
     Object.keys(workload ?? {}).some((key) => Object.hasOwn(notation?.keys ?? {}, key)),
   );
@@ -87,5 +88,7 @@ export function withoutMajority(scenario: Scenario, written: DataMap): Scenario 
 }
 
 /** Whether clients can read back at the end of a run. Runs that are compared serially have final reads of their own. */
-export const readsBack = (machines: Machines, workload: Pick<WorkloadSpec, 'model'> & { readonly type?: string | undefined }): boolean =>
-  isCluster({ machines, workload }) && !isComparedSerially(workload);
+export const readsBack = (
+  machines: Machines,
+  workload: Pick<WorkloadSpec, 'model'> & { readonly type?: string | undefined },
+): boolean => isCluster({ machines, workload }) && !isComparedSerially(workload);

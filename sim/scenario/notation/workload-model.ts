@@ -16,7 +16,8 @@ export function workloadOf(spec: WorkloadSpec, { workloads }: Catalogue): Config
   const workload: ConfiguredWorkload = listed.notation?.configure(spec) ?? listed;
   const { model } = spec;
   if (model === undefined) return workload;
-  if (!isComparedSerially(spec)) return { ...workload, model, checks: [...new Set(['linearizable', ...workload.checks])] };
+  if (!isComparedSerially(spec))
+    return { ...workload, model, checks: [...new Set(['linearizable', ...workload.checks])] };
   return {
     ...workload,
     model,

@@ -1,6 +1,7 @@
 /** Ways to make a scenario smaller or simpler. Each yields candidates, the most effective first. */
-import { isClusterOfPrograms } from '../../scenario/cluster.ts';
+
 import type { HostId } from '../../../protocols/host.ts';
+import { isClusterOfPrograms } from '../../scenario/cluster.ts';
 import { conditions } from '../../scenario/conditions.ts';
 import { clientIds } from '../../scenario/hosts.ts';
 import { hostsIn, restrictedTo, withExistingHosts } from '../../scenario/hosts-named.ts';
@@ -205,7 +206,7 @@ const replaced = (scenario: Scenario, index: number, line: TimedFault): Scenario
 });
 
 /** Removes the beginning of the run, and moves the rest forward. */
-const beginsLater: Reduction = function* (scenario, { violatedUs }) {
+export const beginsLater: Reduction = function* (scenario, { violatedUs }) {
   // A cluster needs some time to start.
   const startUs = second / 2;
   for (const windowUs of [second / 2, second, 2 * second, 4 * second]) {

@@ -22,6 +22,7 @@ import { retimed } from '../timings.ts';
 import { type ShrinkBudget, Spending, shrinkBudgetDefault } from './budget.ts';
 import { minimal } from './minimal.ts';
 import {
+  beginsLater,
   cheap,
   endsEarlier,
   large,
@@ -307,27 +308,34 @@ class Search {
   async #removeEntries(): Promise<void> {
     await this.#softenReadBack();
     if (!this.#needsLoad && !this.#isCostly) await this.#reduce(endsEarlier);
+    // Runs of programs are so slow that these guesses, which remove much at once, must come first.
+    if (isClusterOfPrograms(this.#best) && !this.#needsLoad && !this.#isCostly) {
+      await this.#keepWitnesses();
+      await this.#reduce(beginsLater);
+    }
     await minimal(this.#best.faults, (faults) => this.#breaks({ ...this.#best, faults }));
     if (this.#needsLoad) return;
     if (!this.#isCostly) await this.#reduce(endsEarlier);
-    const script = this.#best.workload.script;
-    if (script === undefined) return;
-    const withScript = (operations: readonly ScriptedOperation[]): Scenario => ({
-      ...this.#best,
-      workload: { ...this.#best.workload, script: operations },
-    });
-    for (const witnesses of witnessScripts(script, this.#violation)) {
-      if (
-        await this.#breaks(withScript(witnesses), this.#otherSeeds > 0 && !this.#isCostly ? witnessSeeds : 0)
-      )
-        break;
-    }
+    if (this.#best.workload.script === undefined) return;
+    await this.#keepWitnesses();
     const left = () => this.#best.workload.script ?? [];
     const clients = [...new Set(left().map(({ client }) => client))];
     await minimal(clients, (kept) =>
-      this.#breaks(withScript(left().filter(({ client }) => kept.includes(client)))),
+      this.#breaks(this.#withScript(left().filter(({ client }) => kept.includes(client)))),
     );
-    await minimal(left(), (operations) => this.#breaks(withScript(operations)));
+    await minimal(left(), (operations) => this.#breaks(this.#withScript(operations)));
+  }
+
+  /** Tries the script with only the operations that the violation points to. */
+  async #keepWitnesses(): Promise<void> {
+    const isCheap = !this.#isCostly && !isClusterOfPrograms(this.#best);
+    const otherSeeds = this.#otherSeeds > 0 && isCheap ? witnessSeeds : 0;
+    for (const witnesses of witnessScripts(this.#best.workload.script ?? [], this.#violation))
+      if (await this.#breaks(this.#withScript(witnesses), otherSeeds)) break;
+  }
+
+  #withScript(script: readonly ScriptedOperation[]): Scenario {
+    return { ...this.#best, workload: { ...this.#best.workload, script } };
   }
 
   /**
@@ -344,7 +352,8 @@ class Search {
   /** Replaces what the links do at random by the few single faults that the failure needs. */
   async #singleOutPackets(): Promise<void> {
     const { loss, reorder } = this.#best.network;
-    if (loss[0] + reorder.odds[0] === 0 || !hasShortRuns(this.#best) || this.#needsLoad || this.#isOver) return;
+    if (loss[0] + reorder.odds[0] === 0 || !hasShortRuns(this.#best) || this.#needsLoad || this.#isOver)
+      return;
     const { record } = await this.#trial(this.#best, this.#seed, 'full');
     if (record?.mishaps === undefined || record.mishaps.length > mishapsMax) return;
     if (await this.#breaks(withSingleFaults(this.#best, record), 0))

@@ -6,7 +6,7 @@ type Operations = readonly ScriptedOperation[];
 
 /** The subsets of the script to try, the smallest first. None is empty, and none is the whole script. */
 export function witnessScripts(script: Operations, violation: Violation | undefined): Operations[] {
-  const { operations = [], hosts = [], key, ids = [] } = violation?.about ?? {};
+  const { operations = [], hosts = [], key, ids = [], sinceUs = [] } = violation?.about ?? {};
   const isInEvidence = (scripted: ScriptedOperation) =>
     operations.some(
       ({ client, f, key, value }) =>
@@ -18,8 +18,13 @@ export function witnessScripts(script: Operations, violation: Violation | undefi
   const isOfKey = (scripted: ScriptedOperation) =>
     scripted.key !== undefined && (scripted.key === key || ids.includes(scripted.key));
   const isOfClient = (scripted: ScriptedOperation) => hosts.includes(scripted.client);
+  // A client has been in its state, such as holding a lock, since its last operation before then.
+  const entering = hosts.map((host, at) =>
+    script.findLast(({ client, atUs }) => client === host && atUs <= (sinceUs[at] ?? -1)),
+  );
   const filters = [
     isInEvidence,
+    (scripted: ScriptedOperation) => entering.includes(scripted),
     (scripted: ScriptedOperation) => isOfKey(scripted) && isOfClient(scripted),
     isOfKey,
     isOfClient,

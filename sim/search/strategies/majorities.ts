@@ -10,8 +10,8 @@
 import type { HostId } from '../../../protocols/host.ts';
 import type { RandomStream } from '../../kernel/choices.ts';
 import type { Stage, Strategy } from '../../run/strategy.ts';
-import { replicasAmong } from '../../scenario/hosts.ts';
 import { isCluster } from '../../scenario/cluster.ts';
+import { replicasAmong } from '../../scenario/hosts.ts';
 import { isOpen } from '../../scenario/open.ts';
 import { createSampler, medianUs } from '../../world/distribution.ts';
 import type { Nemesis } from '../../world/faults/nemesis.ts';

@@ -5,8 +5,8 @@
 
 import type { HostId } from '../../../protocols/host.ts';
 import type { Stage, Strategy } from '../../run/strategy.ts';
-import { replicasAmong } from '../../scenario/hosts.ts';
 import { isCluster } from '../../scenario/cluster.ts';
+import { replicasAmong } from '../../scenario/hosts.ts';
 import { createSampler } from '../../world/distribution.ts';
 import type { Nemesis } from '../../world/faults/nemesis.ts';
 import { allowsFault } from '../../world/faults/permissions.ts';

@@ -5,8 +5,8 @@
  */
 
 import type { Strategy } from '../../run/strategy.ts';
-import { replicasAmong } from '../../scenario/hosts.ts';
 import { isCluster } from '../../scenario/cluster.ts';
+import { replicasAmong } from '../../scenario/hosts.ts';
 import { allowsFault } from '../../world/faults/permissions.ts';
 import type { Packet } from '../../world/network/packet.ts';
 import type { World } from '../../world/world.ts';

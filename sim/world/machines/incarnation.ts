@@ -124,6 +124,10 @@ export class Incarnation {
     if (this.alive) world.observers.trace('log', index, () => ({ name, fields: { ...detail } }));
   }
 
+  get hasProgramView(): boolean {
+    return this.#programView !== undefined;
+  }
+
   /** For `expose` of `skerry/assert`. A view that throws is a mistake in the program, which no handler of the program may hide. */
   exposeProgram(view: () => object): void {
     const { world, index } = this.machine;

@@ -23,7 +23,8 @@ function unpacked(data: Uint8Array): Uint8Array | undefined {
     const isPrefixed = start > 0 && data.subarray(0, start).includes(0);
     if (isPrefixed && (first === 0x7b || first === 0x5b)) return data.subarray(start);
     // These bytes begin a map or an array.
-    if ((start > 0 && !isPrefixed) || !((first >= 0x81 && first <= 0x9f) || first === 0xdc || first === 0xde)) continue;
+    if ((start > 0 && !isPrefixed) || !((first >= 0x81 && first <= 0x9f) || first === 0xdc || first === 0xde))
+      continue;
     try {
       const values = [...decodeMulti(data.subarray(start))];
       if (values.every((value) => typeof value === 'object'))

@@ -58,7 +58,13 @@ export class SegmentPath {
   readonly retransmitters = new Set<Retransmitter>();
   readonly #resetOdds: Ratio;
 
-  constructor(wire: Wire, spec: NetworkSpec, context: NetworkContext, kinds: MessageKinds, kindOfData: SegmentPath['kindOfData']) {
+  constructor(
+    wire: Wire,
+    spec: NetworkSpec,
+    context: NetworkContext,
+    kinds: MessageKinds,
+    kindOfData: SegmentPath['kindOfData'],
+  ) {
     this.wire = wire;
     this.kindOfData = kindOfData;
     this.context = context;

@@ -13,9 +13,12 @@ import { type Clock, type Disk, type Host, isCallError, isRefused, Refused, Time
 
 const { protocol } = (await import(`./tuning/${process.env.PROTOCOL}/protocol.ts`)) as { protocol: Protocol };
 const roles = Object.values(protocol.roles);
-const peers = roles.flatMap(({ prefix, count }) => Array.from({ length: count }, (_, at) => prefix + (at + 1)));
+const peers = roles.flatMap(({ prefix, count }) =>
+  Array.from({ length: count }, (_, at) => prefix + (at + 1)),
+);
 // A machine that is the only one of its entry has no number in its name.
-const machineOf = (peer: string) => roles.find(({ prefix, count }) => count === 1 && `${prefix}1` === peer)?.prefix ?? peer;
+const machineOf = (peer: string) =>
+  roles.find(({ prefix, count }) => count === 1 && `${prefix}1` === peer)?.prefix ?? peer;
 const id = peers.find((peer) => machineOf(peer) === hostname()) ?? hostname();
 const below = (limit: number) => Math.floor(Math.random() * limit);
 
@@ -38,14 +41,19 @@ const clock: Omit<Clock, 'interval'> = {
 
 const files = new Map<string, Promise<fs.FileHandle>>();
 function open(file: string): Promise<fs.FileHandle> {
-  if (!files.has(file)) files.set(file, fs.open(file, file === '.' ? 'r' : constants.O_RDWR | constants.O_CREAT));
+  if (!files.has(file))
+    files.set(file, fs.open(file, file === '.' ? 'r' : constants.O_RDWR | constants.O_CREAT));
   return files.get(file)!;
 }
 function forget(file: string): void {
   void files.get(file)?.then((handle) => handle.close());
   files.delete(file);
 }
-const size = (file: string) => fs.stat(file).then((stats) => stats.size, () => 0);
+const size = (file: string) =>
+  fs.stat(file).then(
+    (stats) => stats.size,
+    () => 0,
+  );
 
 const disk: Omit<Disk, 'list' | 'remove'> = {
   size,
@@ -139,7 +147,8 @@ function storeOn(events: EventLog): KvClient {
     }
     let value: unknown = null;
     for (const other of entries.slice(0, offset))
-      if (other.key === entry.key && 'to' in other && (!('from' in other) || other.from === value)) value = other.to;
+      if (other.key === entry.key && 'to' in other && (!('from' in other) || other.from === value))
+        value = other.to;
     return value as number | null;
   }
   return {
