@@ -104,17 +104,18 @@ class Flow {
     return event.type === 'deliver' && this.underWayUs(event) > this.#lateUs;
   }
 
-  /** The messages that an operation has caused before it ended: one of each kind first, and then the others. */
+  /** The messages that an operation has caused while it lasted: one of each kind first, and then the others. */
   causedBy({ client, callUs, returnUs, type }: Operation, most: number): Passage[] {
     const call = this.#scene.trace.find(
       (event) => event.type === 'operation' && event.host === client && event.atUs === callUs,
     );
-    const untilUs = (type === 'info' ? undefined : returnUs) ?? Number.POSITIVE_INFINITY;
+    // A program may answer before it sends what the answer relies on.
+    const untilUs = reactionUsMax + ((type === 'info' ? undefined : returnUs) ?? Number.POSITIVE_INFINITY);
     const events = new Set(call === undefined ? [] : [call.event]);
     for (const event of events)
       for (const effect of this.#effects.get(event) ?? [])
         if (this.#atUs.get(effect)! <= untilUs) events.add(effect);
-    const caused = this.#passages.filter((event) => events.has(this.#sentBy(event)) && event.atUs <= untilUs);
+    const caused = this.#passages.filter((event) => events.has(this.#sentBy(event)) && (event.type === 'lost' || event.atUs <= untilUs));
     // What has arrived says more than what has not.
     const ordered = [
       ...caused.filter(({ type }) => type === 'deliver'),

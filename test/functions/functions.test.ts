@@ -115,7 +115,7 @@ describe('replicas', () => {
     ['tcp', 'tcp/replicate'],
     ['http', 'tcp/POST /peer replicate'],
   ])('have single messages hit over %s', async (TRANSPORT, message) => {
-    const { failure } = await sweep(replicas({ TRANSPORT, BUG: 'stale-reads' }), { seed: '6+quorums' });
+    const { failure } = await sweep(replicas({ TRANSPORT, BUG: 'stale-reads' }), { seed: '4+messages' });
     const faults = failure!.run!.outcome.record!.faults.map(({ fault }) => fault);
     expect(faults).toContainEqual(expect.objectContaining({ kind: 'packet', once: true, message }));
   });
@@ -147,7 +147,7 @@ describe('replicas', () => {
   test('expose their state to checks, and to faults that aim at the leader', async () => {
     const { machines } = replicas({});
     const faults = [{ at: '500ms', for: '10ms', kill: { targets: 'leader' } }];
-    const scenario = { ...brief, machines, workload: { type: 'kv', rate: 20 } };
+    const scenario = { ...brief, machines, workload: { type: 'kv', rate: 60 } };
     for (const name of ['never-decreases', 'durable']) {
       const checks = [{ [name]: 'version' }];
       expect((await sweep({ ...scenario, checks })).verdict).toBe('passed');

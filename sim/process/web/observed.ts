@@ -55,7 +55,7 @@ function watchBody(request: http.IncomingMessage): Pick<Answered, 'body'> {
 
 /** Node 26 has moved the parts of `http`. */
 const idOf = (part: string): string =>
-  `internal/http/${part}` in nodeInternals().binding('builtins').natives
+  nodeInternals().binding('builtins').builtinIds.includes(`internal/http/${part}`)
     ? `internal/http/${part}`
     : `_http_${part}`;
 

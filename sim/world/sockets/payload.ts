@@ -71,7 +71,8 @@ export function kindOfMessage(bytes: Uint8Array): string | undefined {
   const text = textOf(bytes, nameBytesMax);
   const [head, method, path = '', status] = httpHead.exec(text) ?? [];
   const body = head === undefined ? text : (text.split('\r\n\r\n', 2)[1] ?? '');
-  const types = [...body.matchAll(typeField)].map(([, type]) => type!);
+  const [first, second] = body.matchAll(typeField);
+  const types = [first, second].flatMap((match) => match?.[1] ?? []);
   const words = head === undefined && types.length === 0 ? (body.match(word) ?? []) : types;
   const start = head === undefined ? [] : [status ?? method + path];
   return [...start, ...words].slice(0, 2).join(' ') || undefined;
