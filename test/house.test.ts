@@ -285,7 +285,7 @@ const layers: readonly Layer[] = [
       'protocols',
       'sim/check',
       'sim/http/index.ts',
-      'sim/functions/workloads.ts',
+      'sim/functions',
       'sim/world/machines/clock.ts',
       ...['catalogue', 'grace', 'key-writes', 'think', 'with-options'].map(
         (name) => `sim/scenario/catalogue/${name}.ts`,

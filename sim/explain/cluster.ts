@@ -115,7 +115,9 @@ class Flow {
     for (const event of events)
       for (const effect of this.#effects.get(event) ?? [])
         if (this.#atUs.get(effect)! <= untilUs) events.add(effect);
-    const caused = this.#passages.filter((event) => events.has(this.#sentBy(event)) && (event.type === 'lost' || event.atUs <= untilUs));
+    const caused = this.#passages.filter(
+      (event) => events.has(this.#sentBy(event)) && (event.type === 'lost' || event.atUs <= untilUs),
+    );
     // What has arrived says more than what has not.
     const ordered = [
       ...caused.filter(({ type }) => type === 'deliver'),

@@ -34,7 +34,10 @@ function forPrograms(workload: Omit<ConfiguredWorkload, 'needs'>): Workload {
   // A lock may be held for that long after the faults.
   const configure = ({ options: { hold = 0 } }: WorkloadSpec) => ({
     ...listed,
-    checkOptions: { progress: { grace: patientProgress.progress.grace + Number(hold) } },
+    checkOptions: {
+      ...patientProgress,
+      'lock-granted': { grace: patientProgress.progress.grace + Number(hold) },
+    },
   });
   const check = ({ settings = {} }: WorkloadSpec): Issue[] =>
     'env' in settings && !('run' in settings)
@@ -117,7 +120,7 @@ export function createMutexWorkload(startClient?: StartClient): Workload {
     about: 'acquiring a lock through the functions of a program, holding it, and releasing it',
     options: { hold: duration(1000, 'The longest time for which a client holds a lock.') },
     operations: ['acquire'],
-    checks: ['mutual-exclusion', 'progress'],
+    checks: ['mutual-exclusion', 'lock-granted'],
     tryOut: (context, host) => holderOn(context, host).caller.tryOut(['acquire'], ['release']),
     performer(context, host) {
       const holder = holderOn(context, host);

@@ -13,8 +13,8 @@ export interface Outgoing {
   readonly model?: {
     /** The statuses which promise that a request had no effect. */
     readonly refusals: readonly number[];
-    /** Whether it is a compare-and-set for which the scenario does not say where the response has the result. */
-    readonly isBareCas: boolean;
+    /** A compare-and-set is `bare` unless the scenario says where its response has the result. */
+    readonly operation: 'read' | 'write' | 'cas' | 'bare cas';
   };
 }
 

@@ -9,14 +9,15 @@ type Exports = Readonly<Record<string, unknown>>;
 /** A result takes this long to reach its caller, so that no operation ends at the instant of its call. */
 const returnMs = 0.001;
 
-/** To be called when the main module has been loaded. A module without functions is left to end by itself. */
+/** To be called when the main module has been loaded. A server without such functions is left to end by itself. */
 export function offerExports(host: ProcessHost, loop: EventLoop, exports: Exports): void {
   // The methods of an object need their `this`.
   const owners = [exports.default, exports].filter(
     (owner) => typeof owner === 'object' && owner !== null,
   ) as Exports[];
   const ownerOf = (name: string) => owners.find((owner) => typeof owner[name] === 'function');
-  if (ownerOf('get') === undefined && ownerOf('acquire') === undefined) return;
+  const isServer = host.peers.includes(host.id);
+  if (isServer && ownerOf('get') === undefined && ownerOf('acquire') === undefined) return;
   loop.keepAliveWhile(() => true);
   const waiting = new Set<(error: Error) => void>();
   const endedError = () => new Error('its process ended');

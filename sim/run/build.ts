@@ -84,7 +84,7 @@ export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, opti
     turn(machine) {
       if (!machine.up) recorder.killed(machine.id);
       if (recording !== undefined) recording.observe(machine, world);
-      else machine.incarnation?.tryViews(world.usesGlobals);
+      else machine.incarnation?.tryViews(world.usesGlobals || machine.incarnation.hasProgramView);
       if (checks.observe(machine, world)) end();
       const violation =
         faults.areHeld || checks.violations.length > 0 ? undefined : run.invariants.observe(machine);

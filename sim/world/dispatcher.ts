@@ -120,7 +120,9 @@ export class Dispatcher implements EventHandler, PacketDispatcher {
     if (this.current >= 0) {
       const machine = this.#world.machines[this.current]!;
       // A process runs most of its callbacks in `onTurn`, and what it exposes must include their effects.
-      const isShownFirst = machine.incarnation?.onTurn === undefined || !(this.#world.hasReplicas || machine.incarnation.hasProgramView);
+      const isShownFirst =
+        machine.incarnation?.onTurn === undefined ||
+        !(this.#world.hasReplicas || machine.incarnation.hasProgramView);
       if (isShownFirst) observers.stateChanged(machine.index);
       machine.incarnation?.onTurn?.();
       if (!isShownFirst) observers.stateChanged(machine.index);

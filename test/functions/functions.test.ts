@@ -51,6 +51,12 @@ describe('the functions of one process', () => {
     ).rejects.toThrow('no program exports a function called acquire');
   });
 
+  test('so is a program for clients that exports nothing', async () => {
+    await expect(sweep(local('kv', undefined, { run: fixture('nothing') }))).rejects.toThrow(
+      'no program exports a function called get',
+    );
+  });
+
   test('each client can run the program itself', async () => {
     const scenario = local('kv', undefined, { run: fixture('local'), env: { BUG: 'none' } });
     expect((await outcomeOf(scenario)).violations[0]?.check).toBe('linearizable');
@@ -63,12 +69,21 @@ describe('the functions of one process', () => {
     [undefined, undefined],
     ['expires-and-says-so', undefined],
     ['expires', 'mutual-exclusion'],
-    ['never-frees', 'progress'],
+    ['never-frees', 'lock-granted'],
   ])('a lock with the bug %s violates %s', async (bug, violated) => {
     const { violations, verdict } = await outcomeOf(
       local('mutex', bug, { hold: '300ms', rate: bug === 'never-frees' ? 3 : 40 }),
     );
     expect([verdict, violations[0]?.check]).toEqual([violated ? 'failed' : 'passed', violated]);
+  });
+
+  test('a short run does not end while a lock is stuck', async () => {
+    const scenario = {
+      machines: { n: { run: fixture('local'), env: { BUG: 'never-frees' } } },
+      workload: { type: 'mutex', rate: 5 },
+      nemesis: { faults: ['pause'] },
+    };
+    expect((await outcomeOf(scenario)).violations[0]?.check).toBe('lock-granted');
   });
 
   test('a lock is no longer held when its process is killed', async () => {

@@ -41,7 +41,10 @@ test.each([
   expect(classify(request, { status: 200, headers: new Headers(), body }).kind).toBe(kind);
 });
 
-const ofModel = (more: object = {}) => ({ ...rest, model: { refusals: [], isBareCas: false, ...more } });
+const ofModel = (more: object = {}) => ({
+  ...rest,
+  model: { refusals: [], operation: 'write' as const, ...more },
+});
 
 test.each([
   [200, null, 'success'],
@@ -67,8 +70,17 @@ test('a scenario can say what an unclear response means', () => {
 
 test('any false field makes the response to a compare-and-set unclear', () => {
   const response = { status: 200, headers: new Headers(), body: { swapped: false } };
-  expect(classify(ofModel({ isBareCas: true }), response)).toEqual({
+  expect(classify(ofModel({ operation: 'bare cas' }), response)).toEqual({
     kind: 'failed',
     label: '200 with {"swapped":false}',
   });
+});
+
+test.each([
+  ['cas', { ok: false }, 'success'],
+  ['cas', { ok: false, error: 'timeout' }, 'failed'],
+  ['read', { ok: false, value: null }, 'success'],
+  ['read', { ok: false }, 'failed'],
+])('the response to a %s with %j is a %s', (operation, body, kind) => {
+  expect(classify(ofModel({ operation }), { status: 200, headers: new Headers(), body }).kind).toBe(kind);
 });

@@ -66,6 +66,16 @@ test('a chain of writes uses the field of the response that says whether a cas h
   expect(explained.exercised?.kinds.put?.ended).toBe(0);
 });
 
+test('the final reads leave out a write that uses GET', async () => {
+  const requests = { put: `GET ${url}?value={value}`, get: `GET ${url}` };
+  const { verdict, exercised } = await runOf(
+    'redirect',
+    { requests },
+    { checks: ['linearizable'], readBack: 'reads' },
+  );
+  expect([verdict, exercised!.kinds.put!.succeeded > 0]).toEqual(['passed', true]);
+});
+
 test('the final reads find what a restart has lost', async () => {
   expect((await runOf('redirect', {}, { readBack: 'restart' })).violations[0]?.check).toBe('linearizable');
 });

@@ -9,7 +9,13 @@ import type { WorkloadSpec } from '../../scenario/scenario.ts';
 import { isComparedSerially } from '../../scenario/serial.ts';
 import { escapeHint, templateProblem } from '../template.ts';
 import type { RequestSettings } from './notation.ts';
-import { builtInVariables, planRequests, type RequestPlan, type RequestTemplate } from './plan.ts';
+import {
+  builtInVariables,
+  isKeyValueStore,
+  planRequests,
+  type RequestPlan,
+  type RequestTemplate,
+} from './plan.ts';
 
 /** @param machines the names that requests may use, without numbers */
 export function requestIssues(spec: WorkloadSpec, machines: readonly string[]): Issue[] {
@@ -18,6 +24,10 @@ export function requestIssues(spec: WorkloadSpec, machines: readonly string[]): 
   if (malformed.length > 0) return malformed;
   const plan = planRequests(settings);
   const steps = plan.flows.flatMap((flow) => flow.steps);
+  if ((spec.options.writes ?? 'overwrite') !== 'overwrite' && !isKeyValueStore(plan, spec)) {
+    const message = 'writes only applies to the model kv, with {key} in every request';
+    return [{ path: ['workload', 'writes'], at: 'key', code: 'no-effect', message, hint: 'remove it' }];
+  }
   return [
     ...planIssues(plan, machines),
     ...[...steps, ...plan.observe].flatMap((step) => designIssues(step, spec)),

@@ -126,3 +126,14 @@ function acceptedIn({ stale = '', background, partial }: FullStep): AcceptedDesi
   const reading = parseDuration(stale);
   return { staleUs: reading.ok ? reading.value : undefined, isBackground: background, mayBePartial: partial };
 }
+
+/** Whether every request is an operation of the model `kv` on a key. */
+export const isKeyValueStore = (
+  { flows }: RequestPlan,
+  { model }: { readonly model?: string | undefined },
+): boolean =>
+  model === 'kv' &&
+  flows.every(
+    ({ steps: [first] }) =>
+      ['get', 'put', 'cas', 'delete'].includes(first!.name) && first!.variables.includes('key'),
+  );

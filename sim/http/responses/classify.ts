@@ -44,13 +44,16 @@ export function classify(request: Outgoing, response: Response): Received['answe
 }
 
 /** Whether a response says neither that an operation has taken effect, nor that it has not, although it is no error of the server. */
-function isUnclear({ isBareCas }: NonNullable<Outgoing['model']>, { status, body }: Response): boolean {
+function isUnclear({ operation }: NonNullable<Outgoing['model']>, { status, body }: Response): boolean {
   if (status >= 400) return timedOut.includes(status);
   if (status >= 300 || status === accepted) return true;
   const fields = (typeof body === 'object' && body !== null ? body : { ok: body }) as Readonly<
     Record<string, unknown>
   >;
-  const isDenial = (name: string) => fields[name] === false && (isBareCas || /^(ok|success)$/.test(name));
+  // Such a field may be the answer itself.
+  const hasAnswer = operation === 'cas' || (operation === 'read' && 'value' in fields);
+  const isDenial = (name: string) =>
+    fields[name] === false && !hasAnswer && (operation === 'bare cas' || /^(ok|success)$/.test(name));
   return Boolean(fields.error) || Object.keys(fields).some(isDenial);
 }
 

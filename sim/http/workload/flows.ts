@@ -33,7 +33,7 @@ export async function runAtRate(context: WorkloadContext, user: User, isStore: b
     if (flow === undefined) continue;
     const hasKey = ({ variables }: RequestTemplate) => variables.includes('key');
     const key = flow.steps.some(hasKey) ? keys[host.random.below(keys.length, 'key')]! : '';
-    if (isStore) {
+    if (isStore && (context.isCluster || options.writes !== 'overwrite')) {
       await operate(flow.steps[0]!.name, key);
       continue;
     }
@@ -60,7 +60,9 @@ export const readerOf = (user: User): Reader => ({
     for (const { name: f, isRead, variables } of usable(user, user.plan.flows).flatMap(
       ({ steps }) => steps,
     )) {
-      if (!isRead && f !== 'get' && f !== 'read') continue;
+      // Some services take their writes with GET.
+      const writes = f === 'delete' || variables.some((name) => name === 'value' || name === 'to');
+      if (writes || !(isRead || f === 'get' || f === 'read')) continue;
       for (const key of variables.includes('key') ? keys : [undefined]) await ask({ f, ...(key && { key }) });
     }
   },

@@ -201,11 +201,11 @@ export class User {
         },
       };
       const refusals = this.#refusals;
-      const isBareCas = Array.isArray(recorded.value) && request.resultAt === undefined;
+      const operation = operationOf(recorded, request);
       const replicas = this.#choice && { choice: this.#choice, servers: this.#context.servers };
       const response = await sendWithRetries(
         { operation: label, ...(replicas && { replicas }), ...this.sender({ jar }) },
-        refusals === undefined ? outgoing : { model: { refusals, isBareCas }, ...outgoing },
+        refusals === undefined ? outgoing : { model: { refusals, operation }, ...outgoing },
         retries,
       ).catch((error) => {
         result.error = error;
@@ -272,6 +272,14 @@ export class User {
 
 const isDescribed = (value: unknown): value is Described =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
+
+function operationOf(
+  { f, value }: Invocation,
+  { resultAt }: RequestTemplate,
+): NonNullable<Outgoing['model']>['operation'] {
+  if (Array.isArray(value)) return resultAt === undefined ? 'bare cas' : 'cas';
+  return value === undefined && f !== 'delete' ? 'read' : 'write';
+}
 
 /** The variables that an operation of a model such as `kv` stands for. */
 function modelValues({ key, value }: Invocation): Bindings {

@@ -12,7 +12,7 @@ import { timeoutOption } from '../../scenario/temporary.ts';
 import { patientAnswers } from '../checks.ts';
 import { requestIssues } from '../requests/issues.ts';
 import { type RequestSettings, requestKeys } from '../requests/notation.ts';
-import { planRequests, type RequestPlan } from '../requests/plan.ts';
+import { isKeyValueStore, planRequests, type RequestPlan } from '../requests/plan.ts';
 import { readerOf, runAtRate } from './flows.ts';
 import { prepare, runTurns, type WorkloadFunctions } from './functions.ts';
 import { createMemory } from './memory.ts';
@@ -65,11 +65,7 @@ function configure(
     if (refusals !== undefined) context.offerReader?.(host, readerOf(user));
     return user;
   };
-  const isStore =
-    spec.model === 'kv' &&
-    steps.every(
-      ({ name, variables }) => ['get', 'put', 'cas', 'delete'].includes(name) && variables.includes('key'),
-    );
+  const isStore = isKeyValueStore(plan, spec);
   const hasSetUp = recordsResponses || (settings.setup ?? settings.login ?? settings.run) !== undefined;
   const functionsOf = (context: Context) => instantiate && context.shared!(instantiate);
 

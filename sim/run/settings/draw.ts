@@ -275,8 +275,10 @@ class Draws {
 
   /** Counting events instead of time gives all runs a similar cost, whether they are busy or wait for timeouts. */
   #drawLength({ timeoutUs }: Pace, { startEvents, operationEvents }: Timescales): void {
+    // Starting its programs costs a third of a short run, so fewer and longer ones get more done.
+    const factor = isClusterOfPrograms(this.#scenario) ? 2 : 1;
     const shortRunEvents = rounded(
-      startEvents + operationEvents * this.#pick('duration', [32, 32, 64, 64, 128]),
+      startEvents + factor * operationEvents * this.#pick('duration', [32, 32, 64, 64, 128]),
     );
     const { isTimed } = this.#workload;
     const durationUs = Math.max(this.#scenario.durationUs, isTimed ? 0 : 16 * timeoutUs);

@@ -33,9 +33,9 @@ export function nearTimeout(planned: PlannedFault, timeouts: Timeouts, { choices
 
 /**
  * Limits the restarts. A program with many messages would otherwise do nothing but boot, especially if it sends
- * messages when it boots.
+ * messages when it boots. Starting an ordinary program costs as much as two hundred of its events.
  */
-const bootsAtFirst = 20;
+const bootsAtFirst = { protocols: 20, programs: 6 };
 const eventsPerBoot = 2000;
 
 /**
@@ -44,7 +44,9 @@ const eventsPerBoot = 2000;
  */
 export function restartInstantly(machine: Machine, label: string, nemesis: Nemesis, world: World): void {
   const { permissions } = nemesis;
-  const isWornOut = machine.boots > bootsAtFirst + world.loop.event / eventsPerBoot;
+  const isWornOut =
+    machine.boots >
+    bootsAtFirst[world.hasReplicas ? 'programs' : 'protocols'] + world.loop.event / eventsPerBoot;
   if (isWornOut || !permissions.allows('kill') || !permissions.mayStrike(machine)) return;
   const kind = { kind: 'kill', weight: 1 } as const;
   const kill = nemesis.drawFault({ label, kind }) as FaultOf<'kill'>;

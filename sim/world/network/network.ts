@@ -354,7 +354,10 @@ export class Network {
   #kindOfData(transport: Transport, bytes: Uint8Array): MessageKind {
     const general = transport === 'tcp' ? 'tcp/data' : 'udp/data';
     const guessed = this.#context.hasReplicas ? kindOfMessage(bytes) : undefined;
-    const name = guessed === undefined ? general : `${transport}/${guessed}`;
+    // Paxos has its own `accept`.
+    const suffix =
+      transport === 'tcp' && Object.hasOwn(this.#segments.kinds, guessed ?? '') ? ' message' : '';
+    const name = guessed === undefined ? general : `${transport}/${guessed}${suffix}`;
     return this.#kind(this.#kinds.size < kindsMax || this.#kinds.has(name) ? name : general, general);
   }
 

@@ -2,7 +2,6 @@
  * Runs a protocol of this benchmark as an ordinary program: its messages are JSON in UDP datagrams, its disk is `fs`, and its clock is
  * Node's timers. On a server it runs the role of that machine. On a client it exports the functions of the client library.
  */
-import { randomUUID } from 'node:crypto';
 import { createSocket } from 'node:dgram';
 import { constants } from 'node:fs';
 import * as fs from 'node:fs/promises';
@@ -87,7 +86,7 @@ const post = (to: string, envelope: Omit<Envelope, 'from'>) =>
   socket.send(JSON.stringify({ ...envelope, from: id }), 7000, machineOf(to));
 const handlers = new Map<string, (body: unknown, from: string) => unknown>();
 const calls = new Map<string, (reply: Envelope) => void>();
-const session = randomUUID().slice(0, 8);
+const session = below(2 ** 32).toString(16);
 let lastCall = 0;
 
 socket.on('message', async (bytes) => {

@@ -1,0 +1,37 @@
+/** Whether the locks of the workload `mutex` can be taken again once the faults are over. */
+import { groupBy } from '../check/collections.ts';
+import { answerOf, failed, inconclusive, passed, shownByOperations } from '../check/index.ts';
+import { showUs } from '../check/plain.ts';
+import type { Check } from '../scenario/catalogue/content.ts';
+import { grace } from '../scenario/catalogue/grace.ts';
+
+/** Only an attempt within this last part of the grace shows that a lock is stuck: an earlier one may have met a lease that later ran out. */
+const lastPartUs = 10_000_000;
+
+export const grantsLocks: Check = {
+  name: 'lock-granted',
+  about: 'Once faults are over, every lock that clients ask for is granted to one of them.',
+  kind: 'eventually',
+  options: { grace },
+  fits: ({ name }) => name === 'mutex',
+  judge({ history, recoveryUs }, { grace: graceMs }) {
+    if (recoveryUs === undefined) return inconclusive('the run ended before its recovery phase');
+    const { from, to } = recoveryUs;
+    const recent = history.filter(({ returnUs }) => (returnUs ?? from) >= from);
+    const refused = [...groupBy(recent, ({ key }) => key).values()].filter((attempts) =>
+      attempts.every((attempt) => answerOf(attempt) !== 'success'),
+    );
+    if (refused.length === 0) return passed;
+    const lateUs = from + Math.max(1000 * Number(graceMs) - lastPartUs, (to - from) / 2);
+    for (const attempts of refused) {
+      const [first, last] = [attempts[0]!, attempts.at(-1)!];
+      if (first.callUs! > lateUs || attempts.every(({ returnUs }) => (returnUs ?? to) < lateUs)) continue;
+      const message = `nobody has been granted the lock "${first.key}" since the faults were over at ${showUs(from)}, although clients asked for it until ${showUs(last.returnUs ?? to)}`;
+      const { about } = shownByOperations(first === last ? [first] : [first, last]);
+      return failed({ check: 'lock-granted', message, about: { key: first.key, ...about }, atUs: to });
+    }
+    return inconclusive(
+      `clients have not asked for the lock "${refused[0]![0]!.key}" for long enough to tell whether it is stuck`,
+    );
+  },
+};
