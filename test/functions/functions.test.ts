@@ -121,7 +121,7 @@ describe('replicas', () => {
         'network.latency': expect.any(String),
       });
       // The heartbeat of 300 ms is the only timer.
-      expect(['600ms', '1.2s']).toContain(drawn['workload.timeout']);
+      expect(['600ms', '1.2s']).toContain(drawn?.['workload.timeout']);
     }
   });
 

@@ -3,7 +3,8 @@ import { expect, test } from 'vitest';
 import { catalogue } from '../../scenarios/catalogue.ts';
 import { readScenario, writeScenario } from '../../sim/index.ts';
 import { check, type ScenarioValue } from '../../sim/main.ts';
-import { hasQuorum, runsProcesses, shortForm } from '../../sim/scenario/machines/spec.ts';
+import { isCluster } from '../../sim/scenario/cluster.ts';
+import { runsProcesses, shortForm } from '../../sim/scenario/machines/spec.ts';
 import { loadInput } from '../../sim/testing/input.ts';
 import { projectOf } from '../process/projects.ts';
 
@@ -30,14 +31,14 @@ test('entries of all kinds are read with their kind, and survive being written',
     'balancer',
     'mock',
   ]);
-  expect([hasQuorum(scenario.machines), runsProcesses(scenario.machines)]).toEqual([false, true]);
+  expect([isCluster(scenario), runsProcesses(scenario.machines)]).toEqual([false, true]);
   const written = writeScenario(scenario, loaded.catalogue);
   expect(readScenario(written, { file: '', catalogue: loaded.catalogue })).toEqual({ ok: true, scenario });
 });
 
-test('a program for Maelstrom has a quorum, but is a process', () => {
+test('a program for Maelstrom is a cluster, but runs processes', () => {
   const machines = shortForm('./node.js#maelstrom');
-  expect([hasQuorum(machines), runsProcesses(machines)]).toEqual([true, true]);
+  expect([isCluster({ machines }), runsProcesses(machines)]).toEqual([true, true]);
 });
 
 test('a protocol that is the only entry gets the defaults and the search of the short form', async () => {

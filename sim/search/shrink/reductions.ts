@@ -1,5 +1,4 @@
 /** Ways to make a scenario smaller or simpler. Each yields candidates, the most effective first. */
-
 import type { HostId } from '../../../protocols/host.ts';
 import { isClusterOfPrograms } from '../../scenario/cluster.ts';
 import { conditions } from '../../scenario/conditions.ts';
