@@ -200,7 +200,7 @@ export function jsonSweep(result: Result): JsonSweep {
     ...pick(sweep, 'scenario', 'file', 'verdict'),
     expected: sweep.expected && isGood(statusOf(result)),
     reasons: sweep.reasons.map(withMessage),
-    ...pick(sweep, 'medians', 'availability', 'coverage', 'explored', 'sometimes', 'metrics'),
+    ...pick(sweep, 'medians', 'availability', 'coverage', 'explored', 'abandoned', 'sometimes', 'metrics'),
     seeds: sweep.outcomes.length,
     seedsAsked: result.seedsAsked,
     wallMs: Math.round(result.wallMs),

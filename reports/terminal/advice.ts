@@ -46,6 +46,10 @@ export function adviceFor(result: Result): string[] {
     const check = scenario.checks.find(({ name }) => reason?.type === 'check' && name === reason.check);
     if (check?.options.fields !== undefined)
       return [`Correct the fields of ${check.name}, or what the protocol exposes.`];
+    if (reason?.type === 'limit' && reason.limit === 'events')
+      return [
+        'If machines keep answering each other without getting anywhere, skerry replay with --log shows their messages. Otherwise, raise limits.events.',
+      ];
     if (reason?.type === 'idle-fault')
       return ['Aim that fault at machines or links that are in use, make it last longer, or remove it.'];
     const look = `To inspect one of these runs: skerry run ${sweep.file} --seed ${inconclusive[0]!.seed} --reporter verbose.`;

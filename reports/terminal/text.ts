@@ -314,7 +314,12 @@ function cutShort({ stopped, sweep, seedsAsked }: Result, style: Style): string 
     interrupt: 'interrupted',
   }[stopped];
   const text = `${why} after ${grouped(sweep.outcomes.length)} of ${counted(seedsAsked, 'seed')}`;
-  return indented(text, style, style.palette.doubt);
+  const { abandoned } = sweep;
+  const unjudged =
+    abandoned &&
+    `; seed ${abandoned.seed} was still running after ${duration(abandoned.wallMs)}, and has not been judged. To see what keeps it busy, ` +
+      `run it with --seed ${abandoned.seed} --set limits.events=20000`;
+  return indented(text + (unjudged ?? ''), style, style.palette.doubt);
 }
 
 function endText(report: Report, style: Style): string {

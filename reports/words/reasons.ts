@@ -12,13 +12,14 @@ export function reasonText(reason: RunReason | SweepReason): string {
     case 'service':
       return `${reason.host}: ${reason.text}`;
     case 'limit': {
-      const { limit, value, atUs } = reason;
+      const { limit, value, atUs, commonest } = reason;
       const what = {
         events: `${grouped(value)} events`,
         virtualUs: `${virtual(value)} of virtual time`,
         wallMs: `${duration(value)} of real time`,
       }[limit];
-      return `the run exceeded its limit of ${what} at ${moment(atUs)}`;
+      const busy = commonest && `, after sending "${commonest.message}" ${counted(commonest.count, 'time')}`;
+      return `the run exceeded its limit of ${what} at ${moment(atUs)}${busy ?? ''}`;
     }
     case 'aborted':
       return abortedText(reason);

@@ -10,8 +10,8 @@ import type { Scene } from './scene.ts';
 
 type Passage = TraceEventOf<'deliver' | 'lost'>;
 
-/** The most messages that are shown for all operations together, for one of them, and for one fault. */
-const messagesMax = { all: 20, operation: 6, fault: 2 };
+/** The most messages that are shown for all operations together, for one of them, for one fault, and for a violation of the state. */
+const messagesMax = { all: 20, operation: 6, fault: 2, chain: 5 };
 /** What a program does after a timer of this length is no longer a reaction to the event that has set the timer. */
 const reactionUsMax = 10_000;
 /** A message is late if it was under way for this many times the median. */
@@ -33,7 +33,8 @@ export function messageCandidates(chosen: readonly Candidate[], scene: Scene): C
     step.type === 'event' && step.event.type === 'fault' ? flow.disturbedBy(step.event) : [],
   );
   const shown = new Set(steps.flatMap((step) => (step.type === 'packet' ? [identityOf(step.event)] : [])));
-  return [...caused, ...disturbed, ...flow.latest()].flatMap((event): Candidate[] => {
+  const chain = scene.evidence.length === 0 ? flow.leadingToEnd() : [];
+  return [...chain, ...caused, ...disturbed, ...flow.latest()].flatMap((event): Candidate[] => {
     if (shown.has(identityOf(event))) return [];
     shown.add(identityOf(event));
     const underWayUs = flow.underWayUs(event);
@@ -77,7 +78,7 @@ class Flow {
     );
     const last = new Map<string, Passage>();
     for (const event of trace) {
-      if ((event.type !== 'deliver' && event.type !== 'lost') || event.content === undefined) continue;
+      if ((event.type !== 'deliver' && event.type !== 'lost') || !event.content) continue;
       last.set(
         event.message.startsWith('tcp/') ? `${this.#sentBy(event)} ${identityOf(event)}` : String(event.seq),
         event,
@@ -131,6 +132,18 @@ class Flow {
     ].slice(0, most);
   }
 
+  /** The last messages of which each has caused the next, and the last one the violation. */
+  leadingToEnd(): Passage[] {
+    const { trace, hosts } = this.#scene;
+    const causes = new Map(trace.map(({ event, cause }) => [event, cause]));
+    const chain = new Set<number>();
+    const last = trace.findLast(({ host }) => host !== undefined && (hosts.size === 0 || hosts.has(host)));
+    for (let event = last?.event; event !== undefined && !chain.has(event); event = causes.get(event))
+      chain.add(event);
+    const messages = this.#passages.filter(({ type, event }) => type === 'deliver' && chain.has(event));
+    return messages.slice(-messagesMax.chain);
+  }
+
   /** The first messages that a fault of the network has lost or delayed, of different kinds. */
   disturbedBy({ fault, label, seq, atUs }: TraceEventOf<'fault'>): Passage[] {
     if (fault.kind !== 'partition' && fault.kind !== 'packet' && fault.kind !== 'hold') return [];
@@ -179,6 +192,23 @@ export function isRoutine({ step }: Candidate, { trace }: Scene): boolean {
     if (event.host === host && isFileCall(event)) later += 1;
   }
   return true;
+}
+
+/** Leaves out copies of TCP segments, which no program sees, and what clients did after operations that are not shown. */
+export function withoutStrays(chosen: readonly Candidate[], { record }: Scene): Candidate[] {
+  const shown = new Set(chosen.flatMap(({ step }) => (step.type === 'operation' ? [step.operation] : [])));
+  return chosen.filter(({ step }) => {
+    if (step.type === 'packet') {
+      const { type, message, content } = step.event;
+      return content !== '' && !(type === 'duplicated' && message.startsWith('tcp/'));
+    }
+    if (step.type !== 'event' || step.event.type !== 'log') return true;
+    const { host, atUs } = step.event;
+    const last = record.history.findLast(
+      ({ client, returnUs }) => client === host && (returnUs ?? Number.POSITIVE_INFINITY) <= atUs,
+    );
+    return last === undefined || last.f !== 'acquire' || shown.has(last);
+  });
 }
 
 const fileCalls = new Set(['open', 'rename', 'unlink', 'mkdir', 'rmdir', 'link', 'symlink', 'fsync']);

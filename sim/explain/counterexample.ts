@@ -2,7 +2,7 @@
 import { addTo } from '../check/collections.ts';
 import type { Outcome } from '../run/outcome.ts';
 import { type Candidate, type CounterexampleStep, candidatesIn, score } from './candidates.ts';
-import { isRoutine, messageCandidates } from './cluster.ts';
+import { isRoutine, messageCandidates, withoutStrays } from './cluster.ts';
 import { withEffectsOfFaults } from './fault-effects.ts';
 import { hangSteps } from './hang.ts';
 import { type Pattern, patternOf } from './patterns.ts';
@@ -76,7 +76,7 @@ export function buildCounterexample(
       : evidence?.type === 'hang' || evidence?.type === 'leak'
         ? hangSteps(evidence, record, events)
         : [
-            ...events,
+            ...(isCluster ? withoutStrays(events, scene) : events),
             ...statementsAround(events, scene),
             ...(isCluster ? messageCandidates(events, scene) : []),
           ]

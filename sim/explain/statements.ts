@@ -39,7 +39,7 @@ export function statementsAround(chosen: readonly Candidate[], scene: Scene): Ca
     .map(({ event }) => ({ step: { type: 'event', atUs: event.atUs, event }, seq: event.seq, score: 0 }));
 }
 
-/** The statements that name the key of the violation, if any do. Of those with the same text and answer, only the first and the last. */
+/** The statements that name the key of the violation, if any do. Of those with the same text and answer, only the first and the last two. */
 function aboutKey(sent: Period, { about: { key } }: Scene): Period {
   const textOf = ({ text, parameters = [] }: StatementEvent) => [text, ...parameters].join(' ');
   const naming = sent.filter(
@@ -51,9 +51,9 @@ function aboutKey(sent: Period, { about: { key } }: Scene): Period {
   );
   const alike = groupBy(
     naming.length > 0 ? naming : sent,
-    (event) => `${event.client} ${textOf(event)} ${event.result}`,
+    (event) => `${event.client} ${event.text} ${event.result}`,
   );
-  const kept = new Set([...alike.values()].flatMap((events) => [events[0], events.at(-1)]));
+  const kept = new Set([...alike.values()].flatMap((events) => [events[0], ...events.slice(-2)]));
   return sent.filter((event) => kept.has(event));
 }
 

@@ -20,6 +20,14 @@ export interface Returned {
 const loadMsMax = 60_000;
 const labelLengthMax = 60;
 
+/** `TypeError: x is not a function at node.js:12`, for the errors that are usually mistakes in the program. */
+function withOrigin(text: string, error: unknown, process: Exporter): string {
+  const { name = '', stack = '' } = Object(error) as Partial<Error>;
+  if (!/^(Type|Reference|Range|Syntax)Error$/.test(name)) return text;
+  const where = process.whereIn(stack);
+  return `${name}: ${text}${where === undefined ? '' : ` at ${where.file}:${where.line}`}`;
+}
+
 const createStarted = () => new Set<Host<never>>();
 
 export class Caller {
@@ -64,7 +72,7 @@ export class Caller {
     return {
       path: ['workload', 'type'],
       message: `no program exports a function called ${missing.join(' or ')}`,
-      hint: `write export async function ${missing[0]}(key) { … } in the file that the machines run, and let that file finish loading`,
+      hint: `write export async function ${missing[0]}(${missing[0] === 'put' ? 'key, value' : 'key'}) { … } in the file that the machines run, and let that file finish loading`,
     };
   }
 
@@ -107,7 +115,8 @@ export class Caller {
       return { result, answer: { kind: 'success', ...place }, process };
     } catch (error) {
       const output = String((error as Error | undefined)?.message ?? error);
-      const label = output.length > labelLengthMax ? `${output.slice(0, labelLengthMax)}…` : output;
+      const text = output.length > labelLengthMax ? `${output.slice(0, labelLengthMax)}…` : output;
+      const label = withOrigin(text, error, process);
       const kind = isRefused(error) ? 'unavailable' : error instanceof TimedOut ? 'none' : 'error';
       throw Object.assign(isRefused(error) ? new Refused() : new Error(), {
         answer: { kind, label, ...place },

@@ -1,5 +1,6 @@
 /** Lets a workload call the functions that the main module of a process exports. */
 import type { Host } from '../../protocols/host.ts';
+import { framesOf, whereIn } from '../guards/nondeterminism.ts';
 import type { Exporter } from '../world/programs/exported.ts';
 import type { ProcessHost } from '../world/programs/process-host.ts';
 import type { EventLoop } from './loop/event-loop.ts';
@@ -46,6 +47,7 @@ export function offerExports(host: ProcessHost, loop: EventLoop, exports: Export
           );
         });
       }),
+    whereIn: (stack) => whereIn(framesOf(stack)),
     sleep: (ms) => new Promise((resolve) => void host.clock.after(ms, loop.bind('Timeout', resolve))),
   };
   host.run.exported.byMachine.set(host.id, exporter);

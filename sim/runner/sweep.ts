@@ -8,6 +8,7 @@ import { Branches } from '../search/branching.ts';
 import { combinedCoverage } from '../search/coverage.ts';
 import { methodOf } from '../search/method.ts';
 import { seedsToFailure } from '../search/seeds.ts';
+import { median } from '../search/statistics.ts';
 import type { Job, JobResult } from './job-data.ts';
 import type { OneRunOptions } from './one-run.ts';
 import { SpillFile } from './spill-file.ts';
@@ -72,7 +73,7 @@ export async function sweep(loaded: Loaded, options: SweepOptions): Promise<Swee
   options.signal?.addEventListener('abort', end, { once: true });
   if (options.signal?.aborted) end();
   const timer = options.budgetMs === undefined ? undefined : setTimeout(end, options.budgetMs);
-  const results = await withWorkerPool(options.coverage ? undefined : options.pool, (pool) =>
+  const { results, abandoned } = await withWorkerPool(options.coverage ? undefined : options.pool, (pool) =>
     runBatches(loaded, options, options.around?.(pool) ?? pool, ending),
   ).finally(() => {
     clearTimeout(timer);
@@ -84,6 +85,7 @@ export async function sweep(loaded: Loaded, options: SweepOptions): Promise<Swee
     file: loaded.file,
     outcomes,
     ...judgeSweep(loaded.scenario, outcomes, { isPart: options.isPart }),
+    ...(abandoned && { abandoned }),
     ...(options.coverage && {
       coverage: combinedCoverage(results.flatMap(({ coverage }) => coverage ?? [])),
     }),
@@ -99,7 +101,8 @@ async function runBatches(
   options: SweepOptions,
   runner: JobRunner,
   ending: AbortController,
-): Promise<JobResult[]> {
+): Promise<{ results: JobResult[]; abandoned?: Sweep['abandoned'] }> {
+  const workers = options.jobs ?? availableParallelism();
   const branches = options.branches ? new Branches() : undefined;
   const spillFile = new SpillFile();
   const results: JobResult[] = [];
@@ -110,6 +113,8 @@ async function runBatches(
     const first = outcomes.some(({ seed }) => isOrdinary(seed)) ? -1 : seeds.findIndex(isOrdinary);
     const batch: (JobResult | undefined)[] = seeds.map(() => undefined);
     const observed: Outcome[] = [];
+    /** When a worker became free to take each seed. */
+    const freeMs = Array.from({ length: workers }, () => performance.now());
     let last = Number.POSITIVE_INFINITY;
     const how = await runner.run(loaded, {
       jobs: seeds.map((seed, place) =>
@@ -120,8 +125,9 @@ async function runBatches(
               settings: { ...options.settings, stopsAtDamage: options.stopsAtDamage },
             }),
       ),
-      workers: options.jobs ?? availableParallelism(),
+      workers,
       onResult: (place, result) => {
+        freeMs.push(performance.now());
         if (branches !== undefined) observed[place] = result.outcome;
         const outcome = withPlaces(branches ? withoutObserved(result.outcome) : result.outcome, loaded);
         batch[place] = { ...result, outcome: spillFile.add(outcome) };
@@ -141,11 +147,23 @@ async function runBatches(
       results.push(result);
       outcomes.push(result.outcome);
     }
-    if (how === 'aborted' || ending.signal.aborted || last < seeds.length) break;
+    if (last < seeds.length) break;
+    if (how === 'aborted' || ending.signal.aborted) {
+      const place = batch.indexOf(undefined);
+      const wallMs = Math.round(performance.now() - (freeMs[place] ?? Number.POSITIVE_INFINITY));
+      const isOverlong = isOverlongRun(wallMs, outcomes) && isOrdinary(seeds[place]!);
+      return { results, ...(isOverlong && { abandoned: { seed: seeds[place]!, wallMs } }) };
+    }
     for (const outcome of observed) branches?.add(outcome);
   }
-  return results;
+  return { results };
 }
+
+/** A run of a few seconds is never remarkable, since it may include the start of a worker. */
+const overlongMsMin = 8000;
+
+const isOverlongRun = (wallMs: number, finished: readonly Outcome[]): boolean =>
+  wallMs > Math.max(overlongMsMin, 10 * median(finished.map((outcome) => outcome.wallMs)));
 
 function jobOf(seed: string, isFirst: boolean, options: JobOptions): Job {
   const settings: RunSettings | undefined = options.branches

@@ -27,6 +27,8 @@ export interface Sweep {
   /** The reasons why the verdict is inconclusive or differs from the expected one. */
   readonly reasons: readonly SweepReason[];
   readonly medians: Medians;
+  /** Set if the sweep ended during a run that had already taken far longer than the others. That run was not judged. */
+  readonly abandoned?: { readonly seed: string; readonly wallMs: number };
   /** How far the exploration got, if the sweep was an exhaustive one. */
   readonly explored?: Explored;
   /** The coverage that the runs achieved, if it was measured. */

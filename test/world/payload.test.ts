@@ -20,6 +20,7 @@ test.each([
   ['JSON after its length', prefixed],
   ['MessagePack', encode(vote)],
   ['a masked frame of a WebSocket', masked],
+  ['a frame after a ping', Buffer.concat([Buffer.from([0x89, 0x80, ...mask]), masked])],
 ])('%s is named and shown by its contents', (_, bytes) => {
   expect(kindOfMessage(bytes)).toBe('vote');
   expect(messageText('tcp/vote', describeData([bytes]))).toBe('{from: "n1", type: "vote", term: 3}');

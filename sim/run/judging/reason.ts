@@ -30,6 +30,8 @@ export type RunReason =
       readonly limit: 'events' | 'virtualUs' | 'wallMs';
       readonly value: number;
       readonly atUs: number;
+      /** The kind of message that was sent most often, if there were too many events. */
+      readonly commonest?: { readonly message: string; readonly count: number };
     }
   /**
    * The run could not be prepared or judged: an error was thrown, the checks did not end or ran out of memory, or the worker

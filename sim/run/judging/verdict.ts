@@ -42,7 +42,9 @@ export function judge(run: Run, stop: Stop, { unsupported, nondeterminismSource 
   if (checks.violations.length > 0) return failed(checks.violations);
   if (stop.reason === 'limit') {
     const { limit, value } = stop;
-    if (limit !== 'instantEvents') return passedUnless([{ type: 'limit', limit, value, atUs }]);
+    const commonest = limit === 'events' ? world.network.commonestMessage() : undefined;
+    if (limit !== 'instantEvents')
+      return passedUnless([{ type: 'limit', limit, value, atUs, ...(commonest && { commonest }) }]);
     const message = `more than ${value} events happened at ${(atUs / 1_000_000).toFixed(3)} s, without time passing`;
     const host = world.runningHost();
     return failed([

@@ -52,6 +52,10 @@ export const needsSelfModel = (key: string): Issue =>
 function misplacedKeys({ name, notation }: Workload, spec: WorkloadSpec): Issue[] {
   if (isComparedSerially(spec)) return [];
   if (spec.model !== undefined && notation === undefined) {
+    if (name === 'none') {
+      const hint = 'list the requests to send, or write type: kv instead to call the functions of a program';
+      return [unsupported('model', 'the workload has a model, but no operations', hint)];
+    }
     const hint = 'its model is built in, and only model: self can replace it';
     return [unsupported('model', `the workload "${name}" does not accept a model`, hint)];
   }

@@ -280,6 +280,7 @@ class Search {
     }
     const isCutShort = this.#spending.isSpent(1);
     await this.#softenReadBack();
+    await this.#cutOff();
     const areRunsCheap = hasShortRuns(this.#best) && !isClusterOfPrograms(this.#best);
     const necessity = await (areRunsCheap ? this.#necessityWithTimings() : this.#necessity());
     const outcome = await this.#trial(this.#best, this.#seed, 'full');
@@ -349,6 +350,15 @@ class Search {
     }
   }
 
+  /** The budget of a cluster of programs may end just as a violation has moved forward. This run ignores it. */
+  async #cutOff(): Promise<void> {
+    if (!isClusterOfPrograms(this.#best) || this.#isLiveness || this.#needsLoad) return;
+    const [shorter] = endsEarlier(this.#best, this.#context);
+    if (shorter === undefined || this.#context.violatedUs > shorter.durationUs) return;
+    const outcome = await this.#attempt(shorter, this.#seed);
+    if (this.#isSame(outcome)) this.#accept(shorter, this.#seed, outcome);
+  }
+
   /** Replaces what the links do at random by the few single faults that the failure needs. */
   async #singleOutPackets(): Promise<void> {
     const { loss, reorder } = this.#best.network;
@@ -384,10 +394,14 @@ class Search {
       needed = [];
       for (const line of this.#best.faults) {
         if (needed.length === necessityMax || this.#options.isStopped?.()) break;
+        if (!this.#best.faults.includes(line)) continue;
         const scenario = { ...this.#best, faults: this.#best.faults.filter((other) => other !== line) };
         const outcome = await this.#attempt(scenario, this.#seed);
-        if (this.#isSame(outcome)) this.#accept(scenario, this.#seed, outcome);
-        else needed.push(line);
+        if (!this.#isSame(outcome)) needed.push(line);
+        else {
+          this.#accept(scenario, this.#seed, outcome);
+          await this.#cutOff();
+        }
       }
     }
     return this.#best.faults.map((line) => ({ line, isNeeded: needed.includes(line) }));

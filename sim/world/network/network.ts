@@ -351,6 +351,14 @@ export class Network {
     this.#context.observers.trace('held', packet.from, () => this.wire.describe(packet));
   }
 
+  /** The kind of message that has been sent most often. Undefined if none has been sent. */
+  commonestMessage(): { message: string; count: number } | undefined {
+    return [...this.#kinds.values()]
+      .map(({ name, count }) => ({ message: name, count }))
+      .filter(({ message, count }) => count > 0 && message !== 'tcp/ack')
+      .sort((left, right) => right.count - left.count)[0];
+  }
+
   #kindOfData(transport: Transport, bytes: Uint8Array): MessageKind {
     const general = transport === 'tcp' ? 'tcp/data' : 'udp/data';
     const guessed = this.#context.hasReplicas ? kindOfMessage(bytes) : undefined;

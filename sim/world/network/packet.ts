@@ -112,6 +112,13 @@ export class MessageKind {
     return this.#reply;
   }
 
+  /** How many packets of this kind have been sent. */
+  get count(): number {
+    let count = 0;
+    for (const sent of this.#sent ?? []) count += sent;
+    return count;
+  }
+
   /** How many packets of this kind `from` had sent to `to` before this one. */
   nextOrdinal(from: number, to: number): number {
     this.#sent ??= new Uint8Array(this.#machines * this.#machines);

@@ -40,16 +40,23 @@ function unpacked(data: Uint8Array): Uint8Array | undefined {
 const textOf = (bytes: Uint8Array, most: number): string =>
   String.fromCharCode.apply(null, (unframed(bytes, most) ?? bytes.subarray(0, most)) as number[]);
 
+/** The first bytes of the frames of a WebSocket: text and binary, and ping and pong, which carry no data of the program. */
+const [dataFrames, controlFrames] = [
+  [0x81, 0x82],
+  [0x89, 0x8a],
+];
+
 /** The unmasked data of whole WebSocket frames (RFC 6455 §5.2). Undefined if the bytes are anything else. */
 function unframed(bytes: Uint8Array, most: number): number[] | undefined {
   const data: number[] = [];
   let at = 0;
-  while (bytes[at] === 0x81 || bytes[at] === 0x82) {
+  while (dataFrames.includes(bytes[at]!) || controlFrames.includes(bytes[at]!)) {
+    const isData = dataFrames.includes(bytes[at]!);
     const [isMasked, short] = [bytes[at + 1]! >= 0x80, bytes[at + 1]! & 0x7f];
     const length = short === 126 ? 256 * bytes[at + 2]! + bytes[at + 3]! : short;
     const mask = at + (short === 126 ? 4 : 2);
     const start = mask + (isMasked ? 4 : 0);
-    for (let index = 0; index < length && data.length < most; index += 1)
+    for (let index = 0; isData && index < length && data.length < most; index += 1)
       data.push(bytes[start + index]! ^ (isMasked ? bytes[mask + (index % 4)]! : 0));
     at = start + length;
   }
