@@ -150,6 +150,8 @@ class Holder {
   constructor(context: WorkloadContext, caller: Caller) {
     this.caller = caller;
     this.#session = context.session(caller.host);
+    // A lease expires in a database, where no timer shows it. It has to outlast the work, so faults aim for such times.
+    for (const factor of [1, 2]) caller.host.noteTimer(factor * Number(context.options.hold), true);
     // The check `mutual-exclusion` reads this.
     caller.host.expose(() => ({ role: 'client', held: this.#held }));
   }

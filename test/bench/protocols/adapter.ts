@@ -3,8 +3,7 @@
  * Node's timers. On a server it runs the role of that machine. On a client it exports the functions of the client library.
  */
 import { createSocket } from 'node:dgram';
-import { constants } from 'node:fs';
-import * as fs from 'node:fs/promises';
+import * as fs from 'node:fs';
 import { hostname } from 'node:os';
 import type { KvClient, Protocol } from 'skerry';
 import { expose, log } from 'skerry/assert';
@@ -38,38 +37,52 @@ const clock: Omit<Clock, 'interval'> = {
   },
 };
 
-const files = new Map<string, Promise<fs.FileHandle>>();
-function open(file: string): Promise<fs.FileHandle> {
-  if (!files.has(file))
-    files.set(file, fs.open(file, file === '.' ? 'r' : constants.O_RDWR | constants.O_CREAT));
+const files = new Map<string, number>();
+function open(file: string): number {
+  const { O_RDWR, O_CREAT } = fs.constants;
+  if (!files.has(file)) files.set(file, fs.openSync(file, file === '.' ? 'r' : O_RDWR | O_CREAT));
   return files.get(file)!;
 }
 function forget(file: string): void {
-  void files.get(file)?.then((handle) => handle.close());
+  if (files.has(file)) fs.closeSync(files.get(file)!);
   files.delete(file);
 }
-const size = (file: string) =>
-  fs.stat(file).then(
-    (stats) => stats.size,
-    () => 0,
+
+// A `Disk` carries out its operations in order, but in Node's thread pool, a sync can overtake the write before it.
+let queue: Promise<unknown> = Promise.resolve();
+function inOrder<T>(operation: () => T | Promise<T>): Promise<T> {
+  const result = queue.then(operation);
+  queue = result;
+  return result;
+}
+const sync = (file: string) =>
+  inOrder(
+    () =>
+      new Promise<void>((resolve, reject) =>
+        fs.fsync(open(file), (error) => (error ? reject(error) : resolve())),
+      ),
   );
 
 const disk: Omit<Disk, 'list' | 'remove'> = {
-  size,
-  async read(file, offset, length) {
-    if (length === 0) return new Uint8Array();
-    const { buffer, bytesRead } = await (await open(file)).read(new Uint8Array(length), 0, length, offset);
-    return buffer.subarray(0, bytesRead);
+  size: (file) => inOrder(() => fs.statSync(file, { throwIfNoEntry: false })?.size ?? 0),
+  read: (file, offset, length) =>
+    inOrder(() => {
+      const buffer = new Uint8Array(length);
+      return buffer.subarray(0, length && fs.readSync(open(file), buffer, 0, length, offset));
+    }),
+  write(file, offset, bytes) {
+    const copy = bytes.slice();
+    return inOrder(() => void fs.writeSync(open(file), copy, 0, copy.length, offset));
   },
-  write: async (file, offset, bytes) => void (await (await open(file)).write(bytes, 0, bytes.length, offset)),
-  truncate: async (file, length) => (await open(file)).truncate(length),
-  sync: async (file) => (await open(file)).sync(),
-  async rename(from, to) {
-    await fs.rename(from, to);
-    forget(from);
-    forget(to);
-  },
-  syncNames: async () => (await open('.')).sync(),
+  truncate: (file, length) => inOrder(() => fs.ftruncateSync(open(file), length)),
+  sync,
+  rename: (from, to) =>
+    inOrder(() => {
+      fs.renameSync(from, to);
+      forget(from);
+      forget(to);
+    }),
+  syncNames: () => sync('.'),
 };
 
 interface Envelope {
