@@ -8,7 +8,8 @@ import { Deadline } from '../../sim/runner/deadline.ts';
 import { examinerOf } from '../../sim/runner/examine.ts';
 import { callingThread } from '../../sim/runner/perform.ts';
 import { runScenarios } from '../../sim/runner/scenarios.ts';
-import { sweep } from '../../sim/runner/sweep.ts';
+import { sweep, sweep } from '../../sim/runner/sweep.ts';
+import type { JobRunner } from '../../sim/runner/worker-pool.ts';
 import { loadInput } from '../../sim/testing/input.ts';
 
 /** Every seed loses the write. */
@@ -103,6 +104,21 @@ describe('with a deadline', () => {
 
   test('a sweep that has failed leaves time for shrinking', async () => {
     expect(await resultWithin(400_000)).toEqual({ seeds: 6, stopped: 'budget', isShrunk: true });
+  });
+
+  test.each([
+    [60_000, { seed: '2', wallMs: 60_000 }],
+    [1000, undefined],
+  ])('a seed that is cut off after %i ms is reported as %j', async (ms, abandoned) => {
+    vi.useFakeTimers({ toFake: ['performance'] });
+    onTestFinished(() => void vi.useRealTimers());
+    const run: JobRunner['run'] = async (_, batch) => {
+      await callingThread.run(loaded, { ...batch, jobs: batch.jobs.slice(0, 1) });
+      vi.advanceTimersByTime(ms);
+      return 'aborted';
+    };
+    const options = { seeds: ['1', '2', '3'], jobs: 1, pool: callingThread, around: () => ({ run }) };
+    expect((await sweep(loaded, options)).abandoned).toEqual(abandoned);
   });
 
   test('a failure that comes too late is reported as it was found', async () => {

@@ -39,6 +39,11 @@ describe('the functions of one process', () => {
     ]);
   });
 
+  test('a mistake in a function is reported with its line', async () => {
+    const { reasons } = await sweep({ ...local('kv', 'typo'), checks: ['linearizable'] });
+    expect(JSON.stringify(reasons)).toMatch(/TypeError: Cannot read .* at \S+local\.js:15/);
+  });
+
   test('a missing function is reported before any seed runs', async () => {
     const scenario = {
       ...brief,
@@ -84,6 +89,15 @@ describe('the functions of one process', () => {
       nemesis: { faults: ['pause'] },
     };
     expect((await outcomeOf(scenario)).violations[0]?.check).toBe('lock-granted');
+  });
+
+  test('faults are scaled to the time for which a lock is held', async () => {
+    const scenario = {
+      machines: { n: fixture('local') },
+      workload: { type: 'mutex', hold: '5s', rate: 100 },
+      nemesis: { faults: ['pause'] },
+    };
+    expect(['10s', '20s', '40s']).toContain((await outcomeOf(scenario)).drawn?.['workload.timeout']);
   });
 
   test('a lock is no longer held when its process is killed', async () => {
@@ -157,6 +171,19 @@ describe('replicas', () => {
         expect.stringMatching(/^c\d: get "a" on n[23] → null$/),
       ]),
     );
+  });
+
+  test('show the message that has led to a failed assertion', async () => {
+    const { failure } = await sweep({ ...replicas({ BUG: 'asserts' }), ...brief, nemesis: undefined });
+    expect(failure!.counterexample!.steps.map((step) => stepText(step, false))).toContainEqual(
+      expect.stringMatching(/^n1 → n[23]: \{type: "replicate", .* version: 3\}$/),
+    );
+  });
+
+  test('name their commonest message if they exceed the limit of events', async () => {
+    const workload = { type: 'kv', rate: 200 };
+    const { outcomes } = await sweep({ ...replicas({}), ...brief, workload, limits: { events: 600 } });
+    expect(outcomes[0]!.reasons).toMatchObject([{ type: 'limit', commonest: { message: 'udp/replicate' } }]);
   });
 
   test('expose their state to checks, and to faults that aim at the leader', async () => {
