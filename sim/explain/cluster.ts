@@ -79,18 +79,15 @@ class Flow {
     const last = new Map<string, Passage>();
     for (const event of trace) {
       if ((event.type !== 'deliver' && event.type !== 'lost') || !event.content) continue;
-      last.set(
-        event.message.startsWith('tcp/') ? `${this.#sentBy(event)} ${identityOf(event)}` : String(event.seq),
-        event,
-      );
+      last.set(event.isStream ? `${this.#sentBy(event)} ${identityOf(event)}` : String(event.seq), event);
     }
     const all = [...last.values()].sort((left, right) => left.seq - right.seq);
     const delays = all.map((event) => this.underWayUs(event)).sort((left, right) => left - right);
     this.#lateUs = Math.max(reactionUsMax, lateFactor * (delays[delays.length >> 1] ?? 0));
     // Operations and statements already say what has reached a client of HTTP or a service in time.
-    const isToldAnyway = ({ from, to, message }: Passage) =>
+    const isToldAnyway = ({ from, to, content }: Passage) =>
       [from, to].some(
-        (host) => services.has(host) || (clients.has(host) && /^tcp\/([A-Z]+|\d+)( |$)/.test(message)),
+        (host) => services.has(host) || (clients.has(host) && /^([A-Z]+ \S+ )?HTTP\/1/.test(content!)),
       );
     this.#passages = all.filter(
       (event) => !isToldAnyway(event) || event.type === 'lost' || this.isLate(event),
@@ -199,8 +196,8 @@ export function withoutStrays(chosen: readonly Candidate[], { record }: Scene): 
   const shown = new Set(chosen.flatMap(({ step }) => (step.type === 'operation' ? [step.operation] : [])));
   return chosen.filter(({ step }) => {
     if (step.type === 'packet') {
-      const { type, message, content } = step.event;
-      return content !== '' && !(type === 'duplicated' && message.startsWith('tcp/'));
+      const { type, isStream, content } = step.event;
+      return content !== '' && !(type === 'duplicated' && isStream);
     }
     if (step.type !== 'event' || step.event.type !== 'log') return true;
     const { host, atUs } = step.event;

@@ -30,7 +30,7 @@ function withOrigin(text: string, error: unknown, process: Exporter): string {
 
 const createStarted = () => new Set<Host<never>>();
 
-export class Caller {
+export class FunctionCaller {
   readonly host: ProcessHost;
   readonly #context: WorkloadContext;
   /** The machines on which it may find the functions. */

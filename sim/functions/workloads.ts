@@ -14,7 +14,7 @@ import { text } from '../scenario/notation/values.ts';
 import type { Issue } from '../scenario/problem.ts';
 import type { WorkloadSpec } from '../scenario/scenario.ts';
 import { timeoutOption } from '../scenario/temporary.ts';
-import { Caller, type Returned, type StartClient } from './caller.ts';
+import { FunctionCaller, type Returned, type StartClient } from './caller.ts';
 
 const keys = {
   run: text(1_000)
@@ -56,7 +56,8 @@ function forPrograms(workload: Omit<ConfiguredWorkload, 'needs'>): Workload {
 
 /** @param kv the workload of that name for protocols, which does all the work */
 export function createKvWorkload(kv: Workload, startClient?: StartClient): Workload {
-  const callerOn = (context: WorkloadContext, host: Host<never>) => new Caller(context, host, startClient);
+  const callerOn = (context: WorkloadContext, host: Host<never>) =>
+    new FunctionCaller(context, host, startClient);
   return forPrograms({
     ...kv,
     tryOut: (context, host) => callerOn(context, host).tryOut(['get'], ['put', 'cas']),
@@ -70,7 +71,7 @@ export function createKvWorkload(kv: Workload, startClient?: StartClient): Workl
 }
 
 /** The context of a client whose `KvClient` calls functions, and which leaves out the operations that have none. */
-function withStore(context: WorkloadContext, caller: Caller): WorkloadContext {
+function withStore(context: WorkloadContext, caller: FunctionCaller): WorkloadContext {
   let answer: Answer = { kind: 'success' };
   const call = async (name: string, ...args: Value[]) => {
     const returned = await caller.call(name, args, caller.timeoutMs);
@@ -114,7 +115,7 @@ const briefHoldMs = 10;
 
 export function createMutexWorkload(startClient?: StartClient): Workload {
   const holderOn = (context: WorkloadContext, host: Host<never>) =>
-    new Holder(context, new Caller(context, host, startClient));
+    new Holder(context, new FunctionCaller(context, host, startClient));
   return forPrograms({
     name: 'mutex',
     about: 'acquiring a lock through the functions of a program, holding it, and releasing it',
@@ -143,11 +144,11 @@ export function createMutexWorkload(startClient?: StartClient): Workload {
 
 /** A client that takes locks. It holds one from the return of `acquire` until it is done, is told that it has lost it, or its process ends. */
 class Holder {
-  readonly caller: Caller;
+  readonly caller: FunctionCaller;
   readonly #session: Session;
   #held: readonly { readonly key: string }[] = [];
 
-  constructor(context: WorkloadContext, caller: Caller) {
+  constructor(context: WorkloadContext, caller: FunctionCaller) {
     this.caller = caller;
     this.#session = context.session(caller.host);
     // A lease expires in a database, where no timer shows it. It has to outlast the work, so faults aim for such times.

@@ -103,7 +103,7 @@ export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, opti
   const { machines, membership } = createMachines(scenario, system, driver, (host: Host<never>) =>
     driving!.boot(host),
   );
-  const world: World = World.build(worldSpec(scenario), machines, choices, observer, membership);
+  const world: World = World.build(worldSpec(scenario, catalogue), machines, choices, observer, membership);
   const followsRequests = driver.followsRequests === true || needsAccesses(scenario);
   world.programs.accesses.isFollowing = world.observers.isTraced || followsRequests;
   world.programs.absences.trustsTasks = followsRequests;
@@ -270,17 +270,19 @@ function createMachines(
 
 const sitesByMachines = new WeakMap<Machines, HandlerSites>();
 
-function worldSpec(scenario: Scenario): WorldSpec {
+function worldSpec(scenario: Scenario, { kindOfMessage }: Catalogue): WorldSpec {
   const { machines, network, clocks, disk, ties, buggify, limits } = scenario;
   const handlerSites = sitesByMachines.get(machines) ?? new HandlerSites();
   sitesByMachines.set(machines, handlerSites);
+  const hasReplicas = isClusterOfPrograms(scenario);
   const spec = {
     network,
     clocks,
     disk,
     ties,
     handlerSites,
-    hasReplicas: isClusterOfPrograms(scenario),
+    hasReplicas,
+    kindOfMessage: hasReplicas ? kindOfMessage : undefined,
     limits: Object.assign({}, limitsDefault, limits),
   };
   return buggify === undefined ? spec : { buggify, ...spec };

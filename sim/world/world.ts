@@ -39,6 +39,8 @@ export interface WorldSpec {
   readonly handlerSites?: HandlerSites;
   /** Whether what programs write to their sockets counts as messages, each of a kind that is guessed from its contents. */
   readonly hasReplicas?: boolean;
+  /** Names what a program writes to a socket. Without it, all data of a transport are of one kind. */
+  readonly kindOfMessage?: ((bytes: Uint8Array) => string | undefined) | undefined;
 }
 
 export interface WorldMachine {
@@ -90,6 +92,7 @@ export class World implements WorldContext, NetworkContext {
   readonly membership: Membership | undefined;
   readonly hasRandomTies: boolean;
   readonly hasReplicas: boolean;
+  readonly kindOfMessage: WorldSpec['kindOfMessage'];
   readonly hasTimeService: boolean;
   readonly buggify: Buggify | undefined;
   /** Decides the order of events, and must be set before the run. Without it, each latency is drawn independently. */
@@ -121,6 +124,7 @@ export class World implements WorldContext, NetworkContext {
     this.handlerSites = spec.handlerSites ?? new HandlerSites();
     this.hasRandomTies = spec.ties === 'random';
     this.hasReplicas = spec.hasReplicas ?? false;
+    this.kindOfMessage = spec.kindOfMessage;
     this.buggify =
       spec.buggify === undefined
         ? undefined

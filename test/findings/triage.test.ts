@@ -8,7 +8,7 @@ import { Deadline } from '../../sim/runner/deadline.ts';
 import { examinerOf } from '../../sim/runner/examine.ts';
 import { callingThread } from '../../sim/runner/perform.ts';
 import { runScenarios } from '../../sim/runner/scenarios.ts';
-import { sweep, sweep } from '../../sim/runner/sweep.ts';
+import { sweep } from '../../sim/runner/sweep.ts';
 import type { JobRunner } from '../../sim/runner/worker-pool.ts';
 import { loadInput } from '../../sim/testing/input.ts';
 

@@ -2,7 +2,8 @@
 import { encode } from '@msgpack/msgpack';
 import { expect, test } from 'vitest';
 import { messageName, messageText } from '../../reports/words/messages.ts';
-import { describeData, kindOfMessage } from '../../sim/world/sockets/payload.ts';
+import { kindOfMessage } from '../../sim/load/message-kinds.ts';
+import { describeData } from '../../sim/world/sockets/payload.ts';
 
 const vote = { from: 'n1', type: 'vote', term: 3 };
 const json = Buffer.from(JSON.stringify(vote));

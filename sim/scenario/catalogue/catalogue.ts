@@ -27,6 +27,8 @@ export interface Catalogue {
   readonly roles?: ReadonlyMap<string, (spec: MachineSpec) => Role>;
   /** The client libraries that reach those machines. */
   readonly clients?: Clients;
+  /** Guesses a name for what one of those machines writes to a socket. */
+  readonly kindOfMessage?: (bytes: Uint8Array) => string | undefined;
   /** The functions among the `invariants` of a scenario, by their paths. Each run creates its own. */
   readonly invariants?: ReadonlyMap<string, () => DataInvariant>;
 }

@@ -5,9 +5,8 @@
 import type { HostId, Ratio } from '../../../protocols/host.ts';
 import type { Sockets } from '../sockets/api.ts';
 import { MessageTransport } from '../sockets/messages.ts';
-import { kindOfMessage } from '../sockets/payload.ts';
 import { Ports, type PortsContext } from '../sockets/ports.ts';
-import { SegmentPath, type Transport } from '../sockets/segment-path.ts';
+import { SegmentPath, type SocketTransport } from '../sockets/segment-path.ts';
 import type { NetworkStack, SocketOwner } from '../sockets/stack.ts';
 import type { NetworkSpec } from '../spec.ts';
 import type { Link } from './link.ts';
@@ -359,9 +358,9 @@ export class Network {
       .sort((left, right) => right.count - left.count)[0];
   }
 
-  #kindOfData(transport: Transport, bytes: Uint8Array): MessageKind {
+  #kindOfData(transport: SocketTransport, bytes: Uint8Array): MessageKind {
     const general = transport === 'tcp' ? 'tcp/data' : 'udp/data';
-    const guessed = this.#context.hasReplicas ? kindOfMessage(bytes) : undefined;
+    const guessed = this.#context.kindOfMessage?.(bytes);
     // Paxos has its own `accept`.
     const suffix =
       transport === 'tcp' && Object.hasOwn(this.#segments.kinds, guessed ?? '') ? ' message' : '';

@@ -17,6 +17,8 @@ export type LossReason = 'lost' | 'cut' | 'killed' | 'corrupted' | 'overflowed' 
 export interface SocketFacts {
   /** The ports of the sender and of the receiver. */
   readonly ports: readonly [number, number];
+  /** Set if the packet carries data of a TCP connection. */
+  readonly isStream?: true;
   /** How much data the packet carries. */
   readonly bytes?: number;
   /** The first 2,048 bytes of the data, one character for each. */

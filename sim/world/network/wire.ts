@@ -52,6 +52,8 @@ export interface NetworkContext {
   readonly hasRandomTies: boolean;
   /** See `WorldSpec.hasReplicas`. */
   readonly hasReplicas: boolean;
+  /** See `WorldSpec.kindOfMessage`. */
+  readonly kindOfMessage: ((bytes: Uint8Array) => string | undefined) | undefined;
   readonly nowUs: number;
   readonly loop: Loop;
   readonly order: EventOrder | undefined;

@@ -45,7 +45,7 @@ export const packetOf = (
   carrier,
 });
 
-export type Transport = 'tcp' | 'udp';
+export type SocketTransport = 'tcp' | 'udp';
 
 export class SegmentPath {
   readonly wire: Wire;
@@ -54,7 +54,7 @@ export class SegmentPath {
   readonly stacks: readonly NetworkStack[];
   readonly kinds: Readonly<Record<SegmentType, MessageKind>>;
   /** The kind of what a program writes to a socket. */
-  readonly kindOfData: (transport: Transport, bytes: Uint8Array) => MessageKind;
+  readonly kindOfData: (transport: SocketTransport, bytes: Uint8Array) => MessageKind;
   readonly retransmitters = new Set<Retransmitter>();
   readonly #resetOdds: Ratio;
 

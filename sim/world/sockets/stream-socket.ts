@@ -206,7 +206,7 @@ export class TcpSocket extends Tcp implements StreamSocket {
   describe({ from, body }: Packet): SocketFacts {
     const [localPort, other] = [this.local.port, this.remote.port];
     const ports = from === this.from ? ([localPort, other] as const) : ([other, localPort] as const);
-    return { ports, ...(body !== null && describeData(body as Uint8Array[])) };
+    return { ports, ...(body !== null && { isStream: true, ...describeData(body as Uint8Array[]) }) };
   }
 
   get #sendBufferBytes(): number {

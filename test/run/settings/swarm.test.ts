@@ -111,9 +111,11 @@ test.each([
   expect(read).toEqual({ ok: true, scenario });
 });
 
-test('seeds draw nothing for programs, except what the file asks for', async () => {
+test('seeds draw nothing for a service, except what the file asks for', async () => {
   const pathsWith = async (set: string[]) => {
-    const loading = await loadScenario('scenarios/programs/notes.yaml', { set });
+    const loading = await loadScenario('scenarios/programs/notes.yaml', {
+      set: ['machines.api.count=1', ...set],
+    });
     if (!loading.ok) throw new Error(JSON.stringify(loading.problems));
     const { scenario, catalogue } = loading.loaded;
     const settings = seeds.flatMap((seed) => settingsOf(scenario, parseSeed(seed), catalogue, {}));
