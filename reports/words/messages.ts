@@ -28,7 +28,8 @@ export function messageName(message: string, { content, bytes }: Contents): stri
   if (content === undefined) return signals.get(message) ?? message.slice(message.lastIndexOf('/') + 1);
   const text = dataText(content, bytes);
   const isNameless = /^[[{]|^\d+ bytes?$/.test(text);
-  return (isNameless ? guessedKind(message) : undefined) ?? cut(text.split(' ', 2).join(' '));
+  const guessed = isNameless ? guessedKind(message)?.replace(/^(\d+)( \d+)?$/, 'type $1') : undefined;
+  return guessed ?? cut(text.split(' ', 2).join(' '));
 }
 
 /** `prepare (key "a", ballot 3)`, `POST /webhook {"plan":2}`, `200 OK [1,2]`, `SET lock a NX`. */

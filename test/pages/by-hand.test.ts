@@ -215,6 +215,13 @@ test.each([
   expect(captionOf({ message: 'tcp/data', role: 'send', isBytes: true, body } as Flight)).toBe(caption);
 });
 
+test.each([
+  ['udp/vote', '{"type":"vote"}', 'vote'],
+  ['udp/3 0', '{"type":3,"entries":[{"type":0}]}', 'type 3'],
+])('a message %s in JSON is captioned with its kind', (message, body, caption) => {
+  expect(captionOf({ message, role: 'send', isBytes: true, body } as Flight)).toBe(caption);
+});
+
 describe('the playground of Raft', async () => {
   const loading = await sandboxOf('raft', ['duration=3s']);
   if (!loading.ok) throw new Error(JSON.stringify(loading.problems));

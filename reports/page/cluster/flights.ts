@@ -1,6 +1,7 @@
 /** The messages of a recorded run, as they travel. */
 import { addTo, countWhile } from '../../../sim/check/collections.ts';
 import type { LossReason, TraceEvent, TraceEventOf } from '../../../sim/index.ts';
+import { messageName } from '../../words/messages.ts';
 import { short } from '../short.ts';
 import { TraceIndex } from '../trace.ts';
 import { isAboutMessage, type TimedAction } from './actions.ts';
@@ -154,6 +155,8 @@ export function captionOf({ message, role, body, isBytes, isBounced }: Flight): 
   if (role === 'refusal') return 'refused';
   if (role === 'reset') return 'reset';
   const name = message.slice(message.lastIndexOf('/') + 1);
+  if (isBytes && typeof body === 'string' && /^[[{]/.test(body))
+    return short(messageName(message, { content: body }), 26);
   if (isBytes) return short((typeof body === 'string' && firstWordsOf(body)) || name, 26);
   const value = valueIn(body);
   if (role !== 'reply') return value === undefined ? name : `${name} ${value}`;
