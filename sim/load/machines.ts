@@ -14,7 +14,7 @@ import type { Catalogue } from '../scenario/catalogue/catalogue.ts';
 import type { MachineSpec, Machines } from '../scenario/machines/spec.ts';
 import { partsOf } from '../scenario/machines/system.ts';
 import type { ServerFacts, Servers } from '../services/server-facts.ts';
-import { kindOfMessage } from './message-kinds.ts';
+import { messageReader } from './message-reader.ts';
 import { perPart } from './part-checks.ts';
 import { withProtocol } from './protocols.ts';
 
@@ -100,7 +100,7 @@ export async function loadMachines(
       ? catalogue.checks
       : new Map([...catalogue.checks].map(([name, check]) => [name, perPart(check, parts)]));
   return {
-    catalogue: { ...catalogue, checks, roles, kindOfMessage, clients: { [programClients.name]: clientOn } },
+    catalogue: { ...catalogue, checks, roles, messageReader, clients: { [programClients.name]: clientOn } },
     module: asOneModule(sources, folder),
     ...(Object.keys(services).length > 0 && { services }),
   };

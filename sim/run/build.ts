@@ -270,7 +270,7 @@ function createMachines(
 
 const sitesByMachines = new WeakMap<Machines, HandlerSites>();
 
-function worldSpec(scenario: Scenario, { kindOfMessage }: Catalogue): WorldSpec {
+function worldSpec(scenario: Scenario, { messageReader }: Catalogue): WorldSpec {
   const { machines, network, clocks, disk, ties, buggify, limits } = scenario;
   const handlerSites = sitesByMachines.get(machines) ?? new HandlerSites();
   sitesByMachines.set(machines, handlerSites);
@@ -282,7 +282,7 @@ function worldSpec(scenario: Scenario, { kindOfMessage }: Catalogue): WorldSpec 
     ties,
     handlerSites,
     hasReplicas,
-    kindOfMessage: hasReplicas ? kindOfMessage : undefined,
+    messageReader: hasReplicas ? messageReader : undefined,
     limits: Object.assign({}, limitsDefault, limits),
   };
   return buggify === undefined ? spec : { buggify, ...spec };

@@ -25,6 +25,7 @@ import type { NetworkContext } from './network/wire.ts';
 import { Observers, type RunObserver } from './observers.ts';
 import { SharedRunState } from './programs/run-state.ts';
 import type { Service } from './programs/service.ts';
+import type { MessageReader } from './sockets/bytes.ts';
 import type { BuggifySpec, ClockSpec, DiskSpec, NetworkSpec } from './spec.ts';
 
 export interface WorldSpec {
@@ -39,8 +40,8 @@ export interface WorldSpec {
   readonly handlerSites?: HandlerSites;
   /** Whether what programs write to their sockets counts as messages, each of a kind that is guessed from its contents. */
   readonly hasReplicas?: boolean;
-  /** Names what a program writes to a socket. Without it, all data of a transport are of one kind. */
-  readonly kindOfMessage?: ((bytes: Uint8Array) => string | undefined) | undefined;
+  /** Without it, all data of a transport are of one kind, and traces have their raw bytes. */
+  readonly messageReader?: MessageReader | undefined;
 }
 
 export interface WorldMachine {
@@ -92,7 +93,7 @@ export class World implements WorldContext, NetworkContext {
   readonly membership: Membership | undefined;
   readonly hasRandomTies: boolean;
   readonly hasReplicas: boolean;
-  readonly kindOfMessage: WorldSpec['kindOfMessage'];
+  readonly messageReader: WorldSpec['messageReader'];
   readonly hasTimeService: boolean;
   readonly buggify: Buggify | undefined;
   /** Decides the order of events, and must be set before the run. Without it, each latency is drawn independently. */
@@ -124,7 +125,7 @@ export class World implements WorldContext, NetworkContext {
     this.handlerSites = spec.handlerSites ?? new HandlerSites();
     this.hasRandomTies = spec.ties === 'random';
     this.hasReplicas = spec.hasReplicas ?? false;
-    this.kindOfMessage = spec.kindOfMessage;
+    this.messageReader = spec.messageReader;
     this.buggify =
       spec.buggify === undefined
         ? undefined

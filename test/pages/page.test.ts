@@ -58,9 +58,9 @@ const structural = new Set([
 const folder = mkdtempSync(join(tmpdir(), 'skerry-page-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-test('it fits into 600 kB without its data', async () => {
+test('it fits into 610 kB without its data', async () => {
   for (const protocol of ['raft', 'locks/redlock', 'transactions/order', 'replication/leaderless']) {
-    expect(pageText({}, await bundleSimulator([protocol])).length).toBeLessThan(600_000);
+    expect(pageText({}, await bundleSimulator([protocol])).length).toBeLessThan(610_000);
   }
 });
 

@@ -2,9 +2,10 @@
 import { encode } from '@msgpack/msgpack';
 import { expect, test } from 'vitest';
 import { messageName, messageText } from '../../reports/words/messages.ts';
-import { kindOfMessage } from '../../sim/load/message-kinds.ts';
-import { describeData } from '../../sim/world/sockets/payload.ts';
+import { messageReader } from '../../sim/load/message-reader.ts';
+import { describeData } from '../../sim/world/sockets/bytes.ts';
 
+const described = (chunks: Uint8Array[]) => describeData(chunks, messageReader);
 const vote = { from: 'n1', type: 'vote', term: 3 };
 const json = Buffer.from(JSON.stringify(vote));
 const mask = [1, 2, 3, 4];
@@ -23,9 +24,9 @@ test.each([
   ['a masked frame of a WebSocket', masked],
   ['a frame after a ping', Buffer.concat([Buffer.from([0x89, 0x80, ...mask]), masked])],
 ])('%s is named and shown by its contents', (_, bytes) => {
-  expect(kindOfMessage(bytes)).toBe('vote');
-  expect(messageText('tcp/vote', describeData([bytes]))).toBe('{from: "n1", type: "vote", term: 3}');
-  expect(messageName('tcp/vote', describeData([bytes]))).toBe('vote');
+  expect(messageReader.kindOf(bytes)).toBe('vote');
+  expect(messageText('tcp/vote', described([bytes]))).toBe('{from: "n1", type: "vote", term: 3}');
+  expect(messageName('tcp/vote', described([bytes]))).toBe('vote');
 });
 
 test.each([
@@ -38,7 +39,7 @@ test.each([
   ['HTTP/1.1 307 Temporary Redirect\r\n\r\n', '307'],
   ['\x00\x01\x02', undefined],
 ])('%j is of the kind %s', (text, kind) => {
-  expect(kindOfMessage(Buffer.from(text, 'latin1'))).toBe(kind);
+  expect(messageReader.kindOf(Buffer.from(text, 'latin1'))).toBe(kind);
 });
 
 test('a long message loses its empty fields first, and binary data keeps its words', () => {
@@ -46,6 +47,6 @@ test('a long message loses its empty fields first, and binary data keeps its wor
     Array.from({ length: 12 }, (_, at) => [`unused${at}`, at % 2 ? null : { list: [] }]),
   );
   const long = Buffer.from(JSON.stringify({ ...padding, ...vote }));
-  expect(messageText('udp/vote', describeData([long]))).toBe('{from: "n1", type: "vote", term: 3}');
-  expect(messageText('udp/vote', describeData([Buffer.from('\x01\x04vote\x02')]))).toBe('vote (7 bytes)');
+  expect(messageText('udp/vote', described([long]))).toBe('{from: "n1", type: "vote", term: 3}');
+  expect(messageText('udp/vote', described([Buffer.from('\x01\x04vote\x02')]))).toBe('vote (7 bytes)');
 });

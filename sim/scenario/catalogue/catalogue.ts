@@ -6,6 +6,7 @@
 import type { Clients } from '../../../protocols/clients.ts';
 import type { Protocol, Role } from '../../../protocols/protocol.ts';
 import type { Model } from '../../check/index.ts';
+import type { MessageReader } from '../../world/sockets/bytes.ts';
 import type { MachineKind } from '../machines/kind.ts';
 import { type MachineSpec, protocolsOf } from '../machines/spec.ts';
 import { splitModulePath } from '../module-path.ts';
@@ -27,8 +28,8 @@ export interface Catalogue {
   readonly roles?: ReadonlyMap<string, (spec: MachineSpec) => Role>;
   /** The client libraries that reach those machines. */
   readonly clients?: Clients;
-  /** Guesses a name for what one of those machines writes to a socket. */
-  readonly kindOfMessage?: (bytes: Uint8Array) => string | undefined;
+  /** Makes sense of what those machines send to each other. */
+  readonly messageReader?: MessageReader;
   /** The functions among the `invariants` of a scenario, by their paths. Each run creates its own. */
   readonly invariants?: ReadonlyMap<string, () => DataInvariant>;
 }

@@ -360,7 +360,7 @@ export class Network {
 
   #kindOfData(transport: SocketTransport, bytes: Uint8Array): MessageKind {
     const general = transport === 'tcp' ? 'tcp/data' : 'udp/data';
-    const guessed = this.#context.kindOfMessage?.(bytes);
+    const guessed = this.#context.messageReader?.kindOf(bytes);
     // Paxos has its own `accept`.
     const suffix =
       transport === 'tcp' && Object.hasOwn(this.#segments.kinds, guessed ?? '') ? ' message' : '';

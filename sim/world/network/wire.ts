@@ -8,6 +8,7 @@ import type { EventOrder } from '../event-order.ts';
 import type { PacketFacts } from '../events.ts';
 import type { Observers } from '../observers.ts';
 import type { NamedMachine } from '../sockets/addresses.ts';
+import type { MessageReader } from '../sockets/bytes.ts';
 import type { NetworkSpec } from '../spec.ts';
 import { contentsOf } from './contents.ts';
 import { withFlippedBit } from './corruption.ts';
@@ -52,8 +53,8 @@ export interface NetworkContext {
   readonly hasRandomTies: boolean;
   /** See `WorldSpec.hasReplicas`. */
   readonly hasReplicas: boolean;
-  /** See `WorldSpec.kindOfMessage`. */
-  readonly kindOfMessage: ((bytes: Uint8Array) => string | undefined) | undefined;
+  /** See `WorldSpec.messageReader`. */
+  readonly messageReader: MessageReader | undefined;
   readonly nowUs: number;
   readonly loop: Loop;
   readonly order: EventOrder | undefined;

@@ -50,3 +50,24 @@ export function hashOf(bytes: Uint8Array): number {
   for (let at = 0; at < bytes.length; at += 1) hash = Math.imul(hash ^ bytes[at]!, 0x01000193);
   return hash;
 }
+
+/** Makes sense of what programs write to their sockets. */
+export interface MessageReader {
+  /** A name for the kind of a message, such as `appendEntries`. Undefined if it has none. */
+  kindOf(bytes: Uint8Array): string | undefined;
+  /** The message without its framing, and as text if possible. */
+  readable(bytes: Uint8Array): Uint8Array;
+}
+
+/** How much of the data in a packet the trace contains. */
+const contentBytesMax = 2048;
+
+/** What the trace says about the data in a packet. */
+export function describeData(
+  chunks: readonly Uint8Array[],
+  reader: MessageReader | undefined,
+): { bytes: number; content: string } {
+  const bytes = joined(chunks);
+  const shown = reader?.readable(bytes) ?? bytes;
+  return { bytes: bytes.length, content: String.fromCharCode(...shown.subarray(0, contentBytesMax)) };
+}

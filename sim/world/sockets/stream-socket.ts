@@ -11,8 +11,7 @@ import {
   type StreamHandler,
   type StreamSocket,
 } from './api.ts';
-import { ByteQueue, hashOf, joined } from './bytes.ts';
-import { describeData } from './payload.ts';
+import { ByteQueue, describeData, hashOf, joined } from './bytes.ts';
 import { KeepAlive, WindowProbes } from './probes.ts';
 import { packetOf, type SegmentPath } from './segment-path.ts';
 import type { SocketOwner } from './stack.ts';
@@ -206,7 +205,13 @@ export class TcpSocket extends Tcp implements StreamSocket {
   describe({ from, body }: Packet): SocketFacts {
     const [localPort, other] = [this.local.port, this.remote.port];
     const ports = from === this.from ? ([localPort, other] as const) : ([other, localPort] as const);
-    return { ports, ...(body !== null && { isStream: true, ...describeData(body as Uint8Array[]) }) };
+    return {
+      ports,
+      ...(body !== null && {
+        isStream: true,
+        ...describeData(body as Uint8Array[], this.path.context.messageReader),
+      }),
+    };
   }
 
   get #sendBufferBytes(): number {

@@ -18,8 +18,7 @@ import {
   type Endpoint,
   SocketError,
 } from './api.ts';
-import { hashOf } from './bytes.ts';
-import { describeData } from './payload.ts';
+import { describeData, hashOf } from './bytes.ts';
 import { packetOf, type SegmentPath } from './segment-path.ts';
 import type { NetworkStack, SocketOwner } from './stack.ts';
 import { localUs } from './tcp.ts';
@@ -149,7 +148,10 @@ export class UdpSocket implements DatagramSocket, BoundSocket, Waiter {
         this.#arrive(machine, { bytes: packet.body as Uint8Array, from }, to);
       },
       miss() {},
-      describe: () => ({ ports: [from.port, to.port] as const, ...describeData([bytes]) }),
+      describe: () => ({
+        ports: [from.port, to.port] as const,
+        ...describeData([bytes], this.#routes.path.context.messageReader),
+      }),
     };
     return packetOf(kind, this.#stack.index, machine, carrier, bytes, bytes.length);
   }

@@ -1,17 +1,21 @@
-/** What the bytes of a socket say, for reports. This is a guess that needs no knowledge of the protocol. */
+/**
+ * What the bytes that programs exchange say. The search treats messages of one kind alike, and reports show their contents. Both are
+ * guesses that need no knowledge of the protocol, and neither changes what a program receives.
+ */
 import { decodeMulti } from '@msgpack/msgpack';
-import { contentsOf } from '../network/contents.ts';
-import { joined } from './bytes.ts';
+import { contentsOf } from '../world/network/contents.ts';
+import type { MessageReader } from '../world/sockets/bytes.ts';
 
-/** How much of a packet the trace contains. */
-const contentBytesMax = 2048;
+/** How much of a message is searched for a name. */
+const nameBytesMax = 400;
 
-/** What the trace says about the data in a packet. */
-export function describeData(chunks: readonly Uint8Array[]): { bytes: number; content: string } {
-  const bytes = joined(chunks);
-  const data = Uint8Array.from(unframed(bytes, bytes.length) ?? bytes);
-  return { bytes: bytes.length, content: leadingText(unpacked(data) ?? data, contentBytesMax) };
-}
+export const messageReader: MessageReader = {
+  kindOf: kindOfMessage,
+  readable(bytes) {
+    const data = Uint8Array.from(unframed(bytes, bytes.length) ?? bytes);
+    return unpacked(data) ?? data;
+  },
+};
 
 /** The objects in MessagePack or JSON as lines of JSON, also after a prefix with their length. Undefined for other data. */
 function unpacked(data: Uint8Array): Uint8Array | undefined {
@@ -34,7 +38,7 @@ function unpacked(data: Uint8Array): Uint8Array | undefined {
 }
 
 /** The beginning of some data with one character for each byte, and without the frames of a WebSocket. */
-export const leadingText = (bytes: Uint8Array, most: number): string =>
+const leadingText = (bytes: Uint8Array, most: number): string =>
   String.fromCharCode.apply(null, (unframed(bytes, most) ?? bytes.subarray(0, most)) as number[]);
 
 /** The first bytes of the frames of a WebSocket: text and binary, and ping and pong, which carry no data of the program. */
@@ -58,4 +62,26 @@ function unframed(bytes: Uint8Array, most: number): number[] | undefined {
     at = start + length;
   }
   return at > 0 && at === bytes.length ? data : undefined;
+}
+
+const httpHead = /^(?:([A-Z]+)( \/[a-z]{3,20}(?=[ /?]))?\S* ?\S* HTTP\/1\.[01]|HTTP\/1\.[01] (\d{3}).*)\r\n/;
+/** A field that says what a message is, in JSON or MessagePack. */
+const typeField =
+  /(?:"|[\xa1-\xbf])_?(?:t|type|kind|action|method|cmd|command|op|event|rpc)(?:": ?"?|[\xa1-\xbf])([A-Za-z][A-Za-z._/-]{0,30}|\d\d?(?=[,}]))/g;
+/** Identifiers and numbers differ from one message to the next, so only plain words count. */
+const word = /(?<![\w-])[A-Za-z][A-Za-z_]{2,30}(?![\w-])/g;
+
+/**
+ * A name for the kind of a message, such as `appendEntries` or `POST /vote`. It comes from the fields that usually hold the type, or
+ * else from the first words. Undefined if the message has no words.
+ */
+function kindOfMessage(bytes: Uint8Array): string | undefined {
+  const text = leadingText(bytes, nameBytesMax);
+  const [head, method, path = '', status] = httpHead.exec(text) ?? [];
+  const body = head === undefined ? text : (text.split('\r\n\r\n', 2)[1] ?? '');
+  const [first, second] = body.matchAll(typeField);
+  const types = [first, second].flatMap((match) => match?.[1] ?? []);
+  const words = head === undefined && types.length === 0 ? (body.match(word) ?? []) : types;
+  const start = head === undefined ? [] : [status ?? method + path];
+  return [...start, ...words].slice(0, 2).join(' ') || undefined;
 }
