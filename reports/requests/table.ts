@@ -97,6 +97,7 @@ const withoutTheRest = { committed: ', but not the writes that belong with it' }
 const consequences: Partial<Record<Pattern, Partial<typeof notes>>> = {
   'missing transaction': withoutTheRest,
   'dual write': withoutTheRest,
+  'pool deadlock': { waits: ' for a second one' },
 };
 
 const statementOf = (step: CounterexampleStep): Statement | undefined =>
@@ -172,7 +173,11 @@ export function requestTable({ counterexample, sources = {}, guide }: Explainabl
   const wrong = serial?.rows.find(({ place }) => place === serial.wrongPlace)?.operation;
   // A request that keeps a lock or a connection has usually left its handler by the wrong path, so mark its response.
   const keeper =
-    evidence?.type === 'leak' ? evidence : evidence?.type === 'hang' ? evidence.holders[0] : undefined;
+    evidence?.type === 'leak'
+      ? evidence
+      : evidence?.type === 'hang' && pattern !== 'pool deadlock'
+        ? evidence.holders[0]
+        : undefined;
   const exit = told
     .filter((step) => step.type === 'operation')
     .find((step) => step.where && keeper?.operation && ownerOf(step) === keeper.operation);
@@ -195,7 +200,7 @@ export function requestTable({ counterexample, sources = {}, guide }: Explainabl
             atUs,
             kind: 'other',
             isFailure: step.type === 'event' && ['kill', 'fault', 'halt'].includes(step.event.type),
-            text: withShortTokens(stepText(step, false)),
+            text: withShortTokens(stepText(step, false)) + (step.type === 'operation' && step.alike ? ` (and ${step.alike} more like it)` : ''),
             isWrong,
           };
     }
@@ -236,9 +241,9 @@ export function requestTable({ counterexample, sources = {}, guide }: Explainabl
   const nameOf = (operation: Operation) =>
     columns[owners.indexOf(ownerOf({ type: 'operation', atUs: 0, operation })!)]?.name;
   // If the conflicting writes follow no read, the program must have made its check in memory.
-  const isInMemory = marked.every(
-    ([, step]) => roleOf(step) === 'write' && pattern !== 'missing transaction',
-  );
+  const isInMemory =
+    marked.every(([, step]) => roleOf(step) === 'write' && pattern !== 'missing transaction') &&
+    !statements.some(({ stage, overlapsFromUs }) => stage === 'wait' || overlapsFromUs !== undefined);
   const { about, fix, elsewhere } = (pattern && remedies[pattern]) ?? {};
   return {
     columns,
@@ -251,7 +256,7 @@ export function requestTable({ counterexample, sources = {}, guide }: Explainabl
       advice: {
         pattern,
         about: about!,
-        fix: elsewhere?.[isInMemory ? 'memory' : statementOf(marked[0]![1])!.store] ?? fix!,
+        fix: elsewhere?.[isInMemory ? 'memory' : (marked[0] ? statementOf(marked[0][1])!.store : 'memory')] ?? fix!,
         link: guide,
       },
     }),

@@ -27,6 +27,19 @@ export function coveredLines({ sweep: { outcomes }, scenario, findings, replay }
   const collided = new Set(distinct.flatMap((coverage) => coverage.collided)).size;
   const idle = Object.keys(writes).filter((name) => !writes[name]);
   const all = Object.keys(writes).length + unreached.length;
+  const merged = (part: 'bursts' | 'unlimited' | 'startUps'): Record<string, number> =>
+    Object.assign({}, ...distinct.map((coverage) => coverage[part]));
+  const [bursts, unlimited] = [Object.values(merged('bursts')), merged('unlimited')];
+  const limited = [...new Set(distinct.flatMap((coverage) => coverage.limited))];
+  const load = [
+    bursts.length > 0 &&
+      `bursts of ${new Set(bursts).size > 1 ? 'up to ' : ''}${Math.max(...bursts)} for ${counted(bursts.length, 'request')}, and that no refusal outlasts them`,
+    limited.length > 0 && `the last unit of ${listed(limited)}`,
+    ...Object.entries(merged('startUps')).map(
+      ([entry, ways]) =>
+        `the start-up of ${entry} (${ways === 0 ? 'it writes nothing' : counted(ways, 'interleaving')})`,
+    ),
+  ].filter(Boolean);
   const covered = [
     `${all - idle.length - unreached.length} of ${counted(all, 'write')} worked`,
     `${collided} of ${counted(pairs, 'conflicting pair')} collided (${counted(sum('collisions'), 'collision')} in all)`,
@@ -37,6 +50,12 @@ export function coveredLines({ sweep: { outcomes }, scenario, findings, replay }
     distinct.length < parts && `${parts - distinct.length} of the ${parts} parts of the agenda`,
     collided < pairs && counted(pairs - collided, 'pair'),
     unreached.length > 0 && `collisions of ${listed(unreached)}, for lack of a state in which to send them`,
+    bursts.length === 0 && 'bursts',
+    Object.keys(unlimited).length > 0 &&
+      `limits that ${Math.min(...Object.values(unlimited))} requests did not reach (${listed(Object.keys(unlimited))})`,
+    Object.values(scenario.machines).every((spec) => spec.kind !== 'program' || spec.count < 2) &&
+      Object.values(scenario.machines).some(({ kind }) => kind === 'service') &&
+      'replicas that start together (add count: 2)',
     scenario.nemesis === undefined && scenario.faults.length === 0
       ? 'crashes after each write (add nemesis: {})'
       : 'the data after random faults, except by invariants',
@@ -52,6 +71,7 @@ export function coveredLines({ sweep: { outcomes }, scenario, findings, replay }
     : [];
   return [
     `covered: ${covered.filter(Boolean).join(', ')}`,
+    ...(load.length > 0 ? [`also covered: ${load.join('; ')}`] : []),
     `not covered: ${left.filter(Boolean).join('; ')}`,
     ...idleLines(outcomes),
     ...(restarted.length > 0

@@ -14,6 +14,7 @@ const titles: Readonly<Record<Omission['reason'], string>> = {
   routine: 'what even reads change, if a request did not get through',
   overlap: 'reads during a write',
   refusal: 'the wording of refusals under contention',
+  overload: 'errors and harmless differences in bursts',
   error: 'error responses after faults',
   rejected: 'reads that were rejected after a fault (was the login lost?)',
   retry: 'the bodies of responses after faults',

@@ -77,6 +77,20 @@ export const remedies: Readonly<Record<Pattern, Remedy>> = {
       'A client, a worker or a webhook repeats a request, and the second attempt does not account for the first.',
     fix: 'Store an idempotency key, or the id of the event, under a unique constraint, in the same transaction as the effect, and answer retries with the stored result. If your code retries a call, send the same idempotency key with each attempt.',
   },
+  'start-up race': {
+    about:
+      'Replicas that start at the same time both find a migration or a seed still to be done, and both do it.',
+    fix: 'Take a lock before you look at what is to be done, and keep it until you have recorded the result: pg_advisory_xact_lock in the same transaction. Or migrate in a step of its own, before any replica starts.',
+  },
+  'endless refusal': {
+    about: 'A request takes a slot, a lock or a unit of a counter, and on one path it never gives that back.',
+    fix: 'Give it back in a finally block, also when the request is refused, fails or loses its client. A lock or counter outside the process needs an expiry, set in the same command, since a crash skips that block.',
+  },
+  'pool deadlock': {
+    about:
+      'A request asks the pool for a second connection while it holds one. With enough requests at once, none is left to hand out.',
+    fix: "Pass the transaction's connection to the code that needs one, or run that code before or after the transaction. A larger pool only takes a larger burst.",
+  },
   'connection leak': {
     about:
       'On one path through its handler, a request leaves its transaction open or does not return its connection.',
@@ -106,7 +120,7 @@ export const remedies: Readonly<Record<Pattern, Remedy>> = {
   },
   'missing response': {
     about: 'The request is not waiting for anything outside its own process.',
-    fix: 'Look for a path through its handler that sends no response, or for a promise, a mutex or a queue that is never released.',
+    fix: 'Look for a path through its handler that sends no response, for a promise, a mutex or a queue that is never released, or for a semaphore that a request enters twice.',
   },
 };
 
@@ -114,6 +128,9 @@ export const remedies: Readonly<Record<Pattern, Remedy>> = {
 export function hangText({ waitsFor, host, peer, request, connection, holders }: HangEvidence): string {
   const place = connection === undefined ? `a connection to ${peer}` : `connection ${peer}#${connection}`;
   const [holder] = holders;
+  const routes = [...new Set(holders.map(({ route }) => route))].join(' and ');
+  if (waitsFor === 'second connection')
+    return `the pool of ${host} has ${counted(holders.length, 'connection')} to ${peer}, all held by ${routes}, and ${request.route} waits for another one before it gives its own back`;
   const isSelf = holder?.operation === request.operation;
   const other =
     holder?.operation === undefined
@@ -128,7 +145,7 @@ export function hangText({ waitsFor, host, peer, request, connection, holders }:
     lock: `on ${place} for a lock that ${isSelf ? 'the same request' : other} holds on ${peer}#${holder?.connection}${although}`,
     'half-open': `for a reply on ${place}, which ${peer} has forgotten`,
     reply: `for a reply on ${place}`,
-    pool: `for a free connection in the pool of ${host}; ${[...new Set(holders.map(({ route }) => route))].join(' and ') || 'the program'} keeps ${counted(holders.length, 'connection')}`,
+    pool: `for a free connection in the pool of ${host}; ${routes || 'the program'} keeps ${counted(holders.length, 'connection')}`,
     program: `within ${host}, with no statement or call under way`,
   }[waitsFor];
   return `${request.route} waits for ever ${awaited}`;

@@ -33,6 +33,9 @@ export interface Cause {
     | 'deadlock'
     | 'partial write'
     | 'unsafe retry'
+    | 'start-up race'
+    | 'endless refusal'
+    | 'pool deadlock'
     | 'hang'
     | 'connection leak';
   /**

@@ -127,10 +127,10 @@ export interface Conflict {
 export interface HangEvidence {
   readonly type: 'hang';
   /**
-   * `half-open`: a reply on a connection that the peer has forgotten. `pool`: a free connection. `program`: nothing outside its own
-   * process.
+   * `half-open`: a reply on a connection that the peer has forgotten. `pool`: a free connection. `second connection`: the same, while
+   * it holds one itself, and none of the other holders can go on either. `program`: nothing outside its own process.
    */
-  readonly waitsFor: 'lock' | 'half-open' | 'reply' | 'pool' | 'program';
+  readonly waitsFor: 'lock' | 'half-open' | 'reply' | 'pool' | 'second connection' | 'program';
   /** The machine of the program that waits. */
   readonly host: string;
   /** The machine that should answer. */

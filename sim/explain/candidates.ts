@@ -36,6 +36,8 @@ export type CounterexampleStep = { readonly atUs: number } & (
       readonly type: 'operation';
       readonly operation: Operation;
       readonly isFinalRead?: true;
+      /** How many more operations of its kind, with its answer, it stands for. */
+      readonly alike?: number;
       /** The line of the program that has answered it. */
       readonly where?: SourceLocation;
     }

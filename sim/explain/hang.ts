@@ -17,7 +17,13 @@ export function hangSteps(
   { trace, history }: RunRecord,
   usual: readonly Candidate[],
 ): Candidate[] {
-  const sent = trace.filter((event) => event.type === 'statement');
+  const all = trace.filter((event) => event.type === 'statement');
+  // What follows a deadlock, once a timeout has broken it, is of no interest.
+  const isDeadlock = evidence.type === 'hang' && evidence.waitsFor === 'second connection';
+  const end = all.findIndex(
+    ({ task, unanswered }) => isDeadlock && unanswered && task.operation === evidence.request.operation,
+  );
+  const sent = end < 0 ? all : all.slice(0, end + 1);
   const [waiter, holder] =
     evidence.type === 'hang' ? [evidence.request, evidence.holders[0]] : [undefined, evidence];
   const waiting = sent.filter(({ task }) => waiter !== undefined && task.operation === waiter.operation);
@@ -41,8 +47,8 @@ export function hangSteps(
     isLock ? [lockingAmong(holding, begun), 'takes the lock'] : [holding.at(-1), 'keeps the connection'],
     [hung, 'waits'],
   ]);
-  const shown = [holding, waiting.filter((event) => event !== begun)].flatMap((all) =>
-    all.filter((event, at) => roles.has(event) || at >= all.length - statementsMax),
+  const shown = [holding, waiting.filter((event) => event !== begun)].flatMap((events) =>
+    events.filter((event, at) => roles.has(event) || at >= events.length - statementsMax),
   );
   const operations = history.filter((operation) =>
     [waiter, holder].some(

@@ -16,6 +16,9 @@ export type Pattern =
   | 'stale cache'
   | 'dual write'
   | 'unsafe retry'
+  | 'start-up race'
+  | 'endless refusal'
+  | 'pool deadlock'
   | 'connection leak'
   | 'lock that is never released'
   | 'abandoned transaction'
@@ -35,6 +38,7 @@ const ofWaits = {
   'half-open': 'half-open connection',
   reply: 'missing timeout',
   pool: 'exhausted pool',
+  'second connection': 'pool deadlock',
   program: 'missing response',
 } as const;
 
@@ -58,6 +62,8 @@ export function patternOf(
   switch (cause?.kind) {
     case 'deadlock':
     case 'unsafe retry':
+    case 'start-up race':
+    case 'endless refusal':
       return cause.kind;
     case 'partial write':
       return evidence.spansMachines ? 'dual write' : 'missing transaction';

@@ -1,11 +1,14 @@
 /** The steps that explain a violation of `serial-equivalence`: its operations, and what the servers did during the suspects. */
 
+import { groupBy } from '../check/collections.ts';
 import type { Conflict, Operation, SerialEvidence, Violation } from '../check/index.ts';
 import type { TraceEvent, TraceEventOf } from '../world/events.ts';
 import type { Candidate, StatementRole } from './candidates.ts';
 import { lockingAmong, statementsOf, statementsOfRace } from './statements.ts';
 
 const operationsMax = 12;
+/** More operations of one kind with one answer are shown as one. */
+const alikeMax = 3;
 /** Statements say more than the lines that programs print. Next to them, standard output is left out: it is mostly an access log. */
 const logsMax = { withStatements: 3, alone: 12 };
 
@@ -25,9 +28,17 @@ export function raceSteps(
   const suspects = blamed.length > 0 ? blamed : (about.operations ?? []);
   const wrong = rows.find(({ place }) => place === wrongPlace)?.operation;
   const isSuspect = ({ call }: Operation) => [...suspects, wrong].some((suspect) => suspect?.call === call);
+  // Of a burst, or of the repetitions that lead to a limit, the last request stands for the others.
+  const beginUs = Math.min(...suspects.map(({ callUs = 0 }) => callUs));
+  const groups = groupBy(
+    all.filter((operation) => !isSuspect(operation)),
+    ({ f, answer, returnUs }) => `${f} ${answer?.label} ${returnUs! < beginUs}`,
+  );
+  const many = [...groups.values()].filter(({ length }) => length > alikeMax);
+  const hidden = many.flatMap((group) => group.slice(0, -1));
   const operations = [
     ...all.filter(isSuspect),
-    ...all.filter((operation) => !isSuspect(operation)).reverse(),
+    ...all.filter((operation) => !isSuspect(operation) && !hidden.includes(operation)).reverse(),
   ].slice(0, operationsMax);
 
   // Neither the set-up nor the reads of the final state are part of the race.
@@ -79,7 +90,9 @@ export function raceSteps(
     ...[...logs.filter(isDuring), ...logs.filter((event) => !isDuring(event))]
       .slice(0, mostLogs)
       .map((event) => eventStep(event)),
-    ...operations.map((operation) => operationStep(operation, trace.length)),
+    ...operations.map((operation) =>
+      operationStep(operation, trace.length, many.find((group) => group.includes(operation))?.length),
+    ),
     ...(finalRead === undefined ? [] : [finalRead.operation]).map(
       (operation): Candidate => ({
         step: { type: 'operation', atUs: operation.returnUs ?? endUs, operation, isFinalRead: true },
@@ -166,8 +179,8 @@ export const eventStep = (event: TraceEventOf<'log' | 'statement'>, role?: State
   score: 0,
 });
 
-export const operationStep = (operation: Operation, seq: number): Candidate => ({
-  step: { type: 'operation', atUs: operation.returnUs ?? operation.callUs ?? 0, operation },
+export const operationStep = (operation: Operation, seq: number, count = 1): Candidate => ({
+  step: { type: 'operation', atUs: operation.returnUs ?? operation.callUs ?? 0, operation, ...(count > 1 && { alike: count - 1 }) },
   seq,
   score: 0,
 });

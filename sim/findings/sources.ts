@@ -32,7 +32,9 @@ function guideTo(pattern: Pattern, { steps }: Counterexample): string {
     (step) => step.type === 'violation' && step.violation.evidence?.type === 'serial',
   );
   const slug = pattern.replaceAll(' ', '-');
-  return isRace ? shippedPath(`docs/races/${slug}.md`) : `${shippedPath('docs/guides/fixes.md')}#${slug}`;
+  return isRace || pattern === 'pool deadlock'
+    ? shippedPath(`docs/races/${slug}.md`)
+    : `${shippedPath('docs/guides/fixes.md')}#${slug}`;
 }
 
 function excerptAt({ file, line }: SourceLocation): SourceExcerpt | undefined {

@@ -1,14 +1,15 @@
 /** Everything that a sweep tries, the likeliest first, and divided into parts. It depends on nothing but the scenario and the programs. */
 
 import type { Outcome } from '../run/outcome.ts';
+import { entriesOf } from '../scenario/machines/spec.ts';
 import type { Scenario } from '../scenario/scenario.ts';
 import { kindOfData, readBy, writtenBy } from '../world/programs/footprints.ts';
-import { behaviourOf, type Experiment } from './experiment.ts';
+import { behaviourOf, type ClientMove, durationUsOf, type Experiment } from './experiment.ts';
 import type { OtherRequests } from './judge.ts';
 import { type Concern, freshStart, Lab } from './lab.ts';
-import { Moves } from './moves.ts';
-import { type Meeting, meetingsOf } from './pairs.ts';
-import { Profiler } from './profiles.ts';
+import { distinctBy, duplicateOf, labelOf, type MoveSequence, Moves, withValues } from './moves.ts';
+import { type Meeting, meetingsOf, ranks } from './pairs.ts';
+import { affects, dataOf, Profiler, type Situation } from './profiles.ts';
 import { Routine } from './routine.ts';
 import { allowedIn, disturbances, type HoldOptions } from './schedules.ts';
 import { RequestSurvey } from './survey.ts';
@@ -23,6 +24,20 @@ export interface AgendaItem extends Experiment, Pick<HoldOptions, 'share'> {
   readonly isVariant: boolean;
   /** For each move: an experiment in which it is known to behave in a certain way. If it no longer does, the world is spoilt. */
   readonly controls: readonly { readonly experiment: Experiment; readonly behaviour: string }[];
+  /** Set if its one request is to be sent many times at once. `usualUs` is how long that takes by itself. */
+  readonly burst?: { readonly size: number; readonly usualUs: number; readonly isCompared: boolean };
+  /** Set if its one request is to be repeated until something runs out. */
+  readonly limit?: {
+    readonly walk: MoveSequence;
+    /** The length of the part of the walk that is known to work. */
+    readonly known: number;
+    /** A request whose own search comes earlier. */
+    readonly sharer: ClientMove | undefined;
+    /** The items in which the last move of a walk meets others. */
+    itemsAfter(walk: MoveSequence): AgendaItem[];
+  };
+  /** Takes the place of what the lab knows about its requests. */
+  readonly remedy?: number;
 }
 
 export interface Agenda {
@@ -38,6 +53,10 @@ export interface Agenda {
   readonly writes: Readonly<Record<string, boolean>>;
   /** The writes for which no state was found in which they succeed. */
   readonly unreached: readonly string[];
+  /** The writes that reach a limit within a few repetitions. */
+  readonly limited: readonly string[];
+  /** The programs with replicas whose start writes nothing. */
+  readonly quietStarters: readonly string[];
   readonly concerns: readonly Concern[];
   readonly outcomes: readonly Outcome[];
 }
@@ -46,7 +65,11 @@ export interface Agenda {
 const partWork = 8_000;
 /** Of a pair with more accesses, the likely schedules come first, and the others at the end of the agenda. */
 const shortAccessesMax = 40;
-const workOf = { experiment: 6, freshStart: 60 };
+const workOf = { experiment: 6, freshStart: 60, request: 2, startUp: 3_000 };
+/** More than the ten connections that the pools of Node's database clients have by default. Without a database, requests are cheaper. */
+export const burstSizes = { withDatabase: 12, without: 20 };
+/** A write is repeated this often in search of a limit. */
+const repetitionsMax = 120;
 
 /** @throws WorldEnded the system cannot be simulated */
 export async function agendaOf(given: TestedSystem): Promise<Agenda> {
@@ -81,10 +104,21 @@ export async function agendaOf(given: TestedSystem): Promise<Agenda> {
   const meetings = watched ?? meetingsOf(profiler, moves);
   const pairs = [...new Set(meetings.filter(({ round }) => round.length > 1).map(nameOf))];
   const untried = new Set(pairs.slice(system.scenario.workload.rounds ?? pairs.length));
+  const tried = meetings.filter((meeting) => !untried.has(nameOf(meeting)));
+  const replicated = entriesOf(system.scenario.machines, 'program').flatMap(([entry, { count }]) =>
+    count > 1 ? entry : [],
+  );
+  const isConcurrent = system.scenario.workload.clients > 1;
+  const others = [
+    ...replicated
+      .filter((entry) => lab.startWriters.includes(entry))
+      .map((entry) => startUpOf(entry, profiler)),
+    ...(isConcurrent ? [...burstsOf(meetings, profiler, moves), ...limitsOf(profiler, moves)] : []),
+  ];
   const parts = partsOf(
-    meetings.filter((meeting) => !untried.has(nameOf(meeting))),
-    profiler,
-    given.scenario,
+    [...collisionsOf(tried, profiler, given.scenario), ...others].sort(
+      (left, right) => left.rank - right.rank,
+    ),
   );
 
   const situations = [...profiles.values()].flatMap((profile) => profile.situations);
@@ -120,6 +154,8 @@ export async function agendaOf(given: TestedSystem): Promise<Agenda> {
     unreached: requests.flatMap((request) =>
       request.isChosen && !request.isRead && !profiles.has(request.name) ? request.name : [],
     ),
+    limited: [...profiles].flatMap(([f, { isLimited }]) => (isLimited && isConcurrent ? f : [])),
+    quietStarters: replicated.filter((entry) => !lab.startWriters.includes(entry)),
     concerns: lab.concerns,
     outcomes,
   };
@@ -133,18 +169,51 @@ const nameOf = ({ round }: Meeting): string =>
 const accessesOf = ({ situations }: Meeting): number =>
   situations.flatMap(({ call }) => call.footprint).length;
 
+/** An item with what decides its place in the agenda. */
+interface Planned {
+  readonly item: AgendaItem;
+  readonly rank: number;
+  readonly work: number;
+}
+
+function partsOf(all: readonly Planned[]): AgendaItem[][] {
+  const parts: AgendaItem[][] = [[]];
+  let sum = 0;
+  for (const { item, work } of all) {
+    if (sum >= partWork) {
+      parts.push([]);
+      sum = 0;
+    }
+    sum += work;
+    parts.at(-1)!.push(item);
+  }
+  return parts;
+}
+
+function itemOf(meeting: Meeting, profiler: Profiler): AgendaItem {
+  const { state, round, probes, situations } = meeting;
+  const controls = situations.map(({ walk, call }) => ({
+    experiment: profiler.experimentOf(walk.slice(0, -1), walk.slice(-1)),
+    behaviour: behaviourOf(call),
+  }));
+  return {
+    ...profiler.experimentOf(state, round, probes),
+    name: nameOf(meeting),
+    isVariant: false,
+    controls,
+  };
+}
+
 /** @param scenario says which faults are allowed */
-function partsOf(meetings: readonly Meeting[], profiler: Profiler, scenario: Scenario): AgendaItem[][] {
+function collisionsOf(meetings: readonly Meeting[], profiler: Profiler, scenario: Scenario): Planned[] {
   const isLong = (meeting: Meeting) => meeting.round.length > 1 && accessesOf(meeting) > shortAccessesMax;
   const shares = [
     ...meetings.map((meeting) => [meeting, isLong(meeting) ? 'likely' : undefined] as const),
     ...meetings.filter(isLong).map((meeting) => [meeting, 'rest'] as const),
   ];
   const names = new Set<string>();
-  const parts: AgendaItem[][] = [[]];
-  let work = 0;
-  for (const [meeting, share] of shares) {
-    const { state, round, probes, situations } = meeting;
+  return shares.flatMap(([meeting, share]) => {
+    const { round, probes, situations, rank } = meeting;
     const [name, accesses, remedy] = [nameOf(meeting), accessesOf(meeting), profiler.lab.remedyFor(round)];
     const isRetried = profiler.system.support.requests.some(
       (request) => request.name === name && request.isRetried,
@@ -154,28 +223,105 @@ function partsOf(meetings: readonly Meeting[], profiler: Profiler, scenario: Sce
       round.length > 1
         ? 2 + accesses / (share === 'likely' ? 12 : 3)
         : disturbances(round[0]!, usual, allowedIn(scenario)).length;
-    if (schedules === 0) continue;
-    if (work >= partWork) {
-      parts.push([]);
-      work = 0;
-    }
-    work +=
+    if (schedules === 0) return [];
+    const work =
       (3 + schedules) *
       (accesses +
         probes.length +
         workOf[remedy === freshStart || round.length === 1 ? 'freshStart' : 'experiment']);
-    const controls = situations.map(({ walk, call }) => ({
-      experiment: profiler.experimentOf(walk.slice(0, -1), walk.slice(-1)),
-      behaviour: behaviourOf(call),
-    }));
-    parts.at(-1)!.push({
-      ...profiler.experimentOf(state, round, probes),
-      name,
-      share,
-      isVariant: names.has(name),
-      controls,
-    });
+    const item = { ...itemOf(meeting, profiler), share, isVariant: names.has(name) };
     names.add(name);
-  }
-  return parts;
+    return { item, work, rank: share === 'rest' ? 2 * ranks.read + rank : rank };
+  });
+}
+
+/** A burst of each write, and of each read that waits for anything. What a read returns is not compared. */
+function burstsOf(meetings: readonly Meeting[], profiler: Profiler, moves: Moves): Planned[] {
+  const { profiles, system } = profiler;
+  const writes = distinctBy(
+    // The client of a protocol performs one operation at a time.
+    meetings.filter(({ round }) => round.length === 1 && labelOf(round[0]!) !== undefined),
+    nameOf,
+  );
+  const reads = system.support.requests.flatMap(({ name, isChosen }): Meeting[] => {
+    const situation = profiles.get(name)?.situations[0];
+    if (!isChosen || situation === undefined || situation.call.isInstant || writes.map(nameOf).includes(name))
+      return [];
+    // A read may do more once there is something to return.
+    const adder = writes.find(
+      ({ situations: [write] }) => write!.appended.length > 0 && affects(dataOf(write!), dataOf(situation)),
+    );
+    const walk = adder ? moves.joined(adder.situations[0]!.walk, situation.walk) : situation.walk;
+    return [
+      { state: walk.slice(0, -1), round: walk.slice(-1), probes: [], situations: [situation], rank: 0 },
+    ];
+  });
+  return [...writes, ...reads].map((meeting) => burstOf(meeting, profiler, writes.includes(meeting)));
+}
+
+function burstOf(meeting: Meeting, profiler: Profiler, isCompared: boolean): Planned {
+  const hasDatabase = entriesOf(profiler.system.scenario.machines, 'service').length > 0;
+  const size = burstSizes[hasDatabase ? 'withDatabase' : 'without'];
+  const burst = { size, usualUs: durationUsOf(meeting.situations[0]!.call), isCompared };
+  const work = (isCompared ? 3 : 1) * size * (accessesOf(meeting) + workOf.request);
+  return { item: { ...itemOf(meeting, profiler), burst }, rank: ranks.burst, work };
+}
+
+/** A search for the limit of each write that the survey could repeat as often as it has tried. */
+function limitsOf(profiler: Profiler, moves: Moves): Planned[] {
+  const writes = [...profiler.profiles].filter(
+    ([f, { repeatable }]) => repeatable && moves.requestOf({ f }).isChosen,
+  );
+  const [, leader] =
+    writes.find(([, { situations, isLate }]) => situations[0]!.walk.length === 1 && !isLate) ?? [];
+  return writes.map(([f, profile]): Planned => {
+    const { situation, next } = profile.repeatable!;
+    let { walk } = situation;
+    while (walk.filter((move) => move.f === f).length < repetitionsMax) walk = next(walk);
+    const sharer =
+      leader && leader !== profile ? duplicateOf(leader.situations[0]!.walk[0]!, 's') : undefined;
+    const itemsAfter = (reached: MoveSequence) =>
+      meetingsOf(profiler, moves, { ...situation, walk: reached }).map((meeting) => ({
+        ...(meeting.round.length > 1 ? itemOf(meeting, profiler) : burstOf(meeting, profiler, true).item),
+        // Its steps are not followed by the rests that those of other states get.
+        state: meeting.state.map((move) => [move]),
+      }));
+    const meeting = { state: [], round: walk.slice(-1), probes: [], situations: [], rank: ranks.limit };
+    const item = {
+      ...itemOf(meeting, profiler),
+      limit: { walk, known: situation.walk.length, sharer, itemsAfter },
+    };
+    return {
+      item,
+      rank: ranks.limit,
+      work: walk.length * (situation.call.footprint.length + workOf.request),
+    };
+  });
+}
+
+/** So many requests go to each replica after a start-up. */
+const startUpProbesMax = 4;
+
+function startUpOf(entry: string, { lab, profiles }: Profiler): Planned {
+  const replicas = [...lab.entries.keys()].filter((id) => lab.entries.get(id) === entry).slice(0, 2);
+  const isServed = ({ walk, call }: Situation) =>
+    walk.length === 1 && lab.entries.get(call.servedBy ?? '') === entry;
+  const probes = [...profiles.values()]
+    .map(({ situations }) => situations[0]!)
+    .filter(isServed)
+    .slice(0, startUpProbesMax)
+    .flatMap(({ walk: [move] }, at) =>
+      replicas.map((replica) => withValues(move!, { label: `${replica}.${at + 1}`, replica })),
+    );
+  const round = replicas.map((client) => ({ client, f: 'start-up' }));
+  const item = {
+    state: [],
+    round,
+    probes,
+    settleUs: 0,
+    name: `the start-up of ${entry}`,
+    isVariant: false,
+    controls: [],
+  };
+  return { item, rank: ranks.startUp, work: workOf.startUp };
 }

@@ -3,10 +3,12 @@
  * deterministic as the world itself.
  */
 import type { Host, HostId } from '../../protocols/host.ts';
-import type { Operation } from '../check/index.ts';
+import { groupBy } from '../check/collections.ts';
+import type { Operation, Violation } from '../check/index.ts';
 import type { Run } from '../run/build.ts';
 import type { Driver } from '../run/driver.ts';
 import { Clients } from '../run/drivers/clients.ts';
+import { poolDeadlockIn } from '../run/judging/hangs.ts';
 import type { Outcome } from '../run/outcome.ts';
 import type { WorkloadContext } from '../scenario/catalogue/content.ts';
 import type { Invocation } from '../scenario/catalogue/session.ts';
@@ -14,18 +16,23 @@ import type { Gate } from '../scenario/interruption.ts';
 import { runsProcesses } from '../scenario/machines/spec.ts';
 import type { Machine } from '../world/machines/machine.ts';
 import { type Change, trackChanges } from '../world/programs/changes.ts';
-import { publishes } from '../world/programs/footprints.ts';
+import { intersect, publishes } from '../world/programs/footprints.ts';
+import { isBurst, uuidsOf } from './burst.ts';
 import {
   type Call,
   type ClientMove,
   type Experiment,
   hangsUp,
+  isStartUp,
+  isTurnedAway,
+  longWaitUs,
   type Observed,
   type Round,
   roundUs,
   unscheduled,
 } from './experiment.ts';
 import type { Order } from './judge.ts';
+import { StartUps } from './start-up.ts';
 import type { TestedSystem } from './system.ts';
 
 /** The world has ended by itself: at a violation, or at a limit of skerry. */
@@ -49,6 +56,21 @@ export interface InTurn {
   readonly skipsIds?: boolean;
 }
 
+/** The last attempt of a request that was sent again. */
+export interface Retried {
+  readonly call: Call;
+  readonly waitedUs: number;
+  /** Whether the last thing that it has looked at is a key that has outlasted the wait, but will expire. */
+  readonly mayExpire: boolean;
+}
+
+interface BenchOptions {
+  /** Whether the run goes through its recovery phase and all checks after `close`, instead of just stopping. */
+  readonly isJudged?: boolean;
+  /** Whether its first round starts the programs. */
+  readonly hasStartUp?: boolean;
+}
+
 /** Work that follows a response is over when nothing has happened for this long. */
 export const quietUs = 50_000;
 /** The longest wait for a request, a store, or work that keeps going. */
@@ -61,15 +83,20 @@ const warmUpUs = { programs: 1_000_000, protocols: 3_000_000, workers: 5_000_000
 /** What each repetition adds to a request, and to each of its accesses. */
 const slownessUs = { request: 37_000, access: 700 };
 const sequenceShift = 1_000;
+/** A wait beyond `longWaitUs` is left out if the idle system would need more events for it. */
+const idleEventsMax = 30_000;
 
 export class Bench {
   /** The calls that have led to the saved state. */
   earlier: readonly Call[] = [];
   /** The virtual time that the system has needed to start. */
   startUs = 0;
+  /** The entries of the programs that have written something beyond their own disks while they started. */
+  startWriters: readonly string[] = [];
   readonly #system: TestedSystem;
   readonly #isJudged: boolean;
   readonly #outcome: Promise<Outcome>;
+  readonly #built: Promise<void>;
   readonly #ready: Promise<void>;
   readonly #performers = new Map<HostId, (invocation: Invocation, gate: Gate) => Promise<unknown>>();
   #run!: Run;
@@ -78,14 +105,17 @@ export class Bench {
   #credentials = { first: () => {}, saved: () => {} };
   #effects = new Map<string, number>();
   #abort: (error: unknown) => void = () => {};
+  #startUps: StartUps | undefined;
   #activeUs = 0;
   #repetition = 0;
 
-  /** @param isJudged whether the run goes through its recovery phase and all checks after `close`, instead of just stopping */
-  constructor(system: TestedSystem, seed: string, isJudged = false) {
+  constructor(system: TestedSystem, seed: string, { isJudged = false, hasStartUp }: BenchOptions = {}) {
     this.#system = system;
     this.#isJudged = isJudged;
-    let begin = () => {};
+    let [build, begin] = [() => {}, () => {}];
+    this.#built = new Promise((resolve) => {
+      build = resolve;
+    });
     this.#ready = new Promise((resolve) => {
       begin = resolve;
     });
@@ -106,6 +136,10 @@ export class Bench {
     };
     this.#outcome = system.launch(system.scenario, seed, driver, (run) => {
       this.#run = run;
+      if (hasStartUp) {
+        this.#startUps = new StartUps(run, this.#clients);
+        run.world.at(0, build);
+      }
     });
     this.#outcome
       .then(
@@ -124,12 +158,12 @@ export class Bench {
   }
 
   /**
-   * Waits for the set-up and the logins, and saves the state.
+   * Waits for the set-up and the logins, and saves the state. Before a start-up, it only waits for the databases.
    * @param lateUs begins so much later, and with other ids
    */
   start(lateUs = 0): Promise<void> {
     return this.#guarded(async () => {
-      await this.#ready;
+      await Promise.race([this.#built, this.#ready]);
       const { world, scenario } = this.#run;
       this.startUs = world.nowUs;
       world.programs.disturbances.untilUs = () => world.nowUs + silenceUs;
@@ -143,6 +177,11 @@ export class Bench {
       // Workers may still have jobs from the logins, which would otherwise come back with each undo.
       if (world.programs.accesses.log.some(({ atUs }) => atUs > this.startUs + quietUs))
         await this.#settle(warmUpUs.workers);
+      this.startWriters = world.programs.accesses.log.flatMap(({ task, host, writes }) =>
+        task === world.programs.accesses.background && writes.some((place) => !place.startsWith(`${host}/`))
+          ? world.machine(host).entry
+          : [],
+      );
       if (lateUs > 0) await this.#clients.sleep(lateUs);
       this.#stores = await this.#insist(() => trackChanges(world));
       if (lateUs > 0) await this.#skipIds(sequenceShift);
@@ -157,12 +196,19 @@ export class Bench {
       for (const round of rounds) {
         const nextUs = this.#run.world.nowUs + (round[0]!.restUs ?? roundUs);
         this.earlier = [...this.earlier, ...(await this.#together(round))];
+        if (isStartUp(round)) await this.#finishStartUp();
         await this.#settle(nextUs - this.#run.world.nowUs);
         this.#clients.interruptions.clear();
       }
       await this.#insist(() => this.#stores.save());
       this.#noteSaved();
     });
+  }
+
+  async #finishStartUp(): Promise<void> {
+    await this.#startUps!.finish();
+    await this.#ready;
+    this.#credentials.saved = this.#system.support.saveCredentials(this.#clients.context);
   }
 
   async #skipIds(count: number): Promise<void> {
@@ -198,13 +244,20 @@ export class Bench {
       const { world } = this.#run;
       const [{ log }, fromUs] = [world.programs.accesses, world.nowUs];
       log.length = 0;
+      const isLoad = isBurst(round) && inTurn === undefined;
+      const stalls = isLoad ? this.#watchPools() : undefined;
       const played = await (inTurn ? this.#inTurn(round, inTurn, settleUs) : this.#together(round));
+      const load = isLoad && {
+        stall: stalls!(),
+        hasSpareConnections: this.#hasSpareConnections(played as Call[]),
+      };
       await this.#settle(settleUs);
       const calls = played.map(
         (call) => call && { ...call, fault: this.#clients.interruptions.faultOf(call.operation.id) },
       );
       this.#clients.interruptions.clear();
-      const answers = await this.#probe(probes);
+      // The data of a start-up is read before the clients set up theirs.
+      let answers = isStartUp(round) ? [] : await this.#probe(probes);
       const stored = await this.#insist(() => this.#stores.changes());
       // What a protocol has on its disk is its own business.
       const disks = ['shared', ...this.#programs.map(({ id }) => id)];
@@ -214,15 +267,96 @@ export class Bench {
       ];
       this.#repetition = 0;
       const background = log.filter(({ task }) => task.operation === undefined);
+      const periodUs = [fromUs, world.nowUs] as const;
+      if (isStartUp(round) && (probes.length > 0 || this.#isJudged)) {
+        await this.#finishStartUp();
+        answers = (await this.#probe(probes)).map((call) => ({
+          ...call,
+          operation: { ...call.operation, output: undefined },
+        }));
+      }
       return {
         calls,
         probes: answers,
         changes,
         background,
         earlier: this.earlier,
-        periodUs: [fromUs, world.nowUs],
+        periodUs,
+        uuids: uuidsOf(round),
+        ...load,
       };
     });
+  }
+
+  /**
+   * Sends a move after each of some waits, until it is no longer turned away.
+   * @param settleUs how long work in the background may take after that
+   */
+  retry(move: ClientMove, waitsUs: readonly number[], settleUs: number): Promise<Retried> {
+    return this.#guarded(async () => {
+      const { loop } = this.#run.world;
+      let [waitedUs, eventsPerUs] = [0, 0];
+      let call!: Call;
+      let expiring: string[] = [];
+      for (const us of waitsUs) {
+        if (waitedUs >= longWaitUs && eventsPerUs * us > idleEventsMax) break;
+        const from = loop.event;
+        await this.#clients.sleep(us);
+        [waitedUs, eventsPerUs] = [waitedUs + us, (loop.event - from) / us];
+        const changes = waitedUs < longWaitUs ? [] : await this.#insist(() => this.#stores.changes());
+        expiring = changes.flatMap(({ store, place, after }) => (store === 'redis' && Object(after).expires ? place : []));
+        this.#credentials.saved();
+        call = await this.#send(move);
+        if (!isTurnedAway(call)) break;
+      }
+      await this.#settle(isTurnedAway(call) ? 0 : settleUs);
+      this.#clients.interruptions.clear();
+      const { reads = [], writes = [] } = call.footprint.at(-1) ?? {};
+      return { call, waitedUs, mayExpire: intersect([...reads, ...writes], expiring) };
+    });
+  }
+
+  /** Looks for a deadlock whenever the requests have been silent for a while, until the returned function is called. */
+  #watchPools(): () => Observed['stall'] {
+    const { world } = this.#run;
+    let longest: Observed['stall'];
+    let last: { readonly sinceUs: number; readonly violation: Violation } | undefined;
+    let isOver = false;
+    const look = () => {
+      if (isOver) return;
+      world.at(world.nowUs + roundUs, look);
+      const sinceUs =
+        world.programs.accesses.log.findLast(({ task }) => task.operation !== undefined)?.atUs ?? world.nowUs;
+      const silentUs = world.nowUs - sinceUs;
+      if (silentUs < roundUs || silentUs <= (longest?.silentUs ?? 0)) return;
+      const violation = last?.sinceUs === sinceUs ? last.violation : poolDeadlockIn(this.#run);
+      if (violation !== undefined)
+        [last, longest] = [
+          { sinceUs, violation },
+          { violation, silentUs },
+        ];
+    };
+    look();
+    return () => {
+      isOver = true;
+      return longest;
+    };
+  }
+
+  #hasSpareConnections(calls: readonly Call[]): boolean {
+    const { world, scenario } = this.#run;
+    const hosts = calls.flatMap(
+      ({ footprint }) => footprint.find(({ store }) => store === 'postgres')?.host ?? [],
+    );
+    const connections = world.machines
+      .filter(({ entry }) => Object(scenario.machines[entry]).service === 'postgres')
+      .flatMap(({ service }) => service?.connections() ?? []);
+    return (
+      hosts.length === calls.length &&
+      [...groupBy(hosts, (host) => host)].every(
+        ([host, { length }]) => connections.filter(({ client }) => client === host).length >= length,
+      )
+    );
   }
 
   /** The check that a whole run of the last experiment is likely to violate, if any. */
@@ -282,6 +416,7 @@ export class Bench {
     const startUs = this.#run.world.nowUs;
     const restore = this.#system.support.saveCredentials(this.#clients.context);
     const running: Promise<Call>[] = [];
+    const patience = isBurst(round) ? round.length : 1;
     for (const move of round) {
       if (running.length > 0) {
         // The move before must have begun, so that it is known whether to wait for it.
@@ -289,7 +424,8 @@ export class Bench {
         await interruptions.awaited;
         restore();
       }
-      running.push(this.#send(move));
+      // The last request of a burst may have to wait for all others.
+      running.push(this.#send(move, patience));
     }
     return Promise.all(running);
   }
@@ -301,7 +437,7 @@ export class Bench {
     settleUs: number,
   ): Promise<Observed['calls']> {
     const calls: (Call | undefined)[] = round.map(() => undefined);
-    const workers = this.#programs.filter(({ listened }) => listened.length === 0);
+    const workers = this.#programs.filter(({ listened, up }) => up && listened.length === 0);
     const spare = workers.filter(
       (worker) => settleUs > 0 && workers.find(({ entry }) => entry === worker.entry) !== worker,
     );
@@ -345,7 +481,8 @@ export class Bench {
     return probes.map((probe) => calls.get(probe)!);
   }
 
-  #send(move: ClientMove): Promise<Call> {
+  #send(move: ClientMove, patience = 1): Promise<Call> {
+    if (isStartUp([move])) return this.#startUps!.start(move);
     const { client, f, key, value, interrupt } = move;
     const { context, interruptions } = this.#clients;
     const { workload, world, recorder } = this.#run;
@@ -363,7 +500,7 @@ export class Bench {
         return interruptions.during(id, interrupt, send);
       };
       const invocation = { f, ...(key !== undefined && { key }), ...(value !== undefined && { value }) };
-      const performed = perform({ ...invocation, isUndisturbed: !hangsUp(move) }, gate).then(() =>
+      const performed = perform({ ...invocation, isUndisturbed: !hangsUp(move), patience }, gate).then(() =>
         this.#performers.set(client, perform),
       );
       // Requests have their own timeouts, which the operations of a protocol may lack.

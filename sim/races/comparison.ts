@@ -1,5 +1,6 @@
 /** Judges the schedules of one round, and performs only as many serial runs as that takes. */
 import type { InTurn } from './bench.ts';
+import { completeOrderOf, isBurst, partialOrdersOf, realigned } from './burst.ts';
 import { callsOf, hasSucceeded, type Observed, outlineOf, type Round } from './experiment.ts';
 import {
   closestOf,
@@ -13,6 +14,7 @@ import {
   serialRunsOf,
 } from './judge.ts';
 import { mismatches } from './noise.ts';
+import { resultLike } from './result.ts';
 import { finishesLater, type TestedSystem } from './system.ts';
 
 /** Performs a serial run of the round from its state. */
@@ -34,6 +36,7 @@ export class Comparison {
   readonly #sample: SerialSampler;
   readonly #others: OtherRequests;
   readonly #isPatient: boolean;
+  readonly #isBurst: boolean;
   readonly #sampled = new Map<string, Sampled>();
 
   constructor(system: TestedSystem, round: Round, sample: SerialSampler, others: OtherRequests) {
@@ -41,6 +44,7 @@ export class Comparison {
     this.#sample = sample;
     this.#others = others;
     this.#isPatient = round.some((move) => finishesLater(system, move));
+    this.#isBurst = isBurst(round);
   }
 
   async serial(order: Order): Promise<Observed> {
@@ -55,6 +59,7 @@ export class Comparison {
 
   /** How well the closest serial order explains an observation. */
   async judge(seen: Observed): Promise<Fit> {
+    if (this.#isBurst) return this.#judgeBurst(seen);
     const orders = ordersOf(seen);
     const torn = callsOf(seen).find(
       (call) => call.mayBePartial && call.fault && (call.wasRepeated || !hasSucceeded(call)),
@@ -64,17 +69,9 @@ export class Comparison {
       return { serial, deviations: [], omissions: [{ reason: 'partial', path: [torn.operation.f] }] };
     }
     const candidates: Sampled[] = [];
-    const fitTo = ({ runs }: Pick<Sampled, 'runs'>) => {
-      const noise = [...this.#sampled.values()].flatMap((other) => other.runs.noise);
-      return fitOf(seen, runs, { ...this.#system, ...this.#others, noise });
-    };
-    const explains = async (candidate: Sampled, repetitions: number) => {
-      for (let now = fitTo(candidate); now.deviations.length > 0; now = fitTo(candidate)) {
-        if (candidate.repetitions >= repetitions || isRefuted(now)) return false;
-        await this.#repeat(candidate);
-      }
-      return true;
-    };
+    const fitTo = ({ runs }: Pick<Sampled, 'runs'>) => this.#fit(seen, runs);
+    const explains = (candidate: Sampled, repetitions: number) =>
+      this.#explains(seen, candidate, repetitions);
     // The orders that were repeated already cost nothing more.
     for (const { runs } of [...this.#sampled.values()].filter(
       ({ isPatient, runs }) =>
@@ -116,6 +113,53 @@ export class Comparison {
       completed: complete!.runs,
       omissions: [...closest.omissions, ...candidates.flatMap(({ runs }) => runs.noise)],
     };
+  }
+
+  async #judgeBurst(seen: Observed): Promise<Fit> {
+    const complete = await this.#runsOf(completeOrderOf(seen), false);
+    const orders = [complete.runs.order, ...partialOrdersOf(seen, complete.runs.samples[0]!)];
+    const candidates: Sampled[] = [];
+    for (const isPatient of new Set([false, this.#isPatient]))
+      for (const order of orders) {
+        candidates.push(await this.#runsOf(order, isPatient));
+        if (await this.#explains(seen, candidates.at(-1)!, 1))
+          return this.#fit(seen, candidates.at(-1)!.runs);
+      }
+    for (const candidate of candidates) {
+      if (await this.#explains(seen, candidate, repetitionsMax)) return this.#fit(seen, candidate.runs);
+      if (candidate.repetitions === 0) await this.#repeat(candidate);
+    }
+    // What has been turned away is best shown by what it has changed, rather than by its status.
+    const fits = candidates.map(({ runs }) => this.#fit(seen, runs));
+    const plausible = fits.filter((fit) => !isRefuted(fit));
+    return closestOf(plausible.length > 0 ? plausible : fits);
+  }
+
+  #fit(seen: Observed, runs: SerialRuns): Fit {
+    const noise = [...this.#sampled.values()].flatMap((other) => other.runs.noise);
+    const context = { ...this.#system, ...this.#others, noise, isBurst: this.#isBurst };
+    if (!this.#isBurst) return fitOf(seen, runs, context);
+    const { order, samples } = realigned(runs, seen, resultLike(runs.samples[0]!, seen, this.#system));
+    const fit = fitOf(seen, serialRunsOf(order, samples, this.#system), context);
+    // Two requests are enough to show what only deserves a warning.
+    const deviations = fit.deviations.filter(({ severity }) => severity !== 'warning');
+    const harmless = { reason: 'overload', path: [seen.calls[0]!.operation.f] } as const;
+    return deviations.length === fit.deviations.length
+      ? fit
+      : { ...fit, deviations, omissions: [...fit.omissions, harmless] };
+  }
+
+  /** Repeats an order, up to so many times in all, for as long as more noise could explain what differs. */
+  async #explains(seen: Observed, candidate: Sampled, repetitions: number): Promise<boolean> {
+    for (
+      let now = this.#fit(seen, candidate.runs);
+      now.deviations.length > 0;
+      now = this.#fit(seen, candidate.runs)
+    ) {
+      if (candidate.repetitions >= repetitions || isRefuted(now)) return false;
+      await this.#repeat(candidate);
+    }
+    return true;
   }
 
   async #runsOf(order: Order, isPatient = this.#isPatient): Promise<Sampled> {

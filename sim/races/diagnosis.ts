@@ -168,11 +168,9 @@ function raceOf(group: readonly Call[], broken: Call | undefined, entries: Entri
   const conflicts = culprits.flatMap((call) => {
     const others = culprits.flatMap((other) => (other === call ? [] : other.footprint));
     const touched = [...readBy(others), ...changedBy(others)];
-    return marked(
-      call,
-      writesOf(call).filter(({ writes }) => intersect(writes, touched)),
-      'write',
-    );
+    const contested = writesOf(call).filter(({ writes }) => intersect(writes, touched));
+    const effective = contested.filter(({ committedUs }) => committedUs !== undefined);
+    return marked(call, effective.length > 0 ? effective : contested, 'write');
   });
   const waiting = culprits.filter(({ isInstant }) => !isInstant);
   // Without any data to tell them apart, two kinds of requests to one route may well run different code.

@@ -1,8 +1,9 @@
 /** An experiment is a state, a few requests and a schedule. All of it is plain data, and can be written as a script. */
-import { answerOf, type Operation } from '../check/index.ts';
+import { answerOf, isThrottled, type Operation, type Violation } from '../check/index.ts';
 import type { OperationTraits } from '../scenario/catalogue/serial-support.ts';
 import type { Interruption } from '../scenario/interruption.ts';
 import type { ScriptedOperation } from '../scenario/scenario.ts';
+import { isStart } from '../scenario/serial.ts';
 import type { Change } from '../world/programs/changes.ts';
 import { changedBy, type Footprint, isSql } from '../world/programs/footprints.ts';
 
@@ -25,7 +26,12 @@ export interface Experiment {
   readonly probes: readonly ClientMove[];
   /** How long work in the background may take after the round. */
   readonly settleUs: number;
+  /** A request that follows once the service has been idle for at least `longWaitUs`. It must not be turned away. */
+  readonly retry?: { readonly move: ClientMove; readonly afterUs: number } | undefined;
 }
+
+/** A refusal that ends sooner is never taken for an endless one. */
+export const longWaitUs = 900_000_000;
 
 /** What has become of a move. */
 export interface Call extends OperationTraits {
@@ -55,7 +61,20 @@ export interface Observed {
   readonly earlier: readonly Call[];
   /** When it has begun and ended, in virtual microseconds. */
   readonly periodUs: readonly [from: number, to: number];
+  /** For a burst: the UUIDs of its requests. It does not matter which of them has got what. */
+  readonly uuids?: readonly string[];
+  /** For a burst: whether each request has had a connection to the database for itself. */
+  readonly hasSpareConnections?: boolean;
+  /** For a burst: the longest time in which the holders of a pool's connections all waited for another one, and nothing moved. */
+  readonly stall?: { readonly violation: Violation; readonly silentUs: number } | undefined;
 }
+
+/**
+ * Whether a pool has deadlocked. A request that does not need the second connection in order to go on is never silent for longer than it
+ * takes by itself.
+ */
+export const isStalled = ({ stall }: Observed, usualUs: number): boolean =>
+  stall !== undefined && stall.silentUs > usualUs + roundUs;
 
 export const callsOf = ({ calls }: Observed): Call[] => calls.flatMap((call) => call ?? []);
 
@@ -63,12 +82,22 @@ export const callsOf = ({ calls }: Observed): Call[] => calls.flatMap((call) => 
 export const hasSucceeded = ({ operation }: Call): boolean =>
   answerOf(operation) === 'success' && (operation.answer !== undefined || operation.output !== false);
 
+/** Whether the service has said that it cannot take a request now, as HTTP does with 429 and 503. */
+export const isTurnedAway = ({ operation }: Call): boolean =>
+  isThrottled(operation) || operation.answer?.kind === 'unavailable';
+
+export const durationUsOf = ({ operation }: Call): number =>
+  (operation.returnUs ?? operation.callUs!) - operation.callUs!;
+
 export const statusOf = ({ operation }: Call): string => operation.answer?.label ?? answerOf(operation);
 export const routeOf = ({ route, operation }: Call): string => route ?? `"${operation.f}"`;
 
 /** Whether a round has anything that a serial order lacks. */
 export const isDisturbed = (round: Round): boolean =>
   round.length > 1 || round.some((move) => move.interrupt !== undefined || hangsUp(move));
+
+/** Whether a round consists of replicas that start. */
+export const isStartUp = (round: Round = []): boolean => round.some(isStart);
 
 export const hangsUp = ({ value }: ClientMove): boolean => Object(value).hangUpMs !== undefined;
 export const isFaulty = (move: ClientMove): boolean =>

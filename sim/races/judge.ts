@@ -2,8 +2,9 @@
  * Compares a collision with one serial order from the same state (Burckhardt, Dern, Musuvathi and Tan, *Line-Up: A Complete and Automatic
  * Linearizability Checker*, PLDI 2010, §2), and says how much each difference matters. It performs no runs.
  */
-import { answerOf, bySeverity, isThrottled, type Severity } from '../check/index.ts';
+import { answerOf, bySeverity, isServerFailure, isThrottled, type Severity } from '../check/index.ts';
 import type { Omission } from '../run/outcome.ts';
+import { isStart } from '../scenario/serial.ts';
 import type { Change } from '../world/programs/changes.ts';
 import {
   changedBy,
@@ -127,6 +128,7 @@ export interface OtherRequests {
 export interface JudgeContext extends Declarations, OtherRequests {
   /** The fields that vary in any order of these requests. */
   readonly noise: readonly Omission[];
+  readonly isBurst: boolean;
 }
 
 export function fitOf(seen: Observed, serial: SerialRuns, context: JudgeContext): Fit {
@@ -161,7 +163,10 @@ export function fitOf(seen: Observed, serial: SerialRuns, context: JudgeContext)
     if (!isAlike || found.length > 0) differ(part, index, found);
   };
   for (const index of seen.calls.keys()) compare('answers', index);
-  for (const index of seen.probes.keys()) compare('probes', index);
+  // The requests after a start-up only show whether each replica works. Their clients have logged in at any of them.
+  const hasStarted = callsOf(seen).some(({ operation: { f, client = '' } }) => isStart({ f, client }));
+  for (const [index, { operation }] of seen.probes.entries())
+    if (!hasStarted || isServerFailure(answerOf(operation))) compare('probes', index);
 
   const [observed, expected] = [groupedChanges(seen, context), groupedChanges(sample, context)];
   const mayHaveLeftovers = hasFault(seen) || serial.order.length < seen.calls.length;
@@ -217,9 +222,11 @@ function waiverOf(
   call: Call,
   other: Call | undefined,
   seen: Observed,
-  { consistency }: Declarations,
+  { consistency, isBurst }: JudgeContext,
 ): Omission['reason'] | undefined {
   const kind = answerOf(call.operation);
+  // Under overload, a request may get any error. It must then have no effect, so an order in which it succeeds does not explain it.
+  if (isBurst && isServerFailure(kind)) return other && hasSucceeded(other) ? undefined : 'overload';
   if (!hasSucceeded(call)) {
     if (hasFault(seen)) return 'error';
     if (kind === 'error') return undefined;

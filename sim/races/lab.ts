@@ -2,8 +2,16 @@
 
 import type { Outcome } from '../run/outcome.ts';
 import { entriesOf } from '../scenario/machines/spec.ts';
-import { Bench, type InTurn, WorldEnded } from './bench.ts';
-import { callsOf, type Experiment, type Observed, type Round, unscheduled } from './experiment.ts';
+import { Bench, type InTurn, type Retried, WorldEnded } from './bench.ts';
+import {
+  type ClientMove,
+  callsOf,
+  type Experiment,
+  isStartUp,
+  type Observed,
+  type Round,
+  unscheduled,
+} from './experiment.ts';
 import type { TestedSystem } from './system.ts';
 
 /**
@@ -41,6 +49,9 @@ export class Lab {
   readonly concerns: Concern[] = [];
   entries: Bench['entries'] = new Map();
   startUs = 0;
+  startWriters: Bench['startWriters'] = [];
+  /** How many requests at once it has taken to empty a pool, if a smaller burst has not. */
+  burstSize = 0;
   readonly #system: TestedSystem;
   readonly #seed: string;
   #bench: Bench | undefined;
@@ -65,7 +76,8 @@ export class Lab {
 
   remedyFor(moves: Round): number {
     // Nothing tells what a protocol keeps in memory, and what on its disk.
-    if (entriesOf(this.#system.scenario.machines, 'protocol').length > 0) return freshStart;
+    if (entriesOf(this.#system.scenario.machines, 'protocol').length > 0 || isStartUp(moves))
+      return freshStart;
     return Math.max(0, ...moves.map(({ f }) => this.remedies.get(f) ?? 0));
   }
 
@@ -80,6 +92,18 @@ export class Lab {
       if ((await task()) || remedy === freshStart) return;
       await this.close();
       if (wasFresh) for (const { f } of moves) this.remedies.set(f, remedyAfter(remedy));
+    }
+  }
+
+  /** Performs a task with another remedy for some moves than the known one. */
+  async withRemedy<T>(moves: Round, remedy: number, task: () => Promise<T>): Promise<T> {
+    const known = moves.map(({ f }) => [f, this.remedies.get(f) ?? 0] as const);
+    for (const { f } of moves) this.remedies.set(f, remedy);
+    try {
+      return await task();
+    } finally {
+      await this.close();
+      for (const [f, usual] of known) this.remedies.set(f, usual);
     }
   }
 
@@ -106,11 +130,11 @@ export class Lab {
       this.#reached = mayGoOn ? JSON.stringify([...state, round]) : undefined;
       if (goesOn) this.#state = state;
       else if (needsFresh || !(await this.#return(state, repetition > 0 ? repetitionUs : 0)))
-        await this.#start(repetition);
+        await this.#start(repetition, isStartUp(state[0] ?? round));
       const bench = this.#bench!;
       // A further read shows which values merely count requests.
       const bystander =
-        needsFresh && repetition > 1 && probes.find(({ f }) => round.every((move) => move.f !== f));
+        needsFresh && repetition > 1 && !isStartUp(round) && probes.find(({ f }) => round.every((move) => move.f !== f));
       const missing = [...state.slice(this.#state.length), ...(bystander ? [[bystander]] : [])];
       if (goesOn || missing.length > 0) await bench.advance(missing);
       [this.#state, this.#played] = [state, round];
@@ -124,12 +148,28 @@ export class Lab {
         await this.close();
       return observation;
     } catch (error) {
-      if (!(error instanceof WorldEnded)) throw error;
-      await this.close();
-      if (error.outcome.verdict !== 'failed') throw error;
-      note(error.outcome.violations[0]!.check);
-      throw new Abandoned();
+      return this.#abandon(error, note);
     }
+  }
+
+  /**
+   * Goes on from the last experiment, as `Bench.retry` does. Undefined if its world was closed.
+   * @throws as `observe`
+   */
+  async retry(move: ClientMove, waitsUs: readonly number[], settleUs: number): Promise<Retried | undefined> {
+    const experiment = { state: [...this.#state, this.#played], round: [move], probes: [], settleUs };
+    this.#reached = undefined;
+    return this.#bench
+      ?.retry(move, waitsUs, settleUs)
+      .catch((error) => this.#abandon(error, (check) => this.concerns.push({ check, experiment })));
+  }
+
+  async #abandon(error: unknown, note: (check: string) => unknown): Promise<never> {
+    if (!(error instanceof WorldEnded)) throw error;
+    await this.close();
+    if (error.outcome.verdict !== 'failed') throw error;
+    note(error.outcome.violations[0]!.check);
+    throw new Abandoned();
   }
 
   async close(): Promise<void> {
@@ -152,12 +192,15 @@ export class Lab {
   }
 
   /** Random values that a program has drawn in advance cannot be changed, so a repetition from a fresh start takes another seed. */
-  async #start(repetition: number): Promise<void> {
+  async #start(repetition: number, hasStartUp: boolean): Promise<void> {
     this.#isRepetition = repetition > 0;
     await this.close();
-    const bench = new Bench(this.#system, repetition === 0 ? this.#seed : `${this.#seed}.${repetition}`);
+    const bench = new Bench(this.#system, repetition === 0 ? this.#seed : `${this.#seed}.${repetition}`, {
+      hasStartUp,
+    });
     [this.#bench, this.#state, this.#played] = [bench, [], []];
     await bench.start(repetition * repetitionUs);
-    [this.entries, this.startUs] = [bench.entries, bench.startUs];
+    this.entries = bench.entries;
+    if (!hasStartUp) [this.startUs, this.startWriters] = [bench.startUs, bench.startWriters];
   }
 }

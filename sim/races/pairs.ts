@@ -25,10 +25,25 @@ export interface Meeting {
 }
 
 /** Within each of these, the plainest clients and values come first. */
-export const ranks = { unguardedTwin: 0, unguardedPair: 10, twin: 20, alone: 30, pair: 40, read: 50 };
+export const ranks = {
+  unguardedTwin: 0,
+  unguardedPair: 10,
+  startUp: 18,
+  burst: 19,
+  twin: 20,
+  alone: 30,
+  pair: 40,
+  limit: 49,
+  read: 50,
+};
 const probesMax = 12;
 
-export function meetingsOf({ profiles, cachedReads, lab, system }: Profiler, moves: Moves): Meeting[] {
+/** @param only a situation that the profiles lack. Only its meetings are returned */
+export function meetingsOf(
+  { profiles, cachedReads, lab, system }: Profiler,
+  moves: Moves,
+  only?: Situation,
+): Meeting[] {
   const chosen = [...profiles].filter(([f]) => moves.requestOf({ f }).isChosen);
   const signatureOf = (move: ClientMove) => moves.requestOf(move).signature;
   const read = readBy(
@@ -41,7 +56,7 @@ export function meetingsOf({ profiles, cachedReads, lab, system }: Profiler, mov
     !intersect(changed, read);
   const known = distinctBy(
     chosen.flatMap(([f, { situations, hasEffect, shownBy }]) =>
-      situations.map((situation) => ({
+      [...situations, ...(only?.walk.at(-1)?.f === f ? [only] : [])].map((situation) => ({
         f,
         situation,
         shownBy,
@@ -75,7 +90,9 @@ export function meetingsOf({ profiles, cachedReads, lab, system }: Profiler, mov
 
   const earlySteps = new Set(system.support.requests.flatMap(({ predecessors }) => predecessors));
   const meetings: Meeting[] = [];
-  for (const first of known.filter(({ isWrite }) => isWrite)) {
+  for (const first of known.filter(
+    ({ isWrite, situation }) => isWrite && situation === (only ?? situation),
+  )) {
     meetings.push(meeting(first.situation.walk, [first.situation], ranks.alone));
     for (const second of system.scenario.workload.clients > 1
       ? known.filter(({ isSimplest }) => isSimplest)

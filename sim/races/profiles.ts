@@ -54,6 +54,10 @@ export interface RequestProfile {
   readonly shownBy: readonly string[];
   /** Whether each repetition has moved some number on by the same step, although the stores were restored. */
   readonly countsInMemory: boolean;
+  /** Whether a few repetitions have brought it to a limit. */
+  isLimited?: boolean;
+  /** Set if it has still worked when it was last repeated: that situation, and how to repeat it once more. */
+  repeatable?: { readonly situation: Situation; next(walk: MoveSequence): MoveSequence } | undefined;
 }
 
 /** How long a system is watched for what it changes without any request. */

@@ -5,14 +5,20 @@
 import type { Violation } from '../check/index.ts';
 import type { Omission, Outcome } from '../run/outcome.ts';
 import { writtenBy } from '../world/programs/footprints.ts';
-import { Bench, type InTurn, WorldEnded } from './bench.ts';
+import { Bench, type InTurn, type Retried, WorldEnded } from './bench.ts';
+import { isBurst, likenessOf } from './burst.ts';
 import { Comparison, repetitionsMax, type SerialSampler } from './comparison.ts';
 import {
   type ClientMove,
   callsOf,
+  durationUsOf,
   type Experiment,
   hasSucceeded,
   isDisturbed,
+  isStalled,
+  isStartUp,
+  isTurnedAway,
+  longWaitUs,
   type Observed,
   outlineOf,
   type Round,
@@ -22,13 +28,17 @@ import { type Fit, hasFault } from './judge.ts';
 import { freshStart, Lab, unlessAbandoned } from './lab.ts';
 import { distinctBy, labelOf, Moves, withValues } from './moves.ts';
 import { notComparedIn, undecided } from './outcomes.ts';
+import { isEndless, refusalViolation, retriedSerially } from './refusals.ts';
 import { Routine } from './routine.ts';
 import type { LaunchWorld, TestedSystem } from './system.ts';
 import { violationOf } from './violation.ts';
 
 const probesMax = 60;
-/** More requests at once have too many orders. */
+/** More requests at once have too many orders, unless they are a burst. */
 const roundMax = 4;
+
+const areAlike = (left: Round, right: Round): boolean =>
+  `${left.map(likenessOf)}` === `${right.map(likenessOf)}`;
 
 /** An experiment for each round of a script that overlaps or is interrupted, and the rounds after the last of them. */
 export function experimentsIn({ scenario, support }: TestedSystem): {
@@ -47,15 +57,20 @@ export function experimentsIn({ scenario, support }: TestedSystem): {
   const rounds = roundsOf(scenario.workload.script!, support.isRead).map((round) => round.map(labelled));
   const moves = new Moves(support.requests, scenario.workload.clients);
   const last = rounds.findLastIndex(isDisturbed);
-  const rest = rounds.slice(last + 1);
+  const afterUs = rounds[last]?.[0]?.restUs ?? 0;
+  const hasRetry = last === rounds.length - 2 && afterUs >= longWaitUs;
+  const rest = hasRetry ? [] : rounds.slice(last + 1);
   const experiments = rounds.flatMap((round, at): Experiment[] => {
     if (!isDisturbed(round) || (at < last && round.every(support.isRead))) return [];
+    // A round is repeated to wear a limiter out. Only the end of that matters.
+    if (hasRetry && at < last && areAlike(round, rounds[last]!)) return [];
     const state = rounds.slice(0, at);
     const probes = [
       ...(at === last ? rest.flat() : []),
-      ...moves.probes(state.flat(), round, true).slice(0, probesMax),
+      ...(isStartUp(round) ? [] : moves.probes(state.flat(), round, true).slice(0, probesMax)),
     ];
-    return [{ state, round, probes, settleUs: scenario.recoveryUs }];
+    const retry = hasRetry && at === last ? { move: rounds.at(-1)![0]!, afterUs } : undefined;
+    return [{ state, round, probes, settleUs: scenario.recoveryUs, retry }];
   });
   return { experiments, rest: last < 0 ? rest : [] };
 }
@@ -69,19 +84,24 @@ export async function replayScript(
 ): Promise<Outcome> {
   const { experiments, rest } = experimentsIn(system);
   const watch = async (launch: LaunchWorld, experiment: Experiment | undefined, isJudged: boolean) => {
-    const bench = new Bench({ ...system, launch }, seed, isJudged);
+    const { state = rest, round, retry } = experiment ?? {};
+    const bench = new Bench({ ...system, launch }, seed, {
+      isJudged,
+      hasStartUp: isStartUp(state[0] ?? round),
+    });
     let seen: Observed | undefined;
+    let retried: Retried | undefined;
     try {
       await bench.start();
-      const state = experiment?.state ?? rest;
       if (state.length > 0) await bench.advance(state);
       seen = experiment && (await bench.observe(experiment));
+      retried = retry && (await bench.retry(retry.move, [retry.afterUs], 0));
     } catch (error) {
       if (error instanceof WorldEnded) return { outcome: error.outcome };
       await bench.close();
       throw error;
     }
-    return { seen, entries: bench.entries, outcome: await bench.close() };
+    return { seen, retried, entries: bench.entries, outcome: await bench.close() };
   };
   const main = await watch(launchMain, experiments.at(-1), true);
   const { outcome } = main;
@@ -92,19 +112,29 @@ export async function replayScript(
     outcome.violations.some(({ cause }) => cause?.severity !== 'error')
   )
     return outcome;
-  if (experiments.some(({ round }) => round.length > roundMax))
-    return undecided(
-      outcome,
-      `a script can send at most ${roundMax} requests at once, because each order of them is tried`,
-    );
-
   const hangs = outcome.violations.some(({ check }) => check === 'requests-answered');
+  const last = withChosenValues(experiments.at(-1)!, main.seen);
+  // Which requests of a burst hang is a matter of chance.
+  if (hangs && isBurst(last.round)) return outcome;
   const violations: Violation[] = [];
   const omissions: Omission[] = [];
   try {
-    for (const experiment of experiments) {
-      const { seen } =
-        experiment === experiments.at(-1) ? main : await watch(system.launch, experiment, false);
+    const blockage = await unlessAbandoned(blockageIn(system, seed, last, main));
+    if (blockage !== undefined)
+      return {
+        ...outcome,
+        verdict: 'failed',
+        violations: [...outcome.violations, { atUs: outcome.virtualUs, ...blockage }],
+        reasons: [],
+      };
+    for (const scripted of experiments) {
+      const { seen } = scripted === experiments.at(-1) ? main : await watch(system.launch, scripted, false);
+      const experiment = seen ? withChosenValues(scripted, seen) : scripted;
+      if (experiment.round.length > roundMax && !isBurst(experiment.round))
+        return undecided(
+          outcome,
+          `a script can send at most ${roundMax} requests at once, because each order of them is tried; a burst of equal requests from one client may have more`,
+        );
       const fit = seen && (await unlessAbandoned(judgeAfresh(system, seed, experiment, seen)));
       if (fit === undefined)
         return undecided(outcome, 'another check fails when the requests are sent one at a time');
@@ -129,6 +159,42 @@ export async function replayScript(
   return all.length === 0 ? compared : { ...compared, verdict: 'failed', violations: all, reasons: [] };
 }
 
+/** A script may leave the choice of some values to its clients. */
+const withChosenValues = (experiment: Experiment, { calls }: Observed): Experiment => ({
+  ...experiment,
+  round: experiment.round.map((move, at) => ({ ...move, value: calls[at]!.operation.value ?? move.value })),
+});
+
+/** The violation for a pool that has deadlocked, or for a refusal that has not ended. Both are told by what happens one at a time. */
+async function blockageIn(
+  system: TestedSystem,
+  seed: string,
+  experiment: Experiment,
+  {
+    seen,
+    retried,
+    entries,
+  }: { seen?: Observed | undefined; retried?: Retried | undefined; entries?: Bench['entries'] },
+): Promise<Violation | undefined> {
+  const { state, retry } = experiment;
+  const lab = new Lab(system, seed);
+  try {
+    if (seen!.stall !== undefined) {
+      const { calls } = await lab.observe({ ...experiment, probes: [], settleUs: 0 }, { order: [0] });
+      if (isStalled(seen!, durationUsOf(calls[0]!))) return seen!.stall.violation;
+      await lab.close();
+    }
+    if (retried === undefined || !isEndless(retried)) return undefined;
+    const { serial, retried: usual } = await retriedSerially(lab, experiment, retry!.move);
+    if (usual === undefined || isTurnedAway(usual.call)) return undefined;
+    const times =
+      1 + state.filter((earlier) => areAlike(earlier, state.at(-1)!) && isDisturbed(earlier)).length;
+    return refusalViolation(seen!, retried, { serial, retried: usual }, { times, entries: entries! });
+  } finally {
+    await lab.close();
+  }
+}
+
 /**
  * There are two ways to repeat an order, and each takes more for noise than it should: after an undo, whatever counts up in memory; with
  * another seed, the random ids of the state. So a result must be explained in both ways.
@@ -136,15 +202,10 @@ export async function replayScript(
 async function judgeAfresh(
   system: TestedSystem,
   seed: string,
-  scripted: Experiment,
+  experiment: Experiment,
   seen: Observed,
 ): Promise<Fit> {
-  // A script may leave the choice of some values to its clients.
-  const round = scripted.round.map((move, at) => ({
-    ...move,
-    value: seen.calls[at]!.operation.value ?? move.value,
-  }));
-  const experiment = { ...scripted, round };
+  const { round } = experiment;
   const undoing = new Lab(system, seed);
   const afresh = new Lab(
     system,
@@ -160,7 +221,8 @@ async function judgeAfresh(
   const afterUndo = ({ order, isPatient }: InTurn) =>
     remembered([order, isPatient], undoing, async () => {
       const samples = [await undoing.observe(experiment, { order, isPatient })];
-      for (let repetition = 1; repetition <= repetitionsMax && seen.changes.length > 0; repetition += 1) {
+      const canUndo = seen.changes.length > 0 && !isStartUp(round);
+      for (let repetition = 1; repetition <= repetitionsMax && canUndo; repetition += 1) {
         const sample = await unlessAbandoned(undoing.observe(experiment, { order, isPatient, repetition }));
         if (sample === undefined || outlineOf(sample) !== outlineOf(samples[0]!)) break;
         samples.push(sample);

@@ -28,13 +28,30 @@ export function resultOf(observation: Observed, declarations: Declarations): Com
     call &&
     parsed(withoutSelected(call.operation.f, call.operation.output, ignore), consistency === 'strict');
   const groups = [...groupedChanges(observation, declarations)];
-  return {
+  const result = {
     answers: { ...observation.calls.map(outputOf) },
     probes: { ...observation.probes.map(outputOf) },
     data: Object.fromEntries(
       groups.map(([group, changes]) => [group, changes.map((change) => entryOf(change, ignore))]),
     ),
   };
+  const { uuids = [] } = observation;
+  return uuids.length === 0
+    ? result
+    : (withoutUuids(result, new RegExp(uuids.join('|'), 'g')) as ComparedResult);
+}
+
+/** The fields whose names contain one of them become a list. */
+function withoutUuids(value: unknown, uuids: RegExp): unknown {
+  if (typeof value === 'string') return value.replace(uuids, '{uuid}');
+  if (Array.isArray(value)) return value.map((part) => withoutUuids(part, uuids));
+  if (!isFields(value)) return value;
+  const fields: Record<string, unknown> = {};
+  for (const [name, part] of Object.entries(value)) {
+    const [general, data] = [name.replace(uuids, '{uuid}'), withoutUuids(part, uuids)];
+    fields[general] = general === name ? data : [...((fields[general] as unknown[]) ?? []), data];
+  }
+  return fields;
 }
 
 /** Like `resultOf`. If the state was built in another world than that of `model`, its random ids are replaced by those that it has there. */

@@ -10,12 +10,23 @@ import { plainSeed, type Seed } from '../run/strategy.ts';
 import type { Catalogue } from '../scenario/catalogue/catalogue.ts';
 import { asRegression } from '../scenario/regression.ts';
 import type { Scenario } from '../scenario/scenario.ts';
-import { type Agenda, type AgendaItem, agendaOf } from './agenda.ts';
+import { type Agenda, type AgendaItem, agendaOf, burstSizes } from './agenda.ts';
 import { quietUs, WorldEnded } from './bench.ts';
-import { type Experiment, isFaulty, type Round, scriptOf, unscheduled } from './experiment.ts';
+import { isBurst } from './burst.ts';
+import {
+  type Experiment,
+  isDisturbed,
+  isFaulty,
+  isStartUp,
+  type Round,
+  scriptOf,
+  unscheduled,
+} from './experiment.ts';
 import { type Concern, freshStart, Lab } from './lab.ts';
+import { tryLimit } from './limits.ts';
 import { distinctBy, duplicateOf, Moves, valuesOf } from './moves.ts';
 import { notComparedIn, totalOf, undecided } from './outcomes.ts';
+import { tryBurst } from './overload.ts';
 import { experimentsIn, replayScript } from './replay.ts';
 import { Routine } from './routine.ts';
 import { allowedIn, allowedLike } from './schedules.ts';
@@ -67,6 +78,12 @@ const replaysMax = 4;
 
 const nameOfConcern = ({ check, experiment }: Concern): string =>
   `${check} after ${experiment.round.at(-1)?.f ?? 'the set-up'}`;
+
+async function tryAny(item: AgendaItem, context: SearchContext, isExhaustive = false): Promise<TriedItem> {
+  if (item.limit) return tryLimit(item, context);
+  const attempt = () => (item.burst ? tryBurst(item, context) : tryItem(item, context, isExhaustive));
+  return item.remedy === undefined ? attempt() : context.lab.withRemedy(item.round, item.remedy, attempt);
+}
 
 interface ReplayedScript {
   readonly script: Scenario;
@@ -139,11 +156,19 @@ class RaceRun {
       others: agenda.others,
     };
     const tried = await this.#workThrough(parts[index]!, context);
-    const names = [...tried].flatMap(([{ name, round }, { collisions }]) =>
+    const ofRequests = [...tried].filter(([{ round }]) => !isStartUp(round));
+    const names = ofRequests.flatMap(([{ name, round }, { collisions }]) =>
       round.length > 1 && collisions > 0 ? name : [],
     );
     const sum = (count: 'collisions' | 'faults') =>
-      [...tried.values()].reduce((total, each) => total + each[count], 0);
+      ofRequests.reduce((total, [, each]) => total + each[count], 0);
+    const byName = (count: 'burstSize' | 'repetitions') =>
+      Object.fromEntries(
+        ofRequests.flatMap(([{ name }, each]) => (each[count] === undefined ? [] : [[name, each[count]]])),
+      );
+    const startUps = [...tried].flatMap(([{ round }, { collisions }]) =>
+      isStartUp(round) ? [[lab.entries.get(round[0]!.client), collisions]] : [],
+    );
     const total =
       index === 0
         ? totalOf(this.#seed, [...agenda.outcomes, ...lab.outcomes])
@@ -160,6 +185,13 @@ class RaceRun {
       restarted: distinctBy([...tried.keys()].flatMap(({ round }) => round.map(({ f }) => f))).filter(
         (f) => lab.remedies.get(f) === freshStart,
       ),
+      bursts: byName('burstSize'),
+      limited: [
+        ...agenda.limited,
+        ...ofRequests.flatMap(([{ name }, { isLimited }]) => (isLimited ? name : [])),
+      ],
+      unlimited: byName('repetitions'),
+      startUps: Object.fromEntries([...agenda.quietStarters.map((entry) => [entry, 0]), ...startUps]),
     };
     const omissions = ambient.map((place): Omission => ({ reason: 'ambient', path: [place] }));
     return this.#concluded(
@@ -177,15 +209,21 @@ class RaceRun {
     const system = this.#systemOf(scenario);
     const { experiments } = experimentsIn(system);
     if (experiments.length === 0) return this.replay(this.#scenario, this.#options);
-    const items = experiments.map(
-      ({ round, ...rest }): AgendaItem => ({
+    const items = experiments.flatMap(({ round, retry, ...rest }): AgendaItem[] => {
+      const itemOf = (moves: Round) => ({
         ...rest,
-        round: round.map(unscheduled),
-        name: round.map(({ f }) => f).join(' × '),
+        round: moves.map(unscheduled),
+        name: moves.map(({ f }) => f).join(' × '),
         isVariant: false,
         controls: [],
-      }),
-    );
+      });
+      const burst = { size: Math.max(round.length, burstSizes.withDatabase), usualUs: 0, isCompared: true };
+      const state = rest.state.filter((earlier) => !isDisturbed(earlier));
+      return [
+        ...(isBurst(round) ? [] : [itemOf(round)]),
+        ...(isBurst(round) || retry ? [{ ...itemOf([retry?.move ?? round[0]!]), state, burst }] : []),
+      ];
+    });
     const moves = experiments.flatMap(({ round }) => round);
     const lab = new Lab(
       system,
@@ -203,7 +241,11 @@ class RaceRun {
       ).values(),
     ];
     if (lab.outcomes.length === 0) return this.replay(this.#scenario, this.#options);
-    const schedules = tried.reduce((total, { collisions, faults }) => total + collisions + faults, 0);
+    const schedules = tried.reduce(
+      (total, { collisions, faults, burstSize }) =>
+        total + collisions + faults + Number(burstSize !== undefined),
+      0,
+    );
     return this.#concluded(
       { ...totalOf(this.#seed, lab.outcomes), schedules },
       tried,
@@ -229,15 +271,17 @@ class RaceRun {
       return [...this.#findings.values()].some(({ violation }) => isDamage(violation));
     };
     try {
-      for (const item of items) {
+      for (const queue = [...items]; queue.length > 0; ) {
+        const item = queue.shift()!;
         const isUrgent =
           pending.some((suspect) => isDamage(suspect) && this.#mayReplay(suspect.cause.name)) ||
           lab.concerns.some(
             (concern) => concern.check === 'invariants' && this.#mayReplay(nameOfConcern(concern)),
           );
         if (this.#options.stopsAtDamage && isUrgent && (await confirm())) break;
-        all.set(item, await tryItem(item, context));
+        all.set(item, await tryAny(item, context));
         pending.push(...all.get(item)!.suspects);
+        queue.unshift(...(all.get(item)!.next ?? []));
       }
       await confirm();
       // Suspects that turn out to be false must not hide the schedules after them.
@@ -247,7 +291,7 @@ class RaceRun {
           suspects.some((each) => isDamage(each) && this.#replays.get(each.cause.name) === true)
         )
           continue;
-        all.set(item, await tryItem(item, context, true));
+        all.set(item, await tryAny(item, context, true));
         pending.push(...all.get(item)!.suspects.slice(suspects.length));
         for (const { cause } of pending)
           if (this.#replays.get(cause.name) !== true) this.#replays.delete(cause.name);
@@ -283,7 +327,7 @@ class RaceRun {
     });
     // Two statements only overlap if the program has two connections open already.
     const [read] = new Moves(this.#system.support.requests, 1).probes(state.flat(), round, false);
-    if (read === undefined || round.some(isFaulty)) return;
+    if (read === undefined || round.some(isFaulty) || isStartUp(round) || experiment.retry) return;
     const warmUp = round.map(({ client }, at) => duplicateOf({ ...read, client }, `w${at}`));
     await this.#confirm(name, () =>
       this.#record(this.#scriptOf({ ...experiment, state: [...state, warmUp] }, { ...steady, recoveryUs })),
@@ -315,7 +359,7 @@ class RaceRun {
   }
 
   #scriptOf(
-    { state, round, probes }: Experiment,
+    { state, round, probes, retry }: Experiment,
     steady: Scenario,
     check = serialEquivalenceCheck,
   ): Scenario {
@@ -323,13 +367,14 @@ class RaceRun {
     // The listed reads follow a disturbed round anyway.
     const reads = probes.filter(
       ({ f }) =>
-        requests.every(({ name }) => name !== f) || (check === 'no-uncaught-error' && round.length < 2),
+        isStartUp(round) ||
+        requests.every(({ name }) => name !== f) ||
+        (check === 'no-uncaught-error' && round.length < 2),
     );
-    const script = scriptOf(
-      [...state, round, ...reads.map((read): Round => [duplicateOf(read, 's')])].filter(
-        ({ length }) => length > 0,
-      ),
-    );
+    const rest: Round[] = retry
+      ? [round.map((move) => ({ ...move, restUs: retry.afterUs })), [retry.move]]
+      : [round, ...reads.map((read) => [duplicateOf(read, 's')])];
+    const script = scriptOf([...state, ...rest].filter(({ length }) => length > 0));
     const { rounds: _, ...workload } = steady.workload;
     const { warnings, about } = this.#scenario;
     const whole = {

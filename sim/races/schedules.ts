@@ -19,7 +19,7 @@ import {
   readBy,
   writtenBy,
 } from '../world/programs/footprints.ts';
-import { type Call, type ClientMove, type Round, roundUs } from './experiment.ts';
+import { type Call, type ClientMove, durationUsOf, type Round, roundUs } from './experiment.ts';
 import { distinctBy, withValues } from './moves.ts';
 
 /** A request that is silent for longer than this waits for a timer or for work in memory, where it cannot be held. */
@@ -28,9 +28,6 @@ const silenceUs = 8_000;
 const headStarts = 5;
 /** Faults strike so many writes of workers, and so many calls to each mock. */
 const [workerWritesMax, callsMax] = [8, 3];
-
-const durationUsOf = ({ operation }: Call): number =>
-  (operation.returnUs ?? operation.callUs!) - operation.callUs!;
 
 /** Names an access by its table and its number there. */
 function pointOf(access: Access, counted: Footprint): Pick<Interruption, 'after' | 'on'> {
@@ -136,6 +133,25 @@ export const simultaneous = (round: Round, footprint: Footprint): Round[] => [
     : []),
   round,
 ];
+
+/** Each takes a fresh start, so a replica is held at so many points. */
+const startUpPointsMax = 6;
+
+/** The schedules in which two replicas start together. The first is held after the reads on which its writes are likeliest to rest. */
+export function startUpSchedules(round: Round, lead: Call): Round[] {
+  const heldWith = (share: HoldOptions['share']) =>
+    overtakings(round, lead, lead.footprint, { usesMemory: false, share })
+      .flat()
+      .filter(([first]) => first!.interrupt !== undefined);
+  const spread = (all: Round[], most: number) =>
+    all.filter((_, at) => Math.floor((at * most) / all.length) > Math.floor(((at - 1) * most) / all.length));
+  const likely = spread(heldWith('likely'), startUpPointsMax - 1);
+  return [
+    ...likely,
+    ...simultaneous(round, lead.footprint),
+    ...spread(heldWith('rest'), startUpPointsMax - likely.length),
+  ];
+}
 
 /** The faults that may strike the program or mock on a machine. */
 export type AllowedFaults = (host: string) => readonly Interruption['by'][];

@@ -10,6 +10,8 @@ import {
   type Experiment,
   hasSucceeded,
   isFaulty,
+  isStartUp,
+  isTurnedAway,
   type Observed,
   outlineOf,
   type Round,
@@ -17,6 +19,7 @@ import {
 import type { Fit, Order, OtherRequests } from './judge.ts';
 import { freshStart, type Lab, unlessAbandoned } from './lab.ts';
 import { distinctBy, withValues } from './moves.ts';
+import { endlessRefusalAfter, refusalCause, retryAfter } from './refusals.ts';
 import { isIgnored } from './result.ts';
 import {
   type AllowedFaults,
@@ -25,6 +28,7 @@ import {
   lateMessages,
   overtakings,
   simultaneous,
+  startUpSchedules,
 } from './schedules.ts';
 import type { TestedSystem } from './system.ts';
 import { violationOf } from './violation.ts';
@@ -55,6 +59,12 @@ export interface TriedItem {
   readonly omissions: Omission[];
   /** Whether schedules were left out because others had already damaged data. */
   isCutShort: boolean;
+  /** How many requests its burst had. */
+  burstSize?: number;
+  /** After a search for a limit: how often the write was repeated without reaching one, or else the items that begin there. */
+  repetitions?: number;
+  isLimited?: true;
+  next?: readonly AgendaItem[];
 }
 
 interface Judged {
@@ -64,7 +74,7 @@ interface Judged {
 }
 
 /** Long enough for the usual retries, and for a queue to notice that a worker has gone. */
-const repairUs = 65_000_000;
+export const repairUs = 65_000_000;
 /** Once so many schedules of an item have damaged data, the others would only show the same. */
 const suspectsMax = 2;
 
@@ -72,25 +82,47 @@ const suspectsMax = 2;
  * @param isExhaustive whether to try all schedules, however many of them damage data
  * @throws WorldEnded the system cannot be simulated
  */
-export async function tryItem(
-  item: AgendaItem,
-  context: SearchContext,
-  isExhaustive = false,
+export function tryItem(item: AgendaItem, context: SearchContext, isExhaustive = false): Promise<TriedItem> {
+  const activity = `${item.round.length > 1 ? 'colliding' : 'disturbing'} ${item.name}`;
+  return tryUntilRestored(item, context, activity, (tried) =>
+    new ItemSearch(item, context, tried, isExhaustive).run(),
+  );
+}
+
+/** @param attempt notes what it has tried, and resolves with whether its states were restored. If not, it begins again */
+export async function tryUntilRestored(
+  { name, round }: AgendaItem,
+  { system, lab }: SearchContext,
+  activity: string,
+  attempt: (tried: TriedItem) => Promise<boolean>,
 ): Promise<TriedItem> {
-  const how = context.lab.remedyFor(item.round) === freshStart ? ', each time from a fresh start' : '';
-  context.system.announce(`${item.round.length > 1 ? 'colliding' : 'disturbing'} ${item.name}${how}`);
-  let search!: ItemSearch;
-  const finished = context.lab.untilRestored(item.round, () => {
-    search = new ItemSearch(item, context, isExhaustive);
-    return search.run();
+  system.announce(activity + (lab.remedyFor(round) === freshStart ? ', each time from a fresh start' : ''));
+  let tried!: TriedItem;
+  const finished = lab.untilRestored(round, () => {
+    tried = { collisions: 0, faults: 0, suspects: [], omissions: [], isCutShort: false };
+    return attempt(tried);
   });
   if (!(await unlessAbandoned(finished.then(() => true))))
-    search.tried.omissions.push({ reason: 'abandoned', path: [item.name] });
-  return search.tried;
+    tried.omissions.push({ reason: 'abandoned', path: [name] });
+  return tried;
+}
+
+export function suspectOf({ experiment, seen, fit }: Judged, { entries }: Lab): Suspect {
+  const { cause, evidence } = violationOf(seen, fit, entries);
+  const culprit = callsOf(seen).find(
+    ({ operation }) => operation.call === (evidence as SerialEvidence).culprits[0],
+  )?.operation.f;
+  return { experiment, culprit, cause: cause!, mayFade: mayFade(fit), routine: routineIn(fit) };
+}
+
+/** @param experiment has a `retry` that was turned away */
+export function refusalSuspect(experiment: Experiment): Suspect {
+  const { f } = experiment.retry!.move;
+  return { experiment, culprit: f, cause: refusalCause(f), mayFade: true, routine: [] };
 }
 
 class ItemSearch {
-  readonly tried: TriedItem = { collisions: 0, faults: 0, suspects: [], omissions: [], isCutShort: false };
+  readonly #tried: TriedItem;
   readonly #item: AgendaItem;
   readonly #context: SearchContext;
   /** Whether each experiment begins with a fresh start, so that there is nothing to check. */
@@ -101,7 +133,8 @@ class ItemSearch {
   /** For each move that may get a head start: the order that begins with it, and what that order does. */
   readonly #serial = new Map<Order, Observed>();
 
-  constructor(item: AgendaItem, context: SearchContext, isExhaustive: boolean) {
+  constructor(item: AgendaItem, context: SearchContext, tried: TriedItem, isExhaustive: boolean) {
+    this.#tried = tried;
     this.#isExhaustive = isExhaustive;
     this.#item = item;
     this.#context = context;
@@ -114,7 +147,10 @@ class ItemSearch {
     const { round, controls, isVariant, settleUs } = this.#item;
     const usual = this.#comparisonAt(settleUs);
     const indexes = [...round.keys()];
-    const leads = distinctBy(indexes, (index) => withValues(round[index]!, { label: '' }));
+    // Replicas are all alike.
+    const leads = isStartUp(round)
+      ? [0]
+      : distinctBy(indexes, (index) => withValues(round[index]!, { label: '' }));
     const orders = leads.map((lead) => [lead, ...indexes.filter((other) => other !== lead)]);
     for (const order of orders) this.#serial.set(order, await usual.serial(order));
 
@@ -165,6 +201,7 @@ class ItemSearch {
       isRetried,
       usesMemory: this.#usesMemory,
     };
+    if (isStartUp(round)) return startUpSchedules(round, usual.call).map((each) => [each]);
     if (round.length === 1) return disturbances(round[0]!, usual, allowed).map((move) => [[move]]);
     const rivals = all
       .flatMap((each) => callsOf(each).filter((_, index) => all.length === 1 || index !== order[0]))
@@ -195,48 +232,41 @@ class ItemSearch {
   /** Resolves with whether the states were restored. */
   async #tryGroup(order: Order, group: readonly Round[]): Promise<boolean> {
     const { system, lab } = this.#context;
-    const { suspects, omissions } = this.tried;
+    const { suspects, omissions } = this.#tried;
     const usualCalls = [...this.#serial.values()].flatMap(callsOf);
     for (const round of group) {
-      this.tried.isCutShort =
+      this.#tried.isCutShort =
         !this.#isExhaustive &&
         suspects.filter(({ cause }) => cause.severity === 'data').length === suspectsMax;
-      if (this.tried.isCutShort) break;
+      if (this.#tried.isCutShort || suspects.some(({ experiment }) => experiment.retry)) break;
       const hasFault = round.some(isFaulty);
       const restartUs = system.scenario.recoveryUs + Math.ceil(lab.startUs / 1e6) * 1e6;
       let judged = await this.#judge(order, round, hasFault ? restartUs : this.#item.settleUs);
-      if (hasFault && judged?.fit.deviations.length) judged = await this.#judge(order, round, repairUs);
-      if (!hasFault && judged?.fit.deviations.length && suspects.length === 0 && !this.#isExact)
-        judged = await this.#judgeAgain(order, judged);
+      const isInDoubt = judged?.fit.deviations.length && !judged.experiment.retry;
+      if (hasFault && isInDoubt) judged = await this.#judge(order, round, repairUs);
+      if (!hasFault && isInDoubt && suspects.length === 0 && !this.#isExact)
+        judged = await this.#judgeAgain(order, judged!);
       if (judged === undefined) return false;
       const { seen, fit } = judged;
-      this.tried[hasFault ? 'faults' : 'collisions'] += 1;
+      this.#tried[hasFault ? 'faults' : 'collisions'] += 1;
       omissions.push(...fit.omissions);
-      if (fit.deviations.length > 0) this.#suspect(judged);
+      if (judged.experiment.retry) suspects.push(refusalSuspect(judged.experiment));
+      else if (fit.deviations.length > 0) this.#suspect(judged);
       if (order.length === 2 && hasWaited(seen.calls[order[1]!]!, usualCalls)) break;
     }
     return true;
   }
 
-  #suspect({ experiment, seen, fit }: Judged): void {
-    const { suspects } = this.tried;
-    const { cause, evidence } = violationOf(seen, fit, this.#context.lab.entries);
-    const culprit = callsOf(seen).find(
-      ({ operation }) => operation.call === (evidence as SerialEvidence).culprits[0],
-    )?.operation.f;
+  #suspect(judged: Judged): void {
+    const { suspects } = this.#tried;
+    const suspect = suspectOf(judged, this.#context.lab);
     const alike = suspects.find(
-      (other) =>
-        other.culprit === culprit &&
-        other.cause.severity === cause!.severity &&
-        other.cause.kind === cause!.kind,
+      ({ culprit, cause }) =>
+        culprit === suspect.culprit &&
+        cause.severity === suspect.cause.severity &&
+        cause.kind === suspect.cause.kind,
     );
-    suspects.push({
-      experiment,
-      culprit,
-      cause: alike?.cause ?? cause!,
-      mayFade: mayFade(fit),
-      routine: routineIn(fit),
-    });
+    suspects.push({ ...suspect, cause: alike?.cause ?? suspect.cause });
   }
 
   /**
@@ -259,6 +289,10 @@ class ItemSearch {
     const experiment = { state, round, probes, settleUs };
     const played = await lab.observe(experiment);
     const seen = { ...played, calls: order.map((_, index) => played.calls[order.indexOf(index)]) };
+    // A limit that the requests also reach one at a time may well last.
+    const isLimited = [...this.#serial.values()].flatMap(callsOf).some(isTurnedAway);
+    const move = isLimited ? undefined : retryAfter(experiment, played);
+    const retried = move && (await lab.retry(move, [0], this.#item.settleUs));
     // A refusal is accepted, so it must not be due to a used-up rate limit. And a crash may have lost what no undo brings back.
     const isUsual = [...this.#serial.values()].some((each) => outlineOf(each) === outlineOf(seen));
     const isInDoubt = round.some(isFaulty) || (!isUsual && !callsOf(seen).every(hasSucceeded));
@@ -268,7 +302,11 @@ class ItemSearch {
       outlineOf(await lab.observe(this.#item, { order })) !== outlineOf(this.#serial.get(order)!)
     )
       return undefined;
-    return { experiment, seen, fit: await this.#comparisonAt(settleUs).judge(seen) };
+    const refused =
+      retried && isTurnedAway(retried.call) && (await endlessRefusalAfter(lab, experiment, move));
+    if (refused === 'spoilt' && !this.#isExact) return undefined;
+    const fit = await this.#comparisonAt(settleUs).judge(seen);
+    return { experiment: typeof refused === 'object' ? refused : experiment, seen, fit };
   }
 }
 

@@ -9,7 +9,7 @@ import { affects, courseOf, dataOf, type Profiler, type RequestProfile, type Sit
 const attemptsMax = { refused: 60, idle: 8 };
 /** So many values of each pool are tried. */
 const valuesMax = 4;
-/** A request is repeated this often in search of the last item in stock, or the end of a quota. */
+/** A request is repeated this often in search of the last item in stock, or the end of a quota. `limits.ts` goes on from there. */
 const repeatsMax = 12;
 /** After so many other requests, a request is tried in search of another course. */
 const neighboursMax = 8;
@@ -180,7 +180,7 @@ export class RequestSurvey {
         .slice(0, neighboursMax);
       let found: Situation[] = [];
       await lab.untilRestored(first.walk.slice(-1), async () => {
-        found = await this.#situationsNear(first, neighbours);
+        found = await this.#situationsNear(profile, neighbours);
         const { situation: control } = await this.#profiler.attempt(first.walk);
         return control !== undefined && behaviourOf(control.call) === behaviourOf(first.call);
       });
@@ -189,8 +189,9 @@ export class RequestSurvey {
     }
   }
 
-  async #situationsNear(first: Situation, neighbours: readonly Situation[]): Promise<Situation[]> {
+  async #situationsNear(profile: RequestProfile, neighbours: readonly Situation[]): Promise<Situation[]> {
     const moves = this.#moves;
+    const [first] = profile.situations as [Situation];
     const attempt = async (walk: MoveSequence) => {
       const { call, situation } = await this.#profiler.attempt(walk);
       const isIdle = situation?.changed.length === 0 && first.changed.length > 0;
@@ -215,7 +216,7 @@ export class RequestSurvey {
         others.push(latest);
         if (count === (isSought ? repeatsMax : Number(start === first.walk))) break;
         const previous: Situation = latest;
-        const walks = this.#repetitionsOf(previous, first, start !== first.walk);
+        const walks = this.#repetitionsOf(previous.walk, first, start !== first.walk);
         const lastKind = kind;
         for (const walk of distinctBy(walks.slice(lastKind))) {
           kind = walks.indexOf(walk);
@@ -231,7 +232,10 @@ export class RequestSurvey {
         const hasTurned = latest === undefined || (count > 0 && courseOf(latest) !== courseOf(previous));
         if (hasTurned && isSought) lasts.push(previous);
       }
+      const next = (walk: MoveSequence) => this.#repetitionsOf(walk, first, false)[kind]!;
+      if (start === first.walk) profile.repeatable = latest && { situation: latest, next };
     }
+    profile.isLimited = lasts.some(({ walk }) => walk.filter(({ f }) => f === move.f).length > 1);
     for (const neighbour of neighbours) {
       const state = moves.joined(first.walk.slice(0, -1), neighbour.walk);
       const { situation } = await attempt([...state, moves.placed(state, move)]);
@@ -241,7 +245,7 @@ export class RequestSurvey {
   }
 
   /** Ways to send a request once more: with other data, unchanged, by other clients, and for another thing. */
-  #repetitionsOf({ walk }: Situation, first: Situation, keepsValues: boolean): MoveSequence[] {
+  #repetitionsOf(walk: MoveSequence, first: Situation, keepsValues: boolean): MoveSequence[] {
     const moves = this.#moves;
     const move = walk.at(-1)!;
     const byOthers = [1, 2].map(

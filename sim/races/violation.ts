@@ -7,10 +7,19 @@ import {
   shownByOperations,
   type Violation,
 } from '../check/index.ts';
+import { isStart } from '../scenario/serial.ts';
 import type { Change } from '../world/programs/changes.ts';
 import { isSql, readBy, writtenBy } from '../world/programs/footprints.ts';
-import { type Diagnosis, dataNames, diagnose } from './diagnosis.ts';
-import { type Call, callsOf, hasSucceeded, type Observed, routeOf, statusOf } from './experiment.ts';
+import { dataNames, diagnose } from './diagnosis.ts';
+import {
+  type Call,
+  callsOf,
+  hasSucceeded,
+  isTurnedAway,
+  type Observed,
+  routeOf,
+  statusOf,
+} from './experiment.ts';
 import type { Deviation, Fit } from './judge.ts';
 import { isFields, type Mismatch } from './noise.ts';
 import { ignoreEntriesFor, parsed } from './result.ts';
@@ -40,7 +49,16 @@ export function violationOf(seen: Observed, fit: Fit, entries: ReadonlyMap<strin
     ...(probe ? readBy(seen.probes[probe.index]!.footprint) : []),
   ];
   const diagnosis = diagnose(seen, { broken, places, entries });
-  const { conflicts, culprits } = diagnosis;
+  const { conflicts } = diagnosis;
+  // Of a burst, two requests are shown side by side, one of which was turned away if any was.
+  const [first, second] = diagnosis.culprits;
+  const culprits =
+    calls.length > 2 && diagnosis.culprits.length === calls.length && new Set(calls.map(routeOf)).size === 1
+      ? [
+          first!,
+          calls.find((call) => call !== first && isTurnedAway(call) !== isTurnedAway(first!)) ?? second!,
+        ]
+      : diagnosis.culprits;
 
   const readText = ({ index, mismatches: [mismatch] }: WrongAnswer) => {
     const [got, gets] = sidesOf(seen.probes[index]!, sample.probes[index], mismatch);
@@ -58,7 +76,7 @@ export function violationOf(seen: Observed, fit: Fit, entries: ReadonlyMap<strin
   const message = answer
     ? answerText(answer, calls, sample) +
       (isWorse && leftText ? `. It also leaves wrong data: ${leftText}` : '')
-    : `after ${occasionText(calls, diagnosis)}, ${leftText}${isTorn ? '; the request was neither finished nor undone' : advice}`;
+    : `after ${occasionOf(calls, culprits.length === 0)}, ${leftText}${isTorn ? '; the request was neither finished nor undone' : advice}`;
   const name =
     severity !== 'warning'
       ? diagnosis.cause.name +
@@ -117,9 +135,13 @@ export function violationOf(seen: Observed, fit: Fit, entries: ReadonlyMap<strin
     message,
     about,
     evidence,
-    cause: { ...diagnosis.cause, name, severity },
+    cause: isStartUp(calls)
+      ? { name: `race condition in the ${routeOf(calls[0]!)}`, kind: 'start-up race', severity }
+      : { ...diagnosis.cause, name, severity },
   };
 }
+
+const isStartUp = (calls: readonly Call[]): boolean => isStart({ client: '', ...calls[0]!.operation });
 
 const changeOf = ({ observed, serial }: WrongData): Change => (observed ?? serial)!;
 
@@ -232,6 +254,18 @@ function answerText(
   sample: Observed,
 ): string {
   const call = calls[index]!;
+  if (isStartUp(calls))
+    return `after ${occasionOf(calls)}, ${call.operation.client} never listened; one at a time, it does`;
+  if (
+    calls.length > 2 &&
+    mismatch === undefined &&
+    calls.every((other) => routeOf(other) === routeOf(call))
+  ) {
+    const [got, gets] = [calls, callsOf(sample)].map(
+      (all) => all.filter((other) => statusOf(other) === statusOf(call)).length,
+    );
+    return `of ${namesOf(calls)} at once, ${got} got ${statusOf(call)}${errorText(call)}; one at a time, ${gets || 'none'} ${gets! > 1 ? 'do' : 'does'}`;
+  }
   const [got, gets] = sidesOf(call, sample.calls[index], mismatch);
   const serially = sample.calls[index] === undefined ? 'does not' : `gets ${gets}`;
   const others = calls.filter((other) => other !== call);
@@ -249,12 +283,19 @@ function answerText(
   return `${others.length > 0 ? `during ${rivals}, ` : ''}${nameOf(call)} got ${got}; one at a time, it ${serially}`;
 }
 
-function occasionText(calls: readonly Call[], { culprits }: Diagnosis): string {
+/** What has happened to some calls: `two POST /bookings ran at the same time`. */
+export function occasionOf(calls: readonly Call[], areWorkersToBlame = false): string {
+  if (isStartUp(calls))
+    return `${calls.map(({ operation }) => operation.client).join(' and ')} started together`;
+  const left = calls.find(
+    ({ operation, wasRepeated }) => Object(operation.value).hangUpMs !== undefined && !wasRepeated,
+  );
+  if (left?.operation.type === 'info') return `a client hung up during ${nameOf(left)}`;
   const struck = calls.find(({ fault }) => fault);
   const repeated = calls.filter(({ wasRepeated }) => wasRepeated);
   if (repeated.length > 0) return `${namesOf(repeated)} had to be sent again`;
   if (struck === undefined)
-    return culprits.length === 0 || calls.length === 1
+    return areWorkersToBlame || calls.length === 1
       ? 'two background tasks ran at the same time'
       : `${namesOf(calls)} ran at the same time`;
   const { by, on } = struck.fault!;
@@ -294,7 +335,10 @@ function nameOf(call: Call): string {
 function namesOf(calls: readonly Call[]): string {
   const [names, routes] = [new Set(calls.map(nameOf)), new Set(calls.map(({ route }) => route))];
   if (routes.size > 1 || routes.has(undefined)) return calls.map(nameOf).join(' and ');
-  return (['', '', 'two ', 'three '][calls.length] ?? 'four ') + [...(names.size === 1 ? names : routes)][0];
+  return (
+    (['', '', 'two ', 'three ', 'four '][calls.length] ?? `${calls.length} `) +
+    [...(names.size === 1 ? names : routes)][0]
+  );
 }
 
 /** What a call has got, and what it gets one at a time: `409`, or `seats: 3`. */

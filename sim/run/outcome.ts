@@ -138,6 +138,14 @@ export interface RaceCoverage {
   readonly unreached: readonly string[];
   /** The requests that this part could not undo, so that each experiment with them began with a fresh start. */
   readonly restarted: readonly string[];
+  /** For each request that this part has sent many times at once: how many. */
+  readonly bursts: Readonly<Record<string, number>>;
+  /** The writes whose last unit was found, so that they collide over it. */
+  readonly limited: readonly string[];
+  /** The writes that this part has repeated without reaching a limit, and how often. */
+  readonly unlimited: Readonly<Record<string, number>>;
+  /** For each program whose replicas this part has started together: in how many ways. 0 if its start writes nothing. */
+  readonly startUps: Readonly<Record<string, number>>;
 }
 
 /** Something that a pass says nothing about. */
@@ -157,6 +165,7 @@ export interface Omission {
    * Of answers. What their requests have changed is still compared:
    * - `overlap`: a read overlapped a write, and the consistency is `relaxed`.
    * - `refusal`: a request was turned down under contention, or by a rate limit.
+   * - `overload`: a request of a burst has failed, or has left something that would only be a warning.
    * - `error`: a request has failed after a fault.
    * - `retry`: a request that met a fault only had to succeed.
    * - `rejected`: a read was rejected after a fault, as it is when a login is lost.
@@ -175,6 +184,7 @@ export interface Omission {
     | 'dead'
     | 'routine'
     | 'overlap'
+    | 'overload'
     | 'refusal'
     | 'error'
     | 'retry'

@@ -83,7 +83,7 @@ export class ConnectionObserver implements StatementListener {
     const { origin, footprint, isCommit, error } = effect;
     const named = (name: string) => `${host.id}/${name}`;
     const access: Access = {
-      task: origin.task,
+      task: world.programs.accesses.taskOf(origin.task, this.client),
       host: this.client,
       store: footprint.store,
       syntax: footprint.syntax,
@@ -107,7 +107,7 @@ export class ConnectionObserver implements StatementListener {
   }
 
   #trace(statement: Statement, { origin, isCommit, hasChanged }: Effect, access: Access): void {
-    const { store, syntax, reads, writes, error } = access;
+    const { task, store, syntax, reads, writes, error } = access;
     const { host, world, lastChange } = this.#server;
     const startUs = this.#startUs;
     const isDone = statement.stage === 'done';
@@ -116,7 +116,7 @@ export class ConnectionObserver implements StatementListener {
       client: this.client,
       connection: this.number,
       ...statement,
-      task: origin.task,
+      task,
       callers: origin.callers?.(),
       ...{ store, syntax, reads, writes },
       ...(error && { errorCode: error.code }),

@@ -36,7 +36,8 @@ export function servedAmong(
       client,
       notes: socket.peerNotes,
       task: borrower ?? last?.effect.origin.task ?? world.programs.accesses.background,
-      isBorrowed: borrower !== undefined && !socket.isBroken,
+      isBorrowed: (borrower !== undefined || session.isInTransaction) && !socket.isBroken,
+      isBusy: session.running !== undefined,
       isAbandoned: socket.isForgotten,
       unanswered() {
         const sent = observer.unanswered();

@@ -48,7 +48,7 @@ export async function sendWithRetries(
   let isUnknown = false;
   for (let attempt = 0; ; attempt += 1) {
     const isLast = attempt === retries.count;
-    const isImpatient = attempt === 0 && !isLast && retries.hangUpMs !== undefined;
+    const isImpatient = attempt === 0 && retries.hangUpMs !== undefined;
     if (isUnknown) retries.onRepeat();
     try {
       const received = await sendToReplica(sender, request, isImpatient ? retries.hangUpMs : undefined);

@@ -45,7 +45,8 @@ export function serialSupportOf(plan: RequestPlan, spec: WorkloadSpec): SerialSu
     requests,
     hasUsers:
       plan.login.length > 0 || [...templates.values()].some(({ variables }) => variables.includes('client')),
-    isRead: ({ f, value }) => templates.get(f)?.isRead ?? isReadRequest((value as Described).request!),
+    isRead: ({ f, value }) =>
+      templates.get(f)?.isRead ?? (value !== undefined && isReadRequest((value as Described).request!)),
     traitsOf(context, { id, f }) {
       const { route, idempotence, wasRepeated, sent, response } = context.shared!(createMemory).notes.get(
         id!,

@@ -29,6 +29,8 @@ export type Described = Bindings & {
   readonly cookiesFrom?: readonly string[];
   /** Its first attempt is given up after this time. */
   readonly hangUpMs?: number;
+  /** The machine to which it is sent, whichever one its URL names. */
+  readonly replica?: string;
 };
 
 /** A request that was sent. */
@@ -127,6 +129,7 @@ export class User {
       label: _,
       cookiesFrom: __,
       hangUpMs: ___,
+      replica: ____,
       request: template,
       ...bindings
     } = isDescribed(value) ? value : {};
@@ -203,8 +206,15 @@ export class User {
       const refusals = this.#refusals;
       const operation = operationOf(recorded, request);
       const replicas = this.#choice && { choice: this.#choice, servers: this.#context.servers };
+      const { replica } = described;
+      const usual = this.sender({ jar });
+      const sender = {
+        ...usual,
+        timeoutMs: usual.timeoutMs * (invocation.patience ?? 1),
+        ...(replica === undefined ? replicas && { replicas } : { machineFor: () => replica }),
+      };
       const response = await sendWithRetries(
-        { operation: label, ...(replicas && { replicas }), ...this.sender({ jar }) },
+        { operation: label, ...sender },
         refusals === undefined ? outgoing : { model: { refusals, operation }, ...outgoing },
         retries,
       ).catch((error) => {

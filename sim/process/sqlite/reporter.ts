@@ -39,7 +39,8 @@ export class SqliteReporter {
     const { run } = host;
     if (!loop.tasks.areFollowed) return;
     const { statement, parameters } = execution;
-    const { task, callers } = loop.tasks.here();
+    const origin = loop.tasks.here();
+    const task = run.accesses.taskOf(origin.task, host.id);
     const footprint = this.#footprintOf(execution);
     const { writes } = footprint;
     const changes = writes.length === 0 ? 0n : this.#newChanges();
@@ -64,7 +65,7 @@ export class SqliteReporter {
         ...(parameters.flat().length > 0 && { parameters: parameters.flat().map(valueText) }),
         result: error ? `ERROR: ${error.message}` : (rowsText(execution, result) ?? tag),
         ...(error && { isError: true }),
-        ...{ task, callers: callers?.(), ...footprint },
+        ...{ task, callers: origin.callers?.(), ...footprint },
       });
     }
     run.accesses.add(access, {});

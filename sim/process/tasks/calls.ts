@@ -7,7 +7,7 @@ import type { ProcessHost } from '../../world/programs/process-host.ts';
 import type { StreamSocket } from '../../world/sockets/api.ts';
 import type { SocketProcess } from '../net/system.ts';
 import type { Untyped } from '../node-library.ts';
-import { callersHere } from './causes.ts';
+import { callersHere, lastLinesOf } from './causes.ts';
 import { reportAccess } from './report.ts';
 
 /** The socket of the world below a socket of `net` or `tls`. */
@@ -44,7 +44,12 @@ export function followRequest(
   // The body arrives in the async context of the connection, and body parsers go on from there.
   Object.defineProperty(request, 'emit', hidden(tasks.bind(request.emit)));
   if (operation !== undefined && accesses.isFollowing)
-    accesses.open.set(task, { host: host.id, sinceUs, socket: socketBelow(request.socket) });
+    accesses.open.set(task, {
+      host: host.id,
+      sinceUs,
+      socket: socketBelow(request.socket),
+      ...(host.run.isTraced && { callers: () => lastLinesOf(task) }),
+    });
   const ended = host.run.absences.watchRequest(host.id, task);
   response.once('close', () => ended('failed'));
   response.once('prefinish', () => {

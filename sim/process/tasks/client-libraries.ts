@@ -28,7 +28,8 @@ function wrap(
 }
 
 /** The name of a package, without the version that an alias may add, and the path of a file in it. */
-const packageFile = /^.*\/node_modules\/(pg-pool|pg|postgres|ioredis|@redis\/client)(?:-[\d.]+)?(\/.*)/;
+const packageFile =
+  /^.*\/node_modules\/(pg-pool|pg|postgres|sequelize-pool|tarn|ioredis|@redis\/client)(?:-[\d.]+)?(\/.*)/;
 
 export class ClientLibraries {
   readonly #tasks: Tasks;
@@ -54,6 +55,10 @@ export class ClientLibraries {
       case 'postgres/src/query.js':
       case 'postgres/cjs/src/query.js':
         this.#adaptPostgresQuery(exports().Query?.prototype);
+        break;
+      case 'sequelize-pool/lib/Pool.js':
+      case 'tarn/dist/Pool.js':
+        this.#noteAcquisitions(exports().Pool?.prototype);
         break;
       case 'ioredis/built/index.js':
         this.#adaptIoredis(exports());
@@ -117,12 +122,35 @@ export class ClientLibraries {
     });
   }
 
+  /** Notes who waits for the pools of Sequelize and Knex. Their connections are only held during transactions, which the wire shows. */
+  #noteAcquisitions(prototype: Untyped): void {
+    wrap(prototype, 'acquire', (acquire, pool, args) => {
+      const result: Untyped = acquire.apply(pool, args);
+      const dequeue = this.#enqueue(this.#tasks.here());
+      (result?.promise ?? result)?.then?.(dequeue, dequeue);
+      return result;
+    });
+  }
+
+  /** Returns a function that ends the wait. */
+  #enqueue(origin: AccessOrigin): () => void {
+    const [{ queued }, key] = [this.#tasks, {}];
+    queued.set(key, origin);
+    return () => void queued.delete(key);
+  }
+
   /** A query gets the `state` of its connection when it joins the queue of that connection. */
   #adaptPostgresQuery(prototype: Untyped): void {
     if (prototype === undefined) return;
     const states = new WeakMap<object, object | null>();
+    const dequeues = new WeakMap<object, () => void>();
+    wrap(prototype, 'handle', (handle, query, args) => {
+      if (!query.executed) dequeues.set(query, this.#enqueue(this.#origins.get(query) ?? this.#tasks.here()));
+      return handle.apply(query, args);
+    });
     const assign = (query: Untyped, state: object | null) => {
       states.set(query, state);
+      dequeues.get(query)?.();
       if (state) this.#claim(query, () => query.string ?? query.built?.text, this.#batchOf(state));
       else this.#remember(query);
     };

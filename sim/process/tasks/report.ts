@@ -14,8 +14,8 @@ interface CarriedOut extends Pick<Access, 'host' | 'store' | 'reads' | 'writes' 
 /** The first parameter is the machine that has carried it out. */
 export function reportAccess({ id, run }: ProcessHost, done: CarriedOut, pending: PendingResult): void {
   const { origin, host, store, reads, writes, error, repeatsUs, text, result } = done;
-  const { task } = origin;
   const { accesses, nowUs } = run;
+  const task = accesses.taskOf(origin.task, host);
   // Of the work in the background, only changes to other machines are worth showing.
   if (run.isTraced && (task !== accesses.background || (done.hasChanged && host !== id))) {
     const outcome = { ...(result !== undefined && { result }), ...(error && { isError: true as const }) };

@@ -2,13 +2,10 @@
  * Knows on whose behalf the code of a thread runs. The task travels with Node's async context. Programs can see their stack, so it has the
  * same frames whether or not tasks are followed.
  */
-import { AsyncLocalStorage } from 'node:async_hooks';
 import { afterSlice } from '../../guards/running.ts';
 import type { AccessOrigin } from '../../world/programs/accesses.ts';
 import type { SharedRunState } from '../../world/programs/run-state.ts';
-import { callersHere, causesHook } from './causes.ts';
-
-const storage = new AsyncLocalStorage<AccessOrigin | undefined>();
+import { callersHere, causesHook, origins } from './causes.ts';
 
 export class Tasks {
   readonly background: AccessOrigin;
@@ -42,7 +39,7 @@ export class Tasks {
   }
 
   get current(): AccessOrigin {
-    return (this.#state === 'active' && storage.getStore()) || this.background;
+    return (this.#state === 'active' && origins.getStore()) || this.background;
   }
 
   /** The current origin. In recorded runs, it has the lines that have led here, unless it has some already. */
@@ -55,7 +52,7 @@ export class Tasks {
   enter(origin: AccessOrigin): void {
     if (!this.areFollowed || origin === this.current) return;
     if (this.#state !== 'active') this.#activate();
-    storage.enterWith(origin);
+    origins.enterWith(origin);
   }
 
   /** Returns a function that calls `callback` on behalf of an origin. */
@@ -80,11 +77,11 @@ export class Tasks {
   #activate(): void {
     this.#state = 'active';
     // Using the storage enables it.
-    storage.run(this.background, () => {});
+    origins.run(this.background, () => {});
     if (this.#run.isTraced) causesHook.enable();
     afterSlice(() => {
       this.#state = 'suspended';
-      storage.disable();
+      origins.disable();
       causesHook.disable();
     });
   }

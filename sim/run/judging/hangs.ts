@@ -1,4 +1,5 @@
 /** Finds out what the hanging requests at the end of a run are waiting for, and who holds it. */
+import { groupBy } from '../../check/collections.ts';
 import type { HangEvidence, Holder, LeakEvidence, Violation } from '../../check/index.ts';
 import type { StatementFacts } from '../../world/events.ts';
 import {
@@ -14,7 +15,14 @@ import type { Run } from '../build.ts';
 const overdueUs = 1_000_000;
 
 /** The kinds of waits, likeliest root cause first. One wait leads to others: a lock that is never released also empties the pool. */
-const kinds: readonly HangEvidence['waitsFor'][] = ['lock', 'reply', 'half-open', 'pool', 'program'];
+const kinds: readonly HangEvidence['waitsFor'][] = [
+  'second connection',
+  'lock',
+  'reply',
+  'half-open',
+  'pool',
+  'program',
+];
 
 interface Wait {
   readonly waitsFor: HangEvidence['waitsFor'];
@@ -31,22 +39,66 @@ interface Wait {
 /** Adds a trace event for each statement that a request still waits for. The server may never have seen it, or its connection. */
 export function traceWaits(run: Run): void {
   if (!run.world.observers.isTraced) return;
-  for (const { waitsFor, host, origin, sinceUs, peer, connection, statement } of waitsIn(run, false)) {
-    if (peer === undefined) continue;
-    const spec = run.scenario.machines[run.world.machine(peer).entry];
-    run.world.programs.traceStatement(peer, {
-      client: host,
-      ...(connection !== undefined && { connection }),
-      stage: 'wait',
-      store: spec?.kind === 'service' ? spec.service : 'call',
-      ...(statement ?? { text: origin.sql ?? '(connection)' }),
-      reads: [],
-      writes: [],
-      task: origin.task,
-      callers: origin.callers?.(),
-      unanswered: { sinceUs, isForgotten: waitsFor === 'half-open' },
-    });
+  for (const wait of waitsIn(run, false)) traceWait(wait, run);
+}
+
+function traceWait({ waitsFor, host, origin, sinceUs, peer, connection, statement }: Wait, run: Run): void {
+  const callers = origin.callers?.();
+  if (peer === undefined && (waitsFor !== 'program' || !callers?.length)) return;
+  const spec = run.scenario.machines[run.world.machine(peer ?? host).entry];
+  run.world.programs.traceStatement(peer ?? host, {
+    client: host,
+    ...(connection !== undefined && { connection }),
+    stage: 'wait',
+    store: spec?.kind === 'service' ? spec.service : 'call',
+    ...(statement ?? {
+      text: origin.sql ?? (peer === undefined ? '(a promise)' : '(a connection from the pool)'),
+    }),
+    reads: [],
+    writes: [],
+    task: origin.task,
+    callers,
+    unanswered: { sinceUs, isForgotten: waitsFor === 'half-open' },
+  });
+}
+
+/**
+ * The violation for a pool whose connections are all held by requests that wait for it again, or for a lock. A timeout may break such a
+ * deadlock before the run ends, so this can be called at any time, and it traces the wait. It does not affect the run.
+ *
+ * A request may have asked for a connection without waiting for it. The caller must rule that out by how long nothing has moved.
+ */
+export function poolDeadlockIn(run: Run): Violation | undefined {
+  const wait = secondConnectionIn(run);
+  if (wait === undefined) return undefined;
+  if (run.world.observers.isTraced) traceWait(wait, run);
+  const message = `${wait.host} has no free connection to ${wait.peer}, and the requests that hold them wait for another`;
+  return explained({ check: 'requests-answered', message, about: {}, atUs: run.world.nowUs }, wait, run);
+}
+
+function secondConnectionIn({ world }: Run): Wait | undefined {
+  const { queued, log, taskAnsweredUs } = world.programs.accesses;
+  const isRequest = ({ task }: AccessOrigin) => task.operation !== undefined && !taskAnsweredUs.has(task);
+  const waiters = new Map([...queued.values()].filter(isRequest).map((origin) => [origin.task, origin]));
+  for (const { id: peer, service } of waiters.size === 0 ? [] : world.machines) {
+    const borrowed = (service?.connections() ?? []).filter(({ isBorrowed }) => isBorrowed);
+    for (const [host, held] of groupBy(borrowed, ({ client }) => client)) {
+      const stuck = held.filter(({ task, isBusy }) => waiters.has(task) && !isBusy);
+      const others = held.filter((connection) => !stuck.includes(connection));
+      if (stuck.length === 0 || !others.every(({ isBusy }) => isBusy)) continue;
+      const { task } = stuck[0]!;
+      const sinceUs = 1 + (log.findLast((access) => access.task === task)?.atUs ?? 0);
+      return {
+        waitsFor: 'second connection',
+        host,
+        origin: waiters.get(task)!,
+        sinceUs,
+        peer,
+        holders: [...stuck, ...others],
+      };
+    }
   }
+  return undefined;
 }
 
 /** Adds what the request waits for to a violation. Undefined if the run does not follow requests, or knows of none that waits. */
@@ -55,7 +107,10 @@ export function explainedHang(violation: Violation, run: Run): Violation | undef
     (left, right) =>
       kinds.indexOf(left.waitsFor) - kinds.indexOf(right.waitsFor) || left.sinceUs - right.sinceUs,
   );
-  if (wait === undefined) return undefined;
+  return wait && explained(violation, wait, run);
+}
+
+function explained(violation: Violation, wait: Wait, run: Run): Violation {
   const {
     waitsFor,
     host,
@@ -67,7 +122,8 @@ export function explainedHang(violation: Violation, run: Run): Violation | undef
   const all = wait.holders.map((holder) => holderOf(holder, run));
   const weightOf = ({ route, hasAnswered }: Holder) =>
     all.length * Number(hasAnswered) + all.filter((other) => other.route === route).length;
-  const holders = all.toSorted((left, right) => weightOf(right) - weightOf(left));
+  const isDeadlock = waitsFor === 'second connection';
+  const holders = isDeadlock ? all : all.toSorted((left, right) => weightOf(right) - weightOf(left));
   const route = routeOf(task, run);
   const evidence: HangEvidence = {
     type: 'hang',
@@ -87,14 +143,16 @@ export function explainedHang(violation: Violation, run: Run): Violation | undef
     'half-open': `of ${program} on a half-open connection to ${server}`,
     reply: `of ${route} on a reply from ${server}`,
     pool: `on the pool of ${program}, which ${holders[0]?.route ?? route} has emptied`,
+    'second connection': `in ${route}`,
     program: `of ${route} within ${program}`,
   }[waitsFor];
-  const ids = [task.operation, holders[0]?.operation].flatMap((id) => id ?? []);
+  const ids = [...new Set([task.operation, holders[0]?.operation])].flatMap((id) => id ?? []);
+  const kind = isDeadlock ? 'pool deadlock' : 'hang';
   return {
     ...violation,
     about: { hosts: [host], ids, sinceUs: [sinceUs] },
     evidence,
-    cause: { name: `hang ${name}`, severity: 'error', kind: 'hang' },
+    cause: { name: `${kind} ${name}`, severity: 'error', kind },
   };
 }
 
@@ -125,7 +183,10 @@ function holderOf({ task, number, isAbandoned }: ServedConnection, run: Run): Ho
 }
 
 /** @param asksServers whether to ask servers who holds their locks. Asking affects the run, so it must not depend on recording. */
-function waitsIn({ world }: Run, asksServers: boolean): Wait[] {
+function waitsIn(run: Run, asksServers: boolean): Wait[] {
+  const { world } = run;
+  const deadlock = secondConnectionIn(run);
+  if (deadlock !== undefined && world.nowUs - deadlock.sinceUs >= overdueUs) return [deadlock];
   const { dialled, open, queued } = world.programs.accesses;
   const served = world.machines.flatMap(({ id, service }) =>
     (service?.connections() ?? []).map((connection) => ({ peer: id, connection })),
@@ -157,10 +218,13 @@ function waitsIn({ world }: Run, asksServers: boolean): Wait[] {
       },
     ];
   };
-  const inProgram = [...open].flatMap(([task, { host, sinceUs }]): Wait[] => {
+  const inProgram = [...open].flatMap(([task, { host, sinceUs, callers }]): Wait[] => {
     if (!isOpen(task) || world.nowUs - sinceUs < overdueUs) return [];
     const origin = [...queued.values()].find((waiting) => waiting.task === task);
-    if (origin === undefined) return [{ waitsFor: 'program', host, origin: { task }, sinceUs, holders: [] }];
+    if (origin === undefined)
+      return [
+        { waitsFor: 'program', host, origin: { task, ...(callers && { callers }) }, sinceUs, holders: [] },
+      ];
     const borrowed = served.filter(({ connection }) => connection.client === host && connection.isBorrowed);
     const holders = borrowed.map(({ connection }) => connection);
     return [{ waitsFor: 'pool', host, origin, sinceUs, peer: borrowed[0]?.peer, holders }];

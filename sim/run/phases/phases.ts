@@ -3,7 +3,8 @@ import type { Scenario } from '../../scenario/index.ts';
 import type { Nemesis } from '../../world/faults/nemesis.ts';
 import type { World } from '../../world/world.ts';
 
-const postponedUs = 1_000_000;
+/** The end is postponed by this much at a time. Once a run is older than `youngUs`, the steps grow, so that it can sleep for hours. */
+const [postponedUs, youngUs] = [1_000_000, 300_000_000];
 
 export class Phases {
   /** These two are virtual times in microseconds. They may move earlier during the run; only `isBusy` moves them later. */
@@ -93,8 +94,9 @@ export class Phases {
   }
 
   #postpone(): void {
-    this.safetyEndUs += postponedUs;
-    this.recoveryEndUs += postponedUs;
+    const stepUs = Math.max(postponedUs, this.#world.nowUs - youngUs);
+    this.safetyEndUs += stepUs;
+    this.recoveryEndUs += stepUs;
     this.#scheduleSafetyEnd();
     this.#scheduleRecoveryEnd();
   }

@@ -21,6 +21,8 @@ export interface Invocation {
    * for example by disconnecting early.
    */
   readonly isUndisturbed?: boolean;
+  /** How many times its usual timeout the client waits. Default: 1. */
+  readonly patience?: number;
 }
 
 /**

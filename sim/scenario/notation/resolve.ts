@@ -17,7 +17,7 @@ import { isModulePath } from '../module-path.ts';
 import { listed } from '../nearest.ts';
 import type { Issue, Path, ProblemDetails } from '../problem.ts';
 import type { CheckSpec, Scenario, WorkloadSpec } from '../scenario.ts';
-import { isComparedSerially } from '../serial.ts';
+import { isComparedSerially, isStart } from '../serial.ts';
 import { readsBack, withDefaults, withoutMajority } from './defaults.ts';
 import { hostIssues } from './host-mentions.ts';
 import { check as checkValue, unknownName } from './issues.ts';
@@ -509,7 +509,16 @@ class Resolver {
 
   #checkScript(workload: Workload | undefined): void {
     const { operations } = workload ?? {};
-    for (const [index, { f }] of (this.#sections.workload?.script ?? []).entries()) {
+    const { script = [], model } = this.#sections.workload ?? {};
+    for (const [index, operation] of script.entries()) {
+      const { f } = operation;
+      if (isStart(operation)) {
+        const isFirst = script.every((other) => isStart(other) || other.atUs > operation.atUs);
+        if (isComparedSerially({ model }) && isFirst) continue;
+        const message = 'a machine can only start in a script with model: self, and before all requests';
+        this.#reject(['workload', 'script', index], { code: 'unsupported', message });
+        continue;
+      }
       if (operations === undefined || operations.includes(f)) continue;
       this.issues.push(unknownName('operation', f, operations, ['workload', 'script', index, 'f']));
     }

@@ -141,7 +141,9 @@ const scriptedOperation = map({
   at: duration.describe(
     "When the operation starts. It is delayed if the client's previous operation is still running.",
   ),
-  f: text(100).describe('The function, such as `get` or `put`.'),
+  f: text(100).describe(
+    'The function, such as `get` or `put`. With `model: self`, it is `start-up` if `client` names a replica that is to start.',
+  ),
   key: text(1_000).optional(),
   value: z.json().optional().describe('The argument: the value to write, or `[from, to]` for `cas`.'),
   overlaps: z

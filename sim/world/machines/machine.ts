@@ -70,6 +70,8 @@ export class Machine implements MachineContext {
   /** The database server that the machine runs, if it runs one. */
   service: Service | undefined;
   paused = false;
+  /** While this is set, the machine does not boot. */
+  staysDown = false;
   /** How often the machine was booted, was killed, and ended because of a disk error. */
   boots = 0;
   kills = 0;
@@ -153,7 +155,7 @@ export class Machine implements MachineContext {
 
   /** Starts the program. Does nothing if it is already running. */
   boot(): void {
-    if (this.incarnation !== undefined) return;
+    if (this.incarnation !== undefined || this.staysDown) return;
     this.#cancelRestart();
     this.boots += 1;
     const incarnation = new Incarnation(this, this.boots);

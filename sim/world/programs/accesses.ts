@@ -83,7 +83,10 @@ export interface ServedConnection {
   readonly notes: SocketNotes;
   /** Who has borrowed it from its pool, or else has used it last. */
   readonly task: Task;
+  /** Whether it is out of its pool, or in a transaction. */
   readonly isBorrowed: boolean;
+  /** Whether the server is carrying out a statement of it, or has it wait for a lock. */
+  readonly isBusy: boolean;
   /** Whether the other machine no longer knows of it. */
   readonly isAbandoned: boolean;
   /** The first statement whose result the client lacks. */
@@ -103,6 +106,8 @@ interface OpenRequest {
   readonly sinceUs: number;
   /** The connection on which it has come. */
   readonly socket: NotedSocket | undefined;
+  /** The lines of the user's code at which it has last begun to wait. Only in recorded runs. */
+  readonly callers?: () => SourceLocation[];
 }
 
 /** A connection that a program has opened. */
@@ -206,7 +211,14 @@ export class Accesses {
   readonly open = new Map<Task, OpenRequest>();
   /** Who waits for a connection of a pool, by an object that stands for the pool's entry. */
   readonly queued = new Map<object, AccessOrigin>();
+  /** For the machines whose start is being watched: the task that takes the place of `background` meanwhile. */
+  readonly starting = new Map<HostId, Task>();
   readonly #listeners: AccessListener[] = [];
+
+  /** The task under which an access of a machine is reported. */
+  taskOf(task: Task, host: HostId): Task {
+    return task === this.background ? (this.starting.get(host) ?? task) : task;
+  }
 
   subscribe(listener: AccessListener): void {
     this.#listeners.push(listener);

@@ -1,0 +1,118 @@
+/**
+ * A burst is one request, sent many times at once. Its copies are interchangeable, so it has as many serial orders as there are numbers
+ * of requests that may have got through, instead of one for each permutation.
+ */
+import type { ListedRequest } from '../scenario/catalogue/serial-support.ts';
+import {
+  type Call,
+  type ClientMove,
+  callsOf,
+  hasSucceeded,
+  type Observed,
+  type Round,
+  statusOf,
+} from './experiment.ts';
+import type { Order, SerialRuns } from './judge.ts';
+import { distinctBy, duplicateOf, valuesOf, withValues } from './moves.ts';
+import { mismatches } from './noise.ts';
+import type { ComparedResult } from './result.ts';
+
+/** A burst is doubled until a pool runs out of connections, up to this size. Postgres allows 100 by default. */
+export const sizeMax = 96;
+/** The positions from which the copies take their UUIDs. No walk is this long. */
+const firstPosition = 1_000;
+
+/**
+ * Each copy has its own `{uuid}`, since a service would take the others for retries.
+ * @param number tells several bursts in one script apart
+ */
+export function burstOf(
+  move: ClientMove,
+  size: number,
+  requests: readonly ListedRequest[],
+  number = 0,
+): Round {
+  const uuid = requests.find(({ name }) => name === move.f)?.variables.find(({ name }) => name === 'uuid');
+  return Array.from({ length: size }, (_, at) => {
+    const position = number * sizeMax + at;
+    const copy = duplicateOf(move, `-${number === 0 ? '' : `${number}-`}${at + 1}`);
+    return uuid?.source === 'fresh'
+      ? withValues(copy, { uuid: uuid.valueAt(firstPosition + position) })
+      : copy;
+  });
+}
+
+/** Is equal for moves that differ only in their labels, their UUIDs and their times. */
+export const likenessOf = (move: ClientMove): string =>
+  JSON.stringify([move.client, move.f, move.key, move.interrupt, { ...valuesOf(move), label: 0, uuid: 0 }]);
+
+export const isBurst = (round: Round): boolean =>
+  round.length > 2 && round[0]!.interrupt === undefined && new Set(round.map(likenessOf)).size === 1;
+
+/** The UUIDs that tell the copies of a burst apart. */
+export const uuidsOf = (round: Round): string[] =>
+  isBurst(round)
+    ? round.flatMap((move) => [valuesOf(move).uuid].filter((uuid) => typeof uuid === 'string'))
+    : [];
+
+const isUnanswered = ({ operation }: Call): boolean =>
+  operation.type === 'info' && operation.answer?.label === undefined;
+
+/** The indexes of some calls, in the order of their responses. */
+const indexesOf = (seen: Observed, isChosen: (call: Call) => boolean): number[] =>
+  [...callsOf(seen).entries()]
+    .filter(([, call]) => isChosen(call))
+    .sort(([, left], [, right]) => left.operation.return! - right.operation.return!)
+    .map(([index]) => index);
+
+/** All requests, the accepted ones first. */
+export const completeOrderOf = (seen: Observed): Order => [
+  ...indexesOf(seen, hasSucceeded),
+  ...indexesOf(seen, (call) => !hasSucceeded(call)),
+];
+
+/**
+ * The orders that leave out what overload has turned away. A refusal that also occurs one at a time may have its usual effects, and a
+ * request without a response may have been carried out.
+ * @param complete a run of `completeOrderOf`
+ */
+export function partialOrdersOf(seen: Observed, complete: Observed): Order[] {
+  const usual = callsOf(complete).map(statusOf);
+  const accepted = indexesOf(seen, hasSucceeded);
+  const refused = indexesOf(seen, (call) => !hasSucceeded(call) && usual.includes(statusOf(call)));
+  const unanswered = indexesOf(seen, (call) => isUnanswered(call) && !usual.includes(statusOf(call)));
+  const orders = [accepted, ...unanswered.map((_, at) => [...accepted, ...unanswered.slice(0, at + 1)])];
+  return distinctBy(orders.flatMap((order) => [[...order, ...refused], order])).filter(
+    ({ length }) => length < seen.calls.length,
+  );
+}
+
+/**
+ * The order in which responses arrive need not be that in which their requests took effect. This gives each place of a serial order to
+ * the copy that has got its answer, and returns the samples as if the copies had been sent in that order.
+ */
+export function realigned(
+  { order, samples, template }: SerialRuns,
+  seen: Observed,
+  { answers }: ComparedResult,
+): { order: Order; samples: Observed[] } {
+  const free = new Set(order);
+  const owners = new Map<number, number>();
+  const isAlike = (place: number, index: number) =>
+    statusOf(samples[0]!.calls[place]!) === statusOf(seen.calls[index]!);
+  const isEqual = (place: number, index: number) =>
+    isAlike(place, index) && mismatches(template.answers[place], answers[index]).length === 0;
+  for (const fits of [isEqual, isAlike, () => true])
+    for (const place of order.filter((open) => !owners.has(open))) {
+      const index = [...free].find((other) => fits(place, other));
+      if (index !== undefined && free.delete(index)) owners.set(place, index);
+    }
+  const moved = order.map((place) => owners.get(place)!);
+  return {
+    order: moved,
+    samples: samples.map((sample) => ({
+      ...sample,
+      calls: sample.calls.map((_, index) => sample.calls[order[moved.indexOf(index)]!]),
+    })),
+  };
+}

@@ -1,0 +1,183 @@
+/** Tries a request in a burst. That may empty a pool, leak the slots of a limiter, or show a race that takes more than two requests. */
+import type { AgendaItem } from './agenda.ts';
+import { burstOf, sizeMax } from './burst.ts';
+import { Comparison } from './comparison.ts';
+import {
+  behaviourOf,
+  type ClientMove,
+  callsOf,
+  type Experiment,
+  hasSucceeded,
+  isFaulty,
+  isStalled,
+  isTurnedAway,
+  type Observed,
+  type Round,
+} from './experiment.ts';
+import { freshStart } from './lab.ts';
+import { duplicateOf } from './moves.ts';
+import { endlessRefusalAfter } from './refusals.ts';
+import { disturbances } from './schedules.ts';
+import {
+  refusalSuspect,
+  repairUs,
+  type SearchContext,
+  suspectOf,
+  type TriedItem,
+  tryUntilRestored,
+} from './search.ts';
+
+/** A smaller burst that goes wrong in the same way is easier to read. */
+const smallSizes = [3, 6];
+/** So many different faults are repeated until they would have used up a limiter. */
+const faultsMax = 6;
+
+/** @throws WorldEnded the system cannot be simulated */
+export const tryBurst = (item: AgendaItem, context: SearchContext): Promise<TriedItem> =>
+  tryUntilRestored(item, context, `sending a burst of ${item.name}`, (tried) =>
+    new BurstSearch(item, context, tried).run(),
+  );
+
+class BurstSearch {
+  readonly #item: AgendaItem;
+  readonly #context: SearchContext;
+  readonly #tried: TriedItem;
+  readonly #move: ClientMove;
+  readonly #isExact: boolean;
+
+  constructor(item: AgendaItem, context: SearchContext, tried: TriedItem) {
+    this.#item = item;
+    this.#context = context;
+    this.#tried = tried;
+    this.#move = item.round[0]!;
+    this.#isExact = context.lab.remedyFor(item.round) === freshStart;
+  }
+
+  /** Resolves with false as soon as a state turns out not to be restored. */
+  async run(): Promise<boolean> {
+    const { lab } = this.#context;
+    const { name, controls, burst } = this.#item;
+    const size = Math.max(burst!.size, lab.burstSize);
+    const experiment = this.#experimentOf([this.#burstOf(size)]);
+    const known = lab.concerns.length;
+    const seen = await lab.observe(experiment);
+    this.#tried.burstSize = size;
+    const hangs = lab.concerns.slice(known).some(({ check }) => check === 'requests-answered');
+    if (hangs || isStalled(seen, burst!.usualUs)) {
+      if (!hangs) lab.concerns.push({ check: 'requests-answered', experiment });
+      this.#tried.omissions.push({ reason: 'abandoned', path: [name] });
+      return true;
+    }
+    if (seen.hasSpareConnections && size < sizeMax) {
+      lab.burstSize = Math.min(2 * size, sizeMax);
+      return this.run();
+    }
+
+    const calls = callsOf(seen);
+    const isClosed = await this.#isClosed();
+    // A burst that finds a rate limit used up would agree with its serial order, and prove nothing.
+    for (const control of this.#isExact || (!isClosed && calls.every(hasSucceeded)) ? [] : controls)
+      if (
+        behaviourOf((await lab.observe(control.experiment, { order: [0] })).calls[0]!) !== control.behaviour
+      )
+        return false;
+    if (isClosed) {
+      if (!(await this.#examineRefusal(experiment))) return false;
+    } else if (calls.some(isTurnedAway) && !(await this.#wearOut(seen))) return false;
+    return this.#tried.suspects.length > 0 || !burst!.isCompared || this.#compare(experiment, seen);
+  }
+
+  #burstOf(size: number, number = 0): Round {
+    return burstOf(this.#move, size, this.#context.system.support.requests, number);
+  }
+
+  #experimentOf(rounds: readonly Round[], settleUs = this.#item.settleUs): Experiment {
+    const { state, probes } = this.#item;
+    return { state: [...state, ...rounds.slice(0, -1)], round: rounds.at(-1)!, probes, settleUs };
+  }
+
+  /** Whether the request is turned away after the last experiment. */
+  async #isClosed(): Promise<boolean> {
+    const retried = await this.#context.lab.retry(duplicateOf(this.#move, 'r'), [0], this.#item.settleUs);
+    return retried !== undefined && isTurnedAway(retried.call);
+  }
+
+  /** Resolves with whether the state was restored. */
+  async #examineRefusal(experiment: Experiment): Promise<boolean> {
+    const found = await endlessRefusalAfter(this.#context.lab, experiment, duplicateOf(this.#move, 'r'));
+    if (typeof found === 'object') this.#tried.suspects.push(refusalSuspect(found));
+    return found !== 'spoilt' || this.#isExact;
+  }
+
+  /**
+   * The burst has met a limiter that has opened again. It may still have lost some of its slots, so whatever could leak one is repeated
+   * as often as it has slots: the burst, a client that hangs up, and each fault that the program survives.
+   */
+  async #wearOut(seen: Observed): Promise<boolean> {
+    const { lab, allowed } = this.#context;
+    const slots = Math.max(1, callsOf(seen).filter((call) => !isTurnedAway(call)).length);
+    const times = (roundAt: (number: number) => Round) =>
+      Array.from({ length: slots }, (_, at) => roundAt(at));
+    const { calls, background } = await lab.observe(this.#experimentOf([[this.#move]]), { order: [0] });
+    const faults = disturbances(
+      this.#move,
+      { call: calls[0]!, background, isRetried: true, usesMemory: false },
+      allowed,
+    )
+      .filter((move) => isFaulty(move) && move.interrupt?.on !== 'background')
+      .filter(({ interrupt }) => interrupt?.by !== 'kill' && interrupt?.by !== 'power-loss')
+      // The client that gives up first may do so before its request has arrived.
+      .filter((move, at, all) => move.interrupt !== undefined || at >= all.length - 2);
+    const series = [
+      ...(slots > 1 ? [times((number) => this.#burstOf(seen.calls.length, number))] : []),
+      ...faults
+        .slice(-faultsMax)
+        .map((move) => times((number) => burstOf(move, 1, this.#context.system.support.requests, number))),
+    ];
+    for (const rounds of series) {
+      const experiment = this.#experimentOf(rounds);
+      await lab.observe(experiment);
+      if ((await this.#isClosed()) && !(await this.#examineRefusal(experiment))) return false;
+      if (this.#tried.suspects.length > 0) break;
+    }
+    return true;
+  }
+
+  /** Resolves with whether the states were restored. */
+  async #compare(experiment: Experiment, seen: Observed): Promise<boolean> {
+    const { system, lab, others } = this.#context;
+    let isRepeatable = true;
+    const judge = async (subject: Experiment, known?: Observed) => {
+      const observed = known ?? (await lab.observe(subject));
+      const comparison = new Comparison(
+        system,
+        subject.round,
+        (inTurn) => lab.observe(subject, inTurn),
+        others,
+      );
+      const fit = await comparison.judge(observed);
+      isRepeatable &&= comparison.isRepeatable;
+      return { experiment: subject, seen: observed, fit };
+    };
+    let judged = await judge(experiment, seen);
+    // Workers need longer for the jobs of a burst than for one.
+    if (judged.fit.deviations.length > 0 && experiment.settleUs > 0)
+      judged = await judge(this.#experimentOf([experiment.round], repairUs));
+    if (!isRepeatable && !this.#isExact) return false;
+    this.#tried.omissions.push(...judged.fit.omissions);
+    const [worst] = judged.fit.deviations;
+    if (worst === undefined) return true;
+    const suspects = [suspectOf(judged, lab)];
+    // If it is about a limit, most requests only lead up to that.
+    const accepted = callsOf(judged.fit.serial.samples[0]!).filter(hasSucceeded).length;
+    const leading = accepted > 1 && accepted < seen.calls.length ? this.#burstOf(accepted - 1, 1).map((move) => [move]) : [];
+    for (const size of smallSizes) {
+      const smaller = await judge(this.#experimentOf([...leading, this.#burstOf(size)], judged.experiment.settleUs));
+      if (smaller.fit.deviations[0]?.severity !== worst.severity) continue;
+      suspects.unshift({ ...suspectOf(smaller, lab), cause: suspects[0]!.cause });
+      break;
+    }
+    this.#tried.suspects.push(...suspects);
+    return true;
+  }
+}

@@ -1,0 +1,89 @@
+/**
+ * A service may turn requests away for a while. If it still does so when it has been idle for hours, although the same requests one at a
+ * time leave it open, then a slot, a lock or a count has leaked.
+ */
+import type { Cause, Violation } from '../check/index.ts';
+import type { Retried } from './bench.ts';
+import {
+  type ClientMove,
+  callsOf,
+  type Experiment,
+  isFaulty,
+  isTurnedAway,
+  longWaitUs,
+  type Observed,
+  routeOf,
+  statusOf,
+  unscheduled,
+} from './experiment.ts';
+import { serialRunsOf } from './judge.ts';
+import type { Lab } from './lab.ts';
+import { duplicateOf } from './moves.ts';
+import { occasionOf, violationOf } from './violation.ts';
+
+/** They add up to a little more than the usual windows of rate limits: a second, a minute, a quarter of an hour, an hour and a day. */
+const waitsUs = [2, 63, 15 * 60 - 5, 49 * 60, (25 * 60 - 65) * 60].map((seconds) => seconds * 1_000_000);
+
+export const isEndless = ({ call, waitedUs, mayExpire }: Retried): boolean =>
+  isTurnedAway(call) && waitedUs >= longWaitUs && !mayExpire;
+
+/** The move that shows whether a round has left the service closed. Undefined if nothing suggests that it has. */
+export function retryAfter({ round }: Experiment, { calls }: Observed): ClientMove | undefined {
+  const move = round.find((_, at) => isTurnedAway(calls[at]!)) ?? round.find(isFaulty);
+  return move && duplicateOf(unscheduled(move), 'r');
+}
+
+/** Sends all requests of an experiment one at a time, and then the move. */
+export async function retriedSerially(lab: Lab, experiment: Experiment, move: ClientMove) {
+  const state = experiment.state.flat().map((earlier) => [unscheduled(earlier)]);
+  const serial = await lab.observe(
+    { ...experiment, state, probes: [] },
+    { order: [...experiment.round.keys()] },
+  );
+  return { serial, retried: await lab.retry(move, [0], experiment.settleUs) };
+}
+
+/**
+ * To be called when a move has been turned away right after an experiment.
+ * @returns the experiment with its `retry`, if the refusal does not end. `spoilt`: the service was closed before it began
+ */
+export async function endlessRefusalAfter(
+  lab: Lab,
+  experiment: Experiment,
+  move: ClientMove,
+): Promise<Experiment | 'spoilt' | undefined> {
+  const { serial, retried } = await retriedSerially(lab, experiment, move);
+  if (retried === undefined || isTurnedAway(retried.call))
+    return [...serial.earlier, ...callsOf(serial)].every(isTurnedAway) ? 'spoilt' : undefined;
+  await lab.observe(experiment);
+  const last = await lab.retry(move, waitsUs, experiment.settleUs);
+  if (last === undefined || last.waitedUs < longWaitUs) return undefined;
+  // Hours have passed in this world.
+  await lab.close();
+  return isEndless(last) ? { ...experiment, retry: { move, afterUs: last.waitedUs } } : undefined;
+}
+
+export const refusalCause = (route: string): Cause => ({
+  name: `endless refusal of ${route}`,
+  severity: 'error',
+  kind: 'endless refusal',
+});
+
+/** @param times how often the round was sent */
+export function refusalViolation(
+  seen: Observed,
+  { call, waitedUs }: Retried,
+  usual: { readonly serial: Observed; readonly retried: Retried },
+  { times, entries }: { readonly times: number; readonly entries: ReadonlyMap<string, string> },
+): Violation {
+  const sample = { ...usual.serial, probes: [usual.retried.call] };
+  const serial = serialRunsOf([...seen.calls.keys()], [sample], { consistency: 'relaxed', ignore: [] });
+  const deviations = [{ part: 'probes', index: 0, severity: 'error', mismatches: [] } as const];
+  const minutes = Math.round(waitedUs / 60_000_000);
+  const wait = minutes < 120 ? `${minutes} minutes` : `${Math.round(minutes / 60)} hours`;
+  return {
+    ...violationOf({ ...seen, probes: [call] }, { serial, deviations, omissions: [] }, entries),
+    message: `after ${occasionOf(callsOf(seen))}${times > 1 ? `, ${times} times over` : ''}, ${routeOf(call)} still got ${statusOf(call)} when the service had been idle for ${wait}; after the same requests one at a time, it gets ${statusOf(usual.retried.call)}`,
+    cause: refusalCause(routeOf(call)),
+  };
+}

@@ -1,0 +1,96 @@
+/** The start of a replica as an operation: what it does until it listens and has stopped writing. */
+import type { Operation } from '../check/index.ts';
+import type { Run } from '../run/build.ts';
+import type { Clients } from '../run/drivers/clients.ts';
+import type { Machine } from '../world/machines/machine.ts';
+import type { Call, ClientMove } from './experiment.ts';
+
+/** A start is over when it has written nothing for this long. That is longer than an operation is ever held. */
+const quietUs = 600_000;
+/** So long after it has listened, or without that if no copy of it listens, a program is taken to do its usual work. */
+const workingUs = 5_000_000;
+/** A replica that does not listen by then is stuck. */
+const patienceUs = 60_000_000;
+const pollUs = 50_000;
+
+export class StartUps {
+  readonly #run: Run;
+  readonly #clients: Clients;
+  /** The programs and the clients. */
+  readonly #waiting: readonly Machine[];
+
+  /** Keeps all programs and clients from booting. Must be called before the first event. */
+  constructor(run: Run, clients: Clients) {
+    const { world, scenario } = run;
+    this.#run = run;
+    this.#clients = clients;
+    const programs = world.serverMachines.filter(({ entry }) => scenario.machines[entry]?.kind === 'program');
+    this.#waiting = [...programs, ...world.clientMachines];
+    for (const machine of this.#waiting) machine.staysDown = true;
+  }
+
+  /** Starts a replica. With the first one, a copy of each other program starts, since they may need each other. */
+  async start({ client, f, interrupt }: ClientMove): Promise<Call> {
+    const { world } = this.#run;
+    const { interruptions } = this.#clients;
+    const machine = world.machine(client);
+    const [id, route, callUs] = [`${client}.start`, `start-up of ${machine.entry}`, world.nowUs];
+    const others = this.#waiting.filter(
+      (other) =>
+        world.serverMachines.includes(other) &&
+        other.entry !== machine.entry &&
+        this.#copiesOf(other)[0] === other,
+    );
+    world.programs.accesses.starting.set(client, { name: route, operation: id });
+    const isReady = await interruptions.during(id, interrupt, () => {
+      for (const next of [machine, ...others]) this.#boot(next);
+      return this.#ready(machine, id);
+    });
+    world.programs.accesses.starting.delete(client);
+    const operation: Operation = {
+      ...{ process: -1, client, f, id, title: `start-up of ${client}`, callUs, returnUs: world.nowUs },
+      ...{ call: machine.index - world.machines.length - 1, return: 0 },
+      ...(isReady ? { type: 'ok' } : { type: 'info', answer: { kind: 'error', label: 'no start' } }),
+    };
+    return { operation, route, footprint: interruptions.footprintOf(id), isRead: false };
+  }
+
+  /** Starts the other replicas, one after another, and then the clients. */
+  async finish(): Promise<void> {
+    const { world } = this.#run;
+    for (const machine of this.#waiting.filter(({ staysDown }) => staysDown)) {
+      if (world.clientMachines.includes(machine)) this.#boot(machine);
+      else await this.start({ client: machine.id, f: 'start-up' });
+    }
+  }
+
+  #copiesOf({ entry }: Machine): Machine[] {
+    return this.#waiting.filter((other) => other.entry === entry);
+  }
+
+  #boot(machine: Machine): void {
+    if (!machine.staysDown) return;
+    machine.staysDown = false;
+    this.#run.world.at(this.#run.world.nowUs, () => machine.boot());
+  }
+
+  async #ready(machine: Machine, id: string): Promise<boolean> {
+    const { world } = this.#run;
+    const fromUs = world.nowUs;
+    let listenedUs: number | undefined;
+    while (world.nowUs < fromUs + patienceUs) {
+      await this.#clients.sleep(pollUs);
+      if (machine.listened.length > 0) listenedUs ??= world.nowUs;
+      const footprint = this.#clients.interruptions.footprintOf(id);
+      const isWorker = this.#copiesOf(machine).every(({ listened }) => listened.length === 0);
+      // A program that has yet to listen may wait for a lock, or sleep between two attempts to get it.
+      if (listenedUs === undefined && !(isWorker && world.nowUs >= fromUs + workingUs)) continue;
+      const writtenUs =
+        footprint.findLast(({ writes, isCommit }) => writes.length > 0 || isCommit)?.atUs ?? 0;
+      const sinceUs = listenedUs ?? fromUs;
+      if (world.nowUs >= Math.min(Math.max(writtenUs, sinceUs) + quietUs, sinceUs + 2 * workingUs))
+        return true;
+    }
+    return listenedUs !== undefined;
+  }
+}
