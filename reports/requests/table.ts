@@ -243,7 +243,7 @@ export function requestTable({ counterexample, sources = {}, guide }: Explainabl
   // If the conflicting writes follow no read, the program must have made its check in memory.
   const isInMemory =
     marked.every(([, step]) => roleOf(step) === 'write' && pattern !== 'missing transaction') &&
-    !statements.some(({ stage, overlapsFromUs }) => stage === 'wait' || overlapsFromUs !== undefined);
+    !statements.some(({ stage, reads, overlapsFromUs }) => reads.length > 0 && (stage === 'wait' || overlapsFromUs !== undefined));
   const { about, fix, elsewhere } = (pattern && remedies[pattern]) ?? {};
   return {
     columns,

@@ -33,7 +33,7 @@ export function coveredLines({ sweep: { outcomes }, scenario, findings, replay }
   const limited = [...new Set(distinct.flatMap((coverage) => coverage.limited))];
   const load = [
     bursts.length > 0 &&
-      `bursts of ${new Set(bursts).size > 1 ? 'up to ' : ''}${Math.max(...bursts)} for ${counted(bursts.length, 'request')}, and that no refusal outlasts them`,
+      `bursts of ${new Set(bursts).size > 1 ? 'up to ' : ''}${Math.max(...bursts)} for ${counted(bursts.length, 'request')}, and the recovery from them`,
     limited.length > 0 && `the last unit of ${listed(limited)}`,
     ...Object.entries(merged('startUps')).map(
       ([entry, ways]) =>
@@ -71,7 +71,7 @@ export function coveredLines({ sweep: { outcomes }, scenario, findings, replay }
     : [];
   return [
     `covered: ${covered.filter(Boolean).join(', ')}`,
-    ...(load.length > 0 ? [`also covered: ${load.join('; ')}`] : []),
+    ...(load.length > 0 ? [`also tried: ${load.join('; ')}`] : []),
     `not covered: ${left.filter(Boolean).join('; ')}`,
     ...idleLines(outcomes),
     ...(restarted.length > 0

@@ -69,7 +69,7 @@ const workOf = { experiment: 6, freshStart: 60, request: 2, startUp: 3_000 };
 /** More than the ten connections that the pools of Node's database clients have by default. Without a database, requests are cheaper. */
 export const burstSizes = { withDatabase: 12, without: 20 };
 /** A write is repeated this often in search of a limit. */
-const repetitionsMax = 120;
+const repetitionsMax = 110;
 
 /** @throws WorldEnded the system cannot be simulated */
 export async function agendaOf(given: TestedSystem): Promise<Agenda> {
@@ -235,7 +235,7 @@ function collisionsOf(meetings: readonly Meeting[], profiler: Profiler, scenario
   });
 }
 
-/** A burst of each write, and of each read that waits for anything. What a read returns is not compared. */
+/** A burst of each write, and of each read that waits for anything. A read that only queries is not compared, unless it meets a limiter. */
 function burstsOf(meetings: readonly Meeting[], profiler: Profiler, moves: Moves): Planned[] {
   const { profiles, system } = profiler;
   const writes = distinctBy(
@@ -256,7 +256,7 @@ function burstsOf(meetings: readonly Meeting[], profiler: Profiler, moves: Moves
       { state: walk.slice(0, -1), round: walk.slice(-1), probes: [], situations: [situation], rank: 0 },
     ];
   });
-  return [...writes, ...reads].map((meeting) => burstOf(meeting, profiler, writes.includes(meeting)));
+  return [...writes, ...reads].map((meeting) => burstOf(meeting, profiler, writes.includes(meeting) || writtenBy(meeting.situations[0]!.call.footprint).length > 0));
 }
 
 function burstOf(meeting: Meeting, profiler: Profiler, isCompared: boolean): Planned {

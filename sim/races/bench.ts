@@ -78,6 +78,8 @@ const patienceUs = 30_000_000;
 /** How long a mock leaves a call without a response. */
 const silenceUs = 4_000_000;
 const busyUsMax = 1_000_000;
+/** How long a program gets to carry out the requests of a burst that have failed. */
+const queueUs = 5_000_000;
 /** Experiments begin no earlier than this. A protocol may have to elect a leader first. */
 const warmUpUs = { programs: 1_000_000, protocols: 3_000_000, workers: 5_000_000 };
 /** What each repetition adds to a request, and to each of its accesses. */
@@ -251,7 +253,9 @@ export class Bench {
         stall: stalls!(),
         hasSpareConnections: this.#hasSpareConnections(played as Call[]),
       };
-      await this.#settle(settleUs);
+      // A request that has been given up on may still be in a queue.
+      const hasFailed = isLoad && played.some((call) => call!.operation.type !== 'ok');
+      await this.#settle(Math.max(settleUs, hasFailed ? queueUs : 0));
       const calls = played.map(
         (call) => call && { ...call, fault: this.#clients.interruptions.faultOf(call.operation.id) },
       );

@@ -3,6 +3,7 @@
  * of requests that may have got through, instead of one for each permutation.
  */
 import type { ListedRequest } from '../scenario/catalogue/serial-support.ts';
+import { changedBy } from '../world/programs/footprints.ts';
 import {
   type Call,
   type ClientMove,
@@ -57,6 +58,14 @@ export const uuidsOf = (round: Round): string[] =>
 
 const isUnanswered = ({ operation }: Call): boolean =>
   operation.type === 'info' && operation.answer?.label === undefined;
+
+/** Whether a request that has not succeeded has changed the same things as one that has. That is more than a trace. */
+export function hasWorkedInVain(seen: Observed): boolean {
+  const [done, failed] = [true, false].map((isSuccess) =>
+    callsOf(seen).flatMap((call) => (hasSucceeded(call) === isSuccess ? changedBy(call.footprint).sort().join() : [])),
+  );
+  return failed!.some((places) => places !== '' && done!.includes(places));
+}
 
 /** The indexes of some calls, in the order of their responses. */
 const indexesOf = (seen: Observed, isChosen: (call: Call) => boolean): number[] =>

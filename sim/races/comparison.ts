@@ -1,9 +1,11 @@
 /** Judges the schedules of one round, and performs only as many serial runs as that takes. */
+import { isSql } from '../world/programs/footprints.ts';
 import type { InTurn } from './bench.ts';
-import { completeOrderOf, isBurst, partialOrdersOf, realigned } from './burst.ts';
+import { completeOrderOf, hasWorkedInVain, isBurst, partialOrdersOf, realigned } from './burst.ts';
 import { callsOf, hasSucceeded, type Observed, outlineOf, type Round } from './experiment.ts';
 import {
   closestOf,
+  type Deviation,
   type Fit,
   fitOf,
   hasFault,
@@ -142,10 +144,14 @@ export class Comparison {
     const { order, samples } = realigned(runs, seen, resultLike(runs.samples[0]!, seen, this.#system));
     const fit = fitOf(seen, serialRunsOf(order, samples, this.#system), context);
     // Two requests are enough to show what only deserves a warning.
-    const deviations = fit.deviations.filter(({ severity }) => severity !== 'warning');
+    const deviations = fit.deviations.flatMap((wrong): Deviation[] => {
+      if (wrong.severity !== 'warning') return [wrong];
+      const isRow = wrong.part === 'data' && isSql((wrong.observed ?? wrong.serial)!) && wrong.serial === undefined;
+      return isRow && hasWorkedInVain(seen) ? [{ ...wrong, severity: 'error' }] : [];
+    });
     const harmless = { reason: 'overload', path: [seen.calls[0]!.operation.f] } as const;
     return deviations.length === fit.deviations.length
-      ? fit
+      ? { ...fit, deviations }
       : { ...fit, deviations, omissions: [...fit.omissions, harmless] };
   }
 

@@ -84,7 +84,8 @@ class BurstSearch {
     if (isClosed) {
       if (!(await this.#examineRefusal(experiment))) return false;
     } else if (calls.some(isTurnedAway) && !(await this.#wearOut(seen))) return false;
-    return this.#tried.suspects.length > 0 || !burst!.isCompared || this.#compare(experiment, seen);
+    const isCompared = burst!.isCompared || isClosed || calls.some(isTurnedAway);
+    return this.#tried.suspects.length > 0 || !isCompared || this.#compare(experiment, seen);
   }
 
   #burstOf(size: number, number = 0): Round {
@@ -135,9 +136,14 @@ class BurstSearch {
         .map((move) => times((number) => burstOf(move, 1, this.#context.system.support.requests, number))),
     ];
     for (const rounds of series) {
-      const experiment = this.#experimentOf(rounds);
-      await lab.observe(experiment);
-      if ((await this.#isClosed()) && !(await this.#examineRefusal(experiment))) return false;
+      const worn = await lab.observe(this.#experimentOf(rounds));
+      if (!(await this.#isClosed())) continue;
+      // The rounds that have found it closed already show nothing.
+      const calls = [...worn.earlier.slice(this.#item.state.flat().length), ...callsOf(worn)];
+      const needed = Math.floor(Math.max(0, calls.findLastIndex((call) => !isTurnedAway(call))) / rounds[0]!.length) + 1;
+      for (const count of new Set([needed, rounds.length]))
+        if (this.#tried.suspects.length === 0 && !(await this.#examineRefusal(this.#experimentOf(rounds.slice(0, count)))))
+          return false;
       if (this.#tried.suspects.length > 0) break;
     }
     return true;

@@ -58,7 +58,7 @@ function traceWait({ waitsFor, host, origin, sinceUs, peer, connection, statemen
     writes: [],
     task: origin.task,
     callers,
-    unanswered: { sinceUs, isForgotten: waitsFor === 'half-open' },
+    unanswered: { sinceUs: peer === undefined ? afterLastAccessUs(origin.task, run) ?? sinceUs : sinceUs, isForgotten: waitsFor === 'half-open' },
   });
 }
 
@@ -76,8 +76,14 @@ export function poolDeadlockIn(run: Run): Violation | undefined {
   return explained({ check: 'requests-answered', message, about: {}, atUs: run.world.nowUs }, wait, run);
 }
 
-function secondConnectionIn({ world }: Run): Wait | undefined {
-  const { queued, log, taskAnsweredUs } = world.programs.accesses;
+function afterLastAccessUs(task: Task, { world }: Run): number | undefined {
+  const last = world.programs.accesses.log.findLast((access) => access.task === task);
+  return last && last.atUs + 1;
+}
+
+function secondConnectionIn(run: Run): Wait | undefined {
+  const { world } = run;
+  const { queued, taskAnsweredUs } = world.programs.accesses;
   const isRequest = ({ task }: AccessOrigin) => task.operation !== undefined && !taskAnsweredUs.has(task);
   const waiters = new Map([...queued.values()].filter(isRequest).map((origin) => [origin.task, origin]));
   for (const { id: peer, service } of waiters.size === 0 ? [] : world.machines) {
@@ -87,7 +93,7 @@ function secondConnectionIn({ world }: Run): Wait | undefined {
       const others = held.filter((connection) => !stuck.includes(connection));
       if (stuck.length === 0 || !others.every(({ isBusy }) => isBusy)) continue;
       const { task } = stuck[0]!;
-      const sinceUs = 1 + (log.findLast((access) => access.task === task)?.atUs ?? 0);
+      const sinceUs = afterLastAccessUs(task, run) ?? 0;
       return {
         waitsFor: 'second connection',
         host,
