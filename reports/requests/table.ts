@@ -200,7 +200,9 @@ export function requestTable({ counterexample, sources = {}, guide }: Explainabl
             atUs,
             kind: 'other',
             isFailure: step.type === 'event' && ['kill', 'fault', 'halt'].includes(step.event.type),
-            text: withShortTokens(stepText(step, false)) + (step.type === 'operation' && step.alike ? ` (and ${step.alike} more like it)` : ''),
+            text:
+              withShortTokens(stepText(step, false)) +
+              (step.type === 'operation' && step.alike ? ` (and ${step.alike} more like it)` : ''),
             isWrong,
           };
     }
@@ -243,7 +245,10 @@ export function requestTable({ counterexample, sources = {}, guide }: Explainabl
   // If the conflicting writes follow no read, the program must have made its check in memory.
   const isInMemory =
     marked.every(([, step]) => roleOf(step) === 'write' && pattern !== 'missing transaction') &&
-    !statements.some(({ stage, reads, overlapsFromUs }) => reads.length > 0 && (stage === 'wait' || overlapsFromUs !== undefined));
+    !statements.some(
+      ({ stage, reads, overlapsFromUs }) =>
+        reads.length > 0 && (stage === 'wait' || overlapsFromUs !== undefined),
+    );
   const { about, fix, elsewhere } = (pattern && remedies[pattern]) ?? {};
   return {
     columns,
@@ -256,7 +261,9 @@ export function requestTable({ counterexample, sources = {}, guide }: Explainabl
       advice: {
         pattern,
         about: about!,
-        fix: elsewhere?.[isInMemory ? 'memory' : (marked[0] ? statementOf(marked[0][1])!.store : 'memory')] ?? fix!,
+        fix:
+          elsewhere?.[isInMemory ? 'memory' : marked[0] ? statementOf(marked[0][1])!.store : 'memory'] ??
+          fix!,
         link: guide,
       },
     }),

@@ -180,7 +180,12 @@ export const eventStep = (event: TraceEventOf<'log' | 'statement'>, role?: State
 });
 
 export const operationStep = (operation: Operation, seq: number, count = 1): Candidate => ({
-  step: { type: 'operation', atUs: operation.returnUs ?? operation.callUs ?? 0, operation, ...(count > 1 && { alike: count - 1 }) },
+  step: {
+    type: 'operation',
+    atUs: operation.returnUs ?? operation.callUs ?? 0,
+    operation,
+    ...(count > 1 && { alike: count - 1 }),
+  },
   seq,
   score: 0,
 });

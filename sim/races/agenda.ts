@@ -256,7 +256,13 @@ function burstsOf(meetings: readonly Meeting[], profiler: Profiler, moves: Moves
       { state: walk.slice(0, -1), round: walk.slice(-1), probes: [], situations: [situation], rank: 0 },
     ];
   });
-  return [...writes, ...reads].map((meeting) => burstOf(meeting, profiler, writes.includes(meeting) || writtenBy(meeting.situations[0]!.call.footprint).length > 0));
+  return [...writes, ...reads].map((meeting) =>
+    burstOf(
+      meeting,
+      profiler,
+      writes.includes(meeting) || writtenBy(meeting.situations[0]!.call.footprint).length > 0,
+    ),
+  );
 }
 
 function burstOf(meeting: Meeting, profiler: Profiler, isCompared: boolean): Planned {

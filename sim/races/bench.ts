@@ -308,7 +308,9 @@ export class Bench {
         await this.#clients.sleep(us);
         [waitedUs, eventsPerUs] = [waitedUs + us, (loop.event - from) / us];
         const changes = waitedUs < longWaitUs ? [] : await this.#insist(() => this.#stores.changes());
-        expiring = changes.flatMap(({ store, place, after }) => (store === 'redis' && Object(after).expires ? place : []));
+        expiring = changes.flatMap(({ store, place, after }) =>
+          store === 'redis' && Object(after).expires ? place : [],
+        );
         this.#credentials.saved();
         call = await this.#send(move);
         if (!isTurnedAway(call)) break;

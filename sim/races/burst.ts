@@ -62,7 +62,9 @@ const isUnanswered = ({ operation }: Call): boolean =>
 /** Whether a request that has not succeeded has changed the same things as one that has. That is more than a trace. */
 export function hasWorkedInVain(seen: Observed): boolean {
   const [done, failed] = [true, false].map((isSuccess) =>
-    callsOf(seen).flatMap((call) => (hasSucceeded(call) === isSuccess ? changedBy(call.footprint).sort().join() : [])),
+    callsOf(seen).flatMap((call) =>
+      hasSucceeded(call) === isSuccess ? changedBy(call.footprint).sort().join() : [],
+    ),
   );
   return failed!.some((places) => places !== '' && done!.includes(places));
 }

@@ -146,7 +146,8 @@ export class Comparison {
     // Two requests are enough to show what only deserves a warning.
     const deviations = fit.deviations.flatMap((wrong): Deviation[] => {
       if (wrong.severity !== 'warning') return [wrong];
-      const isRow = wrong.part === 'data' && isSql((wrong.observed ?? wrong.serial)!) && wrong.serial === undefined;
+      const isRow =
+        wrong.part === 'data' && isSql((wrong.observed ?? wrong.serial)!) && wrong.serial === undefined;
       return isRow && hasWorkedInVain(seen) ? [{ ...wrong, severity: 'error' }] : [];
     });
     const harmless = { reason: 'overload', path: [seen.calls[0]!.operation.f] } as const;

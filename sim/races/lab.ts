@@ -134,7 +134,10 @@ export class Lab {
       const bench = this.#bench!;
       // A further read shows which values merely count requests.
       const bystander =
-        needsFresh && repetition > 1 && !isStartUp(round) && probes.find(({ f }) => round.every((move) => move.f !== f));
+        needsFresh &&
+        repetition > 1 &&
+        !isStartUp(round) &&
+        probes.find(({ f }) => round.every((move) => move.f !== f));
       const missing = [...state.slice(this.#state.length), ...(bystander ? [[bystander]] : [])];
       if (goesOn || missing.length > 0) await bench.advance(missing);
       [this.#state, this.#played] = [state, round];

@@ -140,9 +140,18 @@ class BurstSearch {
       if (!(await this.#isClosed())) continue;
       // The rounds that have found it closed already show nothing.
       const calls = [...worn.earlier.slice(this.#item.state.flat().length), ...callsOf(worn)];
-      const needed = Math.floor(Math.max(0, calls.findLastIndex((call) => !isTurnedAway(call))) / rounds[0]!.length) + 1;
+      const needed =
+        Math.floor(
+          Math.max(
+            0,
+            calls.findLastIndex((call) => !isTurnedAway(call)),
+          ) / rounds[0]!.length,
+        ) + 1;
       for (const count of new Set([needed, rounds.length]))
-        if (this.#tried.suspects.length === 0 && !(await this.#examineRefusal(this.#experimentOf(rounds.slice(0, count)))))
+        if (
+          this.#tried.suspects.length === 0 &&
+          !(await this.#examineRefusal(this.#experimentOf(rounds.slice(0, count))))
+        )
           return false;
       if (this.#tried.suspects.length > 0) break;
     }
@@ -176,9 +185,14 @@ class BurstSearch {
     const suspects = [suspectOf(judged, lab)];
     // If it is about a limit, most requests only lead up to that.
     const accepted = callsOf(judged.fit.serial.samples[0]!).filter(hasSucceeded).length;
-    const leading = accepted > 1 && accepted < seen.calls.length ? this.#burstOf(accepted - 1, 1).map((move) => [move]) : [];
+    const leading =
+      accepted > 1 && accepted < seen.calls.length
+        ? this.#burstOf(accepted - 1, 1).map((move) => [move])
+        : [];
     for (const size of smallSizes) {
-      const smaller = await judge(this.#experimentOf([...leading, this.#burstOf(size)], judged.experiment.settleUs));
+      const smaller = await judge(
+        this.#experimentOf([...leading, this.#burstOf(size)], judged.experiment.settleUs),
+      );
       if (smaller.fit.deviations[0]?.severity !== worst.severity) continue;
       suspects.unshift({ ...suspectOf(smaller, lab), cause: suspects[0]!.cause });
       break;

@@ -58,7 +58,10 @@ function traceWait({ waitsFor, host, origin, sinceUs, peer, connection, statemen
     writes: [],
     task: origin.task,
     callers,
-    unanswered: { sinceUs: peer === undefined ? afterLastAccessUs(origin.task, run) ?? sinceUs : sinceUs, isForgotten: waitsFor === 'half-open' },
+    unanswered: {
+      sinceUs: peer === undefined ? (afterLastAccessUs(origin.task, run) ?? sinceUs) : sinceUs,
+      isForgotten: waitsFor === 'half-open',
+    },
   });
 }
 

@@ -1,0 +1,133 @@
+/** Bugs that take more than two requests, in small services without a database. Each is tried with and without its defect. */
+import { join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { check, type ScenarioValue } from '../../sim/main.ts';
+import { projectOf } from '../process/projects.ts';
+
+/** The handler returns a status. In both pieces of code, `bug` says whether to have the defect. */
+function scenarioOf(handler: string, hasBug: boolean, { start = '', api = {}, request = 'POST /' } = {}) {
+  const main = `
+    import * as fs from 'node:fs/promises';
+    import { createServer } from 'node:http';
+    import { setTimeout as sleep } from 'node:timers/promises';
+    const bug = ${hasBug};
+    let count = 0;
+    ${start}
+    async function handle(response) { ${handler} }
+    createServer(async (_, response) => response.writeHead(await handle(response)).end()).listen(80);`;
+  const run = join(projectOf({ 'main.mjs': main }), 'main.mjs');
+  const requests = { send: { request, status: 200 } };
+  return {
+    machines: { api: { run, ...api } },
+    workload: { model: 'self', target: 'http://api', requests },
+  } as ScenarioValue;
+}
+
+const sweepOf = (scenario: ScenarioValue) => check(scenario, { seeds: 1, bail: true, twice: false, jobs: 0 });
+
+const semaphore = `
+  const queue = [];
+  async function entered(work) {
+    if (count++ >= 4) await new Promise((resolve) => queue.push(resolve));
+    try { return await work(); } finally { count -= 1; queue.shift()?.(); }
+  }`;
+const shared = { count: 2, disk: 'shared' };
+
+describe.each<[title: string, handler: string, report: RegExp, options?: Parameters<typeof scenarioOf>[2]]>([
+  [
+    'a limit of 100',
+    'if (count >= 100) return 409; if (!bug) count += 1; await sleep(5); if (bug) count += 1; return 200;',
+    /both got 200; one at a time, the second gets 409.*and 98 more like it/s,
+  ],
+  [
+    'a rate limit on a read',
+    'if (count >= 15) return 429; if (!bug) count += 1; await sleep(5); if (bug) count += 1; return 200;',
+    /of three GET \/ at once, 3 got 200; one at a time, 1 does/,
+    { request: 'GET /' },
+  ],
+  [
+    'a limiter that loses a slot with each refusal',
+    'if (count >= 18) { if (bug) count += 1; return 429; } count += 1; await sleep(20); count -= 1; return 200;',
+    /Endless refusal: after 20 POST \/ ran at the same time, \d times over/,
+  ],
+  [
+    'a limiter that loses a slot when a client hangs up',
+    `if (count >= 3) return 503; count += 1; response.on(bug ? 'finish' : 'close', () => (count -= 1)); await sleep(40); return 200;`,
+    /Endless refusal: after a client hung up during POST \/, 3 times over/,
+  ],
+  [
+    'a ban that ends after an hour',
+    `if (count > 0) { if (!bug) setTimeout(() => (count = 0), 3_600_000); count += 1; return 429; }
+     count += 1; await sleep(20); count -= 1; return 200;`,
+    /Endless refusal: after two POST \/ ran at the same time, POST \/ still got 429 when the service had been idle for 25 hours/,
+  ],
+  [
+    'a semaphore that a request enters twice',
+    'return entered(async () => {\nawait sleep(5);\nreturn bug ? entered(() => 200) : 200; });',
+    /Hang: POST \/ waits for ever within api.*waits here: \S*main\.mjs:\d+/s,
+    { start: semaphore },
+  ],
+  [
+    'a queue that answers 503 when a request has waited too long',
+    `let isLate = false;
+     const done = entered(async () => { if (isLate && !bug) return; isLate = undefined; await fs.appendFile('/orders', 'x'); await sleep(100); return 200; });
+     await Promise.race([done, sleep(250)]);
+     if (isLate === undefined) return done;
+     isLate = true;
+     return 503;`,
+    /after 20 POST \/ ran at the same time, api\/orders had/,
+    { start: `${semaphore}; await fs.writeFile('/orders', '');` },
+  ],
+  [
+    'a seed that replicas write when they start',
+    'return 200;',
+    /Start-up race: after api1 and api2 started together, shared\/seeds had.*A: start-up of api1 +│ B: start-up of api2/s,
+    {
+      api: shared,
+      start: `const isFirst = bug ? await fs.access('/done').then(() => false, () => true) : await fs.mkdir('/lock').then(() => true, () => false);
+              if (isFirst) { await fs.appendFile('/seeds', 'x'); await fs.writeFile('/done', ''); }`,
+    },
+  ],
+  [
+    'a replica that has lost a race at its start',
+    'return isBroken ? 500 : 200;',
+    /Start-up race: after api1 and api2 started together, POST \/ returned 500/,
+    {
+      api: shared,
+      start: `const isBroken = await fs.access('/data').catch(() => fs.mkdir('/data')).then(() => false, () => bug);`,
+    },
+  ],
+])('%s', (_, handler, report, options) => {
+  test('fails with its defect', async () => {
+    expect((await sweepOf(scenarioOf(handler, true, options))).text.replace(/\n +(?=[a-z\d])/g, ' ')).toMatch(
+      report,
+    );
+  });
+
+  test('passes without it', async () => {
+    expect(await sweepOf(scenarioOf(handler, false, options))).toMatchObject({
+      verdict: 'passed',
+      findings: [],
+    });
+  });
+});
+
+test('a pass lists its bursts, its start-ups and the limits that it has not reached', async () => {
+  const { text } = await sweepOf(
+    scenarioOf('await sleep(5); return ++count > 500 ? 429 : 200;', false, { api: { count: 2 } }),
+  );
+  expect(text.replace(/\s+/g, ' ')).toContain(
+    'also tried: bursts of 20 for 1 request, and the recovery from them; the start-up of api (it writes nothing) not covered: limits that 110 requests did not reach (send)',
+  );
+});
+
+test('a replica can only start before the requests of a script', async () => {
+  const { workload, ...rest } = scenarioOf('return 200;', false, { api: { count: 2 } });
+  const script = [
+    { client: 'c1', at: '1s', f: 'send' },
+    { client: 'api1', at: '2s', f: 'start-up' },
+  ];
+  await expect(sweepOf({ ...rest, workload: { ...workload, script } } as ScenarioValue)).rejects.toThrow(
+    'before all requests',
+  );
+});

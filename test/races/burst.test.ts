@@ -1,0 +1,151 @@
+/** Which results of a burst are accepted, on plain data. */
+import { describe, expect, test } from 'vitest';
+import { burstOf, isBurst } from '../../sim/races/burst.ts';
+import { type Call, isStalled, type Observed } from '../../sim/races/experiment.ts';
+import { reusesValues, turnIn } from '../../sim/races/limits.ts';
+import { isEndless } from '../../sim/races/refusals.ts';
+import { call, footprintOf, judged, row, seen, verdictOf } from './observations.ts';
+
+const times = <T>(count: number, make: (at: number) => T): T[] =>
+  Array.from({ length: count }, (_, at) => make(at));
+const calls = (...statuses: number[]) => statuses.map((status) => call(status));
+const used = (n: number) => (n === 0 ? [] : [row('quota', { n: 0 }, { n })]);
+/** Counts each request up to a limit, and refuses the others. */
+const quota = (limit: number) => (count: number) =>
+  seen(
+    times(count, (at) => call(at < limit ? 200 : 409)),
+    used(Math.min(count, limit)),
+  );
+const unanswered: Call = { ...call(500), operation: { ...call(500).operation, answer: undefined } };
+
+test.each<[title: string, verdict: string, observed: Observed, limit?: number]>([
+  ['all are counted', 'passed', seen(calls(200, 200, 200, 200, 200), used(5))],
+  ['one is not counted', 'data', seen(calls(200, 200, 200, 200, 200), used(4))],
+  ['any two get the last units', 'passed', seen(calls(409, 200, 409, 409, 200), used(2)), 2],
+  ['three get the last two units', 'data', seen(calls(409, 200, 200, 409, 200), used(2)), 2],
+  ['overload fails some without an effect', 'passed', seen(calls(200, 429, 503, 500, 200), used(2))],
+  ['a request that got 503 is counted', 'data', seen(calls(200, 200, 200, 200, 503), used(5))],
+  ['a request that got 429 is counted', 'data', seen(calls(200, 429, 429, 429, 200), used(3))],
+  [
+    'a request without a response is counted',
+    'passed',
+    seen([...calls(200, 200, 429), unanswered, unanswered], used(3)),
+  ],
+])('a burst in which %s: %s', async (_, verdict, observed, limit = 99) => {
+  expect(await verdictOf(observed, quota(limit))).toBe(verdict);
+});
+
+describe('the answers of a burst', () => {
+  const counter = (count: number) =>
+    seen(
+      times(count, (at) => call(200, at + 1)),
+      used(count),
+    );
+  const answering = (...numbers: number[]) =>
+    seen(
+      numbers.map((n) => call(200, n)),
+      used(numbers.length),
+    );
+
+  test('may come in any order', async () => {
+    expect(await verdictOf(answering(3, 5, 1, 2, 4), counter)).toBe('passed');
+  });
+
+  test('may not repeat', async () => {
+    expect(await verdictOf(answering(3, 5, 1, 3, 4), counter)).toBe('data');
+  });
+
+  test('may pair their UUIDs with any result', async () => {
+    const uuids = ['uuid-a', 'uuid-b', 'uuid-c'];
+    const paired = (order: string[]) =>
+      seen(
+        order.map((uuid, at) => call(200, { uuid, at })),
+        [row('quota', { n: 0 }, Object.fromEntries(order.map((uuid, at) => [uuid, at])))],
+        { uuids },
+      );
+    expect(await verdictOf(paired(uuids.toReversed()), () => paired(uuids))).toBe('passed');
+  });
+});
+
+test('a refusal may have the effect that it has one at a time, next to overload that has none', async () => {
+  const attempts = (count: number) =>
+    seen(
+      times(count, (at) => call(at === 0 ? 200 : 409)),
+      used(count),
+    );
+  expect(await verdictOf(seen(calls(409, 200, 503, 409, 503), used(3)), attempts)).toBe('passed');
+});
+
+test('a row that nobody reads counts only if the failed request has done all of its work', async () => {
+  const rows = (count: number) => times(count, (id) => row('job', undefined, { id }));
+  const writing = (status: number, ...accesses: string[]) =>
+    call(status, undefined, { footprint: footprintOf(...accesses) });
+  const judge = (...accesses: string[]) =>
+    judged(
+      seen([writing(200, ...accesses), writing(200, ...accesses), writing(503, 'w db/job')], rows(3)),
+      (count) =>
+        seen(
+          times(count, () => writing(200, ...accesses)),
+          rows(count),
+        ),
+    );
+  expect((await judge('w db/job')).deviations).toMatchObject([{ severity: 'error' }]);
+  expect(await judge('w db/job', 'w db/order')).toMatchObject({
+    deviations: [],
+    omissions: expect.arrayContaining([{ reason: 'overload', path: ['POST /things'] }]),
+  });
+});
+
+test('the copies of a burst differ in their labels and UUIDs, and in nothing else', () => {
+  const variables = [{ name: 'uuid', source: 'fresh', valueAt: (position: number) => `uuid-${position}` }];
+  const round = burstOf({ client: 'c1', f: 'pay', value: { label: 'c1.1', uuid: 0, sum: 5 } }, 3, [
+    { name: 'pay', variables } as never,
+  ]);
+  expect(new Set(round.flatMap(({ value }) => Object.values(value as object))).size).toBe(7);
+  expect([isBurst(round), isBurst(round.with(0, { ...round[0]!, value: { sum: 6 } }))]).toEqual([
+    true,
+    false,
+  ]);
+});
+
+test('a stall is a deadlock only if it lasts longer than the request does by itself', () => {
+  const stalled = seen([], [], { stall: { violation: undefined as never, silentUs: 600_000 } });
+  expect([isStalled(stalled, 20_000), isStalled(stalled, 700_000)]).toEqual([true, false]);
+});
+
+test('a refusal is endless only after a long wait, and if it does not rest on a key that expires', () => {
+  const retried = { call: call(429), waitedUs: 3_600_000_000, mayExpire: false };
+  const variants = [
+    {},
+    { call: call(503) },
+    { call: call(409) },
+    { waitedUs: 65_000_000 },
+    { mayExpire: true },
+  ];
+  expect(variants.map((variant) => isEndless({ ...retried, ...variant }))).toEqual([
+    true,
+    true,
+    false,
+    false,
+    false,
+  ]);
+});
+
+describe('a limit', () => {
+  const walk = (...keys: string[]) =>
+    keys.map((key, at) => ({ client: 'c1', f: 'add', value: { label: at, key } }));
+
+  test('is where a repetition takes another course, even if it succeeds', () => {
+    const answers = [true, true, true, false].map((isBooked) => call(200, { isBooked }));
+    expect([turnIn(walk(...'aaaa'), answers, 2), turnIn(walk(...'aaa'), answers, 2)]).toEqual([3, -1]);
+  });
+
+  test('is not where the scenario has run out of values', () => {
+    expect(['abca', 'aaaa', 'abab', 'abcd'].map((keys) => reusesValues(walk(...keys)))).toEqual([
+      true,
+      false,
+      false,
+      false,
+    ]);
+  });
+});
