@@ -37,6 +37,7 @@ const programs = [
   'test/services/volatile-functions.test.ts',
   'test/http/serial-equivalence.test.ts',
   'test/http/races.test.ts',
+  'test/http/load.test.ts',
   'test/http/verdicts/',
   'test/http/models.test.ts',
   'test/http/clusters.test.ts',

@@ -1,11 +1,12 @@
 /** Bugs that take more than two requests, in small services without a database. Each is tried with and without its defect. */
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
+import { coveredLines } from '../../reports/words/covered.ts';
 import { check, type ScenarioValue } from '../../sim/main.ts';
 import { projectOf } from '../process/projects.ts';
 
 /** The handler returns a status. In both pieces of code, `bug` says whether to have the defect. */
-function scenarioOf(handler: string, hasBug: boolean, { start = '', api = {}, request = 'POST /' } = {}) {
+function scenarioOf(handler: string, hasBug: boolean, { start = '', api = {}, more = {} } = {}) {
   const main = `
     import * as fs from 'node:fs/promises';
     import { createServer } from 'node:http';
@@ -13,10 +14,10 @@ function scenarioOf(handler: string, hasBug: boolean, { start = '', api = {}, re
     const bug = ${hasBug};
     let count = 0;
     ${start}
-    async function handle(response) { ${handler} }
-    createServer(async (_, response) => response.writeHead(await handle(response)).end()).listen(80);`;
+    async function handle({ method }, response) { ${handler} }
+    createServer(async (request, response) => response.writeHead(await handle(request, response)).end()).listen(80);`;
   const run = join(projectOf({ 'main.mjs': main }), 'main.mjs');
-  const requests = { send: { request, status: 200 } };
+  const requests = { send: { request: 'POST /', status: 200 }, ...more };
   return {
     machines: { api: { run, ...api } },
     workload: { model: 'self', target: 'http://api', requests },
@@ -37,13 +38,14 @@ describe.each<[title: string, handler: string, report: RegExp, options?: Paramet
   [
     'a limit of 100',
     'if (count >= 100) return 409; if (!bug) count += 1; await sleep(5); if (bug) count += 1; return 200;',
-    /both got 200; one at a time, the second gets 409.*and 98 more like it/s,
+    /of three POST \/ at once, 3 got 200; one at a time, 1 does.*and 98 more like it/s,
   ],
   [
     'a rate limit on a read',
-    'if (count >= 15) return 429; if (!bug) count += 1; await sleep(5); if (bug) count += 1; return 200;',
+    `if (method === 'POST') return 200; if (count >= 15) return 429;
+     if (!bug) count += 1; await sleep(5); if (bug) count += 1; return 200;`,
     /of three GET \/ at once, 3 got 200; one at a time, 1 does/,
-    { request: 'GET /' },
+    { more: { search: 'GET /' } },
   ],
   [
     'a limiter that loses a slot with each refusal',
@@ -69,14 +71,15 @@ describe.each<[title: string, handler: string, report: RegExp, options?: Paramet
   ],
   [
     'a queue that answers 503 when a request has waited too long',
-    `let isLate = false;
+    `if (method === 'GET') return fs.readFile('/orders').then(() => 200);
+     let isLate = false;
      const done = entered(async () => { if (isLate && !bug) return; isLate = undefined; await fs.appendFile('/orders', 'x'); await sleep(100); return 200; });
      await Promise.race([done, sleep(250)]);
      if (isLate === undefined) return done;
      isLate = true;
      return 503;`,
     /after 20 POST \/ ran at the same time, api\/orders had/,
-    { start: `${semaphore}; await fs.writeFile('/orders', '');` },
+    { start: `${semaphore}; await fs.writeFile('/orders', '');`, more: { list: 'GET /' } },
   ],
   [
     'a seed that replicas write when they start',
@@ -113,12 +116,13 @@ describe.each<[title: string, handler: string, report: RegExp, options?: Paramet
 });
 
 test('a pass lists its bursts, its start-ups and the limits that it has not reached', async () => {
-  const { text } = await sweepOf(
-    scenarioOf('await sleep(5); return ++count > 500 ? 429 : 200;', false, { api: { count: 2 } }),
-  );
-  expect(text.replace(/\s+/g, ' ')).toContain(
-    'also tried: bursts of 20 for 1 request, and the recovery from them; the start-up of api (it writes nothing) not covered: limits that 110 requests did not reach (send)',
-  );
+  const handler = 'await sleep(5); return ++count > 500 ? 429 : 200;';
+  const { outcomes } = await sweepOf(scenarioOf(handler, false, { api: { count: 2 } }));
+  const scenario = { machines: {}, faults: [], workload: {} };
+  expect(coveredLines({ sweep: { outcomes }, scenario, findings: [] } as never).slice(1, 3)).toEqual([
+    'also tried: bursts of 20 for 1 request, and the recovery from them; the start-up of api (it writes nothing)',
+    expect.stringContaining('not covered: limits that 110 requests did not reach (send);'),
+  ]);
 });
 
 test('a replica can only start before the requests of a script', async () => {
