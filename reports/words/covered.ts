@@ -62,7 +62,7 @@ export function coveredLines({ sweep: { outcomes }, scenario, findings, replay }
     findings.some(({ accepted, cause }) => accepted && cause?.severity !== 'warning') &&
       'other bugs in collisions that already have an accepted finding',
     scenario.workload.settings?.run !== undefined &&
-      'collisions of what the function only sends after its first 30 requests',
+      'collisions of what the function only sends after its first 30 requests, such as the last unit of a limit',
     leftOut.length === 0 && 'routes that the scenario does not request',
   ];
   // Without a database, all data is in memory, and a fresh start is cheap.

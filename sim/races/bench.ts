@@ -16,7 +16,7 @@ import type { Gate } from '../scenario/interruption.ts';
 import { runsProcesses } from '../scenario/machines/spec.ts';
 import type { Machine } from '../world/machines/machine.ts';
 import { type Change, trackChanges } from '../world/programs/changes.ts';
-import { intersect, publishes } from '../world/programs/footprints.ts';
+import { intersect, publishes, readBy, writtenBy } from '../world/programs/footprints.ts';
 import { isBurst, uuidsOf } from './burst.ts';
 import {
   type Call,
@@ -24,7 +24,7 @@ import {
   type Experiment,
   hangsUp,
   isStartUp,
-  isTurnedAway,
+  isUnserved,
   longWaitUs,
   type Observed,
   type Round,
@@ -86,7 +86,7 @@ const warmUpUs = { programs: 1_000_000, protocols: 3_000_000, workers: 5_000_000
 const slownessUs = { request: 37_000, access: 700 };
 const sequenceShift = 1_000;
 /** A wait beyond `longWaitUs` is left out if the idle system would need more events for it. */
-const idleEventsMax = 30_000;
+const idleEventsMax = 40_000;
 
 export class Bench {
   /** The calls that have led to the saved state. */
@@ -293,7 +293,7 @@ export class Bench {
   }
 
   /**
-   * Sends a move after each of some waits, until it is no longer turned away.
+   * Sends a move after each of some waits, until it is served.
    * @param settleUs how long work in the background may take after that
    */
   retry(move: ClientMove, waitsUs: readonly number[], settleUs: number): Promise<Retried> {
@@ -307,18 +307,28 @@ export class Bench {
         const from = loop.event;
         await this.#clients.sleep(us);
         [waitedUs, eventsPerUs] = [waitedUs + us, (loop.event - from) / us];
-        const changes = waitedUs < longWaitUs ? [] : await this.#insist(() => this.#stores.changes());
-        expiring = changes.flatMap(({ store, place, after }) =>
-          store === 'redis' && Object(after).expires ? place : [],
-        );
+        if (waitedUs >= longWaitUs) expiring = await this.#insist(() => this.#expiringKeys());
         this.#credentials.saved();
         call = await this.#send(move);
-        if (!isTurnedAway(call)) break;
+        if (!isUnserved(call)) break;
       }
-      await this.#settle(isTurnedAway(call) ? 0 : settleUs);
+      await this.#settle(isUnserved(call) ? 0 : settleUs);
       this.#clients.interruptions.clear();
       const { reads = [], writes = [] } = call.footprint.at(-1) ?? {};
       return { call, waitedUs, mayExpire: intersect([...reads, ...writes], expiring) };
+    });
+  }
+
+  /** The keys that requests have used, and that have an expiry. */
+  #expiringKeys(): string[] {
+    const { world } = this.#run;
+    const accesses = [
+      ...this.earlier.flatMap(({ footprint }) => footprint),
+      ...world.programs.accesses.log,
+    ].filter(({ store, task }) => store === 'redis' && task.operation !== undefined);
+    return [...new Set([...readBy(accesses), ...writtenBy(accesses)])].filter((place) => {
+      const [host, ...key] = place.split('/');
+      return Number(world.machine(host!).service!.queryNow('PTTL', [key.join('/')])) > 0;
     });
   }
 

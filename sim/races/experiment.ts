@@ -86,6 +86,9 @@ export const hasSucceeded = ({ operation }: Call): boolean =>
 export const isTurnedAway = ({ operation }: Call): boolean =>
   isThrottled(operation) || operation.answer?.kind === 'unavailable';
 
+/** Whether it was turned away, has failed on the server, or has got no answer. */
+export const isUnserved = (call: Call): boolean => isTurnedAway(call) || call.operation.type === 'info';
+
 export const durationUsOf = ({ operation }: Call): number =>
   (operation.returnUs ?? operation.callUs!) - operation.callUs!;
 

@@ -10,16 +10,25 @@ import { type SearchContext, type TriedItem, tryUntilRestored } from './search.t
 const pairsMax = 8;
 
 /**
- * The index of the first repetition that takes another course than those before it, or -1.
+ * The indexes of the first repetition that takes another course than those before it, and of the first that is refused.
  * @param known the length of the walk up to the last repetition that is known to work
  */
-export function turnIn(walk: MoveSequence, calls: readonly Call[], known: number): number {
-  const courseAt = (at: number) => courseOf({ call: calls[at]!, appended: [] });
-  if (!hasSucceeded(calls[known - 1]!)) return known - 1;
-  return walk.findIndex(
-    ({ f }, at) => at >= known && f === walk[known - 1]!.f && courseAt(at) !== courseAt(known - 1),
-  );
+export function turnsIn(walk: MoveSequence, calls: readonly Call[], known: number): number[] {
+  const repetitions = [...walk.keys()].filter((at) => at >= known - 1 && walk[at]!.f === walk[known - 1]!.f);
+  const turn = repetitions.find((at) => courseIn(calls[at]!) !== courseIn(calls[known - 1]!));
+  const refusal = repetitions.find((at) => !hasSucceeded(calls[at]!));
+  return [...new Set(refusal === known - 1 ? [refusal] : [turn, refusal])].filter((at) => at !== undefined);
 }
+
+const courseIn = (call: Call): string => courseOf({ call, appended: [] });
+
+/** Whether two requests were turned away by the same check. Numbers in their answers may count the time. */
+export const shareLimit = (left: Call, right: Call): boolean =>
+  isTurnedAway(left) &&
+  distinctBy([left, right], (call) => [
+    courseIn(call),
+    JSON.stringify(call.operation.output)?.replace(/\d+/g, ''),
+  ]).length === 1;
 
 /** Whether the last move is the first to use the values of an earlier one again. Then the scenario has run out, and not the service. */
 export function reusesValues(walk: MoveSequence): boolean {
@@ -42,43 +51,41 @@ export function tryLimit(item: AgendaItem, context: SearchContext): Promise<Trie
   const { lab } = context;
   const { walk, known, sharer, itemsAfter } = item.limit!;
   const { f } = walk.at(-1)!;
+  const before = (turn: number) =>
+    walk.slice(0, walk.findLastIndex((move, at) => at < turn && move.f === f) + 1);
+  const itemsAt = (turn: number, call: Call): AgendaItem[] => {
+    const items = itemsAfter(before(turn));
+    // Each experiment at a limit in memory takes a fresh start and all repetitions. A check that never waits is tried by the burst alone.
+    const isCostly = call.footprint.length === 0 || lab.remedyFor(item.round) > 0;
+    const pairs = items.filter(({ burst }) => !burst).slice(0, isCostly ? Number(!call.isInstant) : pairsMax);
+    return [...pairs, ...items.filter(({ burst }) => burst)].map((next) =>
+      isCostly ? { ...next, remedy: freshStart } : next,
+    );
+  };
   return tryUntilRestored(item, context, `repeating ${item.name} until something runs out`, async (tried) => {
+    if (lab.remedyFor(item.round) === freshStart) await lab.close();
     const wasFresh = lab.isFresh;
-    const probes = sharer === undefined ? [] : [sharer];
-    const seen = await lab.observe({
-      state: walk.map((move) => [move]),
+    const [state, probes] = [walk.map((move) => [move]), sharer === undefined ? [] : [sharer]];
+    const { earlier: calls, probes: others } = await lab.observe({
+      state,
       round: [],
       probes,
       settleUs: item.settleUs,
     });
-    // Workers may still be busy with so many jobs.
-    if (item.settleUs > 0) await lab.close();
-    const turn = turnIn(walk, seen.earlier, known);
-    const refusal = seen.earlier[turn];
+    const turns = turnsIn(walk, calls, known);
+    // Workers may still be busy with so many jobs, and no undo gives back what a program has counted in its memory.
+    if (item.settleUs > 0 || turns.some((turn) => calls[turn]!.footprint.length === 0)) await lab.close();
     // Earlier experiments may have used up a part of a rate limit.
-    if (refusal !== undefined && !wasFresh && (turn < known || isTurnedAway(refusal))) return false;
-    const reached =
-      refusal === undefined
-        ? walk
-        : walk.slice(0, walk.findLastIndex((move, at) => at < turn && move.f === f) + 1);
-    if (refusal === undefined || turn < known || refusal.isUnsent || reusesValues(walk.slice(0, turn + 1))) {
-      tried.repetitions = reached.filter((move) => move.f === f).length;
-      return true;
-    }
-    tried.isLimited = true;
-    const isInMemory = refusal.footprint.length === 0;
-    if (isInMemory) await lab.close();
-    // One request is enough to try a rate limit that all of them have in common.
-    if (isTurnedAway(refusal) && seen.probes.some(isTurnedAway)) return true;
-    const items = itemsAfter(reached);
-    // Each experiment at a limit in memory takes a fresh start and all repetitions. A check that never waits is tried by the burst alone.
-    const isCostly = isInMemory || lab.remedyFor(item.round) > 0;
-    const pairs = items
-      .filter(({ burst }) => !burst)
-      .slice(0, isCostly ? Number(!refusal.isInstant) : pairsMax);
-    tried.next = [...pairs, ...items.filter(({ burst }) => burst)].map((next) =>
-      isCostly ? { ...next, remedy: freshStart } : next,
+    if (!wasFresh && turns.some((turn) => turn < known || isTurnedAway(calls[turn]!))) return false;
+    const limits = turns.filter(
+      (turn) => turn >= known && !calls[turn]!.isUnsent && !reusesValues(walk.slice(0, turn + 1)),
     );
+    if (limits.length > 0) tried.isLimited = true;
+    else tried.repetitions = before(turns.at(-1) ?? walk.length).filter((move) => move.f === f).length;
+    // One request is enough to try a rate limit that all of them have in common.
+    tried.next = limits
+      .filter((turn) => !others.some((other) => shareLimit(calls[turn]!, other)))
+      .flatMap((turn) => itemsAt(turn, calls[turn]!));
     return true;
   });
 }

@@ -11,6 +11,7 @@ import {
   isFaulty,
   isStalled,
   isTurnedAway,
+  isUnserved,
   type Observed,
   type Round,
 } from './experiment.ts';
@@ -61,7 +62,6 @@ class BurstSearch {
     const experiment = this.#experimentOf([this.#burstOf(size)]);
     const known = lab.concerns.length;
     const seen = await lab.observe(experiment);
-    this.#tried.burstSize = size;
     const hangs = lab.concerns.slice(known).some(({ check }) => check === 'requests-answered');
     if (hangs || isStalled(seen, burst!.usualUs)) {
       if (!hangs) lab.concerns.push({ check: 'requests-answered', experiment });
@@ -73,6 +73,7 @@ class BurstSearch {
       return this.run();
     }
 
+    this.#tried.burstSize = size;
     const calls = callsOf(seen);
     const isClosed = await this.#isClosed();
     // A burst that finds a rate limit used up would agree with its serial order, and prove nothing.
@@ -97,10 +98,10 @@ class BurstSearch {
     return { state: [...state, ...rounds.slice(0, -1)], round: rounds.at(-1)!, probes, settleUs };
   }
 
-  /** Whether the request is turned away after the last experiment. */
+  /** Whether the request is not served after the last experiment. */
   async #isClosed(): Promise<boolean> {
     const retried = await this.#context.lab.retry(duplicateOf(this.#move, 'r'), [0], this.#item.settleUs);
-    return retried !== undefined && isTurnedAway(retried.call);
+    return retried !== undefined && isUnserved(retried.call);
   }
 
   /** Resolves with whether the state was restored. */
@@ -138,6 +139,7 @@ class BurstSearch {
     for (const rounds of series) {
       const worn = await lab.observe(this.#experimentOf(rounds));
       if (!(await this.#isClosed())) continue;
+      await lab.close();
       // The rounds that have found it closed already show nothing.
       const calls = [...worn.earlier.slice(this.#item.state.flat().length), ...callsOf(worn)];
       const needed =

@@ -4,12 +4,14 @@
  */
 import type { Cause, Violation } from '../check/index.ts';
 import type { Retried } from './bench.ts';
+import { isBurst } from './burst.ts';
 import {
   type ClientMove,
   callsOf,
   type Experiment,
   isFaulty,
   isTurnedAway,
+  isUnserved,
   longWaitUs,
   type Observed,
   routeOf,
@@ -25,7 +27,7 @@ import { occasionOf, violationOf } from './violation.ts';
 const waitsUs = [2, 63, 15 * 60 - 5, 49 * 60, (25 * 60 - 65) * 60].map((seconds) => seconds * 1_000_000);
 
 export const isEndless = ({ call, waitedUs, mayExpire }: Retried): boolean =>
-  isTurnedAway(call) && waitedUs >= longWaitUs && !mayExpire;
+  isUnserved(call) && waitedUs >= longWaitUs && !mayExpire;
 
 /** The move that shows whether a round has left the service closed. Undefined if nothing suggests that it has. */
 export function retryAfter({ round }: Experiment, { calls }: Observed): ClientMove | undefined {
@@ -34,17 +36,29 @@ export function retryAfter({ round }: Experiment, { calls }: Observed): ClientMo
 }
 
 /** Sends all requests of an experiment one at a time, and then the move. */
-export async function retriedSerially(lab: Lab, experiment: Experiment, move: ClientMove) {
+async function retriedSerially(lab: Lab, experiment: Experiment, move: ClientMove, waits: readonly number[]) {
   const state = experiment.state.flat().map((earlier) => [unscheduled(earlier)]);
-  const serial = await lab.observe(
-    { ...experiment, state, probes: [] },
-    { order: [...experiment.round.keys()] },
+  const order = [...experiment.round.keys()];
+  const serial = await lab.observe({ ...experiment, state, probes: [] }, { order });
+  return { serial, retried: await lab.retry(move, waits, experiment.settleUs) };
+}
+
+/** What the `retry` of an experiment gets after the same requests one at a time. Undefined if that is an endless refusal, too. */
+export async function usualRetry(
+  lab: Lab,
+  experiment: Experiment,
+  { move, afterUs }: NonNullable<Experiment['retry']>,
+) {
+  const waits = [0, ...waitsUs].filter(
+    (_, at) => waitsUs.slice(0, at).reduce((sum, us) => sum + us, 0) <= afterUs,
   );
-  return { serial, retried: await lab.retry(move, [0], experiment.settleUs) };
+  const { serial, retried } = await retriedSerially(lab, experiment, move, waits);
+  await lab.close();
+  return retried && !isUnserved(retried.call) ? { serial, retried } : undefined;
 }
 
 /**
- * To be called when a move has been turned away right after an experiment.
+ * To be called when a move has not been served right after an experiment.
  * @returns the experiment with its `retry`, if the refusal does not end. `spoilt`: the service was closed before it began
  */
 export async function endlessRefusalAfter(
@@ -52,15 +66,21 @@ export async function endlessRefusalAfter(
   experiment: Experiment,
   move: ClientMove,
 ): Promise<Experiment | 'spoilt' | undefined> {
-  const { serial, retried } = await retriedSerially(lab, experiment, move);
-  if (retried === undefined || isTurnedAway(retried.call))
-    return [...serial.earlier, ...callsOf(serial)].every(isTurnedAway) ? 'spoilt' : undefined;
+  const { serial, retried } = await retriedSerially(lab, experiment, move, [0]);
+  if (retried === undefined) return undefined;
+  const isUsual = isUnserved(retried.call);
+  if (isUsual && [...serial.earlier, ...callsOf(serial)].every(isUnserved)) return 'spoilt';
+  // A burst also reaches an ordinary rate limit, behind which something else may have leaked.
+  if (isUsual && !(isBurst(experiment.round) && isTurnedAway(retried.call))) return undefined;
   await lab.observe(experiment);
   const last = await lab.retry(move, waitsUs, experiment.settleUs);
   if (last === undefined || last.waitedUs < longWaitUs) return undefined;
-  // Hours have passed in this world.
+  // Hours may have passed in this world.
   await lab.close();
-  return isEndless(last) ? { ...experiment, retry: { move, afterUs: last.waitedUs } } : undefined;
+  const retry = { move, afterUs: last.waitedUs };
+  return isEndless(last) && (!isUsual || (await usualRetry(lab, experiment, retry)))
+    ? { ...experiment, retry }
+    : undefined;
 }
 
 export const refusalCause = (route: string): Cause => ({
@@ -83,7 +103,7 @@ export function refusalViolation(
   const wait = minutes < 120 ? `${minutes} minutes` : `${Math.round(minutes / 60)} hours`;
   return {
     ...violationOf({ ...seen, probes: [call] }, { serial, deviations, omissions: [] }, entries),
-    message: `after ${occasionOf(callsOf(seen))}${times > 1 ? `, ${times} times over` : ''}, ${routeOf(call)} still got ${statusOf(call)} when the service had been idle for ${wait}; after the same requests one at a time, it gets ${statusOf(usual.retried.call)}`,
+    message: `after ${occasionOf(callsOf(seen))}${times > 1 ? `, ${times} times over` : ''}, ${routeOf(call)} still got ${call.operation.answer?.label ?? 'no response'} when the service had been idle for ${wait}; after the same requests one at a time, it gets ${statusOf(usual.retried.call)}`,
     cause: refusalCause(routeOf(call)),
   };
 }

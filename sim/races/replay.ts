@@ -17,7 +17,6 @@ import {
   isDisturbed,
   isStalled,
   isStartUp,
-  isTurnedAway,
   longWaitUs,
   type Observed,
   outlineOf,
@@ -28,7 +27,7 @@ import { type Fit, hasFault } from './judge.ts';
 import { freshStart, Lab, unlessAbandoned } from './lab.ts';
 import { distinctBy, labelOf, Moves, withValues } from './moves.ts';
 import { notComparedIn, undecided } from './outcomes.ts';
-import { isEndless, refusalViolation, retriedSerially } from './refusals.ts';
+import { isEndless, refusalViolation, usualRetry } from './refusals.ts';
 import { Routine } from './routine.ts';
 import type { LaunchWorld, TestedSystem } from './system.ts';
 import { violationOf } from './violation.ts';
@@ -185,11 +184,11 @@ async function blockageIn(
       await lab.close();
     }
     if (retried === undefined || !isEndless(retried)) return undefined;
-    const { serial, retried: usual } = await retriedSerially(lab, experiment, retry!.move);
-    if (usual === undefined || isTurnedAway(usual.call)) return undefined;
+    const usual = await usualRetry(lab, experiment, retry!);
+    if (usual === undefined) return undefined;
     const times =
       1 + state.filter((earlier) => areAlike(earlier, state.at(-1)!) && isDisturbed(earlier)).length;
-    return refusalViolation(seen!, retried, { serial, retried: usual }, { times, entries: entries! });
+    return refusalViolation(seen!, retried, usual, { times, entries: entries! });
   } finally {
     await lab.close();
   }

@@ -7,7 +7,7 @@ import type { Call, ClientMove } from './experiment.ts';
 
 /** A start is over when it has written nothing for this long. That is longer than an operation is ever held. */
 const quietUs = 600_000;
-/** So long after it has listened, or without that if no copy of it listens, a program is taken to do its usual work. */
+/** So long after it has listened, a program is taken to do its usual work. So is one that has not, if only other programs listen. */
 const workingUs = 5_000_000;
 /** A replica that does not listen by then is stuck. */
 const patienceUs = 60_000_000;
@@ -82,7 +82,8 @@ export class StartUps {
       await this.#clients.sleep(pollUs);
       if (machine.listened.length > 0) listenedUs ??= world.nowUs;
       const footprint = this.#clients.interruptions.footprintOf(id);
-      const isWorker = this.#copiesOf(machine).every(({ listened }) => listened.length === 0);
+      const listeners = this.#waiting.filter(({ listened }) => listened.length > 0);
+      const isWorker = listeners.length > 0 && listeners.every(({ entry }) => entry !== machine.entry);
       // A program that has yet to listen may wait for a lock, or sleep between two attempts to get it.
       if (listenedUs === undefined && !(isWorker && world.nowUs >= fromUs + workingUs)) continue;
       const writtenUs =

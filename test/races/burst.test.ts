@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { burstOf, isBurst } from '../../sim/races/burst.ts';
 import { type Call, isStalled, type Observed } from '../../sim/races/experiment.ts';
-import { reusesValues, turnIn } from '../../sim/races/limits.ts';
+import { reusesValues, shareLimit, turnsIn } from '../../sim/races/limits.ts';
 import { isEndless } from '../../sim/races/refusals.ts';
 import { call, footprintOf, judged, row, seen, verdictOf } from './observations.ts';
 
@@ -135,9 +135,21 @@ describe('a limit', () => {
   const walk = (...keys: string[]) =>
     keys.map((key, at) => ({ client: 'c1', f: 'add', value: { label: at, key } }));
 
-  test('is where a repetition takes another course, even if it succeeds', () => {
-    const answers = [true, true, true, false].map((isBooked) => call(200, { isBooked }));
-    expect([turnIn(walk(...'aaaa'), answers, 2), turnIn(walk(...'aaa'), answers, 2)]).toEqual([3, -1]);
+  test('is where a repetition takes another course, even if it succeeds, and also where it is refused', () => {
+    const answers = [
+      ...[true, true, true, false, false].map((isBooked) => call(200, { isBooked })),
+      call(409),
+    ];
+    expect(['aaa', 'aaaaa', 'aaaaaa'].map((keys) => turnsIn(walk(...keys), answers, 2))).toEqual([
+      [],
+      [3],
+      [3, 5],
+    ]);
+  });
+
+  test('is shared by requests that it turns away in the same words', () => {
+    const others = [call(429, 'wait 58 s'), call(429, 'out of credit'), call(200)];
+    expect(others.map((other) => shareLimit(call(429, 'wait 60 s'), other))).toEqual([true, false, false]);
   });
 
   test('is not where the scenario has run out of values', () => {

@@ -10,6 +10,8 @@ const libraries = {
   async pg() {
     const { default: pg } = await import('pg');
     const pool = new pg.Pool({ connectionString: url, max: 14, connectionTimeoutMillis: 1000 });
+    // It keeps one connection for itself.
+    await (await pool.connect()).query('listen notes');
     const transaction = async (work) => {
       const client = await pool.connect();
       await client.query('begin');

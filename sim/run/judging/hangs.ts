@@ -94,7 +94,9 @@ function secondConnectionIn(run: Run): Wait | undefined {
     for (const [host, held] of groupBy(borrowed, ({ client }) => client)) {
       const stuck = held.filter(({ task, isBusy }) => waiters.has(task) && !isBusy);
       const others = held.filter((connection) => !stuck.includes(connection));
-      if (stuck.length === 0 || !others.every(({ isBusy }) => isBusy)) continue;
+      // A program may keep a connection for itself, to listen or to hold a lock.
+      if (stuck.length === 0 || !others.every(({ isBusy, task }) => isBusy || task.operation === undefined))
+        continue;
       const { task } = stuck[0]!;
       const sinceUs = afterLastAccessUs(task, run) ?? 0;
       return {
