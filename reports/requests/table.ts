@@ -307,7 +307,9 @@ function columnOf(steps: readonly CounterexampleStep[], index: number): RequestC
   return {
     name: String.fromCharCode(65 + (index % 26)),
     title: operation === undefined ? first!.task.name : withShortTokens(invocationText(operation)),
-    path: hops.flatMap((names) => (names.length === 0 ? [] : distinct(names).join(', '))).join(' → '),
+    path: distinct(hops.flatMap((names) => (names.length === 0 ? [] : distinct(names).join(', ')))).join(
+      ' → ',
+    ),
   };
 }
 

@@ -437,7 +437,7 @@ export class Bench {
       if (running.length > 0) {
         // The move before must have begun, so that it is known whether to wait for it.
         await this.#clients.sleep(Math.max(1, startUs + (move.delayUs ?? 0) - this.#run.world.nowUs));
-        await interruptions.awaited;
+        if (!isStartUp(round)) await interruptions.awaited;
         restore();
       }
       // The last request of a burst may have to wait for all others.

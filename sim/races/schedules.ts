@@ -142,7 +142,14 @@ export function startUpSchedules(round: Round, lead: Call): Round[] {
   const heldWith = (share: HoldOptions['share']) =>
     overtakings(round, lead, lead.footprint, { usesMemory: false, share })
       .flat()
-      .filter(([first]) => first!.interrupt !== undefined);
+      .flatMap(([first, second]): Round[] => {
+        const { after, on } = first!.interrupt ?? {};
+        const point = after && lead.footprint.filter((access) => isOn(access, on))[after - 1];
+        // A start may take longer than a hold lasts, so the second is timed to make its first access just after that point.
+        return point
+          ? [[first!, { ...second!, delayUs: point.atUs - lead.footprint[0]!.atUs + silenceUs }]]
+          : [];
+      });
   const spread = (all: Round[], most: number) =>
     all.filter((_, at) => Math.floor((at * most) / all.length) > Math.floor(((at - 1) * most) / all.length));
   const likely = spread(heldWith('likely'), startUpPointsMax - 1);
