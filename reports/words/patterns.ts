@@ -77,6 +77,27 @@ export const remedies: Readonly<Record<Pattern, Remedy>> = {
       'A client, a worker or a webhook repeats a request, and the second attempt does not account for the first.',
     fix: 'Store an idempotency key, or the id of the event, under a unique constraint, in the same transaction as the effect, and answer retries with the stored result. If your code retries a call, send the same idempotency key with each attempt.',
   },
+  'early shutdown': {
+    about:
+      'The load balancer hears of a deployment later than the replica does, and sends it requests until then.',
+    fix: 'On SIGTERM, fail the health check but keep serving for a few seconds, and only then close the server. If your platform stops the traffic first, give the balancer lag: 0s.',
+  },
+  'closed keep-alive connection': {
+    about: 'The replica closes an idle connection just as the load balancer sends a request on it.',
+    fix: 'After SIGTERM, leave idle connections open and answer with "Connection: close". Set server.keepAliveTimeout above the 60 s for which the balancer keeps them.',
+  },
+  'unfinished request': {
+    about: 'The program exits, or closes something that its requests need, while they are under way.',
+    fix: 'Handle SIGTERM, and wait for the callback of server.close() before you close pools and exit.',
+  },
+  'slow shutdown': {
+    about: 'The grace period ends before the program has finished its requests.',
+    fix: 'Make the grace period longer than the wait after SIGTERM plus the slowest request, or move long work to a queue.',
+  },
+  'early readiness': {
+    about: 'A new replica gets requests as soon as it passes a health check.',
+    fix: 'Listen only once the program can serve, or fail the health check until then and name it as the health of the balancer.',
+  },
   'connection leak': {
     about:
       'On one path through its handler, a request leaves its transaction open or does not return its connection.',

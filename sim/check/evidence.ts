@@ -15,12 +15,26 @@ export type Evidence =
   | SerialEvidence
   | HangEvidence
   | LeakEvidence
+  | DeploymentEvidence
   | Anomaly
   | ReadsEvidence
   | ElementEvidence
   | ForkEvidence
   | BankEvidence
   | EventEvidence;
+
+/** Why a deployment has failed a request. `docs/races/dropped-requests.md` has a section for each. */
+export type DeploymentMistake =
+  | 'early shutdown'
+  | 'closed keep-alive connection'
+  | 'unfinished request'
+  | 'slow shutdown'
+  | 'early readiness';
+
+interface DeploymentEvidence {
+  readonly type: 'deployment';
+  readonly mistake: DeploymentMistake;
+}
 
 /** What one machine exposed. */
 export interface ShownState {

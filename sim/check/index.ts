@@ -29,6 +29,7 @@ export { checkers } from './checkers.ts';
 export { siblingsKept } from './consistency/siblings.ts';
 export type {
   Conflict,
+  DeploymentMistake,
   DifferingPart,
   HangEvidence,
   Holder,

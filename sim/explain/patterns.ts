@@ -1,11 +1,12 @@
 /** Names the mistake behind a violation, from the statements that conflict. The name only selects advice; it never decides a verdict. */
 
-import type { SerialEvidence, Violation } from '../check/index.ts';
+import type { DeploymentMistake, SerialEvidence, Violation } from '../check/index.ts';
 import type { TraceEventOf } from '../world/events.ts';
 import { intersect } from '../world/programs/footprints.ts';
 import type { CounterexampleStep, StatementRole } from './candidates.ts';
 
 export type Pattern =
+  | DeploymentMistake
   | 'check-then-act'
   | 'lost update'
   | 'write skew'
@@ -43,6 +44,7 @@ export function patternOf(
   { evidence, cause }: Violation,
   steps: readonly CounterexampleStep[],
 ): Pattern | undefined {
+  if (evidence?.type === 'deployment') return evidence.mistake;
   if (evidence?.type === 'leak') return 'connection leak';
   if (evidence?.type === 'hang')
     return evidence.waitsFor === 'lock' && evidence.holders[0]?.isAbandoned

@@ -28,11 +28,10 @@ export function sourcesOf({ counterexample }: Finding): Pick<ReportedFinding, 's
 }
 
 function guideTo(pattern: Pattern, { steps }: Counterexample): string {
-  const isRace = steps.some(
-    (step) => step.type === 'violation' && step.violation.evidence?.type === 'serial',
-  );
+  const type = steps.find((step) => step.type === 'violation')?.violation.evidence?.type;
   const slug = pattern.replaceAll(' ', '-');
-  return isRace ? shippedPath(`docs/races/${slug}.md`) : `${shippedPath('docs/guides/fixes.md')}#${slug}`;
+  if (type === 'serial') return shippedPath(`docs/races/${slug}.md`);
+  return `${shippedPath(type === 'deployment' ? 'docs/races/dropped-requests.md' : 'docs/guides/fixes.md')}#${slug}`;
 }
 
 function excerptAt({ file, line }: SourceLocation): SourceExcerpt | undefined {

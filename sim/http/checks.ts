@@ -4,6 +4,7 @@ import { atTheEnd, exposing, failed, passed, type Violation } from '../check/ind
 import type { Check, FinishedRun } from '../scenario/catalogue/content.ts';
 import { grace } from '../scenario/catalogue/grace.ts';
 import { withOptions } from '../scenario/catalogue/with-options.ts';
+import { afterSignal, gracefulShutdown, isClient, judgeDeployments } from './deployments.ts';
 
 /** What programs expose about open HTTP requests. An entry changes whenever its response makes progress. */
 interface Exposed {
@@ -43,9 +44,6 @@ function openIn(state: unknown): (readonly [request: string, what: string])[] {
     ...waiting.map((request) => [request, `is still waiting for a response: ${request}`] as const),
   ];
 }
-
-/** The clients of a workload or test. No machine of a scenario can have such a name. */
-const isClient = (host: string): boolean => /^(c\d+|test)$/.test(host);
 
 /** Longer than TCP's keep-alive takes to notice a dead peer, and shorter than the five minutes after which `fetch` gives up. */
 export const patientAnswers = { 'requests-answered': { grace: 180_000 } };
@@ -113,20 +111,26 @@ function cutOffBy({ before, after, wasKilled }: Shutdown): string[] {
 }
 
 export const shutsDownGracefully: Check = {
-  name: 'graceful-shutdown',
-  about: 'A program that shuts down after SIGTERM finishes the HTTP requests that it has accepted.',
+  name: gracefulShutdown,
+  about:
+    'A program finishes the HTTP requests that it has accepted before it exits, and a deployment behind a load balancer fails no request.',
   kind: 'history',
-  judge({ shutdowns = [] }) {
+  judge({ shutdowns = [], forwarded = [], history }) {
+    const seenByClients = judgeDeployments(forwarded, history);
+    if (seenByClients.verdict === 'failed') return seenByClients;
     for (const shutdown of shutdowns) {
       const { host, fromUs, toUs, wasKilled, isDisturbed } = shutdown;
       const [request, ...others] = cutOffBy(shutdown);
       if (request === undefined || (isDisturbed && toUs - fromUs >= patienceUs)) continue;
-      const when = toUs - fromUs < 1000 ? 'right' : `${((toUs - fromUs) / 1_000_000).toFixed(3)} s`;
       const more = others.length === 0 ? '' : ` and ${others.length} more`;
-      const message = `${host} ${wasKilled ? 'was killed' : 'exited'} ${when} after SIGTERM, without finishing ${request}${more}`;
-      const about = { hosts: [host], sinceUs: [fromUs] };
-      return failed({ check: 'graceful-shutdown', message, about, atUs: toUs });
+      return failed({
+        check: gracefulShutdown,
+        message: `${host} ${wasKilled ? 'was killed' : 'exited'} ${afterSignal(toUs - fromUs)}, without finishing ${request}${more}`,
+        about: { hosts: [host], sinceUs: [fromUs] },
+        atUs: toUs,
+        evidence: { type: 'deployment', mistake: wasKilled ? 'slow shutdown' : 'unfinished request' },
+      });
     }
-    return passed;
+    return seenByClients;
   },
 };

@@ -194,6 +194,7 @@ export function finishedRun(run: Run): FinishedRun {
     history: run.recorder.history(),
     faultTimeline: { faults: [...faults, ...run.world.programs.disturbances.periods], endUs },
     shutdowns: run.world.machines.some(({ shutdowns }) => shutdowns.length > 0) ? shutdownsOf(run) : [],
+    forwarded: undisturbedRequests(run),
     keptConnections: run.world.machines.flatMap(({ service }) => service?.keptConnections() ?? []),
     workload,
     model: model === undefined ? undefined : catalogue.models.get(model),
@@ -204,6 +205,20 @@ export function finishedRun(run: Run): FinishedRun {
     faultsEndUs: Math.max(durationUs, run.recovery.settledUs),
     plannedEndUs: Math.max((phaseUs?.from ?? 0) + recoveryUs, durationUs + recoveryUs),
   };
+}
+
+/** A fault can leave a program with broken connections long after its end. A call that a mock fails only concerns the requests of that time. */
+function undisturbedRequests({ world, faults }: Run): FinishedRun['forwarded'] {
+  const { deployments, disturbances } = world.programs;
+  const other = faults.started.find(
+    ({ line: { fault }, hosts }) =>
+      fault.kind !== 'restart' || fault.how !== 'stop' || !hosts.every((id) => deployments.replicas.has(id)),
+  );
+  return deployments.forwarded.filter(({ sentUs, end }) => {
+    const endUs = end?.atUs ?? world.nowUs;
+    if (other !== undefined && other.line.atUs <= endUs) return false;
+    return !disturbances.periods.some(({ fromUs, toUs }) => fromUs <= endUs && sentUs <= toUs);
+  });
 }
 
 function shutdownsOf({ world, faults }: Run): FinishedRun['shutdowns'] {

@@ -1,17 +1,33 @@
-/** An HTTP load balancer: it takes turns among the replicas that pass their health checks. */
+/**
+ * An HTTP load balancer that behaves like nginx in front of the pods of Kubernetes. It takes turns among the replicas that pass their
+ * health checks, reuses its connections, and hears of a deployment only after the replica has.
+ */
 
 import type http from 'node:http';
 import type net from 'node:net';
+import type { Timer } from '../../../protocols/host.ts';
 import { announceCall, callOn } from '../../process/tasks/calls.ts';
+import { guessRoute } from '../../world/programs/accesses.ts';
+import type { Forwarded, OrderlyStop, Release } from '../../world/programs/deployments.ts';
 import type { ProcessHost } from '../../world/programs/process-host.ts';
 import { modulesOn } from '../client/on-machine.ts';
+import { type Connection, IdleConnections } from './idle-connections.ts';
 import { type BalancerSpec, originOf } from './notation.ts';
 import { answer, type Http, serve, statusOf } from './serving.ts';
 
 interface Replica {
   readonly name: string;
   readonly address: string;
+  readonly idle: IdleConnections;
   isHealthy: boolean;
+  /** Whether it has answered a health check since it was deployed. */
+  hasStarted: boolean;
+  /** The number of health checks in a row that it has failed. */
+  failures: number;
+  nextCheck?: Timer;
+  release: Release;
+  /** Set from SIGTERM until its successor passes a health check. */
+  stop?: OrderlyStop | undefined;
 }
 
 interface Exchange {
@@ -20,10 +36,12 @@ interface Exchange {
   readonly response: http.ServerResponse;
 }
 
-/** A replica that does not accept a connection in this time is passed over. */
-const connectMs = 1000;
-/** The time between the checks of a replica that starts for the first time. */
-const startingMs = 100;
+/** A replica that does not accept a connection in this time is passed over. It is the default `proxy-connect-timeout` of ingress-nginx. */
+const connectMs = 5000;
+/** The default `timeoutSeconds` of a probe in Kubernetes. */
+const checkMsMax = 1000;
+/** The time between the checks of a replica that gets no requests. Kubernetes, too, may probe such a pod more often. */
+const recheckMs = { starting: 100, unhealthy: 1000 };
 /** After this much silence, TCP asks whether the machine of a replica is still there. */
 const probeMs = 5000;
 
@@ -58,9 +76,21 @@ class Balancer {
     this.#http = modules.http;
     this.#net = modules.net;
     this.#port = port;
-    this.#replicas = sockets
-      .addressesOf(name)
-      .map((address) => ({ name: sockets.nameOf(address)!, address, isHealthy: false }));
+    this.#replicas = sockets.addressesOf(name).map((address) => {
+      const name = sockets.nameOf(address)!;
+      const idle = new IdleConnections(host.clock, () => replica.stop !== undefined);
+      const release = { host: name, isNew: false };
+      const replica: Replica = {
+        name,
+        address,
+        idle,
+        release,
+        isHealthy: false,
+        hasStarted: false,
+        failures: 0,
+      };
+      return replica;
+    });
     this.#server = serve(this.#http, (request, body, response) => this.#route({ request, body, response }));
   }
 
@@ -68,27 +98,66 @@ class Balancer {
     this.#host.expose(() => ({
       healthy: this.#replicas.filter(({ isHealthy }) => isHealthy).map(({ name }) => name),
     }));
-    for (const replica of this.#replicas) void this.#watch(replica);
+    const { deployments } = this.#host.run;
+    deployments.listeners.push((stop) => this.#hearOf(stop));
+    for (const replica of this.#replicas) {
+      if (this.#replicas.length > 1) deployments.replicas.add(replica.name);
+      this.#checkLater(replica);
+    }
   }
 
-  async #watch(replica: Replica): Promise<void> {
-    const { clock } = this.#host;
+  /** Kubernetes removes the endpoint of a pod at the same time as it sends SIGTERM, whatever the readiness probe says. */
+  #hearOf(stop: OrderlyStop): void {
+    const replica = this.#replicas.find(({ name }) => name === stop.host);
+    if (replica === undefined || !this.#host.isRunning) return;
+    replica.stop = stop;
+    replica.release.stop ??= { signalUs: this.#host.run.nowUs, killUs: stop.killUs };
+    const { release } = replica;
+    this.#host.clock.after(this.#spec.lagUs / 1000, () => {
+      if (replica.release !== release) return;
+      this.#failure = `${replica.name} is being replaced`;
+      this.#setHealth(replica, false);
+      replica.hasStarted = false;
+      this.#checkLater(replica);
+    });
+  }
+
+  #checkLater(replica: Replica): void {
     const everyMs = this.#spec.everyUs / 1000;
-    let hasStarted = false;
-    for (let failures = 0; ; ) {
-      await clock.sleep(hasStarted ? everyMs : Math.min(everyMs, startingMs));
-      const status = await this.#check(replica, everyMs);
-      failures = status !== undefined && status < 400 ? 0 : failures + 1;
-      if (failures > 0) this.#failure = `the health check of ${replica.name} got ${status ?? 'no response'}`;
-      const isHealthy = failures === 0 || (replica.isHealthy && failures < this.#spec.failures);
-      if (hasStarted && isHealthy !== replica.isHealthy)
-        this.#host.log(`${replica.name} is ${isHealthy ? 'healthy' : 'unhealthy'}`);
-      replica.isHealthy = isHealthy;
-      // Clients wait until something listens. A wrong path is no reason to wait: they had better see the error.
-      hasStarted ||= status !== undefined && status < 500;
-      if (hasStarted && !this.#isListening) this.#server.listen(this.#port, '0.0.0.0');
-      this.#isListening ||= hasStarted;
+    const soonMs = replica.hasStarted ? recheckMs.unhealthy : recheckMs.starting;
+    replica.nextCheck?.cancel();
+    replica.nextCheck = this.#host.clock.after(
+      replica.isHealthy ? everyMs : Math.min(everyMs, soonMs),
+      () => {
+        void this.#update(replica, Math.min(everyMs, checkMsMax)).then(() => this.#checkLater(replica));
+      },
+    );
+  }
+
+  async #update(replica: Replica, timeoutMs: number): Promise<void> {
+    const { name, stop, isHealthy } = replica;
+    // A successor would have another address. So it cannot answer for a replica that has gone, nor be asked before it exists.
+    if (stop?.isOver() === false && !isHealthy) return;
+    const status = stop?.isOver() && isHealthy ? undefined : await this.#check(replica, timeoutMs);
+    if (replica.stop !== stop || replica.isHealthy !== isHealthy) return;
+    replica.failures = status !== undefined && status < 400 ? 0 : replica.failures + 1;
+    if (replica.failures > 0) this.#failure = `the health check of ${name} got ${status ?? 'no response'}`;
+    else if (stop !== undefined && !isHealthy) {
+      replica.stop = undefined;
+      replica.release = { host: name, isNew: true };
     }
+    this.#setHealth(replica, replica.failures === 0 || (isHealthy && replica.failures < this.#spec.failures));
+    // Clients wait until something listens. A wrong path is no reason to wait: they had better see the error.
+    replica.hasStarted ||= status !== undefined && status < 500;
+    if (replica.hasStarted && !this.#isListening) this.#server.listen(this.#port, '0.0.0.0');
+    this.#isListening ||= replica.hasStarted;
+  }
+
+  #setHealth(replica: Replica, isHealthy: boolean): void {
+    if (isHealthy !== replica.isHealthy && (replica.hasStarted || replica.release.isNew))
+      this.#host.log(`${replica.name} ${isHealthy ? 'gets requests again' : 'gets no more requests'}`);
+    replica.isHealthy = isHealthy;
+    if (!isHealthy) replica.idle.closeAll();
   }
 
   async #check(replica: Replica, timeoutMs: number): Promise<number | undefined> {
@@ -115,7 +184,10 @@ class Balancer {
     });
   }
 
-  /** A request goes to the next replica only if it cannot have reached the one before. */
+  /**
+   * A request goes to the next replica only if it cannot have reached the one before. With its default `proxy_next_upstream`, nginx does
+   * that for POST and PATCH, and repeats other requests.
+   */
   async #route(exchange: Exchange): Promise<void> {
     const { response } = exchange;
     const healthy = this.#replicas.filter(({ isHealthy }) => isHealthy);
@@ -123,15 +195,55 @@ class Balancer {
       return answer(response, 503, { error: `no replica is healthy: ${this.#failure}` });
     const first = this.#turn++ % healthy.length;
     for (const replica of [...healthy.slice(first), ...healthy.slice(0, first)]) {
-      const socket = await this.#connect(replica, connectMs);
-      if (socket === undefined) continue;
-      return response.destroyed ? void socket.destroy() : this.#forward(exchange, replica, socket);
+      const connection = replica.idle.take() ?? (await this.#open(replica));
+      if (connection === undefined) continue;
+      return response.destroyed
+        ? void connection.socket.destroy()
+        : this.#forward(exchange, replica, connection);
     }
     return answer(response, 502, { error: 'no replica accepts a connection' });
   }
 
-  #forward({ request, body, response }: Exchange, { name }: Replica, socket: net.Socket): void {
+  async #open(replica: Replica): Promise<Connection | undefined> {
+    const { release } = replica;
+    const isGone = () => !replica.isHealthy || replica.release !== release || replica.stop?.isOver();
+    const socket = isGone() ? undefined : await this.#connect(replica, connectMs);
+    if (socket !== undefined && !isGone()) return { socket: socket.setKeepAlive(true, probeMs) };
+    socket?.destroy();
+    return undefined;
+  }
+
+  /** Notes a request for the check `graceful-shutdown`, and returns a function that notes its end. */
+  #note({ method, url, socket }: http.IncomingMessage, { name, release }: Replica) {
+    const { run, sockets } = this.#host;
+    const forwarded: Forwarded = {
+      caller: sockets.nameOf(socket.remoteAddress ?? ''),
+      route: guessRoute({ name: `${method} ${url}` }),
+      to: release,
+      sentUs: run.nowUs,
+      lagUs: this.#spec.lagUs,
+    };
+    if (run.deployments.replicas.has(name)) run.deployments.forwarded.push(forwarded);
+    return (result: NonNullable<Forwarded['end']>['result']) => {
+      forwarded.end ??= { atUs: run.nowUs, result };
+    };
+  }
+
+  #forward({ request, body, response }: Exchange, replica: Replica, { socket, isOverdue }: Connection): void {
     const { method, url: path, headers: given } = request;
+    const { release } = replica;
+    const ended = this.#note(request, replica);
+    const fail = (how: 'idle' | 'expired' | 'cut') => {
+      if (response.destroyed || response.writableEnded) return;
+      // A stream of events has no end, and its client connects again.
+      if (given.accept !== 'text/event-stream' || !response.headersSent) ended(how);
+      if (response.headersSent) response.destroy();
+      else answer(response, 502, { error: `${replica.name} closed the connection` });
+    };
+    if (!socket.writable) {
+      fail(isOverdue ? 'expired' : 'idle');
+      return;
+    }
     const headers = {
       ...endToEnd(given),
       ...(body.length > 0 && { 'content-length': body.length }),
@@ -139,20 +251,22 @@ class Balancer {
         .flat()
         .join(', '),
       'x-forwarded-proto': 'http',
-      connection: 'close',
+      connection: 'keep-alive',
     };
     announceCall(socket, callOn(request.socket));
-    const createConnection = () => socket.setKeepAlive(true, probeMs);
-    const sent = this.#http.request({ method, path, headers, createConnection }, (received) => {
+    const sent = this.#http.request({ method, path, headers, createConnection: () => socket }, (received) => {
       response.writeHead(received.statusCode!, endToEnd(received.headers));
       if (given.accept === 'text/event-stream') response.flushHeaders();
-      received.on('error', () => response.destroy()).pipe(response);
+      received.on('end', () => ended(received.statusCode!));
+      received.on('error', () => fail('cut')).pipe(response);
+      socket.once('free', () => {
+        if (replica.isHealthy && replica.release === release && socket.writable)
+          replica.idle.keep(socket, String(received.headers['keep-alive']));
+        else socket.destroy();
+      });
     });
-    sent.on('error', () => {
-      if (response.headersSent) response.destroy();
-      else answer(response, 502, { error: `${name} closed the connection` });
-    });
-    response.on('close', () => sent.destroy());
+    sent.on('error', () => fail(isOverdue ? 'expired' : 'cut'));
+    response.on('close', () => response.writableFinished || sent.destroy());
     sent.end(body);
   }
 }

@@ -7,7 +7,7 @@ import type { MachineKind } from '../../scenario/machines/kind.ts';
 import type { InfrastructureSpec, MachineSpec, Machines } from '../../scenario/machines/spec.ts';
 import { type Context, reject, report, unknownName, whenValid } from '../../scenario/notation/issues.ts';
 import { formatDuration, formatOdds } from '../../scenario/notation/units.ts';
-import { map, odds, positiveDuration, text, whole } from '../../scenario/notation/values.ts';
+import { duration, map, odds, positiveDuration, text, whole } from '../../scenario/notation/values.ts';
 import { escapeHint, templateProblem, variablesIn } from '../template.ts';
 
 type Json = z.core.util.JSONType;
@@ -22,6 +22,8 @@ export interface BalancerSpec extends InfrastructureSpec {
   readonly everyUs: number;
   /** How many checks in a row a replica must fail to get no more requests. */
   readonly failures: number;
+  /** How long after SIGTERM a replica still gets requests. */
+  readonly lagUs: number;
 }
 
 /** What answers in place of an outside HTTP API or a mail server. */
@@ -73,13 +75,22 @@ export const balancerSchema = map({
       'The path of the health check, which must return a status below 400. Default: a replica only has to accept a connection.',
     ),
   every: positiveDuration
-    .prefault('2s')
-    .describe('The interval between health checks, which is also their timeout.'),
+    .prefault('10s')
+    .describe('The interval between health checks. The default is that of `periodSeconds` in Kubernetes.'),
   failures: whole(1, 100)
-    .prefault(2)
-    .describe('How many consecutive health checks a replica must fail before it stops receiving requests.'),
+    .prefault(3)
+    .describe(
+      'How many consecutive health checks a replica must fail before it stops receiving requests. The default is that of `failureThreshold` in Kubernetes.',
+    ),
+  lag: duration
+    .prefault('2s')
+    .describe(
+      'How long a replica still receives requests after `SIGTERM`. Use `0s` if your platform stops the traffic first, as with a `preStop` hook.',
+    ),
 }).transform(
-  whenValid(({ every, ...value }): BalancerSpec => ({ kind: 'balancer', ...value, everyUs: every })),
+  whenValid(
+    ({ every, lag, ...value }): BalancerSpec => ({ kind: 'balancer', ...value, everyUs: every, lagUs: lag }),
+  ),
 );
 
 const route = map({
@@ -185,7 +196,11 @@ function checkTarget(
 export const balancerKind: MachineKind<BalancerSpec> = {
   name: 'balancer',
   schema: balancerSchema,
-  write: ({ kind: _, everyUs, ...rest }) => ({ ...rest, every: formatDuration(everyUs) }),
+  write: ({ kind: _, everyUs, lagUs, ...rest }) => ({
+    ...rest,
+    every: formatDuration(everyUs),
+    lag: formatDuration(lagUs),
+  }),
   checkEntry: (name, { balancer }, machines, context) =>
     checkTarget(originOf(balancer).name, ['program'], machines, context, [name, 'balancer']),
 };

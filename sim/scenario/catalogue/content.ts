@@ -16,6 +16,7 @@ import type {
 } from '../../check/index.ts';
 import type { Shutdown } from '../../world/machines/shutdown.ts';
 import type { KeptConnection } from '../../world/programs/accesses.ts';
+import type { Forwarded } from '../../world/programs/deployments.ts';
 import type { Gate } from '../interruption.ts';
 import type { MachineKind } from '../machines/kind.ts';
 import type { Issue, Path } from '../problem.ts';
@@ -227,6 +228,8 @@ export interface FinishedRun {
   readonly faultTimeline: FaultTimeline;
   /** The graceful shutdowns of Node programs. `isDisturbed` means that another fault may have delayed the program's requests. */
   readonly shutdowns?: readonly (Shutdown & { readonly isDisturbed: boolean })[];
+  /** The requests that load balancers passed to one of several replicas, except those that a fault other than a deployment may have hit. */
+  readonly forwarded?: readonly Forwarded[];
   /** The service connections that requests still held after their response was sent. */
   readonly keptConnections?: readonly KeptConnection[];
   /** The workload that the clients ran. */

@@ -259,7 +259,10 @@ export class Machine implements MachineContext {
     if (shutdownPolicy === undefined) return;
     const fromUs = this.world.loop.nowUs;
     incarnation.stopping = { fromUs, before: { ...incarnation.state() }, afterwards: [] };
-    this.world.at(fromUs + Math.round(shutdownPolicy.graceMs * 1000), () => {
+    const killUs = fromUs + Math.round(shutdownPolicy.graceMs * 1000);
+    for (const listener of this.world.programs.deployments.listeners)
+      listener({ host: this.id, killUs, isOver: () => !incarnation.alive });
+    this.world.at(killUs, () => {
       if (!incarnation.alive) return;
       this.#recordShutdown(incarnation, true);
       this.kill('keep');

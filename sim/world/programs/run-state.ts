@@ -4,6 +4,7 @@ import type { StatementFacts } from '../events.ts';
 import type { Observers } from '../observers.ts';
 import { Absences } from './absences.ts';
 import { Accesses } from './accesses.ts';
+import { Deployments } from './deployments.ts';
 import { Disturbances } from './disturbances.ts';
 import { ExportedFunctions } from './exported.ts';
 import type { ProgramInspector } from './inspector.ts';
@@ -22,6 +23,7 @@ export class SharedRunState {
   readonly cleanUps: (() => void)[] = [];
   readonly setUp = new SetUp();
   readonly disturbances = new Disturbances(() => this.nowUs);
+  readonly deployments = new Deployments();
   readonly accesses = new Accesses();
   readonly absences = new Absences();
   readonly exported = new ExportedFunctions();

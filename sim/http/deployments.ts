@@ -1,0 +1,170 @@
+/** Judges deployments by what the clients of a load balancer saw. Times are in virtual microseconds. */
+import { groupBy } from '../check/collections.ts';
+import {
+  answerOf,
+  type DeploymentMistake,
+  failed,
+  type History,
+  inconclusive,
+  type Operation,
+  passed,
+  type Verdict,
+} from '../check/index.ts';
+import type { Forwarded, Release } from '../world/programs/deployments.ts';
+
+export const gracefulShutdown = 'graceful-shutdown';
+
+/** The clients of a workload or test. No machine of a scenario can have such a name. */
+export const isClient = (host: string): boolean => /^(c\d+|test)$/.test(host);
+
+export const afterSignal = (us: number): string =>
+  `${us < 1000 ? 'right' : `${(us / 1_000_000).toFixed(3)} s`} after SIGTERM`;
+
+/** Errors are blamed on a deployment if chance would put them all there less often than `proof`. Below `doubt`, a run cannot pass. */
+const chanceMax = { proof: 1e-5, doubt: 0.02 };
+/** A balancer without a lag has stopped sending well before the signal, so no request would have been on its way for this long. */
+const transitUs = 20_000;
+
+interface Request extends Forwarded {
+  /** The operation that has failed with it. */
+  readonly operation: Operation | undefined;
+  /** `late` if its client had given up before it ended. */
+  readonly failure: number | 'lost' | 'late' | undefined;
+  readonly endUs: number;
+  /** `starting` until a new replica has served the route once. */
+  readonly phase: 'stopping' | 'starting' | 'steady';
+}
+
+/**
+ * A request counts against a deployment if its replica was stopping or starting, its client saw it fail, and its route never fails in
+ * that way on a steady replica. One lost connection is enough. An error or a timeout could be a rare one that the service gives anyway,
+ * so these must be too many to be a coincidence.
+ * @param forwarded the requests that no other fault can have hit
+ */
+export function judgeDeployments(forwarded: readonly Forwarded[], history: History): Verdict {
+  if (!forwarded.some(({ to }) => to.stop !== undefined || to.isNew)) return passed;
+  const requests = classified(forwarded, history);
+  const steady = groupBy(
+    requests.filter(({ phase }) => phase === 'steady'),
+    ({ route }) => route,
+  );
+  const suspects = requests.filter(
+    ({ operation, phase, route, failure, lagUs, sentUs, to }) =>
+      operation !== undefined &&
+      phase !== 'steady' &&
+      !(phase === 'stopping' && lagUs === 0 && to.stop!.signalUs - sentUs < transitUs) &&
+      !steady.get(route)?.some((other) => other.failure === failure && other.end?.result !== 'expired'),
+  );
+  const lost = suspects.find(({ failure, phase }) => failure === 'lost' && phase === 'stopping');
+  if (lost !== undefined) return violationOf(lost, suspects, requests);
+  let verdict: Verdict = passed;
+  for (const group of groupBy(suspects, ({ phase }) => phase).values()) {
+    const [first] = group as [Request];
+    const chance = chanceOf(group, requests, steady);
+    if (chance < chanceMax.proof) return violationOf(first, suspects, requests);
+    if (chance < chanceMax.doubt)
+      verdict = inconclusive(
+        `${seen(first)} while ${first.to.host} was ${first.phase}, but there are too few requests to blame the deployment; raise the rate`,
+      );
+  }
+  return verdict;
+}
+
+function classified(forwarded: readonly Forwarded[], history: History): Request[] {
+  const unserved = history.filter((operation) =>
+    ['error', 'unavailable', 'disconnected', 'none'].includes(answerOf(operation)),
+  );
+  const served = new Map<Release, Set<string>>();
+  return forwarded.map((request) => {
+    const { caller = '', route, to, sentUs, end } = request;
+    const waiting = unserved.find(
+      ({ client, callUs, returnUs }) =>
+        (client === caller || !isClient(caller)) && callUs! <= sentUs && sentUs < (returnUs ?? 0),
+    );
+    const endedUs = end?.atUs ?? Number.POSITIVE_INFINITY;
+    const isLate = waiting !== undefined && waiting.returnUs! < endedUs;
+    const { result = 0 } = end ?? {};
+    const failure = isLate
+      ? 'late'
+      : typeof result !== 'number'
+        ? 'lost'
+        : result >= 500
+          ? result
+          : undefined;
+    const endUs = isLate ? waiting.returnUs! : (end?.atUs ?? sentUs);
+    const routes = served.get(to) ?? new Set();
+    if (failure === undefined && end !== undefined) served.set(to, routes.add(route));
+    const isStopping = to.stop !== undefined && to.stop.signalUs <= endUs;
+    const phase = isStopping ? 'stopping' : to.isNew && !routes.has(route) ? 'starting' : 'steady';
+    return { ...request, operation: failure === undefined ? undefined : waiting, failure, endUs, phase };
+  });
+}
+
+/**
+ * Fisher's exact test: the chance that all of a route's failures are among the requests that a deployment has affected, if any request
+ * were as likely to fail. A stopping replica is affected from its first failure on.
+ */
+function chanceOf(
+  failures: readonly Request[],
+  requests: readonly Request[],
+  steady: ReadonlyMap<string, readonly Request[]>,
+): number {
+  const affected = requests.filter(({ to, phase, endUs }) =>
+    failures.some((failure) => failure.to === to && failure.phase === phase && failure.endUs <= endUs),
+  );
+  let chance = 1;
+  for (const [route, { length }] of groupBy(failures, ({ route }) => route)) {
+    const count = affected.filter((request) => request.route === route).length;
+    const all = count + (steady.get(route)?.length ?? 0);
+    for (let drawn = 0; drawn < length; drawn += 1) chance *= (count - drawn) / (all - drawn);
+  }
+  return chance;
+}
+
+function seen({ route, operation }: Request): string {
+  const { kind, label } = operation!.answer ?? {};
+  return `${route} ${kind === 'disconnected' ? 'lost its connection' : `got ${label ?? 'no response'}`}`;
+}
+
+function violationOf(request: Request, suspects: readonly Request[], requests: readonly Request[]): Verdict {
+  const { to, operation, phase } = request;
+  const [mistake, reason] = diagnosisOf(request, requests);
+  const others = new Set(suspects.map((suspect) => suspect.operation)).size - 1;
+  const more = others === 0 ? '' : `; ${others} more failed as well`;
+  return failed({
+    check: gracefulShutdown,
+    message: `${seen(request)} during a deployment, because ${to.host} ${reason}${more}`,
+    about: {
+      operations: [operation!],
+      hosts: [to.host],
+      ...(phase === 'stopping' && { sinceUs: [to.stop!.signalUs] }),
+    },
+    atUs: operation!.returnUs!,
+    evidence: { type: 'deployment', mistake },
+    cause: { name: `${mistake} in a deployment`, severity: 'error' },
+  });
+}
+
+function diagnosisOf(
+  { to, phase, failure, sentUs, endUs, end }: Request,
+  requests: readonly Request[],
+): [DeploymentMistake, reason: string] {
+  if (phase === 'starting')
+    return ['early readiness', 'passed its health check before it could serve the request'];
+  const { signalUs, killUs } = to.stop!;
+  const when = afterSignal(endUs - signalUs);
+  if (endUs >= killUs) return ['slow shutdown', `was still working on it when it was killed, ${when}`];
+  if (end?.result === 'expired')
+    return ['closed keep-alive connection', 'closes idle connections sooner than the load balancer does'];
+  const servesOn = requests.some(
+    (other) => other.to === to && other.sentUs > endUs && other.end !== undefined && !other.failure,
+  );
+  if (end?.result === 'idle' && servesOn)
+    return [
+      'closed keep-alive connection',
+      'closed an idle connection that the load balancer was about to use',
+    ];
+  return sentUs < signalUs - transitUs || (endUs - sentUs > transitUs && failure !== 'late')
+    ? ['unfinished request', `had accepted it, and gave up on it ${when}`]
+    : ['early shutdown', `no longer served requests ${when}, when the load balancer still sent them`];
+}
