@@ -1,5 +1,5 @@
 /** Checks that fit any protocol. */
-import { duration } from '../../protocols/options.ts';
+import { duration, type OptionValues } from '../../protocols/options.ts';
 import {
   available,
   type During,
@@ -18,6 +18,7 @@ import {
   type Verdict,
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/index.ts';
+import type { FinishedRun } from '../../sim/scenario/catalogue/content.ts';
 import { grace } from '../../sim/scenario/catalogue/grace.ts';
 
 const isLinearizable: Check = {
@@ -85,23 +86,35 @@ const makesProgress: Check = {
     within: duration(3000, 'The maximum time allowed for recovery, and for each response.'),
     grace,
   },
-  judge(
-    { history, recoveryUs, hasRecovered, faultTimeline: { faults = [] } },
-    { within, grace: graceMs = 0 },
-  ) {
-    if (hasRecovered) return passed;
-    if (recoveryUs === undefined) return inconclusive('the run ended before its recovery phase');
-    const withinUs = Number(within) * 1000;
-    const dueUs = Math.max(recoveryUs.from + withinUs, recoveryUs.to - lastPartUs);
-    const firstFaultUs = faults[0]?.fromUs ?? Number.POSITIVE_INFINITY;
-    const served = () => serving(history, { recoveryUs, dueUs, firstFaultUs });
-    if (Number(graceMs) > 0) return served();
-    const inTime = progress({ withinUs }).judge(history, recoveryUs);
-    // Unless the workload classifies its answers, a refusal may be the right answer.
-    const more = history.some(({ answer }) => answer !== undefined) ? served() : passed;
-    return more.verdict === 'failed' && inTime.verdict !== 'failed' ? more : inTime;
+  judge(run, options) {
+    const verdict = judgeProgress(run, options);
+    const { reason, finding } = run.doubt ?? {};
+    const [violation] = verdict.verdict === 'failed' ? verdict.violations : [];
+    if (violation && !violation.about.operations?.every(({ answer }) => answer?.kind === 'rejected'))
+      return verdict;
+    if (reason !== undefined) return inconclusive(reason);
+    return violation && finding
+      ? failed({ ...violation, message: `${violation.message}; ${finding}` })
+      : verdict;
   },
 };
+
+function judgeProgress(
+  { history, recoveryUs, hasRecovered, faultTimeline: { faults = [] } }: FinishedRun,
+  { within, grace: graceMs = 0 }: OptionValues,
+): Verdict {
+  if (hasRecovered) return passed;
+  if (recoveryUs === undefined) return inconclusive('the run ended before its recovery phase');
+  const withinUs = Number(within) * 1000;
+  const dueUs = Math.max(recoveryUs.from + withinUs, recoveryUs.to - lastPartUs);
+  const firstFaultUs = faults[0]?.fromUs ?? Number.POSITIVE_INFINITY;
+  const served = () => serving(history, { recoveryUs, dueUs, firstFaultUs });
+  if (Number(graceMs) > 0) return served();
+  const inTime = progress({ withinUs }).judge(history, recoveryUs);
+  // Unless the workload classifies its answers, a refusal may be the right answer.
+  const more = history.some(({ answer }) => answer !== undefined) ? served() : passed;
+  return more.verdict === 'failed' && inTime.verdict !== 'failed' ? more : inTime;
+}
 
 const isAvailable: Check = {
   name: 'available',

@@ -187,7 +187,7 @@ export function finishedRun(run: Run): FinishedRun {
   const { core, phaseUs } = run.recovery;
   const { model } = workload;
   const { faults, endUs } = createFaultTimeline(run.faults.started, run.world.nowUs);
-  const { finalFaultsUs } = run.driving.report();
+  const { finalFaultsUs, doubt } = run.driving.report();
   return {
     isScripted: run.driver.isScripted,
 
@@ -202,6 +202,7 @@ export function finishedRun(run: Run): FinishedRun {
     recoveryUs: phaseUs,
     hasRecovered: run.recovery.hasEndedEarly,
     finalFaultsUs,
+    doubt,
     faultsEndUs: Math.max(durationUs, run.recovery.settledUs),
     plannedEndUs: Math.max((phaseUs?.from ?? 0) + recoveryUs, durationUs + recoveryUs),
   };

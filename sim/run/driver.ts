@@ -2,7 +2,7 @@
 import type { AnyProgram } from '../../protocols/host.ts';
 import type { Verdict, Violation } from '../check/index.ts';
 import type { Catalogue } from '../scenario/catalogue/catalogue.ts';
-import type { ConfiguredWorkload, SetUpFailure } from '../scenario/catalogue/content.ts';
+import type { ConfiguredWorkload, Doubt, SetUpFailure } from '../scenario/catalogue/content.ts';
 import type { System } from '../scenario/machines/system.ts';
 import type { Recorder } from './observing/recorder.ts';
 import type { ReadBackRecord } from './outcome.ts';
@@ -48,6 +48,7 @@ export type Step = () => void | Promise<void>;
 export interface DriverReport {
   /** Why the clients cannot begin, or have not yet. */
   readonly setUpFailure?: SetUpFailure | undefined;
+  readonly doubt?: Doubt | undefined;
   /** Why a driver that must finish has not. */
   readonly unfinished?: string | undefined;
   /** Present once the clients have begun to read back. */

@@ -29,6 +29,10 @@ export class CookieJar {
     return jar;
   }
 
+  get cookies(): readonly Cookie[] {
+    return this.#cookies;
+  }
+
   /** The operations from which its cookies come. */
   get sources(): string[] {
     return [...new Set(this.#cookies.flatMap(({ from }) => from ?? []))];

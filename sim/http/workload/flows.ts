@@ -56,6 +56,8 @@ export async function runAtRate(context: WorkloadContext, user: User, isStore: b
 export const readerOf = (user: User): Reader => ({
   perform: (invocation) => user.repeat(invocation),
   async readBack({ history, ask }) {
+    // Whether the service keeps its sessions has been judged by now.
+    user.logins?.trust();
     const keys = [...new Set(history.flatMap(({ key }) => key ?? []))];
     for (const { name: f, isRead, variables } of usable(user, user.plan.flows).flatMap(
       ({ steps }) => steps,

@@ -10,7 +10,7 @@ import { isSuccess, type User, unlisted } from './user.ts';
  * The argument passed to the functions in a `workload.run` module.
  *
  * The module's default export performs one turn for a client. The module can also export `setup`, which runs once beforehand, and
- * `login`, which runs once for each client.
+ * `login`, which runs once for each client, and again whenever its session has expired.
  *
  * @example
  * import type { HttpClient } from 'skerry';
@@ -78,20 +78,24 @@ function clientOf(
   };
 }
 
-/** Runs `setup` or `login`, and keeps what it returns with the identity. */
+/**
+ * Runs `setup` or `login`, and keeps what it returns with the identity.
+ * @param lateLabel what the labels of its requests begin with, if the client is logging in again
+ */
 export async function prepare(
   user: User,
   identity: Identity,
   functions: WorkloadFunctions,
   name: 'setup' | 'login',
+  lateLabel?: string,
 ): Promise<SetUpFailure | undefined> {
   const path = ['workload', 'run'];
   let count = 0;
   let refusal: string | undefined;
   const client = clientOf(user, async (request) => {
     count += 1;
-    const label = `${user.host.id}.${name}/${count}`;
-    const response = await sendUnrecorded(user, identity, request, label);
+    const label = `${lateLabel ?? `${user.host.id}.${name}`}/${count}`;
+    const response = await sendUnrecorded(user, identity, request, label, lateLabel !== undefined);
     refusal = isSuccess(response)
       ? undefined
       : `${request.method} ${request.url} got ${response.answer.label}`;
@@ -120,6 +124,8 @@ export async function runTurns(
   const { host, references } = user;
   for (;;) {
     await think();
+    // A turn keeps the session with which it begins.
+    await user.logins?.renew();
     const labels: string[] = [];
     let hasFailed = false;
     const exchange = async (outgoing: Outgoing): Promise<Exchanged> => {

@@ -47,6 +47,8 @@ export interface Note extends Pick<OperationTraits, 'sent' | 'route' | 'idempote
 
   /** It belongs to `setup` or `login`. */
   readonly isSetUp?: true;
+  /** For such a request: the values with which it was filled. */
+  values?: Values;
   /** The cookies that it has sent, and those that it has received. */
   readonly jar?: CookieJar;
   response?: Received;
@@ -62,6 +64,10 @@ export class Memory {
   /** By variable: each capture with the bindings that belong to it, the latest last. */
   readonly #captures = new Map<string, Bindings[]>();
   readonly #identities = new Map<HostId, Identity>();
+
+  get identities(): Identity[] {
+    return [...this.#identities.values()];
+  }
 
   identityOf(client: HostId): Identity {
     if (!this.#identities.has(client)) this.#identities.set(client, newIdentity());
@@ -120,7 +126,7 @@ export class Memory {
   }
 }
 
-const newIdentity = (): Identity => ({
+export const newIdentity = (): Identity => ({
   jar: new CookieJar(),
   values: {},
   renewed: {},

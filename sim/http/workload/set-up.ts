@@ -14,6 +14,8 @@ import { isSuccess, type User } from './user.ts';
 const bootMs = 10;
 /** Programs may take this long to start. */
 const startMs = 60_000;
+/** How long a client waits for a response when it logs in again. */
+const lateLoginMs = 5000;
 /** A service that has just started may still wait for its database. */
 const warmUp = { attempts: 20, pauseMs: 250 };
 
@@ -38,17 +40,21 @@ export async function awaitPrograms(user: User): Promise<SetUpFailure | undefine
   return undefined;
 }
 
-/** Sends a request without recording it, and again while the service is not ready. Later operations may refer to its response. */
+/**
+ * Sends a request without recording it, and again while the service is not ready. Later operations may refer to its response.
+ * @param isLate whether the run is under way. Faults may then strike it, so it is sent once and not waited for long
+ */
 export async function sendUnrecorded(
   user: User,
   identity: Identity,
   request: Outgoing,
   label: string,
+  isLate = false,
 ): Promise<Received> {
-  const sender = { ...user.sender(identity), timeoutMs: startMs };
+  const sender = { ...user.sender(identity), timeoutMs: isLate ? lateLoginMs : startMs };
   let serverError: Received | undefined;
   for (let attempt = 1; ; attempt += 1) {
-    const isLast = attempt === warmUp.attempts;
+    const isLast = isLate || attempt === warmUp.attempts;
     const received = await send(sender, request).catch((error) => {
       if (isLast || !isRefused(error)) throw error;
     });
@@ -86,6 +92,7 @@ export async function sendInOrder(
       if (isServerFailure(response.answer.kind)) return { path, message };
       return { path, message, hint: `if that is expected, write status: ${response.status}` };
     }
+    memory.notes.get(label)!.values = values;
     const failure = missingCapture(request, response, true);
     if (failure !== undefined) return failure;
     for (const [name, query] of Object.entries(capture)) {

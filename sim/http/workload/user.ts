@@ -15,6 +15,7 @@ import type { RequestPlan, RequestTemplate } from '../requests/plan.ts';
 import { find } from '../responses/captures.ts';
 import { modelReply, wholeReply } from '../responses/replies.ts';
 import { variablesIn } from '../template.ts';
+import type { Answered } from './expiry.ts';
 import { type Bindings, createMemory, type Identity, type Memory, type Note } from './memory.ts';
 import { References } from './references.ts';
 import { contextOf, Variables } from './variables.ts';
@@ -86,6 +87,8 @@ export class User {
   readonly memory: Memory;
   readonly variables: Variables;
   readonly references: References;
+  /** Absent if the client never logs in again. */
+  logins?: { observe(answered: Answered): void; renew(): Promise<void>; trust(): void };
   readonly #context: WorkloadContext<ProgramClient>;
   readonly #recordsResponses: boolean;
   readonly #refusals: UserOptions['refusals'];
@@ -221,12 +224,15 @@ export class User {
         isRefusal: refusals?.includes(response.status) === true,
       });
     };
+    const sentMs = this.#context.elapsedMs();
     const reply = await gate(label, () => this.#record(recorded, exchange));
     const { response, error } = result;
     if (response === undefined) return { label, bindings: chosen, error };
     note.response = response;
     identity.jar.adopt(jar, label);
     const captured = isSuccess(response) ? this.#capture(request, label, chosen, note) : {};
+    this.logins?.observe({ f, isRead, sentMs, status: response.status, isSuccess: isSuccess(response) });
+    if (this.logins !== undefined && original === undefined) await this.logins.renew();
     return { label, bindings: { ...chosen, ...captured }, response, reply };
   }
 

@@ -12,9 +12,10 @@ import { timeoutOption } from '../../scenario/temporary.ts';
 import { patientAnswers } from '../checks.ts';
 import { requestIssues } from '../requests/issues.ts';
 import { type RequestSettings, requestKeys } from '../requests/notation.ts';
-import { isKeyValueStore, planRequests, type RequestPlan } from '../requests/plan.ts';
+import { isKeyValueStore, planRequests } from '../requests/plan.ts';
 import { readerOf, runAtRate } from './flows.ts';
 import { prepare, runTurns, type WorkloadFunctions } from './functions.ts';
+import { expiryOf, Logins } from './logins.ts';
 import { createMemory } from './memory.ts';
 import { serialSupportOf } from './serial-support.ts';
 import { awaitPrograms, sendInOrder, tryCaptures } from './set-up.ts';
@@ -60,13 +61,17 @@ function configure(
   const refusals = spec.model === undefined || recordsResponses ? undefined : (settings.refusals ?? []);
   const userOn = (context: Context, host: Host<never>) =>
     new User(context, host, { plan, recordsResponses, refusals });
-  const clientOn = (context: Context, host: Host<never>) => {
+  const hasLogin = (settings.setup ?? settings.login ?? settings.run) !== undefined;
+  const clientOn = (context: Context, host: Host<never>, logsInAgain = true) => {
     const user = userOn(context, host);
+    if (hasLogin && logsInAgain) user.logins = new Logins(context, user, functionsOf(context));
+    // `model: self` does not check progress, and finds lost sessions in its experiments.
+    if (recordsResponses) user.logins?.trust();
     if (refusals !== undefined) context.offerReader?.(host, readerOf(user));
     return user;
   };
   const isStore = isKeyValueStore(plan, spec);
-  const hasSetUp = recordsResponses || (settings.setup ?? settings.login ?? settings.run) !== undefined;
+  const hasSetUp = recordsResponses || hasLogin;
   const functionsOf = (context: Context) => instantiate && context.shared!(instantiate);
 
   return {
@@ -79,7 +84,9 @@ function configure(
     requiredOperations: plan.flows.flatMap((flow) =>
       flow.weight === 0 ? [] : flow.steps.map(({ name }) => name),
     ),
-    ...(hasSetUp && { setUp: (context, host) => setUp(userOn(context, host), plan, functionsOf(context)) }),
+    ...(hasSetUp && {
+      setUp: (context, host) => setUp(context, userOn(context, host), functionsOf(context)),
+    }),
     async tryOut(context, host) {
       // Without a set-up, requests may be meant to go unanswered. The programs only get the time to start.
       if (!hasSetUp) await awaitPrograms(userOn(context, host));
@@ -95,17 +102,19 @@ function configure(
         : runTurns(user, functions, () => think(context, host));
     },
     performer(context, host) {
-      const user = clientOn(context, host);
+      // A login would disturb an experiment. Once sessions have run out, experiments go on in a new world.
+      const user = clientOn(context, host, !recordsResponses);
       return (invocation, gate) => user.repeat(invocation, gate);
     },
+    ...(hasLogin && { doubtOf: (context) => expiryOf(context).doubt }),
     routeOf: (context, id) => context.shared!(createMemory).notes.get(id)?.route,
     ...(recordsResponses && { serial: serialSupportOf(plan, spec) }),
   };
 }
 
 /** The first client waits for the programs and sends `setup`. Then each client sends `login`. */
-async function setUp(user: User, plan: RequestPlan, functions: WorkloadFunctions | undefined) {
-  const { host, memory } = user;
+async function setUp(context: Context, user: User, functions: WorkloadFunctions | undefined) {
+  const { host, memory, plan } = user;
   const stage = (name: 'setup' | 'login', identity = memory.setup) =>
     functions === undefined
       ? sendInOrder(user, identity, plan[name])
@@ -114,5 +123,7 @@ async function setUp(user: User, plan: RequestPlan, functions: WorkloadFunctions
   const identity = memory.identityOf(host.id);
   // Without logins of their own, all clients share that of the set-up.
   if (plan.login.length === 0 && functions?.login === undefined) identity.jar = memory.setup.jar.copy();
-  return failure ?? stage('login', identity);
+  const mistake = failure ?? (await stage('login', identity));
+  if (mistake === undefined) new Logins(context, user, functions).begin();
+  return mistake;
 }

@@ -25,6 +25,7 @@ export function driveClients(clients: Clients, program: AnyProgram): ActiveDrive
     routeOf: (id) => clients.run.workload.routeOf?.(clients.context, id),
     report: () => ({
       setUpFailure: clients.setUpFailure,
+      doubt: clients.run.workload.doubtOf?.(clients.context),
       readBack: readBack.record,
       finalFaultsUs: readBack.finalFaultsUs,
     }),

@@ -27,7 +27,7 @@ export class Extension {
       recovery.phaseUs = { from: settledUs, to: settledUs + recoveryUs };
       return recovery.phaseUs.to;
     }
-    const graceFromUs = phaseUs.from + recoveryUs;
+    const graceFromUs = Math.max(phaseUs.from + recoveryUs, this.#run.driving.report().doubt?.untilUs ?? 0);
     const waiting = checks
       .waiting(finishedRun(this.#run))
       .filter(({ graceUs }) => graceFromUs + graceUs > world.nowUs);

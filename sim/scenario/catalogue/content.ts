@@ -108,8 +108,20 @@ export interface ConfiguredWorkload<Client = unknown> extends Workload<Client> {
   tryOut?(context: WorkloadContext<Client>, host: Host<never>): Promise<SetUpFailure | undefined>;
   /** The route of the operation with this id, without concrete values: `POST /orders/{order}`. */
   routeOf?(context: WorkloadContext<Client>, id: string): string | undefined;
+  /** What the clients cannot tell yet. */
+  doubtOf?(context: WorkloadContext<Client>): Doubt;
   /** Without it, `model: self` watches what clients do, and takes the operations `get` and `read` for reads. */
   readonly serial?: SerialSupport<WorkloadContext<Client>>;
+}
+
+/** Whether the rejections that clients have met are the fault of the system. They are not if a login has merely expired. */
+export interface Doubt {
+  /** Why that is unknown. Absent if nothing is in doubt. */
+  readonly reason?: string;
+  /** What the clients have found out, if the system is to blame. */
+  readonly finding?: string;
+  /** The clients need the run to go on until this time to find out, in virtual microseconds. */
+  readonly untilUs: number;
 }
 
 /** Defines the final reads, in which one client reads back the data that was acknowledged to all clients during the run. */
@@ -248,6 +260,8 @@ export interface FinishedRun {
   readonly faultsEndUs?: number;
   /** Whether the operations came from a script or test body, which may be too short to provide any evidence. */
   readonly isScripted?: boolean;
+  /** Whether the system is to blame for rejecting operations. */
+  readonly doubt?: Doubt | undefined;
   /** Whether the recovery phase ended early because every client and every kind of operation had succeeded again. */
   readonly hasRecovered?: boolean;
 }

@@ -1,0 +1,220 @@
+/**
+ * Decides when clients log in again. A refusal looks the same whether a session has expired or the service has lost it. So clients
+ * log in again on trust, and once the faults are over, one of them leaves a new session unused until it is as old as the refused one
+ * was. If the service still accepts it, age was not the reason, and clients go back to the sessions that it has lost.
+ *
+ * Times are in milliseconds since the start of the run.
+ */
+import type { Doubt } from '../../scenario/catalogue/content.ts';
+
+/** What a client presents to the service. */
+export interface Credentials {
+  /** Makes the client use them. */
+  use(): void;
+  /** Whether their tokens and cookies say that they have run out. Undefined if they do not say when they do. */
+  haveExpired(): boolean | undefined;
+}
+
+/** A response to a request that was sent with a login. */
+export interface Answered {
+  /** The name of the operation. */
+  readonly f: string;
+  readonly isRead: boolean;
+  readonly status: number;
+  readonly isSuccess: boolean;
+  readonly sentMs: number;
+}
+
+/** The login of one client, or the one that all clients share. */
+export interface Login {
+  readonly client: string;
+  credentials: Credentials;
+  sinceMs: number;
+  /** When each kind of write has last succeeded in this session. */
+  readonly writes: Map<string, number>;
+  /** The first refusal since the session last worked. */
+  refusal?: { readonly f: string; readonly status: number; readonly atMs: number } | undefined;
+  /** The youngest of its sessions that was replaced on trust. */
+  suspect?:
+    | { readonly credentials: Credentials; readonly ageMs: number; readonly status: number }
+    | undefined;
+  /** Why the last attempt to log in again has not worked. */
+  failure?: string | undefined;
+  /** The service has lost its session. */
+  isLost?: boolean;
+  isRenewing?: boolean;
+}
+
+/** 401 is the status for missing credentials (RFC 9110, §15.5.2), but many services use 403. */
+const [unauthorized, forbidden] = [401, 403];
+/** No session is taken to be shorter. Tokens count in whole seconds, so ages are no more exact than this either. */
+const secondMs = 1000;
+/** A write is only taken for a logout if a refusal follows it within this time. */
+const logoutMs = 5000;
+/** For so long after clients have gone back to their lost sessions, the last requests of a run still include earlier successes. */
+const aftermathMs = 10_000;
+
+export class Expiry {
+  /** Whether every refusal may be taken for an expiry, because that has been shown or no check depends on it. */
+  isTrusted = false;
+  readonly #nowMs: () => number;
+  readonly #logins: Login[] = [];
+  /** The operations that have succeeded, those among them that were refused later, and those that get 403 with a valid session. */
+  readonly #worked = new Set<string>();
+  readonly #guarded = new Set<string>();
+  readonly #forbidden = new Set<string>();
+  /** For each kind of write, the operations that have succeeded after it in the same session. `*` is any other write. */
+  readonly #followers = new Map<string, Set<string>>();
+  /** The login whose new session is left unused until `readyMs`. */
+  #control: { readonly login: Login; readonly ageMs: number; unused?: Credentials | undefined } | undefined;
+  #readyMs = 0;
+  #lostMs = Number.NEGATIVE_INFINITY;
+
+  constructor(nowMs: () => number) {
+    this.#nowMs = nowMs;
+  }
+
+  add(client: string, credentials: Credentials): Login {
+    const login = { client, credentials, sinceMs: this.#nowMs(), writes: new Map() };
+    this.#logins.push(login);
+    return login;
+  }
+
+  observe(login: Login, { f, isRead, status, isSuccess, sentMs }: Answered): void {
+    const isControl = this.#control?.login === login;
+    if (sentMs < login.sinceMs || (isControl && this.#control!.unused)) return;
+    const isDecisive = isControl && this.#guarded.has(f);
+    if (isSuccess) {
+      this.#worked.add(f);
+      for (const [write, atMs] of login.writes)
+        if (atMs <= sentMs)
+          this.#followers
+            .get(write)!
+            .add(f)
+            .add(isRead || write === f ? f : '*');
+      if (!isRead) login.writes.set(f, this.#nowMs());
+      if (!this.#followers.has(f)) this.#followers.set(f, new Set());
+      if (login.refusal?.f === f && login.refusal.atMs <= sentMs) this.#excuse(login);
+      if (this.#guarded.has(f)) login.isLost = false;
+      if (isDecisive) this.#convict();
+    } else if (status === unauthorized || (status === forbidden && !this.#forbidden.has(f))) {
+      const isYoung = this.#nowMs() - login.sinceMs < secondMs && !isControl && !login.isLost;
+      if (isYoung && status === forbidden) this.#forbid(f);
+      // 403 for a request that has never worked says nothing about the session.
+      if (isYoung || !(this.#worked.has(f) || status === unauthorized)) return;
+      this.#guarded.add(f);
+      login.refusal ??= { f, status, atMs: this.#nowMs() };
+      if (!isDecisive) return;
+      this.#control = undefined;
+      if (!this.#hasLoggedOut(login)) this.isTrusted = true;
+      login.suspect = undefined;
+    }
+  }
+
+  /** The session works again, so its refusal had another reason. */
+  #excuse(login: Login): void {
+    if (login.refusal!.status === forbidden) this.#forbid(login.refusal!.f);
+    Object.assign(login, { refusal: undefined, failure: undefined });
+  }
+
+  #forbid(f: string): void {
+    this.#forbidden.add(f);
+    this.#guarded.delete(f);
+    for (const login of this.#logins) if (login.suspect?.status === forbidden) login.suspect = undefined;
+  }
+
+  /** Sessions last longer than the youngest suspect did, and than those that were refused at about its age. */
+  #convict(): void {
+    const ageMsMax = 1.25 * this.#control!.ageMs + 2 * secondMs;
+    this.#control = undefined;
+    this.#lostMs = this.#nowMs();
+    for (const login of this.#logins) {
+      if (login.suspect === undefined || login.suspect.ageMs > ageMsMax) continue;
+      this.#switch(login, login.suspect.credentials);
+      Object.assign(login, { suspect: undefined, isLost: true });
+    }
+  }
+
+  /** Whether the refusal has followed a kind of write after which no session has ever been seen to work. */
+  #hasLoggedOut({ writes, refusal }: Login): boolean {
+    return [...writes].some(([write, atMs]) => {
+      const followers = this.#followers.get(write)!;
+      const isRecent = refusal !== undefined && refusal.atMs - atMs < logoutMs;
+      return isRecent && !followers.has('*') && !followers.has(refusal.f);
+    });
+  }
+
+  #switch(login: Login, credentials: Credentials): void {
+    credentials.use();
+    login.writes.clear();
+    Object.assign(login, { credentials, sinceMs: this.#nowMs(), refusal: undefined, failure: undefined });
+  }
+
+  /**
+   * Logs in again if that is due. To be called between the operations of a client.
+   * @param logIn resolves with new credentials, or with what has gone wrong
+   */
+  async renew(
+    login: Login,
+    areFaultsOver: boolean,
+    logIn: () => Promise<Credentials | string>,
+  ): Promise<void> {
+    const control = this.#control;
+    if (control?.login === login && control.unused && (this.isTrusted || this.#nowMs() >= this.#readyMs)) {
+      this.#switch(login, control.unused);
+      control.unused = undefined;
+      if (this.isTrusted) this.#control = undefined;
+    }
+    if (login.isRenewing || login.isLost || this.#control?.login === login) return;
+    const { credentials, refusal, sinceMs } = login;
+    const hasExpired = this.#nowMs() - sinceMs >= secondMs && credentials.haveExpired();
+    const isRefused = refusal !== undefined && !this.#hasLoggedOut(login);
+    const isControl = areFaultsOver && this.#control === undefined && this.#youngestSuspect() === login;
+    if (!hasExpired && !isRefused && !isControl) return;
+
+    login.isRenewing = true;
+    const next = await logIn();
+    login.isRenewing = false;
+    if (login.isLost) return;
+    if (typeof next === 'string') {
+      // Credentials that say that they are still valid have not expired.
+      if (hasExpired !== false) login.failure = next;
+    } else if (isControl && this.#control === undefined && login.suspect !== undefined) {
+      const { ageMs, credentials: refused } = login.suspect;
+      // Some services end a user's earlier sessions, so only the refused one is sure to stay as it is.
+      this.#switch(login, refused);
+      this.#control = { login, ageMs, unused: next };
+      this.#readyMs = this.#nowMs() + ageMs + secondMs;
+    } else {
+      const ageMs = (refusal?.atMs ?? 0) - sinceMs;
+      if (isRefused && !hasExpired && !(login.suspect && login.suspect.ageMs <= ageMs))
+        login.suspect = { credentials, ageMs, status: refusal.status };
+      this.#switch(login, next);
+    }
+  }
+
+  #youngestSuspect(): Login | undefined {
+    const suspects = this.isTrusted ? [] : this.#logins.filter(({ suspect }) => suspect !== undefined);
+    return suspects.sort((left, right) => left.suspect!.ageMs - right.suspect!.ageMs)[0];
+  }
+
+  get doubt(): Doubt {
+    const untilUs = 1000 * this.#readyMs;
+    const { client, failure } = this.#logins.find((login) => login.failure !== undefined) ?? {};
+    if (failure !== undefined)
+      return {
+        untilUs,
+        reason: `the login of ${client} has expired or was lost, and logging in again failed: ${failure}`,
+      };
+    if (this.#youngestSuspect() !== undefined || this.#nowMs() < this.#lostMs + aftermathMs)
+      return {
+        untilUs,
+        reason: 'the run was too short to show whether a login has expired or the service has lost it',
+      };
+    if (!this.#logins.some(({ isLost }) => isLost)) return { untilUs };
+    return {
+      untilUs,
+      finding: 'the service has lost sessions: they were refused at an age at which a new one still worked',
+    };
+  }
+}

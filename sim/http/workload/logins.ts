@@ -1,0 +1,179 @@
+/** How clients log in again. `expiry.ts` decides when. */
+import type { WorkloadContext } from '../../scenario/catalogue/content.ts';
+import type { CookieJar } from '../client/cookies.ts';
+import { parsed, type Received } from '../messages.ts';
+import { fill } from '../requests/fill.ts';
+import type { RequestTemplate } from '../requests/plan.ts';
+import { find } from '../responses/captures.ts';
+import { variablesIn } from '../template.ts';
+import { type Answered, type Credentials, Expiry, type Login } from './expiry.ts';
+import { prepare, type WorkloadFunctions } from './functions.ts';
+import { type Identity, newIdentity } from './memory.ts';
+import { sendUnrecorded } from './set-up.ts';
+import { isSuccess, type User } from './user.ts';
+
+type Secrets = Pick<Identity, 'values' | 'jar'>;
+
+const createState = (): { expiry?: Expiry; readonly logins: Map<Identity, Login> } => ({ logins: new Map() });
+
+export function expiryOf(context: WorkloadContext): Expiry {
+  const state = context.shared!(createState);
+  state.expiry ??= new Expiry(context.elapsedMs);
+  return state.expiry;
+}
+
+/** When a JSON Web Token in a text expires (RFC 7519, §4.1.4), in milliseconds since 1970. Infinite without one. */
+function tokenEndMs(text = ''): number {
+  const claims = /eyJ[\w-]+\.(eyJ[\w-]+)\./.exec(text)?.[1];
+  try {
+    const { exp } = Object(parsed(atob(claims!.replaceAll('-', '+').replaceAll('_', '/'))));
+    return typeof exp === 'number' ? exp * 1000 : Number.POSITIVE_INFINITY;
+  } catch {
+    return Number.POSITIVE_INFINITY;
+  }
+}
+
+/** Keeps one client logged in. */
+export class Logins {
+  readonly #context: WorkloadContext;
+  readonly #user: User;
+  readonly #functions: WorkloadFunctions | undefined;
+  readonly #expiry: Expiry;
+  /** Whose login the client uses: its own, or that of the set-up. */
+  readonly #holder: Identity;
+  /** The variables that hold tokens: those that the set-up or the login captures and that go into headers. */
+  readonly #tokens: readonly string[];
+
+  constructor(context: WorkloadContext, user: User, functions: WorkloadFunctions | undefined) {
+    const { plan, memory, host } = user;
+    this.#context = context;
+    this.#user = user;
+    this.#functions = functions;
+    this.#expiry = expiryOf(context);
+    this.#holder = plan.login.length > 0 || functions?.login ? memory.identityOf(host.id) : memory.setup;
+    const inHeaders = variablesIn(plan.flows.flatMap(({ steps }) => steps.map(({ headers }) => headers)));
+    const captured = [...plan.setup, ...plan.login].flatMap(({ capture }) => Object.keys(capture));
+    this.#tokens = functions ? ['returned'] : captured.filter((name) => inHeaders.includes(name));
+  }
+
+  /** To be called after the client's set-up. */
+  begin(): void {
+    const { logins } = this.#context.shared!(createState);
+    const { memory, host } = this.#user;
+    const values = { ...(!this.#functions && memory.setup.values), ...this.#holder.values };
+    const secrets = { values, jar: this.#holder.jar };
+    if (!logins.has(this.#holder) && this.#endsOf(secrets.values, secrets.jar).length > 0)
+      logins.set(this.#holder, this.#expiry.add(host.id, this.#credentialsOf(secrets)));
+  }
+
+  get #login(): Login | undefined {
+    return this.#context.shared!(createState).logins.get(this.#holder);
+  }
+
+  observe(answered: Answered): void {
+    if (this.#login !== undefined) this.#expiry.observe(this.#login, answered);
+  }
+
+  /** From now on, every refusal counts as an expiry. */
+  trust(): void {
+    this.#expiry.isTrusted = true;
+  }
+
+  /** Logs in again if that is due. */
+  async renew(): Promise<void> {
+    if (this.#login === undefined) return;
+    await this.#expiry.renew(this.#login, this.#context.isRecovering === true, async () => {
+      this.#user.host.log('logs in again');
+      const identity = newIdentity();
+      const label = `${this.#user.host.id}.login@${this.#context.elapsedMs()}`;
+      const failure = await (this.#functions ? this.#call(identity, label) : this.#resend(identity, label));
+      return failure ?? this.#credentialsOf(identity);
+    });
+  }
+
+  async #call(identity: Identity, label: string): Promise<string | undefined> {
+    if (this.#functions!.login === undefined)
+      return 'only a function called login is repeated, and there is none';
+    return (await prepare(this.#user, identity, this.#functions!, 'login', label))?.message;
+  }
+
+  /**
+   * Other requests of a login may create data, which must not happen twice. So this repeats only the last request that has given each
+   * token or cookie, and the reads before it. If one of them is refused, as a second sign-up is, the requests after it may log in.
+   */
+  async #resend(identity: Identity, label: string): Promise<string | undefined> {
+    const { plan, memory, host, variables } = this.#user;
+    const isShared = this.#holder === memory.setup;
+    const steps = [...plan.setup, ...plan.login].map((request) => {
+      const isSetUp = plan.setup.includes(request);
+      const { response, values } = memory.notes.get(isSetUp ? request.name : `${host.id}.${request.name}`)!;
+      const cookies = isSetUp && !isShared ? [] : response!.headers.getSetCookie();
+      const tokens = Object.keys(request.capture).filter((name) => this.#tokens.includes(name));
+      return { request, values, gives: [...tokens, ...cookies.map((cookie) => cookie.replace(/=.*/, '='))] };
+    });
+    const isSource = (at: number) =>
+      steps[at]!.gives.some((name) => !steps.slice(at + 1).some(({ gives }) => gives.includes(name)));
+    const last = steps.findLastIndex((_, at) => isSource(at));
+    let failure: string | undefined;
+    let isUnfinished = false;
+    for (const [at, { request, values }] of steps.entries()) {
+      if (!isSource(at) && !(request.isRead ? at < last : isUnfinished)) continue;
+      const known = { ...values, ...variables.knownValues(host.id), ...identity.values };
+      const outgoing = fill(request, known, plan.target);
+      const response = await sendUnrecorded(this.#user, identity, outgoing, label, true).catch(
+        () => undefined,
+      );
+      const hasWorked = response !== undefined && isSuccess(response);
+      if (!hasWorked)
+        failure ??= `${outgoing.method} ${outgoing.url} got ${response?.answer.label ?? 'no response'}`;
+      if (response === undefined || response.status > 500) return failure;
+      const captured = hasWorked ? this.#capture(request, response, identity) : false;
+      const hasLoggedIn = hasWorked && !request.isRead && (captured || response.changesCookies);
+      if (hasLoggedIn) failure = undefined;
+      // A page that sets a cookie may come before a login that keeps the cookie.
+      isUnfinished = failure !== undefined || (request.isRead && response.changesCookies);
+    }
+    return failure;
+  }
+
+  /** Returns whether the response has a token. */
+  #capture({ capture, isRead }: RequestTemplate, response: Received, { values }: Identity): boolean {
+    const names = Object.keys(capture).filter((name) => isRead || this.#tokens.includes(name));
+    for (const name of names) {
+      const value = find(capture[name]!, response)?.[0]?.value;
+      if (value !== undefined) values[name] = value;
+    }
+    return names.some((name) => name in values);
+  }
+
+  /** When each token and cookie says that it ends. */
+  #endsOf(values: Secrets['values'], jar: CookieJar): number[] {
+    return [
+      ...this.#tokens.flatMap((name) =>
+        values[name] === undefined ? [] : tokenEndMs(JSON.stringify(values[name])),
+      ),
+      // A cookie that an operation has set or removed may stand for a logout.
+      ...jar.cookies.map(({ value, expiresMs, from }) =>
+        from === undefined ? Math.min(expiresMs, tokenEndMs(value)) : Number.POSITIVE_INFINITY,
+      ),
+    ];
+  }
+
+  #credentialsOf({ values, jar: given }: Secrets): Credentials {
+    const { memory, host } = this.#user;
+    const [holder, jar] = [this.#holder, given.copy()];
+    const tokens = Object.fromEntries(Object.entries(values).filter(([name]) => this.#tokens.includes(name)));
+    return {
+      use() {
+        Object.assign(holder.values, tokens);
+        for (const identity of holder === memory.setup ? memory.identities : [holder])
+          Object.assign(identity, { jar: jar.copy(), firstJar: jar.copy(), renewed: {} });
+      },
+      haveExpired: () => {
+        const { jar: present, renewed } = memory.identityOf(host.id);
+        const endMs = Math.max(...this.#endsOf({ ...tokens, ...memory.valuesOf(renewed) }, present));
+        return Number.isFinite(endMs) ? endMs <= host.clock.now() : undefined;
+      },
+    };
+  }
+}
