@@ -59,7 +59,8 @@ function rightIn({ record }: Outcome, races: readonly RaceCase[]): string[] {
 }
 
 test('every page has a case', () => {
-  expect(readdirSync('docs/races').sort()).toEqual(patterns.map(fileOf).sort());
+  // `test/http/servers/deployments.test.ts` has the case for dropped requests.
+  expect(readdirSync('docs/races').sort()).toEqual([...patterns, 'dropped requests'].map(fileOf).sort());
 });
 
 test.each(patterns)('the page about %s quotes fixes as fixes, and bugs as bugs', (pattern) => {

@@ -37,7 +37,7 @@ test('passes over a replica that accepts no connection, but does not repeat a re
   inWorld(
     { api: { ...api, env: { DELAY: 100 } }, lb: { balancer: lb.balancer, every: '1m' } },
     async (world) => {
-      world.kill('api1');
+      world.kill('api1', { storage: 'keep' });
       expect(await answers(world)).toEqual(['api2 v1', 'api2 v1']);
       const response = world.fetch('http://lb:8080/');
       await world.sleep('50ms');
@@ -47,21 +47,43 @@ test('passes over a replica that accepts no connection, but does not repeat a re
     },
   ));
 
+test('reuses its connections, and lets go of those that a replica closes when they have been idle', () =>
+  inWorld({ api: { run: api.run } }, async (world) => {
+    const port = async () => (await world.fetch('http://lb:8080/port')).json();
+    const first = await port();
+    expect(await port()).toBe(first);
+    await world.sleep('7s');
+    expect(await port()).toBeGreaterThan(first as number);
+  }));
+
+test.each([
+  ['2s', ['api1 v1', 'api2 v1']],
+  ['0s', ['api2 v1', 'api2 v1']],
+])('with a lag of %s, the requests a second after SIGTERM go to %j', (lag, expected) =>
+  inWorld({ api: { ...api, env: { STOP: 'wait' } }, lb: { ...lb, lag } }, async (world) => {
+    world.fault({ restart: { targets: ['api1'] } });
+    await world.sleep('1s');
+    expect(await answers(world)).toEqual(expected);
+    await world.sleep('1100ms');
+    expect(await answers(world)).toEqual(['api2 v1', 'api2 v1']);
+  }),
+);
+
 test('a rolling deployment replaces the version, and a crash does not', () =>
   inWorld({ api: { ...api, upgrade: { run: api.run, env: { VERSION: 2 } } } }, async (world) => {
     world.fault({ restart: { targets: ['api1'], how: 'crash' } });
     await world.sleep('2s');
     expect(await answers(world)).toEqual(['api1 v1', 'api2 v1']);
     world.fault({ restart: { targets: ['api1', 'api2'], gap: '3s' } });
-    await world.sleep('2s');
+    await world.sleep('2500ms');
     expect(await answers(world)).toEqual(['api1 v2', 'api2 v1']);
     await world.sleep('3s');
     expect(await answers(world)).toEqual(['api1 v2', 'api2 v2']);
   }));
 
-test('replicas that finish their requests pass the default checks behind it, under faults', async () => {
+test('replicas that shut down gracefully pass the default checks behind it, under faults', async () => {
   const scenario = {
-    machines: { api: { ...api, env: { DELAY: 200, STOP: 'drain' } }, lb: { balancer: lb.balancer } },
+    machines: { api: { ...api, env: { DELAY: 200, STOP: 'wait' } }, lb: { balancer: lb.balancer } },
     workload: { clients: 2, rate: 4, requests: { read: 'GET http://lb:8080/' } },
     nemesis: { faults: ['restart', 'kill', 'pause', 'partition'] },
   };

@@ -1,0 +1,52 @@
+/** Clients log in again when their session has expired. */
+import { fileURLToPath } from 'node:url';
+import { expect, test } from 'vitest';
+import { sweepOf } from './servers/scenarios.ts';
+
+const fixture = (name: string) => fileURLToPath(new URL(`fixtures/${name}`, import.meta.url));
+
+const capture = { token: '$.token' };
+const signUp = { request: 'POST /signup/{client}', capture };
+const logIn = { request: 'POST /login', capture };
+const requests = { order: 'POST /orders' };
+const withToken = { requests, headers: { authorization: '{token}' } };
+/** The service crashes if a client is welcomed twice. */
+const login = [signUp, 'POST /welcome/{client}', logIn];
+
+async function outcomeOf(env: object, workload: object, more = {}) {
+  const scenario = {
+    machines: { api: { run: fixture('sessions.js'), env } },
+    duration: '4s',
+    workload: { target: 'http://api:3000', clients: 2, rate: 4, ...workload },
+    faults: [{ at: '2s', kill: { targets: ['api'], storage: 'keep' }, restartAfter: '100ms' }],
+    ...more,
+  };
+  return (await sweepOf(scenario, 1)).outcomes[0]!;
+}
+
+test.each([
+  ['a token from a login after a sign-up', {}, { ...withToken, login }],
+  ['a cookie from the set-up', { KIND: 'cookie' }, { requests, setup: ['POST /welcome/all', 'POST /login'] }],
+  ['a token from a function', {}, { run: fixture('sessions-client.js') }],
+])('a service passes although %s expires', async (_, env, workload) => {
+  expect(await outcomeOf({ TTL: 3, ...env }, workload)).toMatchObject({ verdict: 'passed' });
+});
+
+test('a token that says when it expires is renewed before the run needs more time', async () => {
+  const { verdict, virtualUs } = await outcomeOf(
+    { TTL: 8, KIND: 'jwt' },
+    { ...withToken, login },
+    { recovery: '6s' },
+  );
+  expect([verdict, virtualUs]).toEqual(['passed', 10_000_000]);
+});
+
+test('a service that loses its sessions in a crash fails', async () => {
+  const { violations } = await outcomeOf({ STORE: 'memory' }, { ...withToken, login: [logIn] });
+  expect(violations).toMatchObject([{ check: 'progress' }]);
+});
+
+test('a run is inconclusive if the login cannot be repeated', async () => {
+  const { reasons } = await outcomeOf({ TTL: 3 }, { ...withToken, login: [signUp] });
+  expect(reasons).toMatchObject([{ check: 'progress', text: expect.stringContaining('/signup/c1') }]);
+});
