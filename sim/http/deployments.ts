@@ -22,8 +22,8 @@ export const afterSignal = (us: number): string =>
 
 /** Errors are blamed on a deployment if chance would put them all there less often than `proof`. Below `doubt`, a run cannot pass. */
 const chanceMax = { proof: 1e-5, doubt: 0.02 };
-/** A balancer without a lag has stopped sending well before the signal, so no request would have been on its way for this long. */
-const transitUs = 20_000;
+/** A client may give up sooner, but a request that ends within this time may only have waited for a new connection. */
+const lateUs = 1_000_000;
 
 interface Request extends Forwarded {
   /** The operation that has failed with it. */
@@ -31,8 +31,8 @@ interface Request extends Forwarded {
   /** `late` if its client had given up before it ended. */
   readonly failure: number | 'lost' | 'late' | undefined;
   readonly endUs: number;
-  /** `starting` until a new replica has served the route once. */
-  readonly phase: 'stopping' | 'starting' | 'steady';
+  /** `starting` until a new replica has served the route once, and `first start` for the same time at the beginning of the run. */
+  readonly phase: 'stopping' | 'starting' | 'first start' | 'steady';
 }
 
 /**
@@ -49,11 +49,12 @@ export function judgeDeployments(forwarded: readonly Forwarded[], history: Histo
     ({ route }) => route,
   );
   const suspects = requests.filter(
-    ({ operation, phase, route, failure, lagUs, sentUs, to }) =>
+    ({ operation, phase, route, failure, lagUs, wasOnItsWay }) =>
       operation !== undefined &&
-      phase !== 'steady' &&
-      !(phase === 'stopping' && lagUs === 0 && to.stop!.signalUs - sentUs < transitUs) &&
-      !steady.get(route)?.some((other) => other.failure === failure && other.end?.result !== 'expired'),
+      (phase === 'stopping' || phase === 'starting') &&
+      // A platform that stops the traffic first would have waited for such a request to arrive.
+      !(lagUs === 0 && wasOnItsWay) &&
+      !steady.get(route)?.some((other) => other.failure === failure),
   );
   const lost = suspects.find(({ failure, phase }) => failure === 'lost' && phase === 'stopping');
   if (lost !== undefined) return violationOf(lost, suspects, requests);
@@ -75,29 +76,35 @@ function classified(forwarded: readonly Forwarded[], history: History): Request[
     ['error', 'unavailable', 'disconnected', 'none'].includes(answerOf(operation)),
   );
   const served = new Map<Release, Set<string>>();
-  return forwarded.map((request) => {
+  const requests = forwarded.map((request): Request => {
     const { caller = '', route, to, sentUs, end } = request;
     const waiting = unserved.find(
       ({ client, callUs, returnUs }) =>
         (client === caller || !isClient(caller)) && callUs! <= sentUs && sentUs < (returnUs ?? 0),
     );
-    const endedUs = end?.atUs ?? Number.POSITIVE_INFINITY;
-    const isLate = waiting !== undefined && waiting.returnUs! < endedUs;
-    const { result = 0 } = end ?? {};
-    const failure = isLate
-      ? 'late'
-      : typeof result !== 'number'
-        ? 'lost'
-        : result >= 500
-          ? result
-          : undefined;
+    const { atUs = Number.POSITIVE_INFINITY, result = 'left' } = end ?? {};
+    const isLate = waiting !== undefined && waiting.returnUs! < atUs && atUs - sentUs >= lateUs;
+    const failure = isLate ? 'late' : failureOf(result);
     const endUs = isLate ? waiting.returnUs! : (end?.atUs ?? sentUs);
     const routes = served.get(to) ?? new Set();
-    if (failure === undefined && end !== undefined) served.set(to, routes.add(route));
+    if (failure === undefined && typeof result === 'number') served.set(to, routes.add(route));
     const isStopping = to.stop !== undefined && to.stop.signalUs <= endUs;
-    const phase = isStopping ? 'stopping' : to.isNew && !routes.has(route) ? 'starting' : 'steady';
+    const start = to.isNew ? 'starting' : 'first start';
+    const phase = isStopping ? 'stopping' : routes.has(route) ? 'steady' : start;
     return { ...request, operation: failure === undefined ? undefined : waiting, failure, endUs, phase };
   });
+  // A route that never works is not waiting for its replica to start.
+  return requests.map((request) =>
+    request.phase === 'first start' && !served.get(request.to)?.has(request.route)
+      ? { ...request, phase: 'steady' }
+      : request,
+  );
+}
+
+/** A connection that has expired is no sign of a deployment: that can happen at any time. */
+function failureOf(result: NonNullable<Forwarded['end']>['result']): Request['failure'] {
+  if (typeof result === 'number') return result >= 500 ? result : undefined;
+  return result === 'idle' || result === 'cut' ? 'lost' : undefined;
 }
 
 /**
@@ -146,7 +153,7 @@ function violationOf(request: Request, suspects: readonly Request[], requests: r
 }
 
 function diagnosisOf(
-  { to, phase, failure, sentUs, endUs, end }: Request,
+  { to, phase, sentUs, endUs, end, lagUs, wasOnItsWay }: Request,
   requests: readonly Request[],
 ): [DeploymentMistake, reason: string] {
   if (phase === 'starting')
@@ -154,17 +161,16 @@ function diagnosisOf(
   const { signalUs, killUs } = to.stop!;
   const when = afterSignal(endUs - signalUs);
   if (endUs >= killUs) return ['slow shutdown', `was still working on it when it was killed, ${when}`];
-  if (end?.result === 'expired')
-    return ['closed keep-alive connection', 'closes idle connections sooner than the load balancer does'];
   const servesOn = requests.some(
-    (other) => other.to === to && other.sentUs > endUs && other.end !== undefined && !other.failure,
+    (other) =>
+      other.to === to && other.sentUs > endUs && typeof other.end?.result === 'number' && !other.failure,
   );
   if (end?.result === 'idle' && servesOn)
     return [
       'closed keep-alive connection',
       'closed an idle connection that the load balancer was about to use',
     ];
-  return sentUs < signalUs - transitUs || (endUs - sentUs > transitUs && failure !== 'late')
+  return (sentUs < signalUs && !wasOnItsWay) || (endUs > signalUs + lagUs && end?.result !== 'idle')
     ? ['unfinished request', `had accepted it, and gave up on it ${when}`]
     : ['early shutdown', `no longer served requests ${when}, when the load balancer still sent them`];
 }

@@ -16,6 +16,7 @@ interface Request {
   readonly tookMs?: number;
   readonly route?: string;
   readonly lagUs?: number;
+  readonly wasOnItsWay?: boolean;
   readonly isRetried?: boolean;
 }
 
@@ -24,11 +25,19 @@ const some = (count: number, fromMs: number, result: Request['result'], more = {
 
 /** The mistake, or else the verdict, if these requests follow a hundred that have succeeded. */
 function judged(requests: readonly Request[]) {
-  const all = [...some(100, 0, 200), ...requests];
+  const all = [...some(100, 0, 200), ...requests].sort((left, right) => left.atMs - right.atMs);
   const forwarded = all.map(
-    ({ atMs, result, to = old, tookMs = 1, route = 'POST /orders', lagUs = 2_000_000 }): Forwarded => {
+    ({
+      atMs,
+      result,
+      to = old,
+      tookMs = 1,
+      route = 'POST /orders',
+      lagUs = 2_000_000,
+      wasOnItsWay = false,
+    }): Forwarded => {
       const end = result && { end: { atUs: 1000 * (atMs + tookMs), result } };
-      return { caller: 'c1', route, to, sentUs: 1000 * atMs, lagUs, ...end };
+      return { caller: 'c1', route, to, sentUs: 1000 * atMs, lagUs, wasOnItsWay, ...end };
     },
   );
   const history = all.map(({ atMs, result, tookMs = 1, isRetried }): Operation => {
@@ -49,17 +58,23 @@ test.each<[string, string, Request[]]>([
     'closed keep-alive connection',
     [...some(1, 10_500, 'idle'), ...some(1, 11_000, 200)],
   ],
-  [
-    'a connection that times out first at the replica',
-    'closed keep-alive connection',
-    some(1, 10_500, 'expired'),
-  ],
+  ['a connection that times out first at the replica', 'passed', some(1, 10_500, 'expired')],
   ['a request from before the signal', 'unfinished request', some(1, 9900, 'cut', { tookMs: 101 })],
   ['the same without a lag', 'unfinished request', some(1, 9900, 'cut', { tookMs: 101, lagUs: 0 })],
   ['a request that outlasts the grace period', 'slow shutdown', some(1, 11_000, 'cut', { tookMs: 9001 })],
   ['errors of a stopping replica', 'early shutdown', some(4, 10_500, 503)],
   ['requests that a stopping replica ignores', 'early shutdown', some(4, 10_500, undefined)],
   ['errors of a new replica', 'early readiness', some(4, 30_000, 500, { to: fresh })],
+  [
+    'the same, if the first replicas have started in that way',
+    'early readiness',
+    [...some(4, -1000, 500), ...some(4, 30_000, 500, { to: fresh })],
+  ],
+  [
+    'a lost connection of a route that never works',
+    'passed',
+    [5000, 10_500].flatMap((atMs) => some(1, atMs, 'cut', { route: 'GET /broken' })),
+  ],
   ['a single error at the very end', 'inconclusive', some(1, 10_500, 500)],
   ['a single error among successes', 'passed', [...some(1, 10_500, 500), ...some(10, 10_600, 200)]],
   ['errors that the route also gives otherwise', 'passed', [...some(1, 5000, 500), ...some(4, 10_500, 500)]],
@@ -78,7 +93,7 @@ test.each<[string, string, Request[]]>([
   [
     'a request on its way at the signal, without a lag',
     'passed',
-    some(1, 9999, 'cut', { tookMs: 2, lagUs: 0 }),
+    some(1, 9999, 'cut', { tookMs: 2, lagUs: 0, wasOnItsWay: true }),
   ],
 ])('%s: %s', (_, expected, requests) => {
   expect(judged(requests)).toBe(expected);

@@ -6,7 +6,7 @@
 import type http from 'node:http';
 import type net from 'node:net';
 import type { Timer } from '../../../protocols/host.ts';
-import { announceCall, callOn } from '../../process/tasks/calls.ts';
+import { announceCall, callOn, socketBelow } from '../../process/tasks/calls.ts';
 import { guessRoute } from '../../world/programs/accesses.ts';
 import type { Forwarded, OrderlyStop, Release } from '../../world/programs/deployments.ts';
 import type { ProcessHost } from '../../world/programs/process-host.ts';
@@ -19,6 +19,8 @@ interface Replica {
   readonly name: string;
   readonly address: string;
   readonly idle: IdleConnections;
+  /** The requests that it has not answered yet, with their connections. */
+  readonly open: Map<Forwarded, net.Socket>;
   isHealthy: boolean;
   /** Whether it has answered a health check since it was deployed. */
   hasStarted: boolean;
@@ -84,6 +86,7 @@ class Balancer {
         name,
         address,
         idle,
+        open: new Map(),
         release,
         isHealthy: false,
         hasStarted: false,
@@ -112,6 +115,8 @@ class Balancer {
     if (replica === undefined || !this.#host.isRunning) return;
     replica.stop = stop;
     replica.release.stop ??= { signalUs: this.#host.run.nowUs, killUs: stop.killUs };
+    for (const [request, socket] of replica.open)
+      request.wasOnItsWay ??= socketBelow(socket)?.isSending === true;
     const { release } = replica;
     this.#host.clock.after(this.#spec.lagUs / 1000, () => {
       if (replica.release !== release) return;
@@ -214,7 +219,11 @@ class Balancer {
   }
 
   /** Notes a request for the check `graceful-shutdown`, and returns a function that notes its end. */
-  #note({ method, url, socket }: http.IncomingMessage, { name, release }: Replica) {
+  #note(
+    { method, url, socket }: http.IncomingMessage,
+    { name, release, open }: Replica,
+    connection: net.Socket,
+  ) {
     const { run, sockets } = this.#host;
     const forwarded: Forwarded = {
       caller: sockets.nameOf(socket.remoteAddress ?? ''),
@@ -224,7 +233,9 @@ class Balancer {
       lagUs: this.#spec.lagUs,
     };
     if (run.deployments.replicas.has(name)) run.deployments.forwarded.push(forwarded);
+    open.set(forwarded, connection);
     return (result: NonNullable<Forwarded['end']>['result']) => {
+      open.delete(forwarded);
       forwarded.end ??= { atUs: run.nowUs, result };
     };
   }
@@ -232,11 +243,12 @@ class Balancer {
   #forward({ request, body, response }: Exchange, replica: Replica, { socket, isOverdue }: Connection): void {
     const { method, url: path, headers: given } = request;
     const { release } = replica;
-    const ended = this.#note(request, replica);
+    const ended = this.#note(request, replica, socket);
+    let isEndless = false;
     const fail = (how: 'idle' | 'expired' | 'cut') => {
       if (response.destroyed || response.writableEnded) return;
       // A stream of events has no end, and its client connects again.
-      if (given.accept !== 'text/event-stream' || !response.headersSent) ended(how);
+      ended(isEndless ? 'left' : how);
       if (response.headersSent) response.destroy();
       else answer(response, 502, { error: `${replica.name} closed the connection` });
     };
@@ -256,6 +268,7 @@ class Balancer {
     announceCall(socket, callOn(request.socket));
     const sent = this.#http.request({ method, path, headers, createConnection: () => socket }, (received) => {
       response.writeHead(received.statusCode!, endToEnd(received.headers));
+      isEndless = received.headers['content-type']?.startsWith('text/event-stream') === true;
       if (given.accept === 'text/event-stream') response.flushHeaders();
       received.on('end', () => ended(received.statusCode!));
       received.on('error', () => fail('cut')).pipe(response);
@@ -266,7 +279,11 @@ class Balancer {
       });
     });
     sent.on('error', () => fail(isOverdue ? 'expired' : 'cut'));
-    response.on('close', () => response.writableFinished || sent.destroy());
+    response.on('close', () => {
+      if (response.writableFinished) return;
+      ended('left');
+      sent.destroy();
+    });
     sent.end(body);
   }
 }

@@ -5,7 +5,7 @@ import type { Clock, Timer } from '../../../protocols/host.ts';
 /** The default of `keepalive_timeout` in nginx's `ngx_http_upstream_module`. Like nginx, the balancer ignores what a replica announces. */
 const idleMsMax = 60_000;
 /** The replica starts its timer before the balancer has the response. */
-const marginMs = 100;
+const marginMs = 1000;
 
 export interface Connection {
   readonly socket: net.Socket;

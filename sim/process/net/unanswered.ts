@@ -76,21 +76,23 @@ export class Unanswered {
 /** Whether it is the turn of the program: it has the whole request, and the caller takes what it writes. */
 function isOwed(response: Response): boolean {
   if (response.writableEnded || response.destroyed || response.writableNeedDrain) return false;
-  return isDue(response);
+  return response.req.complete && isMeantToEnd(response);
 }
 
-/** Whether a connection was closed neither by the caller nor because of an error. */
+/**
+ * Whether a connection was closed neither by the caller nor because of an error. The request need not be complete: if its handler closes
+ * the connection at once, that depends on the version of Node.
+ */
 function isDropped(response: Response): boolean {
   const { readableEnded, errored } = response.req.socket;
-  return !response.writableEnded && !readableEnded && !errored && isDue(response);
+  return !response.writableEnded && !readableEnded && !errored && isMeantToEnd(response);
 }
 
-/** Whether the request is complete, and its response is meant to end. */
-function isDue(response: Response): boolean {
+function isMeantToEnd(response: Response): boolean {
   // `getHeader` does not know the headers that were passed to `writeHead`.
   const { _header: head } = response as { _header?: string | null };
   const type = `content-type: ${response.getHeader('content-type')}`;
-  return response.req.complete && !endless.test(head ?? type);
+  return !endless.test(head ?? type);
 }
 
 function bytesWritten({ socket }: { readonly socket: { readonly bytesWritten: number } | null }): number {

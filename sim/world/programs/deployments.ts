@@ -28,14 +28,16 @@ export interface Forwarded {
   readonly sentUs: number;
   /** How long after SIGTERM the balancer still sends requests to a replica. */
   readonly lagUs: number;
-  /** Absent while it is open, and if its caller has left. */
+  /** Set if it had been sent but was not known to have arrived when the replica got SIGTERM. */
+  wasOnItsWay?: boolean;
+  /** Absent while it is open. */
   end?: {
     readonly atUs: number;
     /**
      * The status of a complete response, or how the connection was lost: the replica had closed it while it was `idle`, it had
-     * `expired` as the replica had announced, or it was `cut` in any other way.
+     * `expired` as the replica had announced, the caller had `left`, or it was `cut` in any other way.
      */
-    readonly result: number | 'idle' | 'expired' | 'cut';
+    readonly result: number | 'idle' | 'expired' | 'left' | 'cut';
   };
 }
 

@@ -48,6 +48,23 @@ test.each<[string, Case]>([
   expect(await failedCheck(given)).toBeUndefined();
 });
 
+test('a program that resets the connections of later requests fails, on every version of Node', async () => {
+  const options = {
+    machines: { api: { run, env: { STOP: 'reset' } } },
+    checks: ['graceful-shutdown'],
+    seeds: ['1'],
+    shrink: false,
+  };
+  const { failure } = await checkBody('a deployment', options, async (world) => {
+    await world.sleep('100ms');
+    world.fault({ restart: { targets: ['api'] } });
+    await world.sleep('100ms');
+    await world.fetch('http://api:8080/').catch(() => {});
+    await world.sleep('4s');
+  });
+  expect(failure?.outcome.violations[0]?.check).toBe('graceful-shutdown');
+});
+
 test('a program that ignores the signal is killed after 30 s, and only then is the next one stopped', () =>
   assertBody(
     'a slow deployment',
