@@ -18,7 +18,6 @@ import {
   type Verdict,
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/index.ts';
-import type { FinishedRun } from '../../sim/scenario/catalogue/content.ts';
 import { grace } from '../../sim/scenario/catalogue/grace.ts';
 
 const isLinearizable: Check = {
@@ -98,6 +97,8 @@ const makesProgress: Check = {
       : verdict;
   },
 };
+
+type FinishedRun = Parameters<Extract<Check, { judge: unknown }>['judge']>[0];
 
 function judgeProgress(
   { history, recoveryUs, hasRecovered, faultTimeline: { faults = [] } }: FinishedRun,

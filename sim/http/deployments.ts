@@ -10,7 +10,10 @@ import {
   passed,
   type Verdict,
 } from '../check/index.ts';
-import type { Forwarded, Release } from '../world/programs/deployments.ts';
+import type { FinishedRun } from '../scenario/catalogue/content.ts';
+
+type Forwarded = NonNullable<FinishedRun['forwarded']>[number];
+type Release = Forwarded['to'];
 
 export const gracefulShutdown = 'graceful-shutdown';
 

@@ -7,7 +7,6 @@ import type http from 'node:http';
 import type net from 'node:net';
 import type { Timer } from '../../../protocols/host.ts';
 import { announceCall, callOn, socketBelow } from '../../process/tasks/calls.ts';
-import { guessRoute } from '../../world/programs/accesses.ts';
 import type { Forwarded, OrderlyStop, Release } from '../../world/programs/deployments.ts';
 import type { ProcessHost } from '../../world/programs/process-host.ts';
 import { modulesOn } from '../client/on-machine.ts';
@@ -219,20 +218,15 @@ class Balancer {
   }
 
   /** Notes a request for the check `graceful-shutdown`, and returns a function that notes its end. */
-  #note(
-    { method, url, socket }: http.IncomingMessage,
-    { name, release, open }: Replica,
-    connection: net.Socket,
-  ) {
+  #note({ method, url, socket }: http.IncomingMessage, { release, open }: Replica, connection: net.Socket) {
     const { run, sockets } = this.#host;
-    const forwarded: Forwarded = {
+    const forwarded = run.deployments.note({
       caller: sockets.nameOf(socket.remoteAddress ?? ''),
-      route: guessRoute({ name: `${method} ${url}` }),
+      route: `${method} ${url}`,
       to: release,
       sentUs: run.nowUs,
       lagUs: this.#spec.lagUs,
-    };
-    if (run.deployments.replicas.has(name)) run.deployments.forwarded.push(forwarded);
+    });
     open.set(forwarded, connection);
     return (result: NonNullable<Forwarded['end']>['result']) => {
       open.delete(forwarded);

@@ -16,7 +16,7 @@ export interface Credentials {
 }
 
 /** A response to a request that was sent with a login. */
-export interface Answered {
+export interface LoginResponse {
   /** The name of the operation. */
   readonly f: string;
   readonly isRead: boolean;
@@ -80,7 +80,7 @@ export class Expiry {
     return login;
   }
 
-  observe(login: Login, { f, isRead, status, isSuccess, sentMs }: Answered): void {
+  observe(login: Login, { f, isRead, status, isSuccess, sentMs }: LoginResponse): void {
     const isControl = this.#control?.login === login;
     if (sentMs < login.sinceMs || (isControl && this.#control!.unused)) return;
     const isDecisive = isControl && this.#guarded.has(f);

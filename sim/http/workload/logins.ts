@@ -6,7 +6,7 @@ import { fill } from '../requests/fill.ts';
 import type { RequestTemplate } from '../requests/plan.ts';
 import { find } from '../responses/captures.ts';
 import { variablesIn } from '../template.ts';
-import { type Answered, type Credentials, Expiry, type Login } from './expiry.ts';
+import { type Credentials, Expiry, type Login, type LoginResponse } from './expiry.ts';
 import { prepare, type WorkloadFunctions } from './functions.ts';
 import { type Identity, newIdentity } from './memory.ts';
 import { sendUnrecorded } from './set-up.ts';
@@ -70,8 +70,8 @@ export class Logins {
     return this.#context.shared!(createState).logins.get(this.#holder);
   }
 
-  observe(answered: Answered): void {
-    if (this.#login !== undefined) this.#expiry.observe(this.#login, answered);
+  observe(response: LoginResponse): void {
+    if (this.#login !== undefined) this.#expiry.observe(this.#login, response);
   }
 
   /** From now on, every refusal counts as an expiry. */

@@ -15,7 +15,7 @@ import type { RequestPlan, RequestTemplate } from '../requests/plan.ts';
 import { find } from '../responses/captures.ts';
 import { modelReply, wholeReply } from '../responses/replies.ts';
 import { variablesIn } from '../template.ts';
-import type { Answered } from './expiry.ts';
+import type { LoginResponse } from './expiry.ts';
 import { type Bindings, createMemory, type Identity, type Memory, type Note } from './memory.ts';
 import { References } from './references.ts';
 import { contextOf, Variables } from './variables.ts';
@@ -88,7 +88,7 @@ export class User {
   readonly variables: Variables;
   readonly references: References;
   /** Absent if the client never logs in again. */
-  logins?: { observe(answered: Answered): void; renew(): Promise<void>; trust(): void };
+  logins?: { observe(response: LoginResponse): void; renew(): Promise<void>; trust(): void };
   readonly #context: WorkloadContext<ProgramClient>;
   readonly #recordsResponses: boolean;
   readonly #refusals: UserOptions['refusals'];

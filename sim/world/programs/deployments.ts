@@ -1,5 +1,6 @@
 /** What load balancers learn of deployments, and what becomes of the requests that they pass on. Times are in virtual microseconds. */
 import type { HostId } from '../../../protocols/host.ts';
+import { guessRoute } from './accesses.ts';
 
 /** The orderly stop of an ordinary process. */
 export interface OrderlyStop {
@@ -48,4 +49,11 @@ export class Deployments {
   readonly replicas = new Set<HostId>();
   /** The requests to those machines, in the order in which they were sent. */
   readonly forwarded: Forwarded[] = [];
+
+  /** @param request its route may still contain ids */
+  note(request: Forwarded): Forwarded {
+    const noted = { ...request, route: guessRoute({ name: request.route }) };
+    if (this.replicas.has(noted.to.host)) this.forwarded.push(noted);
+    return noted;
+  }
 }
