@@ -56,6 +56,23 @@ test('a session was lost if a new one outlasts it, and the client goes back to i
   ]);
 });
 
+test('nothing is in doubt once a refused session turns out to work', async () => {
+  const { expiry, gets } = await afterControl(401);
+  for (const seconds of [47, 48]) await gets(seconds, 200);
+  await gets(50, 401);
+  expect(expiry.doubt).toEqual({ untilUs: 46_000_000 });
+});
+
+test('a 403 leaves no doubt if the login cannot be repeated, but other requests still work', async () => {
+  const { state, expiry, gets } = client();
+  state.failure = 'POST /users got 409';
+  for (const seconds of [1, 2]) await gets(seconds, 200);
+  await gets(20, 403);
+  await gets(21, 200, 'page');
+  await gets(22, 403);
+  expect(expiry.doubt.reason).toBeUndefined();
+});
+
 test('credentials that say that they have expired leave no doubt', async () => {
   const { state, expiry, gets } = client(() => true);
   await gets(20, 302);

@@ -41,6 +41,20 @@ test('a token that says when it expires is renewed before the run needs more tim
   expect([verdict, virtualUs]).toEqual(['passed', 10_000_000]);
 });
 
+test('the final reads log in again', async () => {
+  const requests = {
+    get: 'GET /keys/{key}',
+    put: { request: 'PUT /keys/{key}', headers: { 'x-value': '{value}' } },
+  };
+  const workload = { ...withToken, target: 'http://api1:3000', model: 'kv', keys: 1, login, requests };
+  // The sessions run out as the clients stop, so that the final reads are the first to be refused.
+  const machines = { api: { run: fixture('sessions.js'), count: 2, env: { TTL: 4.9 } } };
+  const more = { machines, faults: [], recovery: '1s', checks: ['linearizable'], readBack: 'reads' };
+  const { verdict, virtualUs } = await outcomeOf({}, workload, more);
+  // They would give up after five seconds.
+  expect([verdict, virtualUs < 6_000_000]).toEqual(['passed', true]);
+});
+
 test('a service that loses its sessions in a crash fails', async () => {
   const { violations } = await outcomeOf({ STORE: 'memory' }, { ...withToken, login: [logIn] });
   expect(violations).toMatchObject([{ check: 'progress' }]);

@@ -80,35 +80,43 @@ export class Expiry {
     return login;
   }
 
-  observe(login: Login, { f, isRead, status, isSuccess, sentMs }: LoginResponse): void {
+  observe(login: Login, response: LoginResponse): void {
+    const { f, status, isSuccess, sentMs } = response;
+    if (sentMs < login.sinceMs) return;
     const isControl = this.#control?.login === login;
-    if (sentMs < login.sinceMs || (isControl && this.#control!.unused)) return;
-    const isDecisive = isControl && this.#guarded.has(f);
-    if (isSuccess) {
-      this.#worked.add(f);
-      for (const [write, atMs] of login.writes)
-        if (atMs <= sentMs)
-          this.#followers
-            .get(write)!
-            .add(f)
-            .add(isRead || write === f ? f : '*');
-      if (!isRead) login.writes.set(f, this.#nowMs());
-      if (!this.#followers.has(f)) this.#followers.set(f, new Set());
-      if (login.refusal?.f === f && login.refusal.atMs <= sentMs) this.#excuse(login);
-      if (this.#guarded.has(f)) login.isLost = false;
-      if (isDecisive) this.#convict();
+    if (login.isLost || (isControl && this.#control!.unused)) {
+      if (!isSuccess || !this.#guarded.has(f)) return;
+      // The refused session still works, so this service refuses requests for other reasons, too.
+      [this.isTrusted, login.isLost] = [true, false];
+    } else if (isSuccess) {
+      this.#noteSuccess(login, response);
+      if (isControl && this.#guarded.has(f)) this.#convict();
     } else if (status === unauthorized || (status === forbidden && !this.#forbidden.has(f))) {
-      const isYoung = this.#nowMs() - login.sinceMs < secondMs && !isControl && !login.isLost;
+      const isYoung = this.#nowMs() - login.sinceMs < secondMs && !isControl;
       if (isYoung && status === forbidden) this.#forbid(f);
       // 403 for a request that has never worked says nothing about the session.
       if (isYoung || !(this.#worked.has(f) || status === unauthorized)) return;
-      this.#guarded.add(f);
       login.refusal ??= { f, status, atMs: this.#nowMs() };
-      if (!isDecisive) return;
-      this.#control = undefined;
-      if (!this.#hasLoggedOut(login)) this.isTrusted = true;
-      login.suspect = undefined;
+      if (isControl && this.#guarded.has(f)) {
+        this.isTrusted ||= !this.#hasLoggedOut(login);
+        [this.#control, login.suspect] = [undefined, undefined];
+      }
+      this.#guarded.add(f);
     }
+  }
+
+  #noteSuccess(login: Login, { f, isRead, sentMs }: LoginResponse): void {
+    const { writes, refusal, failure } = login;
+    this.#worked.add(f);
+    for (const [write, atMs] of writes) {
+      const followers = this.#followers.get(write)!;
+      if (atMs <= sentMs) followers.add(f).add(isRead || write === f ? f : '*');
+    }
+    if (!isRead) writes.set(f, this.#nowMs());
+    if (!this.#followers.has(f)) this.#followers.set(f, new Set());
+    if (refusal === undefined || sentMs < refusal.atMs) return;
+    // Without a new session to compare, a 403 is only taken for an expiry as long as nothing works.
+    if (refusal.f === f || (refusal.status === forbidden && failure !== undefined)) this.#excuse(login);
   }
 
   /** The session works again, so its refusal had another reason. */
@@ -199,6 +207,7 @@ export class Expiry {
   }
 
   get doubt(): Doubt {
+    const isLost = this.#logins.some((login) => login.isLost);
     const untilUs = 1000 * this.#readyMs;
     const { client, failure } = this.#logins.find((login) => login.failure !== undefined) ?? {};
     if (failure !== undefined)
@@ -206,12 +215,12 @@ export class Expiry {
         untilUs,
         reason: `the login of ${client} has expired or was lost, and logging in again failed: ${failure}`,
       };
-    if (this.#youngestSuspect() !== undefined || this.#nowMs() < this.#lostMs + aftermathMs)
+    if (this.#youngestSuspect() !== undefined || (isLost && this.#nowMs() < this.#lostMs + aftermathMs))
       return {
         untilUs,
         reason: 'the run was too short to show whether a login has expired or the service has lost it',
       };
-    if (!this.#logins.some(({ isLost }) => isLost)) return { untilUs };
+    if (!isLost) return { untilUs };
     return {
       untilUs,
       finding: 'the service has lost sessions: they were refused at an age at which a new one still worked',

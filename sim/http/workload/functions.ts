@@ -80,22 +80,22 @@ function clientOf(
 
 /**
  * Runs `setup` or `login`, and keeps what it returns with the identity.
- * @param lateLabel what the labels of its requests begin with, if the client is logging in again
+ * @param isLate whether the client is logging in again
  */
 export async function prepare(
   user: User,
   identity: Identity,
   functions: WorkloadFunctions,
   name: 'setup' | 'login',
-  lateLabel?: string,
+  isLate = false,
 ): Promise<SetUpFailure | undefined> {
   const path = ['workload', 'run'];
   let count = 0;
   let refusal: string | undefined;
   const client = clientOf(user, async (request) => {
     count += 1;
-    const label = `${lateLabel ?? `${user.host.id}.${name}`}/${count}`;
-    const response = await sendUnrecorded(user, identity, request, label, lateLabel !== undefined);
+    const label = `${user.host.id}.${name}/${count}`;
+    const response = await sendUnrecorded(user, identity, request, label, isLate);
     refusal = isSuccess(response)
       ? undefined
       : `${request.method} ${request.url} got ${response.answer.label}`;

@@ -85,23 +85,22 @@ export class Logins {
     await this.#expiry.renew(this.#login, this.#context.isRecovering === true, async () => {
       this.#user.host.log('logs in again');
       const identity = newIdentity();
-      const label = `${this.#user.host.id}.login@${this.#context.elapsedMs()}`;
-      const failure = await (this.#functions ? this.#call(identity, label) : this.#resend(identity, label));
+      const failure = await (this.#functions ? this.#call(identity) : this.#resend(identity));
       return failure ?? this.#credentialsOf(identity);
     });
   }
 
-  async #call(identity: Identity, label: string): Promise<string | undefined> {
+  async #call(identity: Identity): Promise<string | undefined> {
     if (this.#functions!.login === undefined)
       return 'only a function called login is repeated, and there is none';
-    return (await prepare(this.#user, identity, this.#functions!, 'login', label))?.message;
+    return (await prepare(this.#user, identity, this.#functions!, 'login', true))?.message;
   }
 
   /**
    * Other requests of a login may create data, which must not happen twice. So this repeats only the last request that has given each
    * token or cookie, and the reads before it. If one of them is refused, as a second sign-up is, the requests after it may log in.
    */
-  async #resend(identity: Identity, label: string): Promise<string | undefined> {
+  async #resend(identity: Identity): Promise<string | undefined> {
     const { plan, memory, host, variables } = this.#user;
     const isShared = this.#holder === memory.setup;
     const steps = [...plan.setup, ...plan.login].map((request) => {
@@ -120,7 +119,7 @@ export class Logins {
       if (!isSource(at) && !(request.isRead ? at < last : isUnfinished)) continue;
       const known = { ...values, ...variables.knownValues(host.id), ...identity.values };
       const outgoing = fill(request, known, plan.target);
-      const response = await sendUnrecorded(this.#user, identity, outgoing, label, true).catch(
+      const response = await sendUnrecorded(this.#user, identity, outgoing, `${host.id}.login`, true).catch(
         () => undefined,
       );
       const hasWorked = response !== undefined && isSuccess(response);

@@ -61,7 +61,9 @@ export async function sendUnrecorded(
     if (received !== undefined && (isLast || !isServerFailure(received.answer.kind))) {
       // An attempt that failed halfway can be the reason for a refusal.
       const response = isSuccess(received) ? received : (serverError ?? received);
-      user.memory.notes.set(label, { label, url: request.url, isRead: false, isSetUp: true, response });
+      // What refers to the first login keeps its value if a repetition is refused.
+      if (!isLate || isSuccess(response))
+        user.memory.notes.set(label, { label, url: request.url, isRead: false, isSetUp: true, response });
       return response;
     }
     serverError ??= received ?? undefined;
