@@ -91,6 +91,27 @@ export const remedies: Readonly<Record<Pattern, Remedy>> = {
       'A request asks the pool for a second connection while it holds one. With enough requests at once, none is left to hand out.',
     fix: "Pass the transaction's connection to the code that needs one, or run that code before or after the transaction. A larger pool only takes a larger burst.",
   },
+  'early shutdown': {
+    about:
+      'The load balancer hears of a deployment later than the replica does, and sends it requests until then.',
+    fix: 'On SIGTERM, fail the health check but keep serving for a few seconds, and only then close the server. If your platform stops the traffic first, give the balancer lag: 0s.',
+  },
+  'closed keep-alive connection': {
+    about: 'The replica closes an idle connection just as the load balancer sends a request on it.',
+    fix: 'After SIGTERM, leave idle connections open and answer with "Connection: close". Set server.keepAliveTimeout above the 60 s for which the balancer keeps them.',
+  },
+  'unfinished request': {
+    about: 'The program exits, or closes something that its requests need, while they are under way.',
+    fix: 'Handle SIGTERM, and wait for the callback of server.close() before you close pools and exit.',
+  },
+  'slow shutdown': {
+    about: 'The grace period ends before the program has finished its requests.',
+    fix: 'Make the grace period longer than the wait after SIGTERM plus the slowest request, or move long work to a queue.',
+  },
+  'early readiness': {
+    about: 'A new replica gets requests as soon as it passes a health check.',
+    fix: 'Listen only once the program can serve, or fail the health check until then and name it as the health of the balancer.',
+  },
   'connection leak': {
     about:
       'On one path through its handler, a request leaves its transaction open or does not return its connection.',

@@ -59,7 +59,9 @@ function rightIn({ record }: Outcome, races: readonly RaceCase[]): string[] {
 }
 
 test('every page has a case', () => {
-  expect(readdirSync('docs/races').sort()).toEqual(patterns.map(fileOf).sort());
+  // `test/http/servers/deployments.test.ts` has the case for dropped requests, and `load.test.ts` those of the other pages.
+  const others = ['dropped requests', 'pool deadlock', 'last unit', 'endless refusal', 'start-up race'];
+  expect(readdirSync('docs/races').sort()).toEqual([...patterns, ...others].map(fileOf).sort());
 });
 
 test.each(patterns)('the page about %s quotes fixes as fixes, and bugs as bugs', (pattern) => {

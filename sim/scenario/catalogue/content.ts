@@ -16,6 +16,7 @@ import type {
 } from '../../check/index.ts';
 import type { Shutdown } from '../../world/machines/shutdown.ts';
 import type { KeptConnection } from '../../world/programs/accesses.ts';
+import type { Forwarded } from '../../world/programs/deployments.ts';
 import type { Gate } from '../interruption.ts';
 import type { MachineKind } from '../machines/kind.ts';
 import type { Issue, Path } from '../problem.ts';
@@ -107,8 +108,20 @@ export interface ConfiguredWorkload<Client = unknown> extends Workload<Client> {
   tryOut?(context: WorkloadContext<Client>, host: Host<never>): Promise<SetUpFailure | undefined>;
   /** The route of the operation with this id, without concrete values: `POST /orders/{order}`. */
   routeOf?(context: WorkloadContext<Client>, id: string): string | undefined;
+  /** What the clients cannot tell yet. */
+  doubtOf?(context: WorkloadContext<Client>): Doubt;
   /** Without it, `model: self` watches what clients do, and takes the operations `get` and `read` for reads. */
   readonly serial?: SerialSupport<WorkloadContext<Client>>;
+}
+
+/** Whether the rejections that clients have met are the fault of the system. They are not if a login has merely expired. */
+export interface Doubt {
+  /** Why that is unknown. Absent if nothing is in doubt. */
+  readonly reason?: string;
+  /** What the clients have found out, if the system is to blame. */
+  readonly finding?: string;
+  /** The clients need the run to go on until this time to find out, in virtual microseconds. */
+  readonly untilUs: number;
 }
 
 /** Defines the final reads, in which one client reads back the data that was acknowledged to all clients during the run. */
@@ -227,6 +240,8 @@ export interface FinishedRun {
   readonly faultTimeline: FaultTimeline;
   /** The graceful shutdowns of Node programs. `isDisturbed` means that another fault may have delayed the program's requests. */
   readonly shutdowns?: readonly (Shutdown & { readonly isDisturbed: boolean })[];
+  /** The requests that load balancers passed to one of several replicas, except those that a fault other than a deployment may have hit. */
+  readonly forwarded?: readonly Forwarded[];
   /** The service connections that requests still held after their response was sent. */
   readonly keptConnections?: readonly KeptConnection[];
   /** The workload that the clients ran. */
@@ -245,6 +260,8 @@ export interface FinishedRun {
   readonly faultsEndUs?: number;
   /** Whether the operations came from a script or test body, which may be too short to provide any evidence. */
   readonly isScripted?: boolean;
+  /** Whether the system is to blame for rejecting operations. */
+  readonly doubt?: Doubt | undefined;
   /** Whether the recovery phase ended early because every client and every kind of operation had succeeded again. */
   readonly hasRecovered?: boolean;
 }
