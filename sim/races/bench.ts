@@ -4,7 +4,7 @@
  */
 import type { Host, HostId } from '../../protocols/host.ts';
 import { groupBy } from '../check/collections.ts';
-import type { Operation, Violation } from '../check/index.ts';
+import { answerOf, type Operation, type Violation } from '../check/index.ts';
 import type { Run } from '../run/build.ts';
 import type { Driver } from '../run/driver.ts';
 import { Clients } from '../run/drivers/clients.ts';
@@ -110,6 +110,8 @@ export class Bench {
   #startUps: StartUps | undefined;
   #activeUs = 0;
   #repetition = 0;
+  /** An undo would remove them from the stores. */
+  #hasNewSessions = false;
 
   constructor(system: TestedSystem, seed: string, { isJudged = false, hasStartUp }: BenchOptions = {}) {
     this.#system = system;
@@ -228,7 +230,8 @@ export class Bench {
   /** Returns the stores and the clients to the saved state, or to the first one. False if that has not worked. */
   undo(to: 'saved' | 'first'): boolean {
     const { world, scenario } = this.#run;
-    if (this.#hasOpenRequests || 2 * world.loop.event > scenario.limits.events) return false;
+    if (this.#hasOpenRequests || this.#hasNewSessions || 2 * world.loop.event > scenario.limits.events)
+      return false;
     if (!(to === 'saved' ? this.#stores.undo() : this.#stores.reset())) return false;
     this.#credentials[to]();
     if (to === 'first') this.earlier = [];
@@ -293,7 +296,7 @@ export class Bench {
   }
 
   /**
-   * Sends a move after each of some waits, until it is served.
+   * Sends a move after each of some waits, until it is served. Its client logs in again if it is rejected after a wait.
    * @param settleUs how long work in the background may take after that
    */
   retry(move: ClientMove, waitsUs: readonly number[], settleUs: number): Promise<Retried> {
@@ -310,6 +313,8 @@ export class Bench {
         if (waitedUs >= longWaitUs) expiring = await this.#insist(() => this.#expiringKeys());
         this.#credentials.saved();
         call = await this.#send(move);
+        if (us > 0 && answerOf(call.operation) === 'rejected' && (await this.#logInAgain(move)))
+          call = await this.#send(move);
         if (!isUnserved(call)) break;
       }
       await this.#settle(isUnserved(call) ? 0 : settleUs);
@@ -317,6 +322,15 @@ export class Bench {
       const { reads = [], writes = [] } = call.footprint.at(-1) ?? {};
       return { call, waitedUs, mayExpire: intersect([...reads, ...writes], expiring) };
     });
+  }
+
+  async #logInAgain({ client }: ClientMove): Promise<boolean> {
+    const { context } = this.#clients;
+    const { support } = this.#system;
+    if (!(await this.#clients.on(client, (host) => support.logInAgain?.(context, host)))) return false;
+    this.#credentials.saved = support.saveCredentials(context);
+    this.#hasNewSessions = true;
+    return true;
   }
 
   /** The keys that requests have used, and that have an expiry. */

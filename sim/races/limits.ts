@@ -1,6 +1,7 @@
 /** Repeats a write until something runs out. Only the requests that meet over the last unit can show a race for it. */
+import { answerOf } from '../check/index.ts';
 import type { AgendaItem } from './agenda.ts';
-import { type Call, hasSucceeded, isTurnedAway } from './experiment.ts';
+import { type Call, hasSucceeded, isTurnedAway, roundUs } from './experiment.ts';
 import { freshStart } from './lab.ts';
 import { distinctBy, type MoveSequence, withValues } from './moves.ts';
 import { courseOf } from './profiles.ts';
@@ -73,12 +74,21 @@ export function tryLimit(item: AgendaItem, context: SearchContext): Promise<Trie
       settleUs: item.settleUs,
     });
     const turns = turnsIn(walk, calls, known);
+    const last = calls[turns.at(-1) ?? -1];
+    const retried =
+      last &&
+      answerOf(last.operation) === 'rejected' &&
+      (await lab.retry(walk[turns.at(-1)!]!, [roundUs], 0));
+    // What a new session overcomes is no limit, but the end of the old one.
+    const expiry = retried && hasSucceeded(retried.call) ? turns.at(-1) : undefined;
     // Workers may still be busy with so many jobs, and no undo gives back what a program has counted in its memory.
     if (item.settleUs > 0 || turns.some((turn) => calls[turn]!.footprint.length === 0)) await lab.close();
     // Earlier experiments may have used up a part of a rate limit.
-    if (!wasFresh && turns.some((turn) => turn < known || isTurnedAway(calls[turn]!))) return false;
+    if (!wasFresh && turns.some((turn) => turn < known || turn === expiry || isTurnedAway(calls[turn]!)))
+      return false;
     const limits = turns.filter(
-      (turn) => turn >= known && !calls[turn]!.isUnsent && !reusesValues(walk.slice(0, turn + 1)),
+      (turn) =>
+        turn >= known && turn !== expiry && !calls[turn]!.isUnsent && !reusesValues(walk.slice(0, turn + 1)),
     );
     if (limits.length > 0) tried.isLimited = true;
     else tried.repetitions = before(turns.at(-1) ?? walk.length).filter((move) => move.f === f).length;

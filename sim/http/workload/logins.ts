@@ -82,12 +82,22 @@ export class Logins {
   /** Logs in again if that is due. */
   async renew(): Promise<void> {
     if (this.#login === undefined) return;
-    await this.#expiry.renew(this.#login, this.#context.isRecovering === true, async () => {
-      this.#user.host.log('logs in again');
-      const identity = newIdentity();
-      const failure = await (this.#functions ? this.#call(identity) : this.#resend(identity));
-      return failure ?? this.#credentialsOf(identity);
-    });
+    await this.#expiry.renew(this.#login, this.#context.isRecovering === true, () => this.#logIn());
+  }
+
+  /** Logs in again, whether or not that is due. Resolves with whether it has tried. */
+  async renewNow(): Promise<boolean> {
+    const next = this.#login && (await this.#logIn());
+    if (typeof next === 'object') next.use();
+    return next !== undefined;
+  }
+
+  /** Resolves with new credentials, or with what has gone wrong. */
+  async #logIn(): Promise<Credentials | string> {
+    this.#user.host.log('logs in again');
+    const identity = newIdentity();
+    const failure = await (this.#functions ? this.#call(identity) : this.#resend(identity));
+    return failure ?? this.#credentialsOf(identity);
   }
 
   async #call(identity: Identity): Promise<string | undefined> {

@@ -108,7 +108,13 @@ function configure(
     },
     ...(hasLogin && { doubtOf: (context) => expiryOf(context).doubt }),
     routeOf: (context, id) => context.shared!(createMemory).notes.get(id)?.route,
-    ...(recordsResponses && { serial: serialSupportOf(plan, spec) }),
+    ...(recordsResponses && {
+      serial: {
+        ...serialSupportOf(plan, spec),
+        logInAgain: (context, host) =>
+          new Logins(context, userOn(context as Context, host), functionsOf(context as Context)).renewNow(),
+      },
+    }),
   };
 }
 

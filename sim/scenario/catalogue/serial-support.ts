@@ -1,4 +1,5 @@
 /** What `model: self` needs to know about a workload. */
+import type { Host } from '../../../protocols/host.ts';
 import type { Operation } from '../../check/index.ts';
 import type { Consistency } from '../serial.ts';
 
@@ -17,6 +18,8 @@ export interface SerialSupport<Context> {
   traitsOf(context: Context, operation: Operation): OperationTraits;
   /** Returns a function that gives all clients their present cookies and tokens again. */
   saveCredentials(context: Context): () => void;
+  /** Gives a client a new session. Resolves with false if it has none. */
+  logInAgain?(context: Context, host: Host<never>): Promise<boolean>;
 }
 
 /** The ways in which a scenario accepts that an operation is not atomic. */
