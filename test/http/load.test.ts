@@ -8,7 +8,11 @@ import { loadInput } from '../../sim/testing/input.ts';
 import { projectOf } from '../process/projects.ts';
 
 /** The handler returns a status. In both pieces of code, `bug` says whether to have the defect. */
-function scenarioOf(handler: string, hasBug: boolean, { start = '', api = {}, more = {} } = {}) {
+function scenarioOf(
+  handler: string,
+  hasBug: boolean,
+  { start = '', api = {}, more = {}, workload = {} } = {},
+) {
   const main = `
     import * as fs from 'node:fs/promises';
     import { createServer } from 'node:http';
@@ -16,13 +20,13 @@ function scenarioOf(handler: string, hasBug: boolean, { start = '', api = {}, mo
     const bug = ${hasBug};
     let count = 0;
     ${start}
-    async function handle({ method }, response) { ${handler} }
+    async function handle({ method, url, headers }, response) { ${handler} }
     createServer(async (request, response) => response.writeHead(await handle(request, response)).end()).listen(80);`;
   const run = join(projectOf({ 'main.mjs': main }), 'main.mjs');
   const requests = { send: { request: 'POST /', status: 200 }, ...more };
   return {
     machines: { api: { run, ...api } },
-    workload: { model: 'self', target: 'http://api', requests },
+    workload: { model: 'self', target: 'http://api', requests, ...workload },
   } as ScenarioValue;
 }
 
@@ -36,87 +40,96 @@ const semaphore = `
   }`;
 const shared = { count: 2, disk: 'shared' };
 
-const cases: [title: string, handler: string, report: RegExp, options?: Parameters<typeof scenarioOf>[2]][] =
+type Case = [title: string, handler: string, report: RegExp, options?: Parameters<typeof scenarioOf>[2]];
+
+const cases: Case[] = [
   [
-    [
-      'a limit of 100',
-      'if (count >= 100) return 409; if (!bug) count += 1; await sleep(5); if (bug) count += 1; return 200;',
-      /of three POST \/ at once, 3 got 200; one at a time, 1 does.*and 98 more like it/s,
-    ],
-    [
-      'a rate limit on a read',
-      `if (method === 'POST') return 200; if (count >= 15) return 429;
+    'a limit of 100',
+    'if (count >= 100) return 409; if (!bug) count += 1; await sleep(5); if (bug) count += 1; return 200;',
+    /of three POST \/ at once, 3 got 200; one at a time, 1 does.*and 98 more like it/s,
+  ],
+  [
+    'a rate limit on a read',
+    `if (method === 'POST') return 200; if (count >= 15) return 429;
      if (!bug) count += 1; await sleep(5); if (bug) count += 1; return 200;`,
-      /of three GET \/ at once, 3 got 200; one at a time, 1 does/,
-      { more: { search: 'GET /' } },
-    ],
-    [
-      'a limiter that loses a slot with each refusal',
-      'if (count >= 18) { if (bug) count += 1; return 429; } count += 1; await sleep(20); count -= 1; return 200;',
-      /Endless refusal: after 20 POST \/ ran at the same time, \d times over/,
-    ],
-    [
-      'a limiter that loses a slot when a client hangs up',
-      `if (count >= 3) return 503; count += 1; response.on(bug ? 'finish' : 'close', () => (count -= 1)); await sleep(40); return 200;`,
-      /Endless refusal: after a client hung up during POST \/, 3 times over/,
-    ],
-    [
-      'a ban that ends after an hour',
-      `if (count > 0) { if (!bug) setTimeout(() => (count = 0), 3_600_000); count += 1; return 429; }
+    /of three GET \/ at once, 3 got 200; one at a time, 1 does/,
+    { more: { search: 'GET /' } },
+  ],
+  [
+    'a limiter that loses a slot with each refusal',
+    'if (count >= 18) { if (bug) count += 1; return 429; } count += 1; await sleep(20); count -= 1; return 200;',
+    /Endless refusal: after 20 POST \/ ran at the same time, \d times over/,
+  ],
+  [
+    'a limiter that loses a slot when a client hangs up',
+    `if (count >= 3) return 503; count += 1; response.on(bug ? 'finish' : 'close', () => (count -= 1)); await sleep(40); return 200;`,
+    /Endless refusal: after a client hung up during POST \/, 3 times over/,
+  ],
+  [
+    'a ban that ends after an hour',
+    `if (count > 0) { if (!bug) setTimeout(() => (count = 0), 3_600_000); count += 1; return 429; }
      count += 1; await sleep(20); count -= 1; return 200;`,
-      /Endless refusal: after two POST \/ ran at the same time, POST \/ still got 429 when the service had been idle for 25 hours/,
-    ],
-    [
-      'a limiter behind a rate limit',
-      `if (++sent > 10) return 429; if (count >= 4) { if (bug) count += 1; return 429; }
+    /Endless refusal: after two POST \/ ran at the same time, POST \/ still got 429 when the service had been idle for 25 hours/,
+  ],
+  [
+    'a limiter behind a rate limit',
+    `if (++sent > 10) return 429; if (count >= 4) { if (bug) count += 1; return 429; }
      count += 1; await sleep(20); count -= 1; return 200;`,
-      /Endless refusal: after 20 POST \/ ran at the same time/,
-      { start: 'let sent = 0; setInterval(() => (sent = 0), 60_000);' },
-    ],
-    [
-      'a service that a burst leaves broken',
-      'if (count >= 8) { if (bug) count += 1; return 500; } count += 1; await sleep(20); count -= 1; return 200;',
-      /Endless refusal: after 20 POST \/ ran at the same time, POST \/ still got 500/,
-    ],
-    [
-      'a semaphore that a request enters twice',
-      'return entered(async () => {\nawait sleep(5);\nreturn bug ? entered(() => 200) : 200; });',
-      /Hang: POST \/ waits for ever within api.*waits here: \S*main\.mjs:\d+/s,
-      { start: semaphore },
-    ],
-    [
-      'a queue that answers 503 when a request has waited too long',
-      `if (method === 'GET') return fs.readFile('/orders').then(() => 200);
+    /Endless refusal: after 20 POST \/ ran at the same time/,
+    { start: 'let sent = 0; setInterval(() => (sent = 0), 60_000);' },
+  ],
+  [
+    'a limiter behind a login that lasts eight seconds',
+    `if (url === '/login') return response.setHeader('set-cookie', 'until=' + (Date.now() + 8_000)) && 200;
+     if (Date.now() > headers.cookie.slice(6)) return 401;
+     if (count >= 4) { if (bug) count += 1; return 429; } count += 1; await sleep(20); count -= 1; return 200;`,
+    /Endless refusal: after 20 POST \/ ran at the same time, POST \/ still got 429 when the service had been idle for 25 hours/,
+    { workload: { login: ['POST /login'] } },
+  ],
+  [
+    'a service that a burst leaves broken',
+    'if (count >= 8) { if (bug) count += 1; return 500; } count += 1; await sleep(20); count -= 1; return 200;',
+    /Endless refusal: after 20 POST \/ ran at the same time, POST \/ still got 500/,
+  ],
+  [
+    'a semaphore that a request enters twice',
+    'return entered(async () => {\nawait sleep(5);\nreturn bug ? entered(() => 200) : 200; });',
+    /Hang: POST \/ waits for ever within api.*waits here: \S*main\.mjs:\d+/s,
+    { start: semaphore },
+  ],
+  [
+    'a queue that answers 503 when a request has waited too long',
+    `if (method === 'GET') return fs.readFile('/orders').then(() => 200);
      let isLate = false;
      const done = entered(async () => { if (isLate && !bug) return; isLate = undefined; await fs.appendFile('/orders', 'x'); await sleep(100); return 200; });
      await Promise.race([done, sleep(250)]);
      if (isLate === undefined) return done;
      isLate = true;
      return 503;`,
-      /after 20 POST \/ ran at the same time, api\/orders had/,
-      { start: `${semaphore}; await fs.writeFile('/orders', '');`, more: { list: 'GET /' } },
-    ],
-    [
-      'a seed that replicas write when they start',
-      'return 200;',
-      /Start-up race: after api1 and api2 started together, shared\/seeds had.*A: start-up of api1 +│ B: start-up of api2/s,
-      {
-        api: shared,
-        start: `await sleep(6_000);
+    /after 20 POST \/ ran at the same time, api\/orders had/,
+    { start: `${semaphore}; await fs.writeFile('/orders', '');`, more: { list: 'GET /' } },
+  ],
+  [
+    'a seed that replicas write when they start',
+    'return 200;',
+    /Start-up race: after api1 and api2 started together, shared\/seeds had.*A: start-up of api1 +│ B: start-up of api2/s,
+    {
+      api: shared,
+      start: `await sleep(6_000);
               const isFirst = bug ? await fs.access('/done').then(() => false, () => true) : await fs.mkdir('/lock').then(() => true, () => false);
               if (isFirst) { await fs.appendFile('/seeds', 'x'); await fs.writeFile('/done', ''); }`,
-      },
-    ],
-    [
-      'a replica that has lost a race at its start',
-      'return isBroken ? 500 : 200;',
-      /Start-up race: after api1 and api2 started together, POST \/ returned 500/,
-      {
-        api: shared,
-        start: `const isBroken = await fs.access('/data').catch(() => fs.mkdir('/data')).then(() => false, () => bug);`,
-      },
-    ],
-  ];
+    },
+  ],
+  [
+    'a replica that has lost a race at its start',
+    'return isBroken ? 500 : 200;',
+    /Start-up race: after api1 and api2 started together, POST \/ returned 500/,
+    {
+      api: shared,
+      start: `const isBroken = await fs.access('/data').catch(() => fs.mkdir('/data')).then(() => false, () => bug);`,
+    },
+  ],
+];
 
 describe.each(cases)('%s', (_, handler, report, options) => {
   test('fails with its defect', async () => {
