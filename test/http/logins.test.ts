@@ -41,6 +41,13 @@ test('a token that says when it expires is renewed before the run needs more tim
   expect([verdict, virtualUs]).toEqual(['passed', 10_000_000]);
 });
 
+test('a session that a wrong clock has cut short was not lost', async () => {
+  const faults = [{ at: '1500ms', for: '1s', clock: { targets: ['api'], offset: '1m' } }];
+  expect(await outcomeOf({ TTL: 5 }, { ...withToken, login }, { faults })).toMatchObject({
+    verdict: 'passed',
+  });
+});
+
 test('the final reads log in again', async () => {
   const requests = {
     get: 'GET /keys/{key}',

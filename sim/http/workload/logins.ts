@@ -82,6 +82,8 @@ export class Logins {
   /** Logs in again if that is due. */
   async renew(): Promise<void> {
     if (this.#login === undefined) return;
+    // A session can then expire at any age.
+    if (this.#context.hadWrongClock) this.trust();
     await this.#expiry.renew(this.#login, this.#context.isRecovering === true, async () => {
       this.#user.host.log('logs in again');
       const identity = newIdentity();
@@ -127,10 +129,10 @@ export class Logins {
         failure ??= `${outgoing.method} ${outgoing.url} got ${response?.answer.label ?? 'no response'}`;
       if (response === undefined || response.status > 500) return failure;
       const captured = hasWorked ? this.#capture(request, response, identity) : false;
-      const hasLoggedIn = hasWorked && !request.isRead && (captured || response.changesCookies);
+      const hasLoggedIn = hasWorked && !request.isRead && (captured || identity.jar.cookies.length > 0);
       if (hasLoggedIn) failure = undefined;
       // A page that sets a cookie may come before a login that keeps the cookie.
-      isUnfinished = failure !== undefined || (request.isRead && response.changesCookies);
+      isUnfinished = failure !== undefined || (request.isRead && at === last && response.changesCookies);
     }
     return failure;
   }

@@ -84,7 +84,7 @@ export class Clients {
   }
 
   #createContext(): WorkloadContext {
-    const { scenario, system, workload, world, recorder, recovery } = this.run;
+    const { scenario, system, workload, world, recorder, recovery, faults } = this.run;
     const { clients, keys } = scenario.workload;
     const connect = workload.needs.of(system);
     if (connect === undefined) throw new TypeError(`${system.name} has no ${workload.needs.name} client`);
@@ -102,6 +102,9 @@ export class Clients {
       },
       get isRecovering() {
         return recovery.phaseUs !== undefined;
+      },
+      get hadWrongClock() {
+        return faults.started.some(({ line }) => line.fault.kind === 'clock');
       },
       isCluster: isCluster(scenario),
       keys: keyNames(keys),

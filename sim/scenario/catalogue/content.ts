@@ -172,6 +172,8 @@ export interface WorkloadContext<Client = unknown> {
 
   /** Whether the faults are over. Available only in simulations. */
   readonly isRecovering?: boolean;
+  /** Whether a fault has changed a clock. Available only in simulations. */
+  readonly hadWrongClock?: boolean;
   /** Whether the servers are a cluster, which may have a leader. Available only in simulations. */
   readonly isCluster?: boolean;
 
