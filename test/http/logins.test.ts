@@ -26,7 +26,7 @@ async function outcomeOf(env: object, workload: object, more = {}) {
 
 test.each([
   ['a token from a login after a sign-up', {}, { ...withToken, login }],
-  ['a cookie from the set-up', { KIND: 'cookie' }, { requests, setup: ['POST /welcome/all', 'POST /login'] }],
+  ['a cookie from the set-up', { KIND: 'cookie' }, { requests, setup: ['POST /login', 'POST /welcome/all'] }],
   ['a token from a function', {}, { run: fixture('sessions-client.js') }],
 ])('a service passes although %s expires', async (_, env, workload) => {
   expect(await outcomeOf({ TTL: 3, ...env }, workload)).toMatchObject({ verdict: 'passed' });

@@ -108,7 +108,9 @@ export class Logins {
     const steps = [...plan.setup, ...plan.login].map((request) => {
       const isSetUp = plan.setup.includes(request);
       const { response, values } = memory.notes.get(isSetUp ? request.name : `${host.id}.${request.name}`)!;
-      const cookies = isSetUp && !isShared ? [] : response!.headers.getSetCookie();
+      // A rolling session sends the same cookie with every response.
+      const cookies =
+        response!.changesCookies && (isShared || !isSetUp) ? response!.headers.getSetCookie() : [];
       const tokens = Object.keys(request.capture).filter((name) => this.#tokens.includes(name));
       return { request, values, gives: [...tokens, ...cookies.map((cookie) => cookie.replace(/=.*/, '='))] };
     });
