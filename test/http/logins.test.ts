@@ -26,7 +26,7 @@ async function outcomeOf(env: object, workload: object, more = {}) {
 
 test.each([
   ['a token from a login after a sign-up', {}, { ...withToken, login }],
-  ['a cookie from the set-up', { KIND: 'cookie' }, { requests, setup: ['POST /welcome/all', 'POST /login'] }],
+  ['a cookie from the set-up', { KIND: 'cookie' }, { requests, setup: ['POST /login', 'POST /welcome/all'] }],
   ['a token from a function', {}, { run: fixture('sessions-client.js') }],
 ])('a service passes although %s expires', async (_, env, workload) => {
   expect(await outcomeOf({ TTL: 3, ...env }, workload)).toMatchObject({ verdict: 'passed' });
@@ -39,6 +39,13 @@ test('a token that says when it expires is renewed before the run needs more tim
     { recovery: '6s' },
   );
   expect([verdict, virtualUs]).toEqual(['passed', 10_000_000]);
+});
+
+test('a session that a wrong clock has cut short was not lost', async () => {
+  const faults = [{ at: '1500ms', for: '1s', clock: { targets: ['api'], offset: '1m' } }];
+  expect(await outcomeOf({ TTL: 5 }, { ...withToken, login }, { faults })).toMatchObject({
+    verdict: 'passed',
+  });
 });
 
 test('the final reads log in again', async () => {

@@ -82,6 +82,8 @@ export class Logins {
   /** Logs in again if that is due. */
   async renew(): Promise<void> {
     if (this.#login === undefined) return;
+    // A session can then expire at any age.
+    if (this.#context.hadWrongClock) this.trust();
     await this.#expiry.renew(this.#login, this.#context.isRecovering === true, () => this.#logIn());
   }
 
@@ -116,7 +118,9 @@ export class Logins {
     const steps = [...plan.setup, ...plan.login].map((request) => {
       const isSetUp = plan.setup.includes(request);
       const { response, values } = memory.notes.get(isSetUp ? request.name : `${host.id}.${request.name}`)!;
-      const cookies = isSetUp && !isShared ? [] : response!.headers.getSetCookie();
+      // A rolling session sends the same cookie with every response.
+      const cookies =
+        response!.changesCookies && (isShared || !isSetUp) ? response!.headers.getSetCookie() : [];
       const tokens = Object.keys(request.capture).filter((name) => this.#tokens.includes(name));
       return { request, values, gives: [...tokens, ...cookies.map((cookie) => cookie.replace(/=.*/, '='))] };
     });
@@ -137,10 +141,10 @@ export class Logins {
         failure ??= `${outgoing.method} ${outgoing.url} got ${response?.answer.label ?? 'no response'}`;
       if (response === undefined || response.status > 500) return failure;
       const captured = hasWorked ? this.#capture(request, response, identity) : false;
-      const hasLoggedIn = hasWorked && !request.isRead && (captured || response.changesCookies);
+      const hasLoggedIn = hasWorked && !request.isRead && (captured || identity.jar.cookies.length > 0);
       if (hasLoggedIn) failure = undefined;
       // A page that sets a cookie may come before a login that keeps the cookie.
-      isUnfinished = failure !== undefined || (request.isRead && response.changesCookies);
+      isUnfinished = failure !== undefined || (request.isRead && at === last && response.changesCookies);
     }
     return failure;
   }
