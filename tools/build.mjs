@@ -174,6 +174,7 @@ async function bundleSimulator() {
     plugins: [{ name: 'English only', setup: leaveOutLocales }],
     entryPoints: {
       serve: 'reports/page/simulator/serve.ts',
+      experiments: 'sim/search/simulate.ts',
       main: 'reports/page/simulator/skerry.ts',
       assert,
       host,

@@ -4,6 +4,7 @@ import { dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { gzipSync } from 'node:zlib';
 import type { BuildFailure, Plugin } from 'esbuild';
+import { serialEquivalenceCheck } from '../check/index.ts';
 import { packageRoot } from '../installation.ts';
 
 /** The code of a simulator for browsers, or why there is none. */
@@ -42,7 +43,9 @@ export function bundleSimulator(
   const known: Readonly<Record<string, readonly string[]>> = JSON.parse(
     readFileSync(builtFile('page/library/families.json'), 'utf8'),
   );
-  const families = [...new Set(['general', ...[...names].flatMap((name) => known[name] ?? [])])].sort();
+  const used = [...names];
+  const hasExperiments = used.includes(serialEquivalenceCheck);
+  const families = [...new Set(['general', ...used.flatMap((name) => known[name] ?? [])])].sort();
   const code = [
     `import { createCatalogue, serve, withModule } from 'skerry/serve';`,
     ...families.map((name, number) => `import * as family${number} from 'skerry/families/${name}';`),
@@ -52,7 +55,9 @@ export function bundleSimulator(
       `const added${number} = withModule(catalogue, ${JSON.stringify(protocol)}, module${number});`,
       `if (added${number}.ok) catalogue = added${number}.catalogue;`,
     ]),
-    'serve(catalogue);',
+    hasExperiments
+      ? `import { simulate } from 'skerry/experiments'; serve(catalogue, simulate);`
+      : 'serve(catalogue);',
   ].join('\n');
   const simulator = bundled.get(code) ?? bundle(code, [...modules.values()][0]);
   // Users may change their modules while a program watches them.

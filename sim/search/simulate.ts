@@ -4,13 +4,12 @@ import type { Pump } from '../kernel/loop.ts';
 import { type RaceHooks, runExperiments } from '../races/run.ts';
 import type { RunControls, RunHooks } from '../run/options.ts';
 import type { Outcome } from '../run/outcome.ts';
-import { runScenario } from '../run/run.ts';
 import type { Catalogue } from '../scenario/catalogue/catalogue.ts';
 import type { Scenario } from '../scenario/index.ts';
 import { observeCoveragePoints } from './branching.ts';
 import { parseSeed } from './seed.ts';
+import { simulateWorld } from './single-world.ts';
 import { observeAlternatives } from './strategies/fault-free.ts';
-import { retimed, timing } from './timings.ts';
 
 /** The observers by name. Settings refer to them by name, because a function cannot be sent to a worker. */
 const observers = { alternatives: observeAlternatives, 'coverage-points': observeCoveragePoints };
@@ -37,10 +36,8 @@ export async function simulate(
   { observe, ...options }: RunOptions = {},
 ): Promise<Outcome> {
   const observer = observe && { observer: observers[observe] };
-  const parsed = parseSeed(seed);
-  const experiments = runExperiments(scenario, parsed, catalogue, pump, options);
-  if (experiments !== undefined) return experiments;
-  const [played, chosen] =
-    parsed.strategy === timing ? retimed(scenario, parsed, catalogue) : [scenario, parsed];
-  return runScenario(played, chosen, catalogue, pump, Object.assign(options, observer));
+  return (
+    runExperiments(scenario, parseSeed(seed), catalogue, pump, options) ??
+    simulateWorld(scenario, seed, catalogue, pump, Object.assign(options, observer))
+  );
 }

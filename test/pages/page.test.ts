@@ -58,10 +58,16 @@ const structural = new Set([
 const folder = mkdtempSync(join(tmpdir(), 'skerry-page-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-test('it fits into 610 kB without its data', async () => {
+test('it fits into 600 kB without its data', async () => {
   for (const protocol of ['raft', 'locks/redlock', 'transactions/order', 'replication/leaderless']) {
-    expect(pageText({}, await bundleSimulator([protocol])).length).toBeLessThan(610_000);
+    expect(pageText({}, await bundleSimulator([protocol])).length).toBeLessThan(600_000);
   }
+});
+
+test('only a page for model: self has the code for experiments', async () => {
+  const codeFor = async (...names: string[]) => Object(await bundleSimulator(['raft', ...names])).code;
+  expect(await codeFor()).not.toContain('confirming from a fresh start');
+  expect(await codeFor('serial-equivalence')).toContain('confirming from a fresh start');
 });
 
 test('the page of a long run leaves out what it can simulate again', async () => {
