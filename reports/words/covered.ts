@@ -75,7 +75,9 @@ export function coveredLines({ sweep: { outcomes }, scenario, findings, replay }
     `not covered: ${left.filter(Boolean).join('; ')}`,
     ...idleLines(outcomes),
     ...(restarted.length > 0
-      ? [`slow, since a program remembers them and must restart for each experiment: ${listed(restarted)}`]
+      ? [
+          `slow, since a program remembers them or sessions expire, so that it must restart for each experiment: ${listed(restarted)}`,
+        ]
       : []),
     ...leftOut.map(([reason, routes]) => `left out because ${reason}: ${listed(routes, routesMax)}`),
   ];

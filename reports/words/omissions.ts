@@ -7,6 +7,7 @@ const titles: Readonly<Record<Omission['reason'], string>> = {
   stale: 'reads while they may be stale',
   partial: 'partial writes after a fault',
   unconfirmed: 'suspects that a fresh start did not confirm',
+  expired: 'collisions during which a session or another deadline has run out',
   abandoned: 'the other schedules of requests that violate another check',
   varying: 'values that also vary one at a time, such as new ids and times',
   ambient: 'data that changes without any request',

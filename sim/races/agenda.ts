@@ -289,7 +289,7 @@ function limitsOf(profiler: Profiler, moves: Moves): Planned[] {
     const itemsAfter = (reached: MoveSequence) =>
       meetingsOf(profiler, moves, { ...situation, walk: reached }).map((meeting) => ({
         ...(meeting.round.length > 1 ? itemOf(meeting, profiler) : burstOf(meeting, profiler, true).item),
-        // Its steps are not followed by the rests that those of other states get.
+        // The repetitions must come at the same pace as in the search, without a rest for workers after each.
         state: meeting.state.map((move) => [move]),
       }));
     const meeting = { state: [], round: walk.slice(-1), probes: [], situations: [], rank: ranks.limit };

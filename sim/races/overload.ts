@@ -1,4 +1,5 @@
 /** Tries a request in a burst. That may empty a pool, leak the slots of a limiter, or show a race that takes more than two requests. */
+import type { Interruption } from '../scenario/interruption.ts';
 import type { AgendaItem } from './agenda.ts';
 import { burstOf, sizeMax } from './burst.ts';
 import { Comparison } from './comparison.ts';
@@ -31,7 +32,9 @@ import {
 /** A smaller burst that goes wrong in the same way is easier to read. */
 const smallSizes = [3, 6];
 /** So many different faults are repeated until they would have used up a limiter. */
-const faultsMax = 6;
+const faultsMax = 8;
+
+const isCrash = ({ by }: Interruption): boolean => by === 'kill' || by === 'power-loss';
 
 /** @throws WorldEnded the system cannot be simulated */
 export const tryBurst = (item: AgendaItem, context: SearchContext): Promise<TriedItem> =>
@@ -82,9 +85,8 @@ class BurstSearch {
         behaviourOf((await lab.observe(control.experiment, { order: [0] })).calls[0]!) !== control.behaviour
       )
         return false;
-    if (isClosed) {
-      if (!(await this.#examineRefusal(experiment))) return false;
-    } else if (calls.some(isTurnedAway) && !(await this.#wearOut(seen))) return false;
+    if (isClosed && !(await this.#examineRefusal(experiment))) return false;
+    if (calls.some(isTurnedAway) && !(await this.#wearOut(seen, isClosed))) return false;
     const isCompared = burst!.isCompared || isClosed || calls.some(isTurnedAway);
     return this.#tried.suspects.length > 0 || !isCompared || this.#compare(experiment, seen);
   }
@@ -106,56 +108,57 @@ class BurstSearch {
 
   /** Resolves with whether the state was restored. */
   async #examineRefusal(experiment: Experiment): Promise<boolean> {
-    const found = await endlessRefusalAfter(this.#context.lab, experiment, duplicateOf(this.#move, 'r'));
+    const found = await endlessRefusalAfter(
+      this.#context.lab,
+      experiment,
+      duplicateOf(this.#move, 'r'),
+      true,
+    );
     if (typeof found === 'object') this.#tried.suspects.push(refusalSuspect(found));
     return found !== 'spoilt' || this.#isExact;
   }
 
   /**
-   * The burst has met a limiter that has opened again. It may still have lost some of its slots, so whatever could leak one is repeated
-   * as often as it has slots: the burst, a client that hangs up, and each fault that the program survives.
+   * The burst has met a limiter, which may lose a slot now and then. So whatever could leak one is repeated as often as it has slots: the
+   * burst, a client that hangs up, and the faults of the scenario. Resolves with whether the states were restored.
+   * @param countsAll whether it counts all requests, as a rate limit does, rather than those that are running
    */
-  async #wearOut(seen: Observed): Promise<boolean> {
-    const { lab, allowed } = this.#context;
+  async #wearOut(seen: Observed, countsAll: boolean): Promise<boolean> {
+    const { lab, allowed, system } = this.#context;
+    const isStored = callsOf(seen).some((call) => isTurnedAway(call) && call.footprint.length > 0);
+    if (this.#tried.suspects.length > 0 || (countsAll && !isStored)) return true;
     const slots = Math.max(1, callsOf(seen).filter((call) => !isTurnedAway(call)).length);
     const times = (roundAt: (number: number) => Round) =>
       Array.from({ length: slots }, (_, at) => roundAt(at));
     const { calls, background } = await lab.observe(this.#experimentOf([[this.#move]]), { order: [0] });
-    const faults = disturbances(
-      this.#move,
-      { call: calls[0]!, background, isRetried: true, usesMemory: false },
-      allowed,
-    )
+    const usual = { call: calls[0]!, background, isRetried: !countsAll, usesMemory: false };
+    const restUs = lab.startUs + 1_000_000;
+    const faults = disturbances(this.#move, usual, allowed)
       .filter((move) => isFaulty(move) && move.interrupt?.on !== 'background')
-      .filter(({ interrupt }) => interrupt?.by !== 'kill' && interrupt?.by !== 'power-loss')
-      // The client that gives up first may do so before its request has arrived.
-      .filter((move, at, all) => move.interrupt !== undefined || at >= all.length - 2);
+      // A crash resets a limiter in memory, and the client that gives up first may do so before its request has arrived.
+      .filter(({ interrupt }, at, all) =>
+        interrupt ? isStored || !isCrash(interrupt) : at >= all.length - 2,
+      )
+      .map((move) => (move.interrupt && isCrash(move.interrupt) ? { ...move, restUs } : move));
     const series = [
-      ...(slots > 1 ? [times((number) => this.#burstOf(seen.calls.length, number))] : []),
+      ...(slots > 1 && !countsAll ? [times((number) => this.#burstOf(seen.calls.length, number))] : []),
       ...faults
-        .slice(-faultsMax)
-        .map((move) => times((number) => burstOf(move, 1, this.#context.system.support.requests, number))),
+        .filter((move, at) => at < faultsMax || move.interrupt === undefined)
+        .map((move) => times((number) => burstOf(move, 1, system.support.requests, number))),
     ];
     for (const rounds of series) {
-      const worn = await lab.observe(this.#experimentOf(rounds));
+      const firstOf = (count: number) =>
+        this.#experimentOf(rounds.slice(0, count), Math.max(this.#item.settleUs, rounds[0]![0]!.restUs ?? 0));
+      const worn = await lab.observe(firstOf(slots));
       if (!(await this.#isClosed())) continue;
-      await lab.close();
+      if (!countsAll) await lab.close();
       // The rounds that have found it closed already show nothing.
-      const calls = [...worn.earlier.slice(this.#item.state.flat().length), ...callsOf(worn)];
-      const needed =
-        Math.floor(
-          Math.max(
-            0,
-            calls.findLastIndex((call) => !isTurnedAway(call)),
-          ) / rounds[0]!.length,
-        ) + 1;
-      for (const count of new Set([needed, rounds.length]))
-        if (
-          this.#tried.suspects.length === 0 &&
-          !(await this.#examineRefusal(this.#experimentOf(rounds.slice(0, count))))
-        )
-          return false;
-      if (this.#tried.suspects.length > 0) break;
+      const sent = [...worn.earlier.slice(this.#item.state.flat().length), ...callsOf(worn)];
+      const needed = Math.ceil((sent.findLastIndex((call) => !isTurnedAway(call)) + 1) / rounds[0]!.length);
+      for (const count of new Set([needed || 1, slots])) {
+        if (!(await this.#examineRefusal(firstOf(count)))) return false;
+        if (this.#tried.suspects.length > 0) return true;
+      }
     }
     return true;
   }

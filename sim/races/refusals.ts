@@ -4,7 +4,6 @@
  */
 import type { Cause, Violation } from '../check/index.ts';
 import type { Retried } from './bench.ts';
-import { isBurst } from './burst.ts';
 import {
   type ClientMove,
   callsOf,
@@ -59,19 +58,20 @@ export async function usualRetry(
 
 /**
  * To be called when a move has not been served right after an experiment.
+ * @param reachesLimits whether it has so many requests that an ordinary rate limit may hide a leak
  * @returns the experiment with its `retry`, if the refusal does not end. `spoilt`: the service was closed before it began
  */
 export async function endlessRefusalAfter(
   lab: Lab,
   experiment: Experiment,
   move: ClientMove,
+  reachesLimits = false,
 ): Promise<Experiment | 'spoilt' | undefined> {
   const { serial, retried } = await retriedSerially(lab, experiment, move, [0]);
   if (retried === undefined) return undefined;
   const isUsual = isUnserved(retried.call);
   if (isUsual && [...serial.earlier, ...callsOf(serial)].every(isUnserved)) return 'spoilt';
-  // A burst also reaches an ordinary rate limit, behind which something else may have leaked.
-  if (isUsual && !(isBurst(experiment.round) && isTurnedAway(retried.call))) return undefined;
+  if (isUsual && !(reachesLimits && isTurnedAway(retried.call))) return undefined;
   await lab.observe(experiment);
   const last = await lab.retry(move, waitsUs, experiment.settleUs);
   if (last === undefined || last.waitedUs < longWaitUs) return undefined;

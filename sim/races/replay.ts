@@ -2,7 +2,7 @@
  * Judges a script. It runs from a fresh start, as does each serial order, so nothing that was undone can have a part in the verdict.
  * Only this can make a sweep fail.
  */
-import type { Violation } from '../check/index.ts';
+import { answerOf, serialEquivalenceCheck, type Violation } from '../check/index.ts';
 import type { Omission, Outcome } from '../run/outcome.ts';
 import { writtenBy } from '../world/programs/footprints.ts';
 import { Bench, type InTurn, type Retried, WorldEnded } from './bench.ts';
@@ -22,6 +22,8 @@ import {
   outlineOf,
   type Round,
   roundsOf,
+  statusOf,
+  unscheduled,
 } from './experiment.ts';
 import { type Fit, hasFault } from './judge.ts';
 import { freshStart, Lab, unlessAbandoned } from './lab.ts';
@@ -113,19 +115,18 @@ export async function replayScript(
     return outcome;
   const hangs = outcome.violations.some(({ check }) => check === 'requests-answered');
   const last = withChosenValues(experiments.at(-1)!, main.seen);
-  // Which requests of a burst hang is a matter of chance.
-  if (hangs && isBurst(last.round)) return outcome;
   const violations: Violation[] = [];
   const omissions: Omission[] = [];
   try {
     const blockage = await unlessAbandoned(blockageIn(system, seed, last, main));
-    if (blockage !== undefined)
-      return {
-        ...outcome,
-        verdict: 'failed',
-        violations: [...outcome.violations, { atUs: outcome.virtualUs, ...blockage }],
-        reasons: [],
-      };
+    if (blockage !== undefined) {
+      // A regression test keeps this check, without which a timeout would hide the deadlock from it.
+      const found = { atUs: outcome.virtualUs, ...blockage, check: serialEquivalenceCheck };
+      const others = outcome.violations.filter(({ cause }) => cause?.name !== found.cause!.name);
+      return { ...outcome, verdict: 'failed', violations: [found, ...others], reasons: [] };
+    }
+    // Which requests of a burst hang is a matter of chance.
+    if (hangs && isBurst(last.round)) return outcome;
     for (const scripted of experiments) {
       const { seen } = scripted === experiments.at(-1) ? main : await watch(system.launch, scripted, false);
       const experiment = seen ? withChosenValues(scripted, seen) : scripted;
@@ -138,6 +139,10 @@ export async function replayScript(
       if (fit === undefined)
         return undecided(outcome, 'another check fails when the requests are sent one at a time');
       omissions.push(...fit.omissions);
+      if (await unlessAbandoned(isDueToTime(system, seed, experiment, seen!, fit))) {
+        omissions.push({ reason: 'expired', path: [experiment.round[0]!.f] });
+        continue;
+      }
       // A read that a hang has left without a response says nothing about the data.
       const deviations = fit.deviations.filter(
         (wrong) =>
@@ -192,6 +197,43 @@ async function blockageIn(
   } finally {
     await lab.close();
   }
+}
+
+/**
+ * Serial runs take another time than a collision does, so a session may end in only one of them. This says whether a request that only
+ * one of them has rejected is also rejected at that time if nothing else is sent.
+ */
+async function isDueToTime(
+  system: TestedSystem,
+  seed: string,
+  experiment: Experiment,
+  seen: Observed,
+  { deviations, serial }: Fit,
+): Promise<boolean> {
+  const rejections = deviations.flatMap((wrong) => {
+    if (wrong.part === 'data' || wrong.mismatches.length > 0) return [];
+    const move = experiment[wrong.part === 'answers' ? 'round' : 'probes'][wrong.index]!;
+    return [seen, serial.samples[0]!].flatMap(({ calls, probes, periodUs: [fromUs] }) => {
+      const call = (wrong.part === 'answers' ? calls : probes)[wrong.index];
+      return call && answerOf(call.operation) === 'rejected'
+        ? { move, call, afterUs: call.operation.callUs! - fromUs }
+        : [];
+    });
+  });
+  const latest = rejections.sort((left, right) => left.afterUs - right.afterUs).at(-1);
+  if (latest === undefined || isStartUp(experiment.round)) return false;
+  const [lab, move] = [new Lab(system, seed), unscheduled(latest.move)];
+  const isRejectedIn = async (alone: Omit<Experiment, 'state'>) => {
+    const { calls, probes } = await lab
+      .observe({ state: experiment.state, ...alone })
+      .finally(() => lab.close());
+    return statusOf(calls[0] ?? probes[0]!) === statusOf(latest.call);
+  };
+  // A request that is rejected from the beginning needs another one before it.
+  return (
+    (await isRejectedIn({ round: [], probes: [move], settleUs: latest.afterUs })) &&
+    !(await isRejectedIn({ round: [move], probes: [], settleUs: 0 }))
+  );
 }
 
 /**

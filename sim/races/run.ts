@@ -102,6 +102,8 @@ class RaceRun {
   readonly #findings = new Map<string, ReplayedScript & { readonly violation: Violation }>();
   /** By the name that the search has given a bug: how often it was replayed, or true once that has worked. */
   readonly #replays = new Map<string, number | true>();
+  /** What replays have put down to time. */
+  readonly #expired: Omission[] = [];
 
   constructor(scenario: Scenario, seed: Seed, catalogue: Catalogue, pump: Pump, options: Options) {
     this.#scenario = scenario;
@@ -405,6 +407,7 @@ class RaceRun {
       ({ check, cause }) => isHint || check === serialEquivalenceCheck || cause!.severity === 'data',
     );
     this.#replays.set(name, isConfirmed || Number(this.#replays.get(name) ?? 0) + (isHint ? 2 : 1));
+    this.#expired.push(...(outcome.notCompared ?? []).filter(({ reason }) => reason === 'expired'));
     for (const violation of outcome.violations)
       if (!this.#findings.has(violation.cause!.name))
         this.#findings.set(violation.cause!.name, { violation, script, outcome });
@@ -429,6 +432,7 @@ class RaceRun {
       ...omissions,
       ...tried.flatMap((each) => each.omissions),
       ...unconfirmed,
+      ...this.#expired,
     ]);
     // A seed has many worlds. Its record is that of its worst finding, or else of its first experiment.
     const shown = () =>

@@ -139,16 +139,21 @@ const startUpPointsMax = 6;
 
 /** The schedules in which two replicas start together. The first is held after the reads on which its writes are likeliest to rest. */
 export function startUpSchedules(round: Round, lead: Call): Round[] {
+  // What follows the last change is mostly a worker that polls.
+  const footprint = lead.footprint.slice(0, lead.footprint.findLastIndex(publishes) + 1);
+  const resumptions = footprint.filter(
+    ({ atUs }, at) => at === 0 || atUs - footprint[at - 1]!.atUs > roundUs,
+  );
   const heldWith = (share: HoldOptions['share']) =>
-    overtakings(round, lead, lead.footprint, { usesMemory: false, share })
+    overtakings(round, { ...lead, footprint }, footprint, { usesMemory: false, share })
       .flat()
       .flatMap(([first, second]): Round[] => {
         const { after, on } = first!.interrupt ?? {};
-        const point = after && lead.footprint.filter((access) => isOn(access, on))[after - 1];
-        // A start may take longer than a hold lasts, so the second is timed to make its first access just after that point.
-        return point
-          ? [[first!, { ...second!, delayUs: point.atUs - lead.footprint[0]!.atUs + silenceUs }]]
-          : [];
+        const point = after && footprint.filter((access) => isOn(access, on))[after - 1];
+        if (!point) return [];
+        // A start may take longer than a hold lasts, so the second is timed to come out of its last pause just after that point.
+        const { atUs } = resumptions.findLast((access) => access.atUs <= point.atUs)!;
+        return [[first!, { ...second!, delayUs: point.atUs - atUs + silenceUs }]];
       });
   const spread = (all: Round[], most: number) =>
     all.filter((_, at) => Math.floor((at * most) / all.length) > Math.floor(((at - 1) * most) / all.length));

@@ -63,7 +63,7 @@ export interface TriedItem {
   burstSize?: number;
   /** After a search for a limit: how often the write was repeated without reaching one, or else the items that begin there. */
   repetitions?: number;
-  isLimited?: true;
+  isLimited?: boolean;
   next?: readonly AgendaItem[];
 }
 

@@ -1,11 +1,11 @@
-/** The start of a replica as an operation: what it does until it listens and has stopped writing. */
+/** The start of a replica as an operation: what it does until it has listened for a while, and has stopped writing. */
 import type { Operation } from '../check/index.ts';
 import type { Run } from '../run/build.ts';
 import type { Clients } from '../run/drivers/clients.ts';
 import type { Machine } from '../world/machines/machine.ts';
 import type { Call, ClientMove } from './experiment.ts';
 
-/** A start is over when it has written nothing for this long. That is longer than an operation is ever held. */
+/** A start is only over when it has written nothing for this long. That is longer than an operation is ever held. */
 const quietUs = 600_000;
 /** So long after it has listened, a program is taken to do its usual work. So is one that has not, if only other programs listen. */
 const workingUs = 5_000_000;
@@ -88,9 +88,8 @@ export class StartUps {
       if (listenedUs === undefined && !(isWorker && world.nowUs >= fromUs + workingUs)) continue;
       const writtenUs =
         footprint.findLast(({ writes, isCommit }) => writes.length > 0 || isCommit)?.atUs ?? 0;
-      const sinceUs = listenedUs ?? fromUs;
-      if (world.nowUs >= Math.min(Math.max(writtenUs, sinceUs) + quietUs, sinceUs + 2 * workingUs))
-        return true;
+      const dueUs = (listenedUs ?? fromUs) + workingUs;
+      if (world.nowUs >= Math.min(Math.max(writtenUs + quietUs, dueUs), dueUs + workingUs)) return true;
     }
     return listenedUs !== undefined;
   }

@@ -173,6 +173,7 @@ export interface Omission {
    *
    * Of experiments:
    * - `abandoned`: another check has ended one of a pair, so its other schedules were not tried.
+   * - `expired`: time alone makes a request fail during it, as when a session ends.
    * - `unconfirmed`: no serial order explained it, but that did not happen again from a fresh start.
    */
   readonly reason:
@@ -185,6 +186,7 @@ export interface Omission {
     | 'routine'
     | 'overlap'
     | 'overload'
+    | 'expired'
     | 'refusal'
     | 'error'
     | 'retry'

@@ -87,6 +87,13 @@ const cases: Case[] = [
     { workload: { login: ['POST /login'] } },
   ],
   [
+    'a limit of 60 behind a rate limit',
+    `if (++sent > 40) return 429; if (count >= 60) return 409;
+     if (!bug) count += 1; await sleep(5); if (bug) count += 1; return 200;`,
+    /of three POST \/ at once, 3 got 200; one at a time, 1 does.*and 58 more like it/s,
+    { start: 'let sent = 0; setInterval(() => (sent = 0), 60_000);' },
+  ],
+  [
     'a service that a burst leaves broken',
     'if (count >= 8) { if (bug) count += 1; return 500; } count += 1; await sleep(20); count -= 1; return 200;',
     /Endless refusal: after 20 POST \/ ran at the same time, POST \/ still got 500/,
@@ -118,6 +125,17 @@ const cases: Case[] = [
       start: `await sleep(6_000);
               const isFirst = bug ? await fs.access('/done').then(() => false, () => true) : await fs.mkdir('/lock').then(() => true, () => false);
               if (isFirst) { await fs.appendFile('/seeds', 'x'); await fs.writeFile('/done', ''); }`,
+    },
+  ],
+  [
+    'a seed that is written a second after listening',
+    'return 200;',
+    /Start-up race: after api1 and api2 started together, shared\/seeds had/,
+    {
+      api: shared,
+      start: `await fs.writeFile('/started', '');
+              sleep(1_000).then(() => (bug ? fs.readFile('/seeds').then(() => false, () => true) : fs.mkdir('/lock').then(() => true, () => false)))
+                .then((isFirst) => isFirst && fs.appendFile('/seeds', 'x'));`,
     },
   ],
   [
@@ -154,6 +172,16 @@ test('a pass lists its bursts, its start-ups and the limits that it has not reac
     'also tried: bursts of 20 for 1 request, and the recovery from them; the start-up of api (it writes nothing)',
     expect.stringContaining('not covered: limits that 110 requests did not reach (send);'),
   ]);
+});
+
+test('a session that ends during a collision is no race', async () => {
+  const handler = `if (url === '/login') return response.setHeader('set-cookie', 'until=' + (Date.now() + 3_000)) && 200;
+    if (Date.now() > headers.cookie.slice(6)) return 401; await sleep(200); return 200;`;
+  const { verdict, outcomes } = await sweepOf(
+    scenarioOf(handler, false, { workload: { login: ['POST /login'] } }),
+  );
+  expect(verdict).toBe('passed');
+  expect(outcomes[0]!.notCompared).toContainEqual({ reason: 'expired', path: ['send'] });
 });
 
 test('a replica can only start before the requests of a script', async () => {

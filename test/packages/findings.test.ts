@@ -120,9 +120,9 @@ describe.runIf(hasPackages && hasServers)(`findings (${withoutPackages}; ${witho
       /waits for ever on connection db#2 for a lock that .* holds on db#1, even after its own response.*A takes a lock.*B waits here.*A responds here.*for update/s,
     ],
     [
-      'on the pool of api, which POST /nested/{id} has emptied',
-      twice('POST /nested/1'),
-      /keeps 2 connections.*select 2 … never returns/s,
+      'on the pool of api, which POST /freeze/{id} has emptied',
+      ['POST /freeze/1', ['POST /freeze/2', { at: '2s' }], ['POST /bonus/1', { at: '3s' }]],
+      /keeps 2 connections.*update account .* never returns/s,
     ],
     [
       'of POST /silent/{id} within api',
@@ -135,6 +135,18 @@ describe.runIf(hasPackages && hasServers)(`findings (${withoutPackages}; ${witho
     );
     expect(findings).toMatchObject([{ title: `hang ${name}`, severity: 'error' }]);
     expect(text).toMatch(explanation);
+  });
+
+  test('requests that each wait for a second connection are a pool deadlock', async () => {
+    const { findings, text } = await once(
+      scenarioOf(
+        twice('POST /nested/1'),
+        {},
+        { checks: ['serial-equivalence', { 'requests-answered': { grace: '1s' } }] },
+      ),
+    );
+    expect(findings).toMatchObject([{ title: 'pool deadlock in POST /nested/{id}', severity: 'error' }]);
+    expect(text).toMatch(/has 2 connections to db.*select 2 … never returns/s);
   });
 
   test('a hang does not hide a race of the same run, which comes first', async () => {
