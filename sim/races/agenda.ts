@@ -235,18 +235,22 @@ function collisionsOf(meetings: readonly Meeting[], profiler: Profiler, scenario
   });
 }
 
+/** Several flows may have the same request as a step. */
+const signatureOf = (f: string, moves: Moves): string => moves.requestOf({ f })?.signature ?? f;
+
 /** A burst of each write, and of each read that waits for anything. A read that only queries is not compared, unless it meets a limiter. */
 function burstsOf(meetings: readonly Meeting[], profiler: Profiler, moves: Moves): Planned[] {
   const { profiles, system } = profiler;
   const writes = distinctBy(
     // The client of a protocol performs one operation at a time.
     meetings.filter(({ round }) => round.length === 1 && labelOf(round[0]!) !== undefined),
-    nameOf,
+    ({ round: [move] }) => signatureOf(move!.f, moves),
   );
+  const isWrite = (f: string) =>
+    writes.some(({ round: [move] }) => signatureOf(move!.f, moves) === signatureOf(f, moves));
   const reads = system.support.requests.flatMap(({ name, isChosen }): Meeting[] => {
     const situation = profiles.get(name)?.situations[0];
-    if (!isChosen || situation === undefined || situation.call.isInstant || writes.map(nameOf).includes(name))
-      return [];
+    if (!isChosen || situation === undefined || situation.call.isInstant || isWrite(name)) return [];
     // A read may do more once there is something to return.
     const adder = writes.find(
       ({ situations: [write] }) => write!.appended.length > 0 && affects(dataOf(write!), dataOf(situation)),
@@ -275,8 +279,9 @@ function burstOf(meeting: Meeting, profiler: Profiler, isCompared: boolean): Pla
 
 /** A search for the limit of each write that the survey could repeat as often as it has tried. */
 function limitsOf(profiler: Profiler, moves: Moves): Planned[] {
-  const writes = [...profiler.profiles].filter(
-    ([f, { repeatable }]) => repeatable && moves.requestOf({ f }).isChosen,
+  const writes = distinctBy(
+    [...profiler.profiles].filter(([f, { repeatable }]) => repeatable && moves.requestOf({ f }).isChosen),
+    ([f]) => signatureOf(f, moves),
   );
   const [, leader] =
     writes.find(([, { situations, isLate }]) => situations[0]!.walk.length === 1 && !isLate) ?? [];

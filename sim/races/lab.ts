@@ -52,6 +52,8 @@ export class Lab {
   startWriters: Bench['startWriters'] = [];
   /** How many requests at once it has taken to empty a pool, if a smaller burst has not. */
   burstSize = 0;
+  /** By the name of a request: the experiment after which it is refused for ever. Finding that out takes long. */
+  readonly endlessRefusals = new Map<string, Experiment>();
   readonly #system: TestedSystem;
   readonly #seed: string;
   #bench: Bench | undefined;

@@ -67,6 +67,7 @@ export async function endlessRefusalAfter(
   move: ClientMove,
   reachesLimits = false,
 ): Promise<Experiment | 'spoilt' | undefined> {
+  if (lab.endlessRefusals.has(move.f)) return lab.endlessRefusals.get(move.f);
   const { serial, retried } = await retriedSerially(lab, experiment, move, [0]);
   if (retried === undefined) return undefined;
   const isUsual = isUnserved(retried.call);
@@ -78,9 +79,8 @@ export async function endlessRefusalAfter(
   // Hours may have passed in this world.
   await lab.close();
   const retry = { move, afterUs: last.waitedUs };
-  return isEndless(last) && (!isUsual || (await usualRetry(lab, experiment, retry)))
-    ? { ...experiment, retry }
-    : undefined;
+  if (!isEndless(last) || (isUsual && !(await usualRetry(lab, experiment, retry)))) return undefined;
+  return lab.endlessRefusals.set(move.f, { ...experiment, retry }).get(move.f);
 }
 
 export const refusalCause = (route: string): Cause => ({
