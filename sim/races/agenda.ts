@@ -92,6 +92,7 @@ export async function agendaOf(given: TestedSystem): Promise<Agenda> {
       const survey = new RequestSurvey(profiler, moves);
       await survey.introduce();
       await survey.deepen();
+      await survey.findOccupants(burstSizes.without);
     }
   } finally {
     await lab.close();
@@ -238,7 +239,7 @@ function collisionsOf(meetings: readonly Meeting[], profiler: Profiler, scenario
 /** Several flows may have the same request as a step. */
 const signatureOf = (f: string, moves: Moves): string => moves.requestOf({ f })?.signature ?? f;
 
-/** A burst of each write, and of each read that waits for anything. A read that only queries is not compared, unless it meets a limiter. */
+/** A burst of each write, and of each read that waits for anything. A read is not compared, unless it meets a limiter. */
 function burstsOf(meetings: readonly Meeting[], profiler: Profiler, moves: Moves): Planned[] {
   const { profiles, system } = profiler;
   const writes = distinctBy(
@@ -260,13 +261,7 @@ function burstsOf(meetings: readonly Meeting[], profiler: Profiler, moves: Moves
       { state: walk.slice(0, -1), round: walk.slice(-1), probes: [], situations: [situation], rank: 0 },
     ];
   });
-  return [...writes, ...reads].map((meeting) =>
-    burstOf(
-      meeting,
-      profiler,
-      writes.includes(meeting) || writtenBy(meeting.situations[0]!.call.footprint).length > 0,
-    ),
-  );
+  return [...writes, ...reads].map((meeting) => burstOf(meeting, profiler, writes.includes(meeting)));
 }
 
 function burstOf(meeting: Meeting, profiler: Profiler, isCompared: boolean): Planned {

@@ -15,7 +15,7 @@ import {
 } from './experiment.ts';
 import type { Order, SerialRuns } from './judge.ts';
 import { distinctBy, duplicateOf, valuesOf, withValues } from './moves.ts';
-import { mismatches } from './noise.ts';
+import { type FieldPath, leavesOf, mapLeaves, mismatches, scalarsIn, Varying } from './noise.ts';
 import type { ComparedResult } from './result.ts';
 
 /** A burst is doubled until a pool runs out of connections, up to this size. Postgres allows 100 by default. */
@@ -126,4 +126,19 @@ export function realigned(
       calls: sample.calls.map((_, index) => sample.calls[order[moved.indexOf(index)]!]),
     })),
   };
+}
+
+/**
+ * A field that varies for one copy may vary for all. One at a time, only some of them meet the tick of a countdown, or a cold cache that
+ * makes them slow.
+ */
+export function withCommonNoise(runs: SerialRuns): SerialRuns {
+  const columnOf = (field: FieldPath) => (field[0] === 'answers' ? field.toSpliced(1, 1) : field).join();
+  const columns = new Set(
+    leavesOf(runs.template).flatMap(({ field, value }) => (value instanceof Varying ? columnOf(field) : [])),
+  );
+  const template = mapLeaves(runs.template, (leaf, field) =>
+    columns.has(columnOf(field)) && scalarsIn(leaf).length > 0 ? new Varying(leaf) : leaf,
+  );
+  return { ...runs, template: template as ComparedResult };
 }

@@ -1,7 +1,14 @@
 /** Judges the schedules of one round, and performs only as many serial runs as that takes. */
 import { isSql } from '../world/programs/footprints.ts';
 import type { InTurn } from './bench.ts';
-import { completeOrderOf, hasWorkedInVain, isBurst, partialOrdersOf, realigned } from './burst.ts';
+import {
+  completeOrderOf,
+  hasWorkedInVain,
+  isBurst,
+  partialOrdersOf,
+  realigned,
+  withCommonNoise,
+} from './burst.ts';
 import { callsOf, hasSucceeded, type Observed, outlineOf, type Round } from './experiment.ts';
 import {
   closestOf,
@@ -141,8 +148,12 @@ export class Comparison {
     const noise = [...this.#sampled.values()].flatMap((other) => other.runs.noise);
     const context = { ...this.#system, ...this.#others, noise, isBurst: this.#isBurst };
     if (!this.#isBurst) return fitOf(seen, runs, context);
-    const { order, samples } = realigned(runs, seen, resultLike(runs.samples[0]!, seen, this.#system));
-    const fit = fitOf(seen, serialRunsOf(order, samples, this.#system), context);
+    const { order, samples } = realigned(
+      withCommonNoise(runs),
+      seen,
+      resultLike(runs.samples[0]!, seen, this.#system),
+    );
+    const fit = fitOf(seen, withCommonNoise(serialRunsOf(order, samples, this.#system)), context);
     // Two requests are enough to show what only deserves a warning.
     const deviations = fit.deviations.flatMap((wrong): Deviation[] => {
       if (wrong.severity !== 'warning') return [wrong];

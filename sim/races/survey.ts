@@ -1,7 +1,10 @@
 /** Sends the listed requests one at a time, to find the states in which each of them does something. */
 import type { ListedRequest } from '../scenario/catalogue/serial-support.ts';
 import { intersect, isSql, readBy } from '../world/programs/footprints.ts';
-import { behaviourOf, type ClientMove } from './experiment.ts';
+import type { InTurn } from './bench.ts';
+import { burstOf } from './burst.ts';
+import { behaviourOf, type ClientMove, callsOf, isTurnedAway } from './experiment.ts';
+import { unlessAbandoned } from './lab.ts';
 import { distinctBy, duplicateOf, type MoveSequence, type Moves, valuesOf } from './moves.ts';
 import { affects, courseOf, dataOf, type Profiler, type RequestProfile, type Situation } from './profiles.ts';
 
@@ -186,6 +189,26 @@ export class RequestSurvey {
       });
       profile.situations.push(...found.slice(1, situationsMax));
       profile.hasEffect ||= found.length > 1;
+    }
+  }
+
+  /** If no write has shown an effect, one may still have worked by occupying a slot, so that others are turned away while it runs. */
+  async findOccupants(burstSize: number): Promise<void> {
+    const { profiles, lab, system } = this.#profiler;
+    const writes = [...profiles].filter(([f]) => !system.support.isRead({ f }));
+    const hasWorked = ([f, { hasEffect }]: (typeof writes)[number]) =>
+      hasEffect || this.#moves.requestOf({ f }).declaresSuccess;
+    for (const [, profile] of writes.some(hasWorked) || system.scenario.workload.clients < 2 ? [] : writes) {
+      const { walk } = profile.situations[0]!;
+      const round = burstOf(walk.at(-1)!, burstSize, this.#requests);
+      const turnsAway = async (inTurn?: InTurn) => {
+        await lab.close();
+        const seen = await unlessAbandoned(
+          lab.observe(this.#profiler.experimentOf(walk.slice(0, -1), round), inTurn),
+        );
+        return seen !== undefined && callsOf(seen).some(isTurnedAway);
+      };
+      profile.hasEffect = (await turnsAway()) && !(await turnsAway({ order: [...round.keys()] }));
     }
   }
 

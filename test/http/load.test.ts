@@ -174,6 +174,14 @@ test('a pass lists its bursts, its start-ups and the limits that it has not reac
   ]);
 });
 
+test.each([
+  ['a concurrency limit', 'passed', 'count -= 1;'],
+  ['a rate limit', 'inconclusive', ''],
+])('a write that only meets %s is %s', async (_, verdict, release) => {
+  const handler = `if (count >= 15) return 429; count += 1; await sleep(20); ${release} return 200;`;
+  expect((await sweepOf(scenarioOf(handler, false, { more: { send: 'POST /' } }))).verdict).toBe(verdict);
+});
+
 test('a session that ends during a collision is no race', async () => {
   const handler = `if (url === '/login') return response.setHeader('set-cookie', 'until=' + (Date.now() + 3_000)) && 200;
     if (Date.now() > headers.cookie.slice(6)) return 401; await sleep(200); return 200;`;

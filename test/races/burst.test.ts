@@ -51,6 +51,12 @@ describe('the answers of a burst', () => {
     expect(await verdictOf(answering(3, 5, 1, 2, 4), counter)).toBe('passed');
   });
 
+  test('may differ in a field that varies for any of them', async () => {
+    const countdown = (count: number, repetition: number) =>
+      seen(times(count, (at) => call(200, { ttl: at < 3 - repetition ? 60 : 59 })));
+    expect(await verdictOf(seen(times(5, () => call(200, { ttl: 60 }))), countdown)).toBe('passed');
+  });
+
   test('may not repeat', async () => {
     expect(await verdictOf(answering(3, 5, 1, 3, 4), counter)).toBe('data');
   });
