@@ -52,7 +52,7 @@ export function coveredLines({ sweep: { outcomes }, scenario, findings, replay }
     unreached.length > 0 && `collisions of ${listed(unreached)}, for lack of a state in which to send them`,
     bursts.length === 0 && 'bursts',
     Object.keys(unlimited).length > 0 &&
-      `limits that ${Math.min(...Object.values(unlimited))} requests did not reach (${listed(Object.keys(unlimited))})`,
+      `${limited.some((name) => name in unlimited) ? 'further ' : ''}limits that ${Math.min(...Object.values(unlimited))} requests did not reach (${listed(Object.keys(unlimited))})`,
     Object.values(scenario.machines).every((spec) => spec.kind !== 'program' || spec.count < 2) &&
       Object.values(scenario.machines).some(({ kind }) => kind === 'service') &&
       'replicas that start together (add count: 2)',

@@ -152,6 +152,8 @@ export function hangText({ waitsFor, host, peer, request, connection, holders }:
   const routes = [...new Set(holders.map(({ route }) => route))].join(' and ');
   if (waitsFor === 'second connection')
     return `the pool of ${host} has ${counted(holders.length, 'connection')} to ${peer}, all held by ${routes}, and ${request.route} waits for another one before it gives its own back`;
+  if (waitsFor === 'each other')
+    return `in a burst of ${request.route}, all requests wait within ${host} with no statement or call under way, and none gets on until one times out`;
   const isSelf = holder?.operation === request.operation;
   const other =
     holder?.operation === undefined

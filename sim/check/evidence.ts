@@ -142,9 +142,10 @@ export interface HangEvidence {
   readonly type: 'hang';
   /**
    * `half-open`: a reply on a connection that the peer has forgotten. `pool`: a free connection. `second connection`: the same, while
-   * it holds one itself, and none of the other holders can go on either. `program`: nothing outside its own process.
+   * it holds one itself, and none of the other holders can go on either. `program`: nothing outside its own process. `each other`:
+   * the same, as do all requests of its burst.
    */
-  readonly waitsFor: 'lock' | 'half-open' | 'reply' | 'pool' | 'second connection' | 'program';
+  readonly waitsFor: 'lock' | 'half-open' | 'reply' | 'pool' | 'second connection' | 'program' | 'each other';
   /** The machine of the program that waits. */
   readonly host: string;
   /** The machine that should answer. */

@@ -74,7 +74,7 @@ export function buildCounterexample(
     evidence?.type === 'serial'
       ? raceSteps(violation, evidence, record.trace, events)
       : evidence?.type === 'hang' || evidence?.type === 'leak'
-        ? hangSteps(evidence, record, events)
+        ? hangSteps(evidence, record, events, violation.atUs)
         : [
             ...(isCluster ? withoutStrays(events, scene) : events),
             ...statementsAround(events, scene),

@@ -11,19 +11,25 @@ type Statement = TraceEventOf<'statement'>;
 /** So many of the last statements of each request are shown, besides those that are marked. */
 const statementsMax = 6;
 
-/** @param usual the steps that were chosen as for any violation. Their faults stay. */
+/**
+ * @param usual the steps that were chosen as for any violation. Their faults stay
+ * @param seenUs when the violation was noticed, if that was before the end of the run
+ */
 export function hangSteps(
   evidence: HangEvidence | LeakEvidence,
   { trace, history }: RunRecord,
   usual: readonly Candidate[],
+  seenUs = Number.POSITIVE_INFINITY,
 ): Candidate[] {
   const all = trace.filter((event) => event.type === 'statement');
   // What follows a deadlock, once a timeout has broken it, is of no interest.
-  const isDeadlock = evidence.type === 'hang' && evidence.waitsFor === 'second connection';
-  const end = all.findIndex(
-    ({ task, unanswered }) => isDeadlock && unanswered && task.operation === evidence.request.operation,
+  const isDeadlock =
+    evidence.type === 'hang' && ['second connection', 'each other'].includes(evidence.waitsFor);
+  const end = all.findLastIndex(
+    ({ task, unanswered, atUs }) =>
+      isDeadlock && unanswered && task.operation === evidence.request.operation && atUs <= seenUs,
   );
-  const sent = end < 0 ? all : all.slice(0, end + 1);
+  const sent = end < 0 ? all : all.filter(({ unanswered }, at) => at === end || (at < end && !unanswered));
   const [waiter, holder] =
     evidence.type === 'hang' ? [evidence.request, evidence.holders[0]] : [undefined, evidence];
   const waiting = sent.filter(({ task }) => waiter !== undefined && task.operation === waiter.operation);

@@ -40,6 +40,7 @@ const ofWaits = {
   reply: 'missing timeout',
   pool: 'exhausted pool',
   'second connection': 'pool deadlock',
+  'each other': 'missing response',
   program: 'missing response',
 } as const;
 
@@ -54,13 +55,15 @@ export function patternOf(
     return evidence.waitsFor === 'lock' && evidence.holders[0]?.isAbandoned
       ? 'abandoned transaction'
       : ofWaits[evidence.waitsFor];
-  if (evidence?.type !== 'serial') return undefined;
   const statementsIn: StatementsIn = (role) =>
     steps.flatMap((step) =>
       step.type === 'event' && step.event.type === 'statement' && (role ?? step.role) === step.role
         ? step.event
         : [],
     );
+  // A replica that loses a race for a migration usually crashes.
+  const starters = new Set(statementsIn().flatMap(({ task, client }) => (task.isStart ? client : [])));
+  if (evidence?.type !== 'serial') return starters.size > 1 ? 'start-up race' : undefined;
   switch (cause?.kind) {
     case 'deadlock':
     case 'unsafe retry':

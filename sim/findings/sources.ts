@@ -30,7 +30,8 @@ export function sourcesOf({ counterexample }: Finding): Pick<ReportedFinding, 's
 function guideTo(pattern: Pattern, { steps }: Counterexample): string {
   const type = steps.find((step) => step.type === 'violation')?.violation.evidence?.type;
   const slug = pattern.replaceAll(' ', '-');
-  if (type === 'serial' || pattern === 'pool deadlock') return shippedPath(`docs/races/${slug}.md`);
+  if (type === 'serial' || pattern === 'pool deadlock' || pattern === 'start-up race')
+    return shippedPath(`docs/races/${slug}.md`);
   return `${shippedPath(type === 'deployment' ? 'docs/races/dropped-requests.md' : 'docs/guides/fixes.md')}#${slug}`;
 }
 

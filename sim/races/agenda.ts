@@ -66,8 +66,10 @@ const partWork = 8_000;
 /** Of a pair with more accesses, the likely schedules come first, and the others at the end of the agenda. */
 const shortAccessesMax = 40;
 const workOf = { experiment: 6, freshStart: 60, request: 2, startUp: 3_000 };
-/** More than the ten connections that the pools of Node's database clients have by default. Without a database, requests are cheaper. */
-export const burstSizes = { withDatabase: 12, without: 20 };
+/** Both exceed the ten connections that the pools of Node's database clients have by default. */
+export const burstSizes = { small: 12, large: 20 };
+/** With a database server and more requests than this, large bursts would cost too much. */
+const fewRequests = 6;
 /** A write is repeated this often in search of a limit. */
 const repetitionsMax = 110;
 
@@ -92,7 +94,7 @@ export async function agendaOf(given: TestedSystem): Promise<Agenda> {
       const survey = new RequestSurvey(profiler, moves);
       await survey.introduce();
       await survey.deepen();
-      await survey.findOccupants(burstSizes.without);
+      await survey.findOccupants(burstSizes.large);
     }
   } finally {
     await lab.close();
@@ -266,7 +268,7 @@ function burstsOf(meetings: readonly Meeting[], profiler: Profiler, moves: Moves
 
 function burstOf(meeting: Meeting, profiler: Profiler, isCompared: boolean): Planned {
   const hasDatabase = entriesOf(profiler.system.scenario.machines, 'service').length > 0;
-  const size = burstSizes[hasDatabase ? 'withDatabase' : 'without'];
+  const size = burstSizes[hasDatabase && profiler.profiles.size > fewRequests ? 'small' : 'large'];
   const burst = { size, usualUs: durationUsOf(meeting.situations[0]!.call), isCompared };
   const work = (isCompared ? 3 : 1) * size * (accessesOf(meeting) + workOf.request);
   return { item: { ...itemOf(meeting, profiler), burst }, rank: ranks.burst, work };

@@ -8,7 +8,7 @@ import { answerOf, type Operation, type Violation } from '../check/index.ts';
 import type { Run } from '../run/build.ts';
 import type { Driver } from '../run/driver.ts';
 import { Clients } from '../run/drivers/clients.ts';
-import { poolDeadlockIn } from '../run/judging/hangs.ts';
+import { poolDeadlockIn, waitInMemory } from '../run/judging/hangs.ts';
 import type { Outcome } from '../run/outcome.ts';
 import type { WorkloadContext } from '../scenario/catalogue/content.ts';
 import type { Invocation } from '../scenario/catalogue/session.ts';
@@ -17,7 +17,7 @@ import { runsProcesses } from '../scenario/machines/spec.ts';
 import type { Machine } from '../world/machines/machine.ts';
 import { type Change, trackChanges } from '../world/programs/changes.ts';
 import { intersect, publishes, readBy, writtenBy } from '../world/programs/footprints.ts';
-import { isBurst, uuidsOf } from './burst.ts';
+import { isBurst, silenceUntilFailureUs, uuidsOf } from './burst.ts';
 import {
   type Call,
   type ClientMove,
@@ -250,10 +250,10 @@ export class Bench {
       const [{ log }, fromUs] = [world.programs.accesses, world.nowUs];
       log.length = 0;
       const isLoad = isBurst(round) && inTurn === undefined;
-      const stalls = isLoad ? this.#watchPools() : undefined;
+      const stalls = isLoad ? this.#watchStalls() : undefined;
       const played = await (inTurn ? this.#inTurn(round, inTurn, settleUs) : this.#together(round));
       const load = isLoad && {
-        stall: stalls!(),
+        stall: stalls!(played as Call[]),
         hasSpareConnections: this.#hasSpareConnections(played as Call[]),
       };
       // A request that has been given up on may still be in a queue.
@@ -289,7 +289,7 @@ export class Bench {
         background,
         earlier: this.earlier,
         periodUs,
-        uuids: uuidsOf(round),
+        interchangeable: isStartUp(round) ? round.map(({ client }) => client) : uuidsOf(round),
         ...load,
       };
     });
@@ -347,29 +347,40 @@ export class Bench {
   }
 
   /** Looks for a deadlock whenever the requests have been silent for a while, until the returned function is called. */
-  #watchPools(): () => Observed['stall'] {
+  #watchStalls(): (calls: readonly Call[]) => Observed['stall'] {
     const { world } = this.#run;
-    let longest: Observed['stall'];
-    let last: { readonly sinceUs: number; readonly violation: Violation } | undefined;
-    let isOver = false;
+    const { log, open } = world.programs.accesses;
+    const startUs = world.nowUs;
+    let [inPool, inMemory]: (
+      | { readonly sinceUs: number; readonly violation: Violation; silentUs: number }
+      | undefined
+    )[] = [];
+    let [isOver, openMax] = [false, 0];
     const look = () => {
       if (isOver) return;
       world.at(world.nowUs + roundUs, look);
-      const sinceUs =
-        world.programs.accesses.log.findLast(({ task }) => task.operation !== undefined)?.atUs ?? world.nowUs;
+      const sinceUs = log.findLast(({ task }) => task.operation !== undefined)?.atUs ?? startUs;
       const silentUs = world.nowUs - sinceUs;
-      if (silentUs < roundUs || silentUs <= (longest?.silentUs ?? 0)) return;
-      const violation = last?.sinceUs === sinceUs ? last.violation : poolDeadlockIn(this.#run);
-      if (violation !== undefined)
-        [last, longest] = [
-          { sinceUs, violation },
-          { violation, silentUs },
-        ];
+      openMax = Math.max(openMax, open.size);
+      if (silentUs < roundUs || silentUs <= (inPool?.silentUs ?? 0)) return;
+      const violation = inPool?.sinceUs === sinceUs ? inPool.violation : poolDeadlockIn(this.#run);
+      if (violation !== undefined) inPool = { sinceUs, violation, silentUs };
+      // The longer the requests have waited, the likelier it is that they have reached the line at which they are stuck.
+      else if (open.size === openMax && silentUs >= 2 * (inMemory?.silentUs ?? 0)) {
+        const waiting = waitInMemory(this.#run);
+        inMemory = waiting && { sinceUs, violation: waiting, silentUs };
+      }
     };
     look();
-    return () => {
+    return (calls) => {
       isOver = true;
-      return longest;
+      return (
+        inPool ??
+        (inMemory && {
+          ...inMemory,
+          silentUs: silenceUntilFailureUs(calls, inMemory.sinceUs + inMemory.silentUs),
+        })
+      );
     };
   }
 

@@ -61,17 +61,16 @@ export interface Observed {
   readonly earlier: readonly Call[];
   /** When it has begun and ended, in virtual microseconds. */
   readonly periodUs: readonly [from: number, to: number];
-  /** For a burst: the UUIDs of its requests. It does not matter which of them has got what. */
-  readonly uuids?: readonly string[];
+  /** The UUIDs of a burst, or the names of the replicas that start. It does not matter which of them has got what. */
+  readonly interchangeable?: readonly string[];
   /** For a burst: whether each request has had a connection to the database for itself. */
   readonly hasSpareConnections?: boolean;
-  /** For a burst: the longest time in which the holders of a pool's connections all waited for another one, and nothing moved. */
+  /** For a burst: the longest time in which nothing moved, since its requests waited for a second connection or for each other. */
   readonly stall?: { readonly violation: Violation; readonly silentUs: number } | undefined;
 }
 
 /**
- * Whether a pool has deadlocked. A request that does not need the second connection in order to go on is never silent for longer than it
- * takes by itself.
+ * Whether a burst has deadlocked. A request that can go on without the others is never silent for longer than it takes by itself.
  */
 export const isStalled = ({ stall }: Observed, usualUs: number): boolean =>
   stall !== undefined && stall.silentUs > usualUs + roundUs;

@@ -35,20 +35,20 @@ export function resultOf(observation: Observed, declarations: Declarations): Com
       groups.map(([group, changes]) => [group, changes.map((change) => entryOf(change, ignore))]),
     ),
   };
-  const { uuids = [] } = observation;
-  return uuids.length === 0
+  const { interchangeable = [] } = observation;
+  return interchangeable.length === 0
     ? result
-    : (withoutUuids(result, new RegExp(uuids.join('|'), 'g')) as ComparedResult);
+    : (anonymous(result, new RegExp(interchangeable.join('|'), 'g')) as ComparedResult);
 }
 
-/** The fields whose names contain one of them become a list. */
-function withoutUuids(value: unknown, uuids: RegExp): unknown {
-  if (typeof value === 'string') return value.replace(uuids, '{uuid}');
-  if (Array.isArray(value)) return value.map((part) => withoutUuids(part, uuids));
+/** Replaces some names in all texts. The fields whose own names contain one of them become a list. */
+function anonymous(value: unknown, names: RegExp): unknown {
+  if (typeof value === 'string') return value.replace(names, '{any}');
+  if (Array.isArray(value)) return value.map((part) => anonymous(part, names));
   if (!isFields(value)) return value;
   const fields: Record<string, unknown> = {};
   for (const [name, part] of Object.entries(value)) {
-    const [general, data] = [name.replace(uuids, '{uuid}'), withoutUuids(part, uuids)];
+    const [general, data] = [name.replace(names, '{any}'), anonymous(part, names)];
     fields[general] = general === name ? data : [...((fields[general] as unknown[]) ?? []), data];
   }
   return fields;

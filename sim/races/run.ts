@@ -219,7 +219,7 @@ class RaceRun {
         isVariant: false,
         controls: [],
       });
-      const burst = { size: Math.max(round.length, burstSizes.withDatabase), usualUs: 0, isCompared: true };
+      const burst = { size: Math.max(round.length, burstSizes.small), usualUs: 0, isCompared: true };
       const state = rest.state.filter((earlier) => !isDisturbed(earlier));
       return [
         ...(isBurst(round) ? [] : [itemOf(round)]),

@@ -12,6 +12,8 @@ const workingUs = 5_000_000;
 /** A replica that does not listen by then is stuck. */
 const patienceUs = 60_000_000;
 const pollUs = 50_000;
+/** Replicas connect a few milliseconds apart. Commits must take longer than that, or even their first statements could not overlap. */
+const syncUs = 15_000;
 
 export class StartUps {
   readonly #run: Run;
@@ -27,6 +29,10 @@ export class StartUps {
     const programs = world.serverMachines.filter(({ entry }) => scenario.machines[entry]?.kind === 'program');
     this.#waiting = [...programs, ...world.clientMachines];
     for (const machine of this.#waiting) machine.staysDown = true;
+    world.reconfigure({
+      ...scenario,
+      disk: { ...scenario.disk, sync: { dist: 'constant', valueUs: syncUs } },
+    });
   }
 
   /** Starts a replica. With the first one, a copy of each other program starts, since they may need each other. */
@@ -41,7 +47,7 @@ export class StartUps {
         other.entry !== machine.entry &&
         this.#copiesOf(other)[0] === other,
     );
-    world.programs.accesses.starting.set(client, { name: route, operation: id });
+    world.programs.accesses.starting.set(client, { name: route, operation: id, isStart: true });
     const isReady = await interruptions.during(id, interrupt, () => {
       for (const next of [machine, ...others]) this.#boot(next);
       return this.#ready(machine, id);
@@ -57,7 +63,8 @@ export class StartUps {
 
   /** Starts the other replicas, one after another, and then the clients. */
   async finish(): Promise<void> {
-    const { world } = this.#run;
+    const { world, scenario } = this.#run;
+    world.reconfigure(scenario);
     for (const machine of this.#waiting.filter(({ staysDown }) => staysDown)) {
       if (world.clientMachines.includes(machine)) this.#boot(machine);
       else await this.start({ client: machine.id, f: 'start-up' });

@@ -101,7 +101,13 @@ const cases: Case[] = [
   [
     'a semaphore that a request enters twice',
     'return entered(async () => {\nawait sleep(5);\nreturn bug ? entered(() => 200) : 200; });',
-    /Hang: POST \/ waits for ever within api.*waits here: \S*main\.mjs:\d+/s,
+    /Hang: in a burst of POST \/, all requests wait within api.*waits here: \S*main\.mjs:\d+/s,
+    { start: semaphore },
+  ],
+  [
+    'the same, if requests give up after a second',
+    'return Promise.race([sleep(1_000, 503), entered(async () => { await sleep(300); return bug ? entered(() => 200) : 200; })]);',
+    /Hang: in a burst of POST \/, all requests wait within api/,
     { start: semaphore },
   ],
   [
@@ -190,6 +196,15 @@ test('a session that ends during a collision is no race', async () => {
   );
   expect(verdict).toBe('passed');
   expect(outcomes[0]!.notCompared).toContainEqual({ reason: 'expired', path: ['send'] });
+});
+
+test('it does not matter which replica has won what when they start', async () => {
+  const start = `const claim = (file) => fs.writeFile(file, os.hostname(), { flag: 'wx' }).catch(() => {});
+    const os = await import('node:os'); await claim('/migrated'); await claim('/leader');`;
+  expect(await sweepOf(scenarioOf('return 200;', false, { start, api: shared }))).toMatchObject({
+    verdict: 'passed',
+    findings: [],
+  });
 });
 
 test('a replica can only start before the requests of a script', async () => {

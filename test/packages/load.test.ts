@@ -55,6 +55,14 @@ describe.runIf(hasPackages && hasServers)(`load (${withoutPackages}; ${withoutSe
     ]);
   });
 
+  test('two replicas that create one table on an empty database are a start-up race, even if one crashes', async () => {
+    const { failure } = await sweepOf(
+      { run: inPackages('load/empty.js'), count: 2 },
+      { ping: { request: 'POST /', status: 200 } },
+    );
+    expect(failure!.counterexample).toMatchObject({ check: 'no-uncaught-error', pattern: 'start-up race' });
+  });
+
   const pools = inPackages('load/pools.js');
 
   test.each([

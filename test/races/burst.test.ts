@@ -1,6 +1,6 @@
 /** Which results of a burst are accepted, on plain data. */
 import { describe, expect, test } from 'vitest';
-import { burstOf, isBurst } from '../../sim/races/burst.ts';
+import { burstOf, isBurst, silenceUntilFailureUs } from '../../sim/races/burst.ts';
 import { type Call, isStalled, type Observed } from '../../sim/races/experiment.ts';
 import { reusesValues, shareLimit, turnsIn } from '../../sim/races/limits.ts';
 import { isEndless } from '../../sim/races/refusals.ts';
@@ -67,7 +67,7 @@ describe('the answers of a burst', () => {
       seen(
         order.map((uuid, at) => call(200, { uuid, at })),
         [row('quota', { n: 0 }, Object.fromEntries(order.map((uuid, at) => [uuid, at])))],
-        { uuids },
+        { interchangeable: uuids },
       );
     expect(await verdictOf(paired(uuids.toReversed()), () => paired(uuids))).toBe('passed');
   });
@@ -117,6 +117,19 @@ test('the copies of a burst differ in their labels and UUIDs, and in nothing els
 test('a stall is a deadlock only if it lasts longer than the request does by itself', () => {
   const stalled = seen([], [], { stall: { violation: undefined as never, silentUs: 600_000 } });
   expect([isStalled(stalled, 20_000), isStalled(stalled, 700_000)]).toEqual([true, false]);
+});
+
+test('a silent burst has deadlocked only if a failure is the first thing that happens', () => {
+  const ending = (status: number, returnUs: number) => ({
+    ...call(status),
+    operation: { ...call(status).operation, returnUs },
+  });
+  const bursts = [
+    [ending(429, 10), ending(500, 1000), ending(200, 1001)],
+    [ending(200, 900), ending(500, 1000)],
+    [ending(200, 10), ending(503, 1000)],
+  ];
+  expect(bursts.map((calls) => silenceUntilFailureUs(calls, 800))).toEqual([1000, 0, 0]);
 });
 
 test('a refusal is endless only after a long wait, and if it does not rest on a key that expires', () => {

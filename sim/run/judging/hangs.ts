@@ -44,7 +44,7 @@ export function traceWaits(run: Run): void {
 
 function traceWait({ waitsFor, host, origin, sinceUs, peer, connection, statement }: Wait, run: Run): void {
   const callers = origin.callers?.();
-  if (peer === undefined && (waitsFor !== 'program' || !callers?.length)) return;
+  if (peer === undefined && (waitsFor === 'pool' || !callers?.length)) return;
   const spec = run.scenario.machines[run.world.machine(peer ?? host).entry];
   run.world.programs.traceStatement(peer ?? host, {
     client: host,
@@ -76,6 +76,30 @@ export function poolDeadlockIn(run: Run): Violation | undefined {
   if (wait === undefined) return undefined;
   if (run.world.observers.isTraced) traceWait(wait, run);
   const message = `${wait.host} has no free connection to ${wait.peer}, and the requests that hold them wait for another`;
+  return explained({ check: 'requests-answered', message, about: {}, atUs: run.world.nowUs }, wait, run);
+}
+
+/** Like `poolDeadlockIn`, if no request waits for anything outside its own process. The violation is about the one that has come first. */
+export function waitInMemory(run: Run): Violation | undefined {
+  const { open, queued, dialled } = run.world.programs.accesses;
+  const [first] = open;
+  const isWaiting = ({ task }: AccessOrigin) => open.has(task);
+  const isOnWire = ({ lastWrite }: Dialled) => lastWrite?.isAnswered === false && isWaiting(lastWrite.origin);
+  const isBusy = run.world.machines.some(({ service }) =>
+    service?.connections().some((connection) => connection.isBusy && isWaiting(connection)),
+  );
+  if (first === undefined || isBusy || dialled.some(isOnWire) || [...queued.values()].some(isWaiting))
+    return undefined;
+  const [task, { host, sinceUs, callers }] = first;
+  const wait: Wait = {
+    waitsFor: 'each other',
+    host,
+    origin: { task, ...(callers && { callers }) },
+    sinceUs,
+    holders: [],
+  };
+  if (run.world.observers.isTraced) traceWait(wait, run);
+  const message = `the requests of a burst wait for each other within ${host}`;
   return explained({ check: 'requests-answered', message, about: {}, atUs: run.world.nowUs }, wait, run);
 }
 
@@ -156,6 +180,7 @@ function explained(violation: Violation, wait: Wait, run: Run): Violation {
     pool: `on the pool of ${program}, which ${holders[0]?.route ?? route} has emptied`,
     'second connection': `in ${route}`,
     program: `of ${route} within ${program}`,
+    'each other': `of ${route} within ${program}`,
   }[waitsFor];
   const ids = [...new Set([task.operation, holders[0]?.operation])].flatMap((id) => id ?? []);
   const kind = isDeadlock ? 'pool deadlock' : 'hang';

@@ -9,6 +9,8 @@ export interface Task {
   readonly name: string;
   /** The id of the client's operation that has caused it, also through a load balancer or another program. */
   readonly operation?: string | undefined;
+  /** Whether it is the start of a replica. */
+  readonly isStart?: true;
 }
 
 /** The name of a task without its query, and without the parts of its path that look like ids. */
