@@ -52,12 +52,14 @@ function Advice({ table: { advice } }: Props) {
   );
 }
 
+const hourUs = 3_600_000_000;
+
 function Timeline({ table: { columns, rows } }: Props) {
   const first = rows.findIndex(({ column }) => column !== undefined);
   const rowOf = (row: RequestRow, key: number) => (
     <tr key={key}>
       <td>
-        <time>{seconds(row.atUs)}</time>
+        <time>{row.atUs < hourUs ? seconds(row.atUs) : `${(row.atUs / hourUs).toFixed(1)} h`}</time>
       </td>
       {row.column === undefined ? (
         <td colSpan={Math.max(1, columns.length)} class="across">

@@ -2,6 +2,8 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { check, type ScenarioValue } from '../../sim/main.ts';
+import { asRegression } from '../../sim/scenario/regression.ts';
+import { loadInput } from '../../sim/testing/input.ts';
 import { fencesOf, wording } from '../reports/fences.ts';
 import { hasServers, withoutServers } from '../services/servers.ts';
 import { hasPackages, inPackages, withoutPackages } from './installed.ts';
@@ -14,11 +16,13 @@ const pages = [
 ];
 const textOf = (page: string) => readFileSync(`docs/races/${page}.md`, 'utf8');
 
-function sweepOf(api: object, requests: object) {
+function scenarioOf(api: object, requests: object) {
   const machines = { db: { service: 'postgres', init: inPackages('load/schema.sql') }, api };
-  const scenario = { machines, workload: { model: 'self', target: 'http://api', requests } };
-  return check(scenario as ScenarioValue, { seeds: 1, bail: true, twice: false, jobs: 0 });
+  return { machines, workload: { model: 'self', target: 'http://api', requests } } as ScenarioValue;
 }
+
+const sweepOf = (api: object, requests: object) =>
+  check(scenarioOf(api, requests), { seeds: 1, bail: true, twice: false, jobs: 0 });
 
 test.each(pages)('the page $page quotes its fix as a fix, and its bug as a bug', ({ page }) => {
   for (const section of textOf(page).split(/^## /m)) {
@@ -56,11 +60,16 @@ describe.runIf(hasPackages && hasServers)(`load (${withoutPackages}; ${withoutSe
   });
 
   test('two replicas that create one table on an empty database are a start-up race, even if one crashes', async () => {
-    const { failure } = await sweepOf(
-      { run: inPackages('load/empty.js'), count: 2 },
-      { ping: { request: 'POST /', status: 200 } },
-    );
+    const api = { run: inPackages('load/empty.js'), count: 2 };
+    const requests = { ping: { request: 'POST /', status: 200 } };
+    const { failure } = await sweepOf(api, requests);
     expect(failure!.counterexample).toMatchObject({ check: 'no-uncaught-error', pattern: 'start-up race' });
+    const kept = asRegression(
+      failure!.shrunk!.scenario,
+      'no-uncaught-error',
+      (await loadInput(scenarioOf(api, requests), {})).loaded.catalogue,
+    );
+    expect(kept.checks.map(({ name }) => name)).toContain('serial-equivalence');
   });
 
   const pools = inPackages('load/pools.js');
