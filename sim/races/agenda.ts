@@ -271,7 +271,9 @@ function burstOf(meeting: Meeting, profiler: Profiler, isCompared: boolean): Pla
   const size = burstSizes[hasDatabase && profiler.profiles.size > fewRequests ? 'small' : 'large'];
   const burst = { size, usualUs: durationUsOf(meeting.situations[0]!.call), isCompared };
   const work = (isCompared ? 3 : 1) * size * (accessesOf(meeting) + workOf.request);
-  return { item: { ...itemOf(meeting, profiler), burst }, rank: ranks.burst, work };
+  const item = { ...itemOf(meeting, profiler), burst };
+  // A race between workers is cheaper to find, and easier to read, with a single job.
+  return { item, rank: item.settleUs > 0 ? ranks.pair : ranks.burst, work };
 }
 
 /** A search for the limit of each write that the survey could repeat as often as it has tried. */
