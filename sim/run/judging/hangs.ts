@@ -39,7 +39,11 @@ interface Wait {
 /** Adds a trace event for each statement that a request still waits for. The server may never have seen it, or its connection. */
 export function traceWaits(run: Run): void {
   if (!run.world.observers.isTraced) return;
-  for (const wait of waitsIn(run, false)) traceWait(wait, run);
+  const waits = waitsIn(run, false);
+  // A request that waits for another machine also waits for a promise.
+  const remote = waits.flatMap(({ peer, origin }) => (peer === undefined ? [] : [origin.task.operation]));
+  for (const wait of waits)
+    if (wait.peer !== undefined || !remote.includes(wait.origin.task.operation)) traceWait(wait, run);
 }
 
 function traceWait({ waitsFor, host, origin, sinceUs, peer, connection, statement }: Wait, run: Run): void {
