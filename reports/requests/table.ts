@@ -88,6 +88,9 @@ const notes: Readonly<Record<StatementRole, string>> = {
   write: 'changes data that the other request uses',
   committed: 'makes this change permanent',
   failed: 'fails to make this change',
+  'cached read': 'reads data that its replica then keeps',
+  load: 'loads the entry',
+  'repeated load': 'loads it, too',
   'takes the lock': 'takes a lock',
   'keeps the connection': 'sends this last statement, and then keeps the connection',
   waits: 'waits here',
@@ -301,7 +304,7 @@ function columnOf(steps: readonly CounterexampleStep[], index: number): RequestC
   const [first] = statements;
   const hops = [
     [operation?.client ?? first?.request?.client ?? []].flat(),
-    statements.map(({ client }) => client),
+    [operation?.answer?.by ?? [], statements.map(({ client }) => client)].flat(),
     statements.filter(({ client, host }) => client !== host).map(placeText),
   ];
   return {
@@ -330,7 +333,7 @@ function serialRows(
     ...rows.filter(({ operation }) => isShown(operation)),
     ...(finalRead === undefined ? [] : [finalRead]),
   ]
-    .filter(({ place }) => place !== undefined)
+    .filter(({ serial }) => serial !== undefined)
     .sort((left, right) => left.place! - right.place!);
   // What comes before the requests that conflict is the same in both runs.
   const first = placed.findIndex((row) => row !== finalRead && nameOf(row.operation) !== undefined);

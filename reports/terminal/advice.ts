@@ -1,6 +1,7 @@
 /** Advice for scenarios that proved nothing, or did not fail as expected. */
 import type { Outcome, SweepReason } from '../../sim/index.ts';
 import type { Result } from '../result.ts';
+import { varyingAdvice } from '../words/covered.ts';
 
 /** With this many seeds, more seeds will not help. */
 const SEEDS_MANY = 1000;
@@ -22,8 +23,12 @@ const recoveryAdvice =
   'It succeeded earlier, so give it more attempts with more seeds or a longer recovery, and make sure that the workload does not ' +
   'use up what it needs, such as a stock or a quota.';
 
-const adviceOn = (reason: SweepReason): string | undefined =>
-  reason.type === 'never-succeeded' && reason.isAfterFaults ? recoveryAdvice : proofAdvice[reason.type];
+function adviceOn(reason: SweepReason): string | undefined {
+  if (reason.type === 'never-changed') return varyingAdvice(reason.idleFields);
+  return reason.type === 'never-succeeded' && reason.isAfterFaults
+    ? recoveryAdvice
+    : proofAdvice[reason.type];
+}
 
 /** One sentence for each problem of the sweep. */
 export function adviceFor(result: Result): string[] {

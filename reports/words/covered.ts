@@ -1,6 +1,6 @@
 /** What a sweep with `model: self` has tried, and what it has not. */
-import type { Outcome } from '../../sim/index.ts';
-import { counted } from '../numbers.ts';
+import type { Outcome, RaceCoverage } from '../../sim/index.ts';
+import { counted, duration } from '../numbers.ts';
 import type { Result } from '../result.ts';
 
 const namesMax = 6;
@@ -9,7 +9,7 @@ const routesMax = 3;
 const listed = (names: readonly string[], most = namesMax): string =>
   names.slice(0, most).join(', ') + (names.length > most ? `, and ${names.length - most} more` : '');
 
-/** A line that begins with `covered:`, followed by what was not. Empty for other kinds of scenarios. */
+/** A line that begins with `covered:`, followed by what was not. For other kinds of scenarios, at most a line about replicas that got no request. */
 export function coveredLines({ sweep: { outcomes }, scenario, findings, replay }: Result): string[] {
   const timings = outcomes.reduce(
     (sum, { seed, schedules = 1 }) => sum + (seed.endsWith('+timing') ? schedules : 0),
@@ -19,7 +19,13 @@ export function coveredLines({ sweep: { outcomes }, scenario, findings, replay }
   if (timings > 1)
     return [`covered: the saved run, and ${counted(timings, 'other timing')} of its operations and faults`];
   const coverages = outcomes.flatMap(({ raceCoverage }) => raceCoverage ?? []);
-  if (coverages.length === 0) return [];
+  const replicas = outcomes.flatMap(
+    ({ exercised }) => (!scenario.workload.script && exercised?.replicas) || [],
+  );
+  const asked = new Set(replicas.flatMap(({ id, wasAsked }) => (wasAsked ? id : [])));
+  const unasked = [...new Set(replicas.map(({ id }) => id))].filter((id) => !asked.has(id));
+  const neglected = unasked.length > 0 && `${listed(unasked)}, which got no request`;
+  if (coverages.length === 0) return neglected ? [`not covered: ${neglected}`] : [];
   const { writes, unreached, pairs, parts } = coverages[0]!;
   const distinct = [...new Map(coverages.map((coverage) => [coverage.part, coverage])).values()];
   const sum = (count: 'collisions' | 'faults') =>
@@ -31,9 +37,19 @@ export function coveredLines({ sweep: { outcomes }, scenario, findings, replay }
     Object.assign({}, ...distinct.map((coverage) => coverage[part]));
   const [bursts, unlimited] = [Object.values(merged('bursts')), merged('unlimited')];
   const limited = [...new Set(distinct.flatMap((coverage) => coverage.limited))];
+  const caches = Object.entries<RaceCoverage['caches'][string]>(
+    Object.assign({}, ...distinct.map((coverage) => coverage.caches)),
+  );
+  const lasting = caches.filter(([, { hasExpired, waitedUs }]) => !hasExpired && waitedUs > 0);
+  const compared = [...new Set(distinct.flatMap((coverage) => coverage.compared))];
+  const uncompared = [...new Set(replicas.map(({ entry }) => entry))].filter(
+    (entry) => !compared.includes(entry),
+  );
   const load = [
     bursts.length > 0 &&
       `bursts of ${new Set(bursts).size > 1 ? 'up to ' : ''}${Math.max(...bursts)} for ${counted(bursts.length, 'request')}, and the recovery from them`,
+    caches.length > 0 && `stampedes in the cache behind ${listed(caches.map(([name]) => name))}`,
+    compared.length > 0 && `reads from each replica of ${listed(compared)} after a write`,
     limited.length > 0 && `the last unit of ${listed(limited)}`,
     ...Object.entries(merged('startUps')).map(
       ([entry, ways]) =>
@@ -51,6 +67,12 @@ export function coveredLines({ sweep: { outcomes }, scenario, findings, replay }
     collided < pairs && counted(pairs - collided, 'pair'),
     unreached.length > 0 && `collisions of ${listed(unreached)}, for lack of a state in which to send them`,
     bursts.length === 0 && 'bursts',
+    lasting.length > 0 &&
+      `the expiry of entries that lasted ${duration(Math.min(...lasting.map(([, { waitedUs }]) => waitedUs)) / 1000)} (${listed(lasting.map(([name]) => name))})`,
+    neglected,
+    all > 0 &&
+      uncompared.length > 0 &&
+      `whether the replicas of ${listed(uncompared)} agree, for lack of a read that they answer directly`,
     Object.keys(unlimited).length > 0 &&
       `${limited.some((name) => name in unlimited) ? 'further ' : ''}limits that ${Math.min(...Object.values(unlimited))} requests did not reach (${listed(Object.keys(unlimited))})`,
     Object.values(scenario.machines).every((spec) => spec.kind !== 'program' || spec.count < 2) &&
@@ -83,9 +105,30 @@ export function coveredLines({ sweep: { outcomes }, scenario, findings, replay }
   ];
 }
 
-/** A line about the writes that have succeeded without a visible effect, if there are any. */
+/** Lines about the writes that have succeeded without a visible effect, if there are any. */
 export function idleLines(outcomes: readonly Outcome[]): string[] {
-  const { writes = {} } = outcomes.find(({ raceCoverage }) => raceCoverage)?.raceCoverage ?? {};
-  const idle = Object.keys(writes).filter((name) => !writes[name]);
-  return idle.length === 0 ? [] : [`changed nothing that skerry can see: ${listed(idle)}`];
+  const { writes = {}, idleFields = {} } =
+    outcomes.find(({ raceCoverage }) => raceCoverage)?.raceCoverage ?? {};
+  const idle = Object.keys(writes).filter((name) => !writes[name] && !(name in idleFields));
+  return [
+    ...(idle.length === 0 ? [] : [`changed nothing that skerry can see: ${listed(idle)}`]),
+    ...(Object.keys(idleFields).length === 0
+      ? []
+      : [`cannot make a read stale: ${idleFieldsText(idleFields)}. ${varyingAdvice(idleFields)}`]),
+  ];
+}
+
+type IdleFields = RaceCoverage['idleFields'];
+
+export const idleFieldsText = (idleFields: IdleFields): string =>
+  Object.entries(idleFields)
+    .map(
+      ([name, fields]) =>
+        `${name} stores the ${listed(fields)} that ${fields.length > 1 ? 'are' : 'is'} there already`,
+    )
+    .join('; ');
+
+export function varyingAdvice(idleFields: IdleFields): string {
+  const [field] = Object.values(idleFields).flat();
+  return `Vary the value, as in ${field}: "{value}". If only certain values are allowed, write ${field}: "{${field}}", and list them under variables.`;
 }

@@ -10,6 +10,7 @@ const titles: Readonly<Record<Omission['reason'], string>> = {
   expired: 'collisions during which a session or another deadline has run out',
   abandoned: 'the other schedules of requests that violate another check',
   varying: 'values that also vary one at a time, such as new ids and times',
+  replica: 'fields that also differ between replicas without a write',
   ambient: 'data that changes without any request',
   dead: 'entries of a cache that are no longer looked up',
   routine: 'what even reads change, if a request did not get through',

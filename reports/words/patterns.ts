@@ -68,6 +68,15 @@ export const remedies: Readonly<Record<Pattern, Remedy>> = {
     about: 'A request puts an old value into the cache after another request has invalidated it.',
     fix: 'Invalidate after the commit, not before it. To guard against a slow reader, store a version with the value and never replace a newer one.',
   },
+  'stale replica': {
+    about: 'Each replica keeps a copy of the data in its own memory, and a write does not reach all copies.',
+    fix: 'After the commit, publish an invalidation that every replica hears, and clear the whole cache when that subscription is interrupted. Or keep the cache in a store that all replicas share.',
+  },
+  'cache stampede': {
+    about:
+      'Nothing is in the cache until a load has finished, so every read that arrives meanwhile starts its own.',
+    fix: 'Keep the promise of the load in a map while it runs, and let other reads of that key await it. Use the same map for refreshing an entry that has expired.',
+  },
   'dual write': {
     about: 'A request changes two systems one after the other, and the second change can fail or be cut off.',
     fix: 'Commit the intent together with the data (a transactional outbox), and let a worker repeat the other write with an idempotency key.',

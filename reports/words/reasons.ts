@@ -1,6 +1,8 @@
 /** Why a verdict is inconclusive or unexpected, in words. */
+
 import type { RunReason, SweepReason } from '../../sim/index.ts';
 import { counted, duration, grouped, moment, percent, virtual } from '../numbers.ts';
+import { idleFieldsText } from './covered.ts';
 import { locationText } from './locations.ts';
 
 export function reasonText(reason: RunReason | SweepReason): string {
@@ -43,6 +45,8 @@ export function reasonText(reason: RunReason | SweepReason): string {
       return reason.writes.length === 0
         ? 'no request changes anything, so no race condition could occur'
         : `no write has worked: ${reason.writes.join(', ')} changed no data, called no mock, and changed no later response`;
+    case 'never-changed':
+      return `no write has changed anything, so no read could be stale: ${idleFieldsText(reason.idleFields)}`;
     case 'never-collided':
       return 'no two requests that change something ever overlapped, so no race condition could occur';
     case 'missing-shards': {

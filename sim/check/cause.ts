@@ -4,7 +4,7 @@
  * From the worst to the mildest.
  * - `data`: wrong or lost data, or an effect that happens twice.
  * - `error`: an error, a hang or a crash.
- * - `warning`: a race that changes nothing but a status.
+ * - `warning`: a race that changes nothing but a status, or that only wastes work.
  */
 const severities = ['data', 'error', 'warning'] as const;
 
@@ -35,6 +35,8 @@ export interface Cause {
     | 'unsafe retry'
     | 'start-up race'
     | 'endless refusal'
+    | 'stale replica'
+    | 'cache stampede'
     | 'pool deadlock'
     | 'hang'
     | 'connection leak';

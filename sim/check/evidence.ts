@@ -133,8 +133,20 @@ export interface Conflict {
    * - `early write`: others can see it before the commit that it belongs to.
    * - `write`: it changes something that another operation uses at the same time.
    * - `committed`: it has taken effect, although its operation was cut off or repeated. `failed`: it has not.
+   * - `cached read`: a replica keeps its result, also after a `change`.
+   * - `load`, `repeated load`: it fills a cache, for the first time or once more.
    */
-  readonly role: 'stale read' | 'change' | 'stale write' | 'early write' | 'write' | 'committed' | 'failed';
+  readonly role:
+    | 'stale read'
+    | 'change'
+    | 'stale write'
+    | 'early write'
+    | 'write'
+    | 'committed'
+    | 'failed'
+    | 'cached read'
+    | 'load'
+    | 'repeated load';
 }
 
 /** The evidence of `requests-answered`: the wait that most likely has caused all others. */
@@ -179,7 +191,8 @@ export interface SerialRow {
   readonly operation: Operation;
   readonly wasRepeated?: true;
   /**
-   * The place of the operation in the closest order, from 0, and its answer there. Absent if it is left out.
+   * The place of the operation in the closest order, from 0, and its answer there. Absent if it is left out. A stale replica
+   * and a stampede need no order: no row has an answer there, and only a wrong answer has a place.
    */
   readonly place?: number;
   readonly serial?: Pick<Operation, 'type' | 'answer' | 'output'>;

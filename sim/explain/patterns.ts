@@ -19,6 +19,8 @@ export type Pattern =
   | 'unsafe retry'
   | 'start-up race'
   | 'endless refusal'
+  | 'stale replica'
+  | 'cache stampede'
   | 'pool deadlock'
   | 'connection leak'
   | 'lock that is never released'
@@ -69,6 +71,8 @@ export function patternOf(
     case 'unsafe retry':
     case 'start-up race':
     case 'endless refusal':
+    case 'stale replica':
+    case 'cache stampede':
       return cause.kind;
     case 'partial write':
       return evidence.spansMachines ? 'dual write' : 'missing transaction';

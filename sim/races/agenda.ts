@@ -1,17 +1,21 @@
 /** Everything that a sweep tries, the likeliest first, and divided into parts. It depends on nothing but the scenario and the programs. */
 
+import { groupBy } from '../check/collections.ts';
 import type { Outcome } from '../run/outcome.ts';
 import { entriesOf } from '../scenario/machines/spec.ts';
 import type { Scenario } from '../scenario/scenario.ts';
-import { kindOfData, readBy, writtenBy } from '../world/programs/footprints.ts';
-import { behaviourOf, type ClientMove, durationUsOf, type Experiment } from './experiment.ts';
+import { isSql, kindOfData, readBy, writtenBy } from '../world/programs/footprints.ts';
+import { behaviourOf, type ClientMove, durationUsOf, type Experiment, readsReplicas } from './experiment.ts';
 import type { OtherRequests } from './judge.ts';
 import { type Concern, freshStart, Lab } from './lab.ts';
+import { loadsBeyond, loadsOf } from './loads.ts';
 import { distinctBy, duplicateOf, labelOf, type MoveSequence, Moves, withValues } from './moves.ts';
 import { type Meeting, meetingsOf, ranks } from './pairs.ts';
-import { affects, dataOf, Profiler, type Situation } from './profiles.ts';
+import { affects, dataOf, Profiler, type Situation, stateOf } from './profiles.ts';
+import { ReplicaPlan } from './replicas.ts';
 import { Routine } from './routine.ts';
 import { allowedIn, disturbances, type HoldOptions } from './schedules.ts';
+import type { CachedRead } from './stampedes.ts';
 import { RequestSurvey } from './survey.ts';
 import { steadyScenario, type TestedSystem } from './system.ts';
 import { watchClients, watchedMeetings } from './watched.ts';
@@ -36,6 +40,8 @@ export interface AgendaItem extends Experiment, Pick<HoldOptions, 'share'> {
     /** The items in which the last move of a walk meets others. */
     itemsAfter(walk: MoveSequence): AgendaItem[];
   };
+  /** Set if its round is empty, and these reads are to be sent in bursts. */
+  readonly cachedReads?: readonly CachedRead[];
   /** Takes the place of what the lab knows about its requests. */
   readonly remedy?: number;
 }
@@ -55,6 +61,8 @@ export interface Agenda {
   readonly unreached: readonly string[];
   /** The writes that reach a limit within a few repetitions. */
   readonly limited: readonly string[];
+  /** For each write that only stores what is there already: the fields that make it so. */
+  readonly idleFields: Readonly<Record<string, readonly string[]>>;
   /** The programs with replicas whose start writes nothing. */
   readonly quietStarters: readonly string[];
   readonly concerns: readonly Concern[];
@@ -65,7 +73,7 @@ export interface Agenda {
 const partWork = 8_000;
 /** Of a pair with more accesses, the likely schedules come first, and the others at the end of the agenda. */
 const shortAccessesMax = 40;
-const workOf = { experiment: 6, freshStart: 60, request: 2, startUp: 3_000 };
+const workOf = { experiment: 6, freshStart: 60, request: 2, startUp: 3_000, stampedes: 1_000 };
 /** Both exceed the ten connections that the pools of Node's database clients have by default. */
 export const burstSizes = { small: 12, large: 20 };
 /** With a database server and more requests than this, large bursts would cost too much. */
@@ -96,6 +104,7 @@ export async function agendaOf(given: TestedSystem): Promise<Agenda> {
       await survey.deepen();
       await survey.findOccupants(burstSizes.large);
     }
+    await profiler.repeatReads();
   } finally {
     await lab.close();
   }
@@ -116,12 +125,22 @@ export async function agendaOf(given: TestedSystem): Promise<Agenda> {
     ...replicated
       .filter((entry) => lab.startWriters.includes(entry))
       .map((entry) => startUpOf(entry, profiler)),
-    ...(isConcurrent ? [...burstsOf(meetings, profiler, moves), ...limitsOf(profiler, moves)] : []),
+    ...(isConcurrent
+      ? [
+          ...burstsOf(meetings, profiler, moves),
+          ...limitsOf(profiler, moves),
+          ...stampedesOf(profiler, moves),
+        ]
+      : []),
   ];
+  const replicas = new ReplicaPlan(profiler, moves);
+  const agreements = agreementsOf(replicas.writesAmong(meetings), profiler);
   const parts = partsOf(
-    [...collisionsOf(tried, profiler, given.scenario), ...others].sort(
-      (left, right) => left.rank - right.rank,
-    ),
+    [
+      ...collisionsOf(acrossReplicas(tried, replicas), profiler, given.scenario),
+      ...agreements,
+      ...others,
+    ].sort((left, right) => left.rank - right.rank),
   );
 
   const situations = [...profiles.values()].flatMap((profile) => profile.situations);
@@ -152,7 +171,13 @@ export async function agendaOf(given: TestedSystem): Promise<Agenda> {
       routine: Routine.forLeftovers(profiler.reads),
     },
     writes: Object.fromEntries(
-      writes.map(([f, { hasEffect }]) => [f, hasEffect || requestOf(f)?.declaresSuccess === true]),
+      writes.map(([f, { hasEffect, idleFields }]) => [
+        f,
+        hasEffect || (requestOf(f)?.declaresSuccess === true && !idleFields),
+      ]),
+    ),
+    idleFields: Object.fromEntries(
+      writes.flatMap(([f, { hasEffect, idleFields }]) => (idleFields && !hasEffect ? [[f, idleFields]] : [])),
     ),
     unreached: requests.flatMap((request) =>
       request.isChosen && !request.isRead && !profiles.has(request.name) ? request.name : [],
@@ -217,7 +242,9 @@ function collisionsOf(meetings: readonly Meeting[], profiler: Profiler, scenario
   const names = new Set<string>();
   return shares.flatMap(([meeting, share]) => {
     const { round, probes, situations, rank } = meeting;
-    const [name, accesses, remedy] = [nameOf(meeting), accessesOf(meeting), profiler.lab.remedyFor(round)];
+    const [name, accesses] = [nameOf(meeting), accessesOf(meeting)];
+    // No undo empties the caches of replicas.
+    const remedy = readsReplicas(meeting) ? freshStart : profiler.lab.remedyFor(round);
     const isRetried = profiler.system.support.requests.some(
       (request) => request.name === name && request.isRetried,
     );
@@ -232,9 +259,67 @@ function collisionsOf(meetings: readonly Meeting[], profiler: Profiler, scenario
       (accesses +
         probes.length +
         workOf[remedy === freshStart || round.length === 1 ? 'freshStart' : 'experiment']);
-    const item = { ...itemOf(meeting, profiler), share, isVariant: names.has(name) };
+    const item = {
+      ...itemOf(meeting, profiler),
+      share,
+      isVariant: names.has(name),
+      ...(readsReplicas(meeting) && { remedy }),
+    };
     names.add(name);
     return { item, work, rank: share === 'rest' ? 2 * ranks.read + rank : rank };
+  });
+}
+
+/** Of the meetings of the same requests, only the first is tried on chosen replicas. */
+function acrossReplicas(meetings: readonly Meeting[], replicas: ReplicaPlan): Meeting[] {
+  const firsts = distinctBy(meetings, nameOf);
+  return meetings.flatMap((meeting) => {
+    const added = firsts.includes(meeting) ? replicas.collisionsFor(meeting) : [];
+    return added.length > 1 ? added : [meeting, ...added];
+  });
+}
+
+const agreementsOf = (writes: ReturnType<ReplicaPlan['writesAmong']>, profiler: Profiler): Planned[] =>
+  writes.map((meeting) => ({
+    item: { ...itemOf(meeting, profiler), ...(meeting.concernsMemory && { remedy: freshStart }) },
+    rank: meeting.rank,
+    work:
+      accessesOf(meeting) +
+      workOf.request * meeting.probes.length +
+      workOf[meeting.concernsMemory ? 'freshStart' : 'experiment'],
+  }));
+
+/** An item for the reads that need the same state, and that load less when they are repeated, or nothing so far. */
+function stampedesOf(profiler: Profiler, moves: Moves): Planned[] {
+  const { profiles, system } = profiler;
+  const all = [...profiles.values()];
+  // A cache may be filled when the program starts, or by a write.
+  const hasSource =
+    Object.values(system.scenario.machines).length > 1 ||
+    all.some(({ situations }) => situations[0]!.call.footprint.some(isSql));
+  const cached = all.filter(({ situations: [first], repeated, isRemembered }) => {
+    const { call } = first!;
+    return loadsOf(call).length === 0
+      ? hasSource && isRemembered !== undefined
+      : repeated && loadsBeyond(call, repeated).length > 0;
+  });
+  const groups = groupBy(
+    distinctBy(cached, ({ situations }) => signatureOf(situations[0]!.call.operation.f, moves)),
+    ({ situations }) => JSON.stringify(stateOf(situations[0]!)),
+  );
+  return [...groups.values()].map((group) => {
+    const cachedReads = group.map(({ situations: [first], repeated }, at) => ({
+      move: withValues(duplicateOf(first!.walk.at(-1)!, `r${at}`), { replica: first!.call.servedBy }),
+      hit: repeated,
+    }));
+    const item = {
+      ...profiler.experimentOf(stateOf(group[0]!.situations[0]!), []),
+      name: cachedReads.map(({ move }) => move.f).join(', '),
+      isVariant: false,
+      controls: [],
+      cachedReads,
+    };
+    return { item, rank: ranks.stampedes, work: workOf.stampedes };
   });
 }
 

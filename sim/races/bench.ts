@@ -54,6 +54,8 @@ export interface InTurn {
   readonly repetition?: number;
   /** Whether the sequences of databases and mocks leave out a number first. */
   readonly skipsIds?: boolean;
+  /** Whether the repetition sends its requests to another replica than the one before it, unless they name one. */
+  readonly changesReplica?: boolean;
 }
 
 /** The last attempt of a request that was sent again. */
@@ -87,6 +89,8 @@ const slownessUs = { request: 37_000, access: 700 };
 const sequenceShift = 1_000;
 /** A wait beyond `longWaitUs` is left out if the idle system would need more events for it. */
 const idleEventsMax = 40_000;
+/** The same for each wait of `sendAt`. With Redis, this is enough for five minutes. */
+const waitEventsMax = 3_500;
 
 export class Bench {
   /** The calls that have led to the saved state. */
@@ -109,6 +113,7 @@ export class Bench {
   #abort: (error: unknown) => void = () => {};
   #startUps: StartUps | undefined;
   #activeUs = 0;
+  #idleEventsPerUs = 0;
   #repetition = 0;
   /** An undo would remove them from the stores. */
   #hasNewSessions = false;
@@ -321,6 +326,24 @@ export class Bench {
       this.#clients.interruptions.clear();
       const { reads = [], writes = [] } = call.footprint.at(-1) ?? {};
       return { call, waitedUs, mayExpire: intersect([...reads, ...writes], expiring) };
+    });
+  }
+
+  /**
+   * Sends a round at a given time, or else at once, and waits for its responses and so much longer. Its calls go on to collect their accesses.
+   * @returns undefined if the wait would take too many events, since the system is never quite idle
+   */
+  sendAt(atUs: number, round: Round, settleUs: number): Promise<Call[] | undefined> {
+    return this.#guarded(async () => {
+      const { loop, nowUs } = this.#run.world;
+      const [from, waitUs] = [loop.event, Math.max(0, atUs - nowUs)];
+      if (waitUs * this.#idleEventsPerUs > waitEventsMax) return undefined;
+      await this.#clients.sleep(waitUs);
+      if (waitUs > busyUsMax) this.#idleEventsPerUs = (loop.event - from) / waitUs;
+      this.#credentials.saved();
+      const calls = await this.#together(round);
+      await this.#settle(settleUs);
+      return calls;
     });
   }
 

@@ -196,7 +196,12 @@ export class Comparison {
   async #repeat(sampled: Sampled): Promise<void> {
     const { order, samples } = sampled.runs;
     const repetition = 1 + (sampled.repetitions++ % repetitionsMax);
-    const sample = await this.#sample({ order, isPatient: sampled.isPatient, repetition });
+    const sample = await this.#sample({
+      order,
+      isPatient: sampled.isPatient,
+      repetition,
+      changesReplica: true,
+    });
     if (outlineOf(sample) === outlineOf(samples[0]!))
       sampled.runs = serialRunsOf(order, [...samples, sample], this.#system);
     else this.isRepeatable = false;

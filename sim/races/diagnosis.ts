@@ -44,8 +44,11 @@ function withoutValuesOf({ operation: { client, key, value } }: Call, name: stri
   return name.replace(/(?<=\/.*[/_.-])[^/_.-]+/g, (word) => (sent.has(word) ? '#' : word));
 }
 
-const marked = ({ operation: { id } }: Call, accesses: Footprint, role: Conflict['role']): Conflict[] =>
-  accesses.map(({ atUs, reads, writes }) => ({ operation: id, atUs, reads, writes, role }));
+export const marked = (
+  { operation: { id } }: Call,
+  accesses: Footprint,
+  role: Conflict['role'],
+): Conflict[] => accesses.map(({ atUs, reads, writes }) => ({ operation: id, atUs, reads, writes, role }));
 
 const writesOf = ({ footprint }: Call): Footprint => footprint.filter(({ writes }) => writes.length > 0);
 

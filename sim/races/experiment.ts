@@ -101,6 +101,16 @@ export const isDisturbed = (round: Round): boolean =>
 /** Whether a round consists of replicas that start. */
 export const isStartUp = (round: Round = []): boolean => round.some(isStart);
 
+export const areStarts = (calls: readonly Call[]): boolean =>
+  calls.some(({ operation: { f, client = '' } }) => isStart({ f, client }));
+
+/** The machine that a move or an operation names. Undefined if its client is free to reach any replica. */
+export const replicaOf = ({ value }: Pick<ClientMove, 'value'>): string | undefined => Object(value).replica;
+
+/** Whether the reads after a round go to chosen replicas, so that their answers can be compared. */
+export const readsReplicas = ({ round, probes }: Pick<Experiment, 'round' | 'probes'>): boolean =>
+  !isStartUp(round) && new Set(probes.flatMap((probe) => replicaOf(probe) ?? [])).size > 1;
+
 export const hangsUp = ({ value }: ClientMove): boolean => Object(value).hangUpMs !== undefined;
 export const isFaulty = (move: ClientMove): boolean =>
   hangsUp(move) || (move.interrupt?.by ?? 'others') !== 'others';

@@ -4,7 +4,6 @@
  */
 import { answerOf, bySeverity, isServerFailure, isThrottled, type Severity } from '../check/index.ts';
 import type { Omission } from '../run/outcome.ts';
-import { isStart } from '../scenario/serial.ts';
 import type { Change } from '../world/programs/changes.ts';
 import {
   changedBy,
@@ -15,7 +14,7 @@ import {
   readBy,
   writtenBy,
 } from '../world/programs/footprints.ts';
-import { type Call, callsOf, hasSucceeded, type Observed, statusOf } from './experiment.ts';
+import { areStarts, type Call, callsOf, hasSucceeded, type Observed, statusOf } from './experiment.ts';
 import { idColumns, repeatedIds, withVaryingIds } from './ids.ts';
 import {
   type FieldPath,
@@ -164,7 +163,7 @@ export function fitOf(seen: Observed, serial: SerialRuns, context: JudgeContext)
   };
   for (const index of seen.calls.keys()) compare('answers', index);
   // The requests after a start-up only show whether each replica works. Their clients have logged in at any of them.
-  const hasStarted = callsOf(seen).some(({ operation: { f, client = '' } }) => isStart({ f, client }));
+  const hasStarted = areStarts(callsOf(seen));
   for (const [index, { operation }] of seen.probes.entries())
     if (!hasStarted || isServerFailure(answerOf(operation))) compare('probes', index);
 

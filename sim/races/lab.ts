@@ -4,14 +4,17 @@ import type { Outcome } from '../run/outcome.ts';
 import { entriesOf } from '../scenario/machines/spec.ts';
 import { Bench, type InTurn, type Retried, WorldEnded } from './bench.ts';
 import {
+  type Call,
   type ClientMove,
   callsOf,
   type Experiment,
   isStartUp,
   type Observed,
   type Round,
+  replicaOf,
   unscheduled,
 } from './experiment.ts';
+import { withValues } from './moves.ts';
 import type { TestedSystem } from './system.ts';
 
 /**
@@ -54,6 +57,8 @@ export class Lab {
   burstSize = 0;
   /** By the name of a request: the experiment after which it is refused for ever. Finding that out takes long. */
   readonly endlessRefusals = new Map<string, Experiment>();
+  /** By the name of a request: the entry of the program that has answered it. */
+  readonly #servers = new Map<string, string | undefined>();
   readonly #system: TestedSystem;
   readonly #seed: string;
   #bench: Bench | undefined;
@@ -81,6 +86,11 @@ export class Lab {
     if (entriesOf(this.#system.scenario.machines, 'protocol').length > 0 || isStartUp(moves))
       return freshStart;
     return Math.max(0, ...moves.map(({ f }) => this.remedies.get(f) ?? 0));
+  }
+
+  /** All machines of the program that has answered a request. Empty if none has. */
+  replicasFor(f: string): string[] {
+    return [...this.entries].flatMap(([id, entry]) => (entry === this.#servers.get(f) ? id : []));
   }
 
   /**
@@ -144,7 +154,12 @@ export class Lab {
       if (goesOn || missing.length > 0) await bench.advance(missing);
       [this.#state, this.#played] = [state, round];
       const kept = bench.keptConnections;
-      const observation = await bench.observe(experiment, inTurn);
+      const observation = await bench.observe(
+        inTurn?.changesReplica ? this.#onReplica(repetition, experiment) : experiment,
+        inTurn,
+      );
+      for (const { operation, servedBy } of [...callsOf(observation), ...observation.probes])
+        if (servedBy !== undefined) this.#servers.set(operation.f, this.entries.get(servedBy));
       const concern = bench.keptConnections > kept ? 'connections-returned' : bench.concern;
       if (concern !== undefined) note(concern);
       // Leaked connections would empty the pool. A single one may be kept on purpose, and then would be in each world.
@@ -155,6 +170,29 @@ export class Lab {
     } catch (error) {
       return this.#abandon(error, note);
     }
+  }
+
+  /** Sends the requests that name no replica to the one with this index. */
+  #onReplica(index: number, experiment: Experiment): Experiment {
+    const sent = (move: ClientMove) => {
+      const replicas = this.replicasFor(move.f);
+      return replicas.length > 1 && replicaOf(move) === undefined
+        ? withValues(move, { replica: replicas[index % replicas.length] })
+        : move;
+    };
+    return { ...experiment, round: experiment.round.map(sent), probes: experiment.probes.map(sent) };
+  }
+
+  /**
+   * Goes on from the last experiment, as `Bench.sendAt` does. Undefined if its world was closed, too.
+   * @throws as `observe`
+   */
+  async sendAt(atUs: number, round: Round, settleUs = 0): Promise<Call[] | undefined> {
+    const experiment = { state: this.#state, round, probes: [], settleUs };
+    this.#reached = undefined;
+    return this.#bench
+      ?.sendAt(atUs, round, settleUs)
+      .catch((error) => this.#abandon(error, (check) => this.concerns.push({ check, experiment })));
   }
 
   /**

@@ -47,7 +47,8 @@ export class Varying {
 }
 
 const isLacking = (value: unknown): boolean => value === undefined || value === null;
-const wordsOf = (value: unknown) => (typeof value === 'string' ? value.split(/[\s"'<>,;&]+/) : undefined);
+export const wordsOf = (value: unknown): string[] | undefined =>
+  typeof value === 'string' ? value.split(/[\s"'<>,;&]+/) : undefined;
 
 export const isFields = (value: unknown): value is Fields =>
   typeof value === 'object' && value !== null && !Array.isArray(value) && !(value instanceof Varying);

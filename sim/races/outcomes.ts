@@ -49,6 +49,7 @@ export function totalOf(seed: string, worlds: readonly Outcome[], earlier: reado
       kinds[f] = sumOfCounts({ ...counts, afterFaults: 0, succeededAfterFaults: 0 }, kinds[f]);
   }
   const absences = distinctBy(worlds.flatMap((world) => world.absences ?? []));
+  const replicas = distinctBy(worlds.flatMap(({ exercised }) => exercised?.replicas ?? []));
   const { unhealthy } = worlds[0]!;
   const reached = worlds
     .flatMap(({ sometimes }) => Object.entries(sometimes))
@@ -71,7 +72,7 @@ export function totalOf(seed: string, worlds: readonly Outcome[], earlier: reado
     messages: sumOf(worlds.map(({ messages }) => messages)),
     operations: sumOf(worlds.map(({ operations }) => operations)),
     sometimes: Object.fromEntries(reached),
-    exercised: { kinds },
+    exercised: { kinds, ...(replicas.length > 0 && { replicas }) },
     ...(absences.length > 0 && { absences }),
     ...(unhealthy && { unhealthy }),
   };

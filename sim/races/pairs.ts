@@ -26,6 +26,7 @@ export interface Meeting {
 
 /** Within each of these, the plainest clients and values come first. */
 export const ranks = {
+  replicas: -1,
   unguardedTwin: 0,
   unguardedPair: 10,
   startUp: 18,
@@ -35,6 +36,7 @@ export const ranks = {
   pair: 40,
   limit: 49,
   read: 50,
+  stampedes: 60,
 };
 const probesMax = 12;
 
@@ -107,6 +109,7 @@ export function meetingsOf(
       const mayBeHurt =
         system.consistency === 'strict' ||
         cachedReads.has(second.f) ||
+        (profiles.get(second.f)!.isRemembered && lab.replicasFor(second.f).length > 1) ||
         intersect(second.situation.routine, changed) ||
         (first.usesMemory && (!isInstant || changed.length > 0)) ||
         queries > 1 ||

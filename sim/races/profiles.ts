@@ -1,5 +1,6 @@
 /** Learns what a request reads and writes, whether it has any effect, and what it takes to undo it. */
 
+import { groupBy } from '../check/collections.ts';
 import { entriesOf } from '../scenario/machines/spec.ts';
 import { guessRoute } from '../world/programs/accesses.ts';
 import {
@@ -20,8 +21,9 @@ import {
   hasSucceeded,
   type Observed,
 } from './experiment.ts';
+import { idleFieldsOf } from './idle-writes.ts';
 import { freshStart, type Lab, remedyAfter, unlessAbandoned } from './lab.ts';
-import { type MoveSequence, Moves } from './moves.ts';
+import { duplicateOf, type MoveSequence, Moves, withValues } from './moves.ts';
 import { generalized, hasSteadyStep, leavesOf, type Mismatch, mismatches, scalarsIn } from './noise.ts';
 import { resultOf } from './result.ts';
 import { patternOf, Routine } from './routine.ts';
@@ -48,6 +50,12 @@ export interface RequestProfile {
   hasEffect: boolean;
   /** Whether it has made fewer accesses when it was repeated, or none at all. */
   readonly seemsCached: boolean;
+  /** For a read: what it does when it follows itself on one machine. */
+  repeated?: Call | undefined;
+  /** For a read: whether it then makes fewer accesses, or none at all, so that its answer may come from a cache. */
+  isRemembered?: boolean;
+  /** For a write that only stores what is there already: the fields whose values make it so. */
+  readonly idleFields?: readonly string[];
   /** Whether it goes on after its response. */
   readonly isLate: boolean;
   /** The names of the reads whose answers it has changed. */
@@ -280,9 +288,13 @@ export class Profiler {
     }
     const namesOf = (found: readonly Mismatch[]) => found.map(({ field }) => probes[Number(field[0])]!.f);
     const shownBy = [...namesOf(mismatches(generalized(usual, before), results[3]!.probes)), ...alsoShownBy];
+    const reads = { answers: before, footprint: this.reads.flatMap(({ calls }) => calls[0]!.footprint) };
+    const mayBeIdle = !call.isRead && (situation.changed.length > 0 || shownBy.length === 0);
+    const idleFields = mayBeIdle ? idleFieldsOf(situation, [first, slow, again], reads) : undefined;
     const profile: RequestProfile = {
       situations: [situation],
-      hasEffect: situation.changed.length + shownBy.length > 0,
+      hasEffect: situation.changed.length + shownBy.length > 0 && idleFields === undefined,
+      ...(idleFields && { idleFields }),
       seemsCached: again.calls[0]!.footprint.length < Math.max(1, call.footprint.length),
       isLate,
       shownBy,
@@ -295,6 +307,33 @@ export class Profiler {
       /** The reads that do not show what they did before. */
       stale: new Set(namesOf(mismatches(usual, before))),
     };
+  }
+
+  /** Sends each read twice in a row to one machine. Those that need the same state share an experiment. */
+  async repeatReads(): Promise<void> {
+    const reads = [...this.profiles.values()].filter(({ situations: [first] }) => {
+      const { isRead, servedBy } = first!.call;
+      return isRead && servedBy !== undefined;
+    });
+    const loading = reads.filter(({ situations }) => situations[0]!.call.footprint.length > 0);
+    for (const read of reads) read.isRemembered = !loading.includes(read);
+    for (const group of groupBy(loading, ({ situations }) =>
+      JSON.stringify(stateOf(situations[0]!)),
+    ).values()) {
+      const round = group.flatMap(({ situations: [first] }, at) =>
+        ['a', 'b'].map((suffix) =>
+          withValues(duplicateOf(first!.walk.at(-1)!, `${suffix}${at}`), { replica: first!.call.servedBy }),
+        ),
+      );
+      const experiment = this.experimentOf(stateOf(group[0]!.situations[0]!), round);
+      const seen = await unlessAbandoned(this.lab.observe(experiment, { order: [...round.keys()] }));
+      for (const [at, read] of group.entries()) {
+        const [{ call }, repeated] = [read.situations[0]!, seen?.calls[2 * at + 1]];
+        if (repeated === undefined || !hasSucceeded(repeated)) continue;
+        read.repeated = repeated;
+        read.isRemembered = repeated.footprint.length < call.footprint.length;
+      }
+    }
   }
 
   /** Whether a move gets another answer if it follows itself. */
@@ -331,6 +370,9 @@ export class Profiler {
     return { walk, call: call!, background: isLate ? background : [], changed, appended, routine };
   }
 }
+
+/** The moves that lead to a situation. */
+export const stateOf = ({ walk }: Situation): MoveSequence => walk.slice(0, -1);
 
 /** The kinds of data that a request uses. A table that it only appends to, as to a log, is not among those that it depends on. */
 export function dataOf({ call, background, changed, appended, routine }: Situation) {

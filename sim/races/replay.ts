@@ -15,12 +15,14 @@ import {
   type Experiment,
   hasSucceeded,
   isDisturbed,
+  isFaulty,
   isStalled,
   isStartUp,
   longWaitUs,
   type Observed,
   outlineOf,
   type Round,
+  readsReplicas,
   roundsOf,
   statusOf,
   unscheduled,
@@ -30,7 +32,9 @@ import { freshStart, Lab, unlessAbandoned } from './lab.ts';
 import { distinctBy, labelOf, Moves, withValues } from './moves.ts';
 import { notComparedIn, undecided } from './outcomes.ts';
 import { isEndless, refusalViolation, usualRetry } from './refusals.ts';
+import { compareReplicas } from './replicas.ts';
 import { Routine } from './routine.ts';
+import { isCacheBurst, stampedeIn } from './stampedes.ts';
 import type { LaunchWorld, TestedSystem } from './system.ts';
 import { violationOf } from './violation.ts';
 
@@ -42,10 +46,11 @@ const areAlike = (left: Round, right: Round): boolean =>
   `${left.map(likenessOf)}` === `${right.map(likenessOf)}`;
 
 /** An experiment for each round of a script that overlaps or is interrupted, and the rounds after the last of them. */
-export function experimentsIn({ scenario, support }: TestedSystem): {
+export function experimentsIn(system: TestedSystem): {
   experiments: Experiment[];
   rest: Round[];
 } {
+  const { scenario, support } = system;
   const counts = new Map<string, number>();
   // The workload would number them in the order in which they are sent, and that differs between serial orders.
   const labelled = (move: ClientMove) => {
@@ -57,18 +62,25 @@ export function experimentsIn({ scenario, support }: TestedSystem): {
   };
   const rounds = roundsOf(scenario.workload.script!, support.isRead).map((round) => round.map(labelled));
   const moves = new Moves(support.requests, scenario.workload.clients);
-  const last = rounds.findLastIndex(isDisturbed);
+  // A write by itself is an experiment if the script ends with reads from several replicas.
+  const lastWrite = rounds.findLastIndex((round) => isDisturbed(round) || !support.isRead(round[0]!));
+  const isReadBack =
+    lastWrite >= 0 &&
+    readsReplicas({ round: rounds[lastWrite]!, probes: rounds.slice(lastWrite + 1).flat() });
+  const last = isReadBack ? lastWrite : rounds.findLastIndex(isDisturbed);
   const afterUs = rounds[last]?.[0]?.restUs ?? 0;
   const hasRetry = last === rounds.length - 2 && afterUs >= longWaitUs;
   const rest = hasRetry ? [] : rounds.slice(last + 1);
   const experiments = rounds.flatMap((round, at): Experiment[] => {
-    if (!isDisturbed(round) || (at < last && round.every(support.isRead))) return [];
+    if (at !== last && (!isDisturbed(round) || round.every(support.isRead))) return [];
     // A round is repeated to wear a limiter out. Only the end of that matters.
     if (hasRetry && at < last && areAlike(round, rounds[last]!)) return [];
     const state = rounds.slice(0, at);
     const probes = [
       ...(at === last ? rest.flat() : []),
-      ...(isStartUp(round) ? [] : moves.probes(state.flat(), round, true).slice(0, probesMax)),
+      ...(isStartUp(round) || !isDisturbed(round) || isCacheBurst(round, system)
+        ? []
+        : moves.probes(state.flat(), round, true).slice(0, probesMax)),
     ];
     const retry = hasRetry && at === last ? { move: rounds.at(-1)![0]!, afterUs } : undefined;
     return [{ state, round, probes, settleUs: scenario.recoveryUs, retry }];
@@ -117,6 +129,11 @@ export async function replayScript(
   const last = withChosenValues(experiments.at(-1)!, main.seen);
   const violations: Violation[] = [];
   const omissions: Omission[] = [];
+  const judgeCaches = async (experiment: Experiment, seen: Observed) => {
+    const judged = await unlessAbandoned(cachesIn(system, seed, experiment, seen));
+    violations.push(...(judged?.violations ?? []).map((found) => ({ ...found, atUs: outcome.virtualUs })));
+    omissions.push(...(judged?.omissions ?? [{ reason: 'abandoned', path: [experiment.round[0]!.f] }]));
+  };
   try {
     const blockage = await unlessAbandoned(blockageIn(system, seed, last, main));
     if (blockage !== undefined) {
@@ -135,6 +152,10 @@ export async function replayScript(
           outcome,
           `a script can send at most ${roundMax} requests at once, because each order of them is tried; a burst of equal requests from one client may have more`,
         );
+      if (seen !== undefined && (isCacheBurst(experiment.round, system) || !isDisturbed(experiment.round))) {
+        await judgeCaches(experiment, seen);
+        continue;
+      }
       const fit = seen && (await unlessAbandoned(judgeAfresh(system, seed, experiment, seen)));
       if (fit === undefined)
         return undecided(outcome, 'another check fails when the requests are sent one at a time');
@@ -153,6 +174,7 @@ export async function replayScript(
           ...violationOf(seen!, { ...fit, deviations }, main.entries),
           atUs: outcome.virtualUs,
         });
+      else if (!experiment.round.some(isFaulty)) await judgeCaches(experiment, seen!);
     }
   } catch (error) {
     if (!(error instanceof WorldEnded)) throw error;
@@ -168,6 +190,28 @@ const withChosenValues = (experiment: Experiment, { calls }: Observed): Experime
   ...experiment,
   round: experiment.round.map((move, at) => ({ ...move, value: calls[at]!.operation.value ?? move.value })),
 });
+
+/** What is wrong with the caches in an experiment: a stampede, or replicas that disagree. Each run that this takes has a fresh start. */
+async function cachesIn(
+  system: TestedSystem,
+  seed: string,
+  experiment: Experiment,
+  seen: Observed,
+): Promise<{ violations: Violation[]; omissions: readonly Omission[] }> {
+  const lab = new Lab(
+    system,
+    seed,
+    experiment.round.map(({ f }) => [f, freshStart]),
+  );
+  try {
+    if (isCacheBurst(experiment.round, system))
+      return { violations: [(await stampedeIn(lab, experiment, seen)) ?? []].flat(), omissions: [] };
+    const { found, omissions } = await compareReplicas(lab, experiment, seen, system);
+    return { violations: found.map(({ violation }) => violation), omissions };
+  } finally {
+    await lab.close();
+  }
+}
 
 /** The violation for a pool that has deadlocked, or for a refusal that has not ended. Both are told by what happens one at a time. */
 async function blockageIn(
@@ -264,7 +308,9 @@ async function judgeAfresh(
       const samples = [await undoing.observe(experiment, { order, isPatient })];
       const canUndo = seen.changes.length > 0 && !isStartUp(round);
       for (let repetition = 1; repetition <= repetitionsMax && canUndo; repetition += 1) {
-        const sample = await unlessAbandoned(undoing.observe(experiment, { order, isPatient, repetition }));
+        const sample = await unlessAbandoned(
+          undoing.observe(experiment, { order, isPatient, repetition, changesReplica: true }),
+        );
         if (sample === undefined || outlineOf(sample) !== outlineOf(samples[0]!)) break;
         samples.push(sample);
       }

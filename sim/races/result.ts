@@ -22,11 +22,15 @@ export interface ComparedResult {
   readonly data: Readonly<Record<string, readonly unknown[]>>;
 }
 
+/** The part of a response that is compared. */
+export const answerIn = (
+  { operation: { f, output } }: Call,
+  { consistency, ignore }: Declarations,
+): unknown => parsed(withoutSelected(f, output, ignore), consistency === 'strict');
+
 export function resultOf(observation: Observed, declarations: Declarations): ComparedResult {
-  const { consistency, ignore } = declarations;
-  const outputOf = (call: Call | undefined) =>
-    call &&
-    parsed(withoutSelected(call.operation.f, call.operation.output, ignore), consistency === 'strict');
+  const { ignore } = declarations;
+  const outputOf = (call: Call | undefined) => call && answerIn(call, declarations);
   const groups = [...groupedChanges(observation, declarations)];
   const result = {
     answers: { ...observation.calls.map(outputOf) },

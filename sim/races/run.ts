@@ -19,6 +19,8 @@ import {
   isFaulty,
   isStartUp,
   type Round,
+  readsReplicas,
+  replicaOf,
   scriptOf,
   unscheduled,
 } from './experiment.ts';
@@ -30,7 +32,8 @@ import { tryBurst } from './overload.ts';
 import { experimentsIn, replayScript } from './replay.ts';
 import { Routine } from './routine.ts';
 import { allowedIn, allowedLike } from './schedules.ts';
-import { type SearchContext, type Suspect, type TriedItem, tryItem } from './search.ts';
+import { type SearchContext, type Suspect, type TriedItem, tryItem, tryReplicas } from './search.ts';
+import { isCacheBurst, tryStampedes } from './stampedes.ts';
 import { hasAgenda, isExperiment, isJudgedSerially, isPartOfAgenda } from './sweep.ts';
 import { type LaunchWorld, steadyScenario, type TestedSystem, testedSystem } from './system.ts';
 
@@ -81,7 +84,13 @@ const nameOfConcern = ({ check, experiment }: Concern): string =>
 
 async function tryAny(item: AgendaItem, context: SearchContext, isExhaustive = false): Promise<TriedItem> {
   if (item.limit) return tryLimit(item, context);
-  const attempt = () => (item.burst ? tryBurst(item, context) : tryItem(item, context, isExhaustive));
+  if (item.cachedReads) return tryStampedes(item, context);
+  const attempt = () => {
+    if (item.burst) return tryBurst(item, context);
+    return item.round.length === 1 && readsReplicas(item)
+      ? tryReplicas(item, context)
+      : tryItem(item, context, isExhaustive);
+  };
   return item.remedy === undefined ? attempt() : context.lab.withRemedy(item.round, item.remedy, attempt);
 }
 
@@ -139,7 +148,7 @@ class RaceRun {
     const scenario = this.#scenario;
     const agenda = this.#options.agendas?.get(scenario) ?? (await agendaOf(this.#system));
     this.#options.agendas?.set(scenario, agenda);
-    const { parts, ambient, writes, unreached } = agenda;
+    const { parts, ambient, writes, idleFields, unreached } = agenda;
     const index =
       (/^[1-9]\d{0,14}$/.test(this.#seed) ? Number(this.#seed) - 1 : hashText(this.#seed) >>> 0) %
       parts.length;
@@ -183,7 +192,10 @@ class RaceRun {
       collisions: sum('collisions'),
       faults: sum('faults'),
       writes,
+      idleFields,
       unreached,
+      compared: distinctBy([...tried.values()].flatMap(({ compared = [] }) => compared)),
+      caches: Object.assign({}, ...[...tried.values()].map(({ caches }) => caches)),
       restarted: distinctBy([...tried.keys()].flatMap(({ round }) => round.map(({ f }) => f))).filter(
         (f) => lab.remedies.get(f) === freshStart,
       ),
@@ -221,6 +233,15 @@ class RaceRun {
       });
       const burst = { size: Math.max(round.length, burstSizes.small), usualUs: 0, isCompared: true };
       const state = rest.state.filter((earlier) => !isDisturbed(earlier));
+      if (isCacheBurst(round, system))
+        return [
+          {
+            ...itemOf([]),
+            state: state.filter(([move]) => move!.f !== round[0]!.f),
+            name: round[0]!.f,
+            cachedReads: [{ move: unscheduled(round[0]!) }],
+          },
+        ];
       return [
         ...(isBurst(round) ? [] : [itemOf(round)]),
         ...(isBurst(round) || retry ? [{ ...itemOf([retry?.move ?? round[0]!]), state, burst }] : []),
@@ -244,8 +265,8 @@ class RaceRun {
     ];
     if (lab.outcomes.length === 0) return this.replay(this.#scenario, this.#options);
     const schedules = tried.reduce(
-      (total, { collisions, faults, burstSize }) =>
-        total + collisions + faults + Number(burstSize !== undefined),
+      (total, { collisions, faults, burstSize, caches, compared }) =>
+        total + collisions + faults + Number((burstSize ?? caches ?? compared) !== undefined),
       0,
     );
     return this.#concluded(
@@ -329,7 +350,9 @@ class RaceRun {
     });
     // Two statements only overlap if the program has two connections open already.
     const [read] = new Moves(this.#system.support.requests, 1).probes(state.flat(), round, false);
-    if (read === undefined || round.some(isFaulty) || isStartUp(round) || experiment.retry) return;
+    const canOverlap = round.length > 1 || round[0]!.interrupt !== undefined;
+    if (read === undefined || !canOverlap || round.some(isFaulty) || isStartUp(round) || experiment.retry)
+      return;
     const warmUp = round.map(({ client }, at) => duplicateOf({ ...read, client }, `w${at}`));
     await this.#confirm(name, () =>
       this.#record(this.#scriptOf({ ...experiment, state: [...state, warmUp] }, { ...steady, recoveryUs })),
@@ -368,9 +391,9 @@ class RaceRun {
     const { requests } = this.#system.support;
     // The listed reads follow a disturbed round anyway.
     const reads = probes.filter(
-      ({ f }) =>
-        isStartUp(round) ||
-        requests.every(({ name }) => name !== f) ||
+      (probe) =>
+        replicaOf(probe) !== undefined ||
+        requests.every(({ name }) => name !== probe.f) ||
         (check === 'no-uncaught-error' && round.length < 2),
     );
     const rest: Round[] = retry

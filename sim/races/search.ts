@@ -1,11 +1,12 @@
 /** Tries the schedules of an item of the agenda. What it finds is only a suspect until a fresh start has confirmed it. */
 import type { Cause, SerialEvidence } from '../check/index.ts';
-import type { Omission } from '../run/outcome.ts';
+import type { Omission, RaceCoverage } from '../run/outcome.ts';
 import { changedBy } from '../world/programs/footprints.ts';
 import type { AgendaItem } from './agenda.ts';
 import { Comparison } from './comparison.ts';
 import {
   behaviourOf,
+  type Call,
   callsOf,
   type Experiment,
   hasSucceeded,
@@ -15,12 +16,15 @@ import {
   type Observed,
   outlineOf,
   type Round,
+  replicaOf,
 } from './experiment.ts';
 import type { Fit, Order, OtherRequests } from './judge.ts';
 import { freshStart, type Lab, unlessAbandoned } from './lab.ts';
 import { distinctBy, withValues } from './moves.ts';
+import { mismatches } from './noise.ts';
 import { endlessRefusalAfter, refusalCause, retryAfter } from './refusals.ts';
-import { isIgnored } from './result.ts';
+import { compareReplicas } from './replicas.ts';
+import { answerIn, isIgnored } from './result.ts';
 import {
   type AllowedFaults,
   disturbances,
@@ -65,6 +69,10 @@ export interface TriedItem {
   repetitions?: number;
   isLimited?: boolean;
   next?: readonly AgendaItem[];
+  /** After a search for stampedes: the reads that have turned out to use a cache. */
+  caches?: Record<string, RaceCoverage['caches'][string]>;
+  /** The entries of the programs whose replicas have been compared. */
+  compared?: readonly string[];
 }
 
 interface Judged {
@@ -105,6 +113,54 @@ export async function tryUntilRestored(
   if (!(await unlessAbandoned(finished.then(() => true))))
     tried.omissions.push({ reason: 'abandoned', path: [name] });
   return tried;
+}
+
+/**
+ * Sends a write by itself, and then reads from each replica.
+ * @throws WorldEnded the system cannot be simulated
+ */
+export const tryReplicas = (item: AgendaItem, context: SearchContext): Promise<TriedItem> =>
+  tryUntilRestored(item, context, `reading from each replica after ${item.name}`, async (tried) => {
+    const { system, lab } = context;
+    const { state, round, probes, settleUs, controls } = item;
+    const experiment = { state, round, probes, settleUs };
+    const seen = await lab.observe(experiment);
+    if (
+      controls.some(({ behaviour }) => behaviour !== behaviourOf(seen.calls[0]!)) &&
+      !hasSucceeded(seen.calls[0]!)
+    )
+      return false;
+    await noteAgreement({ experiment, seen }, context, tried);
+    tried.compared = seen.probes
+      .filter(hasSucceeded)
+      .flatMap(({ servedBy }) => lab.entries.get(servedBy!) ?? []);
+    // What a replica has learnt of this write would outlast an undo.
+    const isChanged = (before: Call) =>
+      replicaOf(before.operation) !== undefined &&
+      seen.probes.some(
+        (after) =>
+          after.operation.title === before.operation.title &&
+          mismatches(answerIn(before, system), answerIn(after, system)).length > 0,
+      );
+    if (seen.earlier.some(isChanged)) await lab.close();
+    return true;
+  });
+
+async function noteAgreement(
+  { experiment, seen }: Pick<Judged, 'experiment' | 'seen'>,
+  { system, lab }: SearchContext,
+  { suspects, omissions }: TriedItem,
+): Promise<void> {
+  const compared = await compareReplicas(lab, experiment, seen, system);
+  omissions.push(...compared.omissions);
+  for (const { violation, experiment: shown } of compared.found)
+    suspects.push({
+      experiment: shown,
+      cause: violation.cause!,
+      culprit: undefined,
+      mayFade: true,
+      routine: [],
+    });
 }
 
 export function suspectOf({ experiment, seen, fit }: Judged, { entries }: Lab): Suspect {
@@ -252,6 +308,8 @@ class ItemSearch {
       omissions.push(...fit.omissions);
       if (judged.experiment.retry) suspects.push(refusalSuspect(judged.experiment));
       else if (fit.deviations.length > 0) this.#suspect(judged);
+      // What varies in the serial orders may still have to be the same on all replicas.
+      else if (!hasFault && suspects.length === 0) await noteAgreement(judged, this.#context, this.#tried);
       if (order.length === 2 && hasWaited(seen.calls[order[1]!]!, usualCalls)) break;
     }
     return true;

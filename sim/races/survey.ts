@@ -23,6 +23,8 @@ export class RequestSurvey {
   readonly #moves: Moves;
   readonly #requests: readonly ListedRequest[];
   readonly #tried = new Set<string>();
+  /** The writes that have stored what was there already. */
+  readonly #idle = new Set<string>();
 
   constructor(profiler: Profiler, moves: Moves) {
     this.#profiler = profiler;
@@ -77,6 +79,7 @@ export class RequestSurvey {
       if (
         !profile.hasEffect &&
         idle === undefined &&
+        (profile.idleFields === undefined || profile.situations[0]!.changed.length === 0) &&
         (!request.isRead || this.#profiler.lab.remedyFor(walk.slice(-1)) > 0)
       )
         profile.hasEffect = await this.#profiler.changesItsAnswer(walk, duplicateOf(walk.at(-1)!));
@@ -84,6 +87,7 @@ export class RequestSurvey {
       if (profile.hasEffect || request.isRead || Object.keys(request.captures).length > 0)
         return this.#keep(request, profile);
       idle ??= profile;
+      if (profile.idleFields) this.#idle.add(request.name);
       left = Math.min(left, attemptsMax.idle);
     }
     if (idle !== undefined) profiles.set(request.name, idle);
@@ -135,6 +139,9 @@ export class RequestSurvey {
     yield* after(base);
     yield* this.#withOtherValues(after(base)[1]!);
     for (const places of [1, 2]) yield* after(base, moves.clientAfter(client, places));
+    // The first `{value}` may happen to be the one that is there.
+    if (request.variables.some(({ source }) => source === 'fresh') && this.#idle.has(request.name))
+      yield* after(after(base)[1]!);
 
     const at = this.#requests.indexOf(request);
     const nearest = [...this.#requests.slice(0, at).reverse(), ...this.#requests.slice(at + 1)];

@@ -7,11 +7,11 @@ import {
   shownByOperations,
   type Violation,
 } from '../check/index.ts';
-import { isStart } from '../scenario/serial.ts';
 import type { Change } from '../world/programs/changes.ts';
 import { isSql, readBy, writtenBy } from '../world/programs/footprints.ts';
 import { dataNames, diagnose } from './diagnosis.ts';
 import {
+  areStarts,
   type Call,
   callsOf,
   hasSucceeded,
@@ -35,9 +35,9 @@ export function violationOf(seen: Observed, fit: Fit, entries: ReadonlyMap<strin
   const [calls, { deviations }] = [callsOf(seen), fit];
   const { severity } = deviations[0]!;
   const telling = deviations.filter((wrong) => wrong.severity !== 'warning' || severity === 'warning');
-  const answerIn = (part: WrongAnswer['part']) =>
+  const wrongIn = (part: WrongAnswer['part']) =>
     telling.find((wrong): wrong is WrongAnswer => wrong.part === part);
-  const [answer, probe] = [answerIn('answers'), answerIn('probes')];
+  const [answer, probe] = [wrongIn('answers'), wrongIn('probes')];
   const data = telling.filter((wrong) => wrong.part === 'data').map((wrong) => withoutNoise(wrong, fit));
   const broken =
     answer && calls[answer.index]!.operation.answer?.kind === 'error' ? calls[answer.index] : undefined;
@@ -135,13 +135,11 @@ export function violationOf(seen: Observed, fit: Fit, entries: ReadonlyMap<strin
     message,
     about,
     evidence,
-    cause: isStartUp(calls)
+    cause: areStarts(calls)
       ? { name: `race condition in the ${routeOf(calls[0]!)}`, kind: 'start-up race', severity }
       : { ...diagnosis.cause, name, severity },
   };
 }
-
-const isStartUp = (calls: readonly Call[]): boolean => isStart({ client: '', ...calls[0]!.operation });
 
 const changeOf = ({ observed, serial }: WrongData): Change => (observed ?? serial)!;
 
@@ -254,7 +252,7 @@ function answerText(
   sample: Observed,
 ): string {
   const call = calls[index]!;
-  if (isStartUp(calls))
+  if (areStarts(calls))
     return `after ${occasionOf(calls)}, ${call.operation.client} never listened; one at a time, it does`;
   if (
     calls.length > 2 &&
@@ -285,7 +283,7 @@ function answerText(
 
 /** What has happened to some calls: `two POST /bookings ran at the same time`. */
 export function occasionOf(calls: readonly Call[], areWorkersToBlame = false): string {
-  if (isStartUp(calls))
+  if (areStarts(calls))
     return `${calls.map(({ operation }) => operation.client).join(' and ')} started together`;
   const left = calls.find(
     ({ operation, wasRepeated }) => Object(operation.value).hangUpMs !== undefined && !wasRepeated,
@@ -323,16 +321,28 @@ export function occasionOf(calls: readonly Call[], areWorkersToBlame = false): s
 const titleOf = ({ operation: { title, f, key, value } }: Call): string =>
   title ?? [f, ...[key, value].flatMap((part) => JSON.stringify(part) ?? [])].join(' ');
 
+/** A duration with at most two figures that matter: `50ms`, `1.1s`, `5m`. */
+export function roughly(us: number): string {
+  const [unit, name] = (
+    [
+      [3_600e6, 'h'],
+      [60e6, 'm'],
+      [1e6, 's'],
+    ] as const
+  ).find(([least]) => us >= least) ?? [1e3, 'ms'];
+  return `${Number((us / unit).toPrecision(2))}${name}`;
+}
+
 /** Longer titles and values are cut. */
 const lengthMax = 60;
 
-function nameOf(call: Call): string {
+export function nameOf(call: Call): string {
   if (call.route === undefined) return `${call.operation.client}'s "${call.operation.f}"`;
   return titleOf(call).length > lengthMax ? call.route : titleOf(call);
 }
 
 /** `two POST /bookings`, `POST /bookings and DELETE /bookings/3`. */
-function namesOf(calls: readonly Call[]): string {
+export function namesOf(calls: readonly Call[]): string {
   const [names, routes] = [new Set(calls.map(nameOf)), new Set(calls.map(({ route }) => route))];
   if (routes.size > 1 || routes.has(undefined)) return calls.map(nameOf).join(' and ');
   return (
@@ -342,7 +352,7 @@ function namesOf(calls: readonly Call[]): string {
 }
 
 /** What a call has got, and what it gets one at a time: `409`, or `seats: 3`. */
-function sidesOf(call: Call, other: Call | undefined, mismatch: Mismatch | undefined): string[] {
+export function sidesOf(call: Call, other: Call | undefined, mismatch: Mismatch | undefined): string[] {
   const labelOf = (subject: Call | undefined) =>
     subject?.operation.answer?.label ?? (subject?.operation.type === 'ok' ? 'an answer' : 'no answer');
   if (mismatch === undefined) return [labelOf(call) + errorText(call), labelOf(other)];

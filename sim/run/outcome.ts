@@ -134,6 +134,15 @@ export interface RaceCoverage {
   readonly faults: number;
   /** For each write that has succeeded: whether it has changed a store, called a mock or changed a later response. */
   readonly writes: Readonly<Record<string, boolean>>;
+  /** For each write that only stores what is there already: the fields of its body that would have to vary. */
+  readonly idleFields: Readonly<Record<string, readonly string[]>>;
+  /** The entries of the programs whose replicas this part has compared after a write. */
+  readonly compared: readonly string[];
+  /**
+   * For each read that this part has found to use a cache, and has sent in bursts: for how long it has followed the entry, in microseconds,
+   * and whether the entry has expired in that time.
+   */
+  readonly caches: Readonly<Record<string, { readonly waitedUs: number; readonly hasExpired: boolean }>>;
   /** The writes for which no state was found in which they succeed. */
   readonly unreached: readonly string[];
   /** The requests that this part could not undo, so that each experiment with them began with a fresh start. */
@@ -158,6 +167,7 @@ export interface Omission {
    *
    * Because of evidence:
    * - `varying`: a field differs between runs of the same serial order, or holds the ids of new things.
+   * - `replica`: a field differs between replicas, but does so without a write, too, or is only there after one.
    * - `ambient`: a table, key or file changes without any request.
    * - `dead`: a read has put an entry that expires into a cache, and no longer looks it up.
    * - `routine`: reads change this, too, so a request that was refused or met a fault may have. The path is an entry for `ignore`.
@@ -181,6 +191,7 @@ export interface Omission {
     | 'stale'
     | 'partial'
     | 'varying'
+    | 'replica'
     | 'ambient'
     | 'dead'
     | 'routine'
@@ -204,6 +215,8 @@ export interface Exercised {
   readonly kinds: Readonly<Record<string, KindCounts>>;
   /** Whether some answer showed what another operation had written. Absent if nothing was written. */
   readonly readsBack?: boolean;
+  /** The replicas of each program that has served a request, and whether each has got one. Absent if there are none. */
+  readonly replicas?: readonly { readonly entry: string; readonly id: string; readonly wasAsked: boolean }[];
   /** Nothing was requested, sent or asserted. */
   readonly isIdle?: true;
 }

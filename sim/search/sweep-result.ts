@@ -86,6 +86,8 @@ export type SweepReason =
   | { readonly type: 'no-seeds' }
   /** With `model: self`: no write has changed a store, called a mock or changed a later response. */
   | { readonly type: 'never-worked'; readonly writes: readonly string[] }
+  /** The same, because the writes store what is there already. It has the fields that would have to vary, for each write. */
+  | { readonly type: 'never-changed'; readonly idleFields: Readonly<Record<string, readonly string[]>> }
   /** A signal has stopped the sweep, or the budget has stopped a regression test. */
   | { readonly type: 'interrupted' }
   /** With `model: self`: no two operations that change something have overlapped in any run. */

@@ -6,7 +6,7 @@ import type { SweepReason } from './sweep-result.ts';
 
 /**
  * Why the runs do not show that the system works: nothing happened, a kind of operation never succeeded or not after the faults, or
- * nothing that was written was read back, or no write worked or collided. Scripts and scenarios that require no operations need not show that.
+ * nothing that was written was read back, or no write worked or collided, unless there are only reads and their cache was tried. Scripts and scenarios that require no operations need not show that.
  */
 export function unproven(scenario: Scenario, outcomes: readonly Outcome[]): SweepReason[] {
   const { workload, regression, atLeast } = scenario;
@@ -27,8 +27,13 @@ export function unproven(scenario: Scenario, outcomes: readonly Outcome[]): Swee
   if (readsBack.has(false) && !readsBack.has(true)) return [{ type: 'never-read' }];
   const coverages = outcomes.flatMap(({ raceCoverage }) => raceCoverage ?? []);
   if (coverages.length === 0) return [];
-  const { writes } = coverages[0]!;
-  if (!Object.values(writes).includes(true)) return [{ type: 'never-worked', writes: Object.keys(writes) }];
+  const { writes, idleFields, unreached } = coverages[0]!;
+  const onlyReads = Object.keys(writes).length + unreached.length === 0;
+  if (onlyReads && coverages.some(({ caches }) => Object.keys(caches).length > 0)) return [];
+  if (!Object.values(writes).includes(true))
+    return Object.keys(idleFields).length > 0
+      ? [{ type: 'never-changed', idleFields }]
+      : [{ type: 'never-worked', writes: Object.keys(writes) }];
   return coverages.some(({ collisions, faults }) => collisions + faults > 0)
     ? []
     : [{ type: 'never-collided' }];

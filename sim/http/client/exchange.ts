@@ -19,7 +19,7 @@ export interface Sender {
   readonly operation?: string;
   /** Where to connect for a URL. Default: to whichever machine its name resolves to. */
   machineFor?(url: URL): string | undefined;
-  /** In a cluster, the client itself chooses among the machines that a name stands for. */
+  /** Set if the client itself chooses among the machines that a name stands for. */
   readonly replicas?: { readonly choice: ServerChoice; readonly servers: readonly string[] };
 }
 
@@ -69,7 +69,7 @@ export async function sendWithRetries(
   }
 }
 
-/** Like `send`. In a cluster, the answer or the error says `by` which machine, and the client learns whom to ask next. */
+/** Like `send`. If the client has a choice, the answer or the error says `by` which machine, and the client learns whom to ask next. */
 async function sendToReplica(
   sender: Sender,
   request: Outgoing,

@@ -2,7 +2,7 @@
 import type { HostId } from '../../../protocols/host.ts';
 import type { OperationTraits } from '../../scenario/catalogue/serial-support.ts';
 import { CookieJar } from '../client/cookies.ts';
-import type { Received } from '../messages.ts';
+import type { Outgoing, Received } from '../messages.ts';
 import { findAgain, likenessAt } from '../responses/captures.ts';
 import type { Values } from '../template.ts';
 
@@ -44,6 +44,7 @@ export interface Note extends Pick<OperationTraits, 'sent' | 'route' | 'idempote
 
   readonly url: string;
   readonly isRead: boolean;
+  readonly request?: Outgoing;
 
   /** It belongs to `setup` or `login`. */
   readonly isSetUp?: true;

@@ -7,7 +7,8 @@ import type {
 } from '../../scenario/catalogue/serial-support.ts';
 import { keyNames } from '../../scenario/hosts.ts';
 import type { WorkloadSpec } from '../../scenario/scenario.ts';
-import { isReadRequest } from '../requests/graphql.ts';
+import { bodyText, type Outgoing, parsed } from '../messages.ts';
+import { isGraphQl, isReadRequest } from '../requests/graphql.ts';
 import type { RequestPlan, RequestTemplate } from '../requests/plan.ts';
 import { find } from '../responses/captures.ts';
 import { variablesIn } from '../template.ts';
@@ -48,18 +49,34 @@ export function serialSupportOf(plan: RequestPlan, spec: WorkloadSpec): SerialSu
     isRead: ({ f, value }) =>
       templates.get(f)?.isRead ?? (value !== undefined && isReadRequest((value as Described).request!)),
     traitsOf(context, { id, f }) {
-      const { route, idempotence, wasRepeated, sent, response } = context.shared!(createMemory).notes.get(
-        id!,
-      )!;
+      const { route, idempotence, wasRepeated, sent, request, response } = context.shared!(
+        createMemory,
+      ).notes.get(id!)!;
       const { capture = {}, accepted } = templates.get(f) ?? {};
       const captured = Object.values(capture).map((query) => response && find(query, response)?.[0]?.value);
       const setsCookie =
         response?.changesCookies === true &&
         response.headers.getSetCookie().some((cookie) => /^[^=]*=[^;]/.test(cookie));
-      return { route, idempotence, wasRepeated, sent, captured, setsCookie, ...accepted };
+      return {
+        route,
+        idempotence,
+        wasRepeated,
+        sent,
+        body: request && fieldsOf(request),
+        captured,
+        setsCookie,
+        ...accepted,
+      };
     },
     saveCredentials: (context) => context.shared!(createMemory).saveCredentials(),
   };
+}
+
+function fieldsOf(request: Outgoing): unknown {
+  const text = bodyText(request) ?? '';
+  const isForm = request.headers['content-type']?.includes('urlencoded');
+  const fields = isForm ? Object.fromEntries(new URLSearchParams(text)) : parsed(text);
+  return isGraphQl({ url: request.url, body: text }) ? Object(fields).variables : fields;
 }
 
 /** Undefined for a variable whose value each client knows by itself. */

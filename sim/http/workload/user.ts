@@ -109,7 +109,8 @@ export class User {
     this.plan = plan;
     this.#recordsResponses = recordsResponses;
     this.#refusals = refusals;
-    this.#choice = context.isCluster ? new ServerChoice(context, host) : undefined;
+    // A client that kept its connection would show a model only one replica.
+    this.#choice = context.isCluster || refusals !== undefined ? new ServerChoice(context, host) : undefined;
     this.memory = context.shared!(createMemory);
     this.variables = new Variables(context, plan);
     this.references = new References(context, this.memory);
@@ -181,6 +182,7 @@ export class User {
       route,
       idempotence,
       url: outgoing.url,
+      ...(this.#recordsResponses && { request: outgoing }),
       isRead,
       jar,
       sent: Object.values(values),
@@ -216,7 +218,7 @@ export class User {
         timeoutMs: usual.timeoutMs * (invocation.patience ?? 1),
         ...(replica === undefined ? replicas && { replicas } : { machineFor: () => replica }),
       };
-      const response = await sendWithRetries(
+      const received = await sendWithRetries(
         { operation: label, ...sender },
         refusals === undefined ? outgoing : { model: { refusals, operation }, ...outgoing },
         retries,
@@ -224,6 +226,8 @@ export class User {
         result.error = error;
         throw error;
       });
+      const response =
+        replica === undefined ? received : { ...received, answer: { by: replica, ...received.answer } };
       result.response = response;
       const { value } = recorded;
       if (isDescribed(value)) return wholeReply(response);

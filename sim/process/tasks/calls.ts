@@ -43,6 +43,7 @@ export function followRequest(
   tasks.enter({ task });
   // The body arrives in the async context of the connection, and body parsers go on from there.
   Object.defineProperty(request, 'emit', hidden(tasks.bind(request.emit)));
+  if ((operation ?? sender) !== undefined) accesses.receivers.add(host.id);
   if (operation !== undefined && accesses.isFollowing)
     accesses.open.set(task, {
       host: host.id,

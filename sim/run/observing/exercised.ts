@@ -1,5 +1,6 @@
 /** What a run has shown to work. A sweep passes only if its runs together have shown enough. */
 
+import { groupBy } from '../../check/collections.ts';
 import {
   answerOf,
   type History,
@@ -25,11 +26,21 @@ export function exercisedIn(run: Run): Exercised {
         ? returnsWrittenValue(history)
         : undefined;
   const listedKinds = run.driver.controlsRun ? [] : (run.workload.requiredOperations ?? []);
+  const replicas = replicasIn(run);
   return {
     kinds: countKinds(history, listedKinds, faultFreeSinceUs(run, finished), run.recorder.errorOutputs),
     ...(readsBack !== undefined && { readsBack }),
+    ...(replicas.length > 0 && { replicas }),
     ...(isIdle(run) && { isIdle: true }),
   };
+}
+
+function replicasIn({ world }: Run): NonNullable<Exercised['replicas']> {
+  const { receivers } = world.programs.accesses;
+  if (receivers.size === 0) return [];
+  return [...groupBy(world.serverMachines, ({ entry }) => entry).values()]
+    .filter((machines) => machines.length > 1 && machines.some(({ id }) => receivers.has(id)))
+    .flatMap((machines) => machines.map(({ entry, id }) => ({ entry, id, wasAsked: receivers.has(id) })));
 }
 
 /** When the last fault ended; infinite if there was none, or if the run does not promise that anything works afterwards. */

@@ -79,6 +79,8 @@ export interface OperationTraits extends AcceptedDesign {
   readonly wasRepeated?: boolean | undefined;
   /** The values that its request has taken from variables. */
   readonly sent?: readonly unknown[];
+  /** The fields that its request has sent, as JSON data. */
+  readonly body?: unknown;
   /** The first value of each of its captures; undefined for one that has found nothing. */
   readonly captured?: readonly unknown[];
   /** Whether its answer has given the client a new cookie. */

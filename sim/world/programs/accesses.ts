@@ -202,6 +202,8 @@ export class Accesses {
   readonly log: Access[] = [];
   /** For each operation: the machine that has answered its client, and whether it did so at the instant of its arrival. */
   readonly answers = new Map<string, { readonly servedBy: HostId; readonly isInstant: boolean }>();
+  /** The machines that have received a request from a client or from another program. Health checks do not count. */
+  readonly receivers = new Set<HostId>();
   /** When the response of each task has ended. An operation has several if it is retried, or if one program calls another. */
   readonly taskAnsweredUs = new WeakMap<Task, number>();
 

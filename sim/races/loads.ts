@@ -1,0 +1,33 @@
+/** A *load* is how a read gets its data from elsewhere: a query or an outgoing call. A cache exists to save loads. */
+import type { Access } from '../world/programs/accesses.ts';
+import { intersect, isSql, kindOfData, writtenBy } from '../world/programs/footprints.ts';
+import type { Call } from './experiment.ts';
+
+/** Drivers read these tables once for each connection. */
+const isCatalogue = (place: string): boolean => /\/(pg|sqlite)_/.test(place);
+
+/** What a read looks up and then writes is the cache itself. */
+export function loadsOf({ footprint }: Pick<Call, 'footprint'>): Access[] {
+  const written = writtenBy(footprint.filter(({ store }) => store !== 'call'));
+  const isQuery = ({ reads, writes }: Access) =>
+    writes.length === 0 && !reads.every(isCatalogue) && !intersect(reads, written);
+  return footprint.filter(
+    (access) => access.error === undefined && (access.store === 'call' || (isSql(access) && isQuery(access))),
+  );
+}
+
+/** Is equal for loads from the same tables or the same service. */
+export const kindOfLoad = ({ reads }: Access): string => reads.map(kindOfData).sort().join();
+
+/** The loads of a read beyond those of another that has found its entry in the cache. */
+export function loadsBeyond(
+  miss: Pick<Call, 'footprint'>,
+  hit: Pick<Call, 'footprint'> | undefined,
+): Access[] {
+  const usual = hit === undefined ? [] : loadsOf(hit).map(kindOfLoad);
+  return loadsOf(miss).filter((load) => {
+    const at = usual.indexOf(kindOfLoad(load));
+    if (at >= 0) usual.splice(at, 1);
+    return at < 0;
+  });
+}

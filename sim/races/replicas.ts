@@ -1,0 +1,221 @@
+/** Reads from every replica of a program after a write. `agreement.ts` has the rules by which their answers are compared. */
+import { type Cause, serialEquivalenceCheck, shownByOperations, type Violation } from '../check/index.ts';
+import type { Omission } from '../run/outcome.ts';
+import { changedBy, intersect, readBy } from '../world/programs/footprints.ts';
+import { type Disagreement, disagreementsIn, judgeAgreement, withStaleLast } from './agreement.ts';
+import { marked } from './diagnosis.ts';
+import {
+  type Call,
+  type ClientMove,
+  callsOf,
+  type Experiment,
+  type Observed,
+  readsReplicas,
+  replicaOf,
+  routeOf,
+} from './experiment.ts';
+import type { Lab } from './lab.ts';
+import { distinctBy, duplicateOf, labelOf, type MoveSequence, type Moves, withValues } from './moves.ts';
+import { type Meeting, ranks } from './pairs.ts';
+import { affects, dataOf, type Profiler } from './profiles.ts';
+import type { Declarations } from './result.ts';
+import { nameOf, namesOf, roughly, sidesOf } from './violation.ts';
+
+/** So many different reads go to each replica after a write. */
+const readsMax = 16;
+
+/** The same request, sent to one machine. */
+const sentTo = (replica: string, move: ClientMove): ClientMove =>
+  withValues(move, { replica, label: `${labelOf(move)}@${replica}` });
+
+/** Is equal for moves that differ only in their labels and replicas. */
+const readOf = (move: ClientMove): string => JSON.stringify(withValues(move, { label: 0, replica: 0 }));
+
+/** Plans the experiments for the programs whose replicas answer the clients' requests. */
+export class ReplicaPlan {
+  readonly #profiler: Profiler;
+  readonly #moves: Moves;
+
+  constructor(profiler: Profiler, moves: Moves) {
+    this.#profiler = profiler;
+    this.#moves = moves;
+  }
+
+  /**
+   * Each write by itself, after reads that have filled the caches. If a cache is never told of the write, its replicas agree for as
+   * long as all have filled it. So a write that may concern one is also tried while the first replica has not.
+   */
+  writesAmong(meetings: readonly Meeting[]): (Meeting & { readonly concernsMemory: boolean })[] {
+    const writes = distinctBy(
+      meetings.filter(({ round, situations }) => round.length === 1 && !situations[0]!.call.isRead),
+      ({ round: [move] }) => this.#moves.requestOf(move!)?.signature ?? move!.f,
+    );
+    return writes.flatMap((meeting) => {
+      const reads = this.#readsAfter(meeting);
+      if (reads.length === 0) return [];
+      const concernsMemory = reads.some((read) => this.#mayBeStale(read, meeting));
+      return (concernsMemory ? [0, 1] : [0]).map((cold) => ({
+        ...this.#across(meeting, reads, [0], cold),
+        rank: ranks.replicas,
+        concernsMemory,
+      }));
+    });
+  }
+
+  /**
+   * What takes the place of a collision that may leave something stale in the memory of a replica: two writes meet on different replicas,
+   * and a read meets a write on its own replica and on another. Empty for any other meeting.
+   */
+  collisionsFor(meeting: Meeting): Meeting[] {
+    const { round, situations } = meeting;
+    const reads = this.#readsAfter(meeting).filter((read) => this.#mayBeStale(read, meeting));
+    if (round.length < 2 || reads.length === 0) return [];
+    if (situations.every(({ call }) => !call.isRead)) return [this.#across(meeting, reads, [0, 1], 0)];
+    return round.some(({ f }) => reads.some((read) => read.f === f))
+      ? [1, 0].map((second) => this.#across(meeting, reads, [0, second], Number.POSITIVE_INFINITY))
+      : [];
+  }
+
+  /** The reads that replicas answer, also those of what the round creates. */
+  #readsAfter({ state, round, probes }: Meeting): ClientMove[] {
+    const { profiles, lab, system } = this.#profiler;
+    const listed = this.#moves.probes([...state, ...round], round, system.support.hasUsers);
+    const isRemembered = ({ f }: ClientMove) => Number(profiles.get(f)?.isRemembered === true);
+    return distinctBy([...listed, ...probes], readOf)
+      .filter(({ f }) => lab.replicasFor(f).length > 1 && profiles.has(f))
+      .sort((left, right) => isRemembered(right) - isRemembered(left))
+      .slice(0, readsMax);
+  }
+
+  #mayBeStale({ f }: ClientMove, { round, situations }: Meeting): boolean {
+    const { profiles } = this.#profiler;
+    const { isRemembered, situations: [read] = [] } = profiles.get(f)!;
+    return (
+      isRemembered === true &&
+      situations.some(
+        (write, at) =>
+          !write.call.isRead &&
+          (affects(dataOf(write), dataOf(read!)) || profiles.get(round[at]!.f)!.shownBy.includes(f)),
+      )
+    );
+  }
+
+  /**
+   * @param places for each move of the round, the index of its replica
+   * @param cold how many replicas get no read before the round
+   */
+  #across(meeting: Meeting, reads: MoveSequence, places: readonly number[], cold: number): Meeting {
+    const { lab, profiles } = this.#profiler;
+    const everywhere = (read: ClientMove, suffix: string) =>
+      lab.replicasFor(read.f).map((replica) => sentTo(replica, duplicateOf(read, suffix)));
+    const labels = meeting.round.map(labelOf);
+    const canPrecede = (read: ClientMove) =>
+      Object.values(Object(read.value)).every((value) => !labels.includes(Object(value).from));
+    const warmUp = reads
+      .filter((read) => profiles.get(read.f)!.isRemembered && canPrecede(read))
+      .flatMap((read) => everywhere(read, 'w').slice(cold));
+    return {
+      ...meeting,
+      state: [...meeting.state, ...warmUp],
+      round: meeting.round.map((move, at) => {
+        const replica = lab.replicasFor(move.f)[places[at]!];
+        return replica === undefined ? move : withValues(move, { replica });
+      }),
+      probes: ['a', 'b'].flatMap((pass) => reads.flatMap((read) => everywhere(read, pass))),
+    };
+  }
+}
+
+/** What an experiment has shown about its replicas. */
+export interface Compared {
+  readonly omissions: readonly Omission[];
+  /** For each read on which they disagree: the violation, and the experiment without the other reads. */
+  readonly found: readonly { readonly violation: Violation; readonly experiment: Experiment }[];
+}
+
+/** Runs controls only if some answers differ. */
+export async function compareReplicas(
+  lab: Lab,
+  experiment: Experiment,
+  seen: Observed,
+  declarations: Declarations,
+): Promise<Compared> {
+  if (!readsReplicas(experiment) || disagreementsIn(seen, declarations).length === 0)
+    return { omissions: [], found: [] };
+  const controls = [await lab.observe(experiment, { order: [] })];
+  if (judgeAgreement(seen, controls, declarations).unexplained.length > 0)
+    controls.push(await lab.observe(experiment, { order: [], repetition: 1 }));
+  const { unexplained, omissions } = judgeAgreement(seen, controls, declarations);
+  const found = distinctBy(unexplained, ({ calls }) => calls[0].operation.f).map((disagreement) => {
+    const { f, client } = experiment.probes[seen.probes.indexOf(disagreement.calls[0])]!;
+    const isKept = (move: ClientMove) => move.f === f && move.client === client;
+    const state = experiment.state.filter(([move]) => replicaOf(move!) === undefined || isKept(move!));
+    return {
+      violation: staleViolation(withStaleLast(disagreement, seen, controls[0]!, declarations), seen),
+      experiment: { ...experiment, state, probes: experiment.probes.filter(isKept) },
+    };
+  });
+  return { omissions, found };
+}
+
+const staleCause = (read: Call, writes: readonly Call[]): Cause => ({
+  name: `stale replica in ${routeOf(read)} after ${distinctBy(writes.map(routeOf)).sort().join(' and ')}${writes.length > 1 ? ' at the same time' : ''}`,
+  severity: 'data',
+  kind: 'stale replica',
+});
+
+function staleViolation({ calls: [fresh, stale], mismatch }: Disagreement, seen: Observed): Violation {
+  const round = callsOf(seen);
+  const [staleOn, freshOn] = [stale, fresh].map(({ operation }) => replicaOf(operation));
+  const filler = [...seen.earlier, ...round].findLast(
+    ({ operation }) => operation.title === stale.operation.title && replicaOf(operation) === staleOn,
+  );
+  const writes = round.filter(({ isRead }) => !isRead);
+  const [got, gets] = sidesOf(stale, fresh, mismatch);
+  const lateUs = stale.operation.callUs! - Math.max(...round.map(({ operation }) => operation.returnUs ?? 0));
+  const allowance =
+    stale.staleUs === undefined
+      ? `if it may lag behind, give ${stale.operation.f} a time such as stale: 30s`
+      : `it may be stale for ${roughly(stale.staleUs)}`;
+  const occasion =
+    round.length > 1
+      ? `${namesOf(round)} ran at the same time`
+      : [nameOf(round[0]!), round[0]!.servedBy].filter(Boolean).join(' on ');
+  const loaded = (filler?.footprint ?? []).filter(
+    ({ reads, writes: written }) =>
+      written.length === 0 && writes.some(({ footprint }) => intersect(reads, changedBy(footprint))),
+  );
+  const culprits = [...new Set([...(filler ? [filler] : []), ...round, stale])];
+  const shown = new Set([
+    ...seen.earlier.filter((call) => !call.isUnsent && (!call.isRead || !replicaOf(call.operation))),
+    ...culprits,
+    fresh,
+  ]);
+  return {
+    check: serialEquivalenceCheck,
+    message: `${roughly(lateUs)} after ${occasion}, ${nameOf(stale)} returned ${got} on ${staleOn}, but ${gets} on ${freshOn} (${allowance})`,
+    ...shownByOperations([...round, fresh, stale].map(({ operation }) => operation)),
+    evidence: {
+      type: 'serial',
+      rows: [...shown]
+        .sort((left, right) => left.operation.call - right.operation.call)
+        .map((call) => ({ operation: call.operation, ...(call === stale && { place: 0 }) })),
+      wrongPlace: 0,
+      culprits: culprits.map(({ operation }) => operation.call),
+      conflicts: [
+        ...(filler ? marked(filler, loaded, 'cached read') : []),
+        ...writes.flatMap((write) =>
+          marked(
+            write,
+            write.footprint.filter((access) => intersect(changedBy([access]), readBy(loaded))),
+            'change',
+          ),
+        ),
+      ],
+      spansMachines: false,
+      differences: [],
+      changes: [],
+    },
+    cause: staleCause(stale, round),
+  };
+}

@@ -1,0 +1,220 @@
+/**
+ * A *stampede* is a burst of reads that all miss a cache, and each load the entry for themselves (Nishtala et al., *Scaling Memcache at
+ * Facebook*, NSDI 2013, §3.2.1, where it is called a thundering herd). The evidence for a cache is that reads one at a time share a load.
+ */
+import { groupBy } from '../check/collections.ts';
+import { type Cause, serialEquivalenceCheck, shownByOperations, type Violation } from '../check/index.ts';
+import type { Access } from '../world/programs/accesses.ts';
+import { kindOfData } from '../world/programs/footprints.ts';
+import type { AgendaItem } from './agenda.ts';
+import { burstOf, isBurst } from './burst.ts';
+import { dataNames, marked } from './diagnosis.ts';
+import {
+  type Call,
+  type ClientMove,
+  callsOf,
+  type Experiment,
+  hasSucceeded,
+  type Observed,
+  type Round,
+  replicaOf,
+  routeOf,
+} from './experiment.ts';
+import { type Lab, unlessAbandoned } from './lab.ts';
+import { kindOfLoad, loadsBeyond, loadsOf } from './loads.ts';
+import { distinctBy, duplicateOf } from './moves.ts';
+import type { SearchContext, Suspect, TriedItem } from './search.ts';
+import type { TestedSystem } from './system.ts';
+import { namesOf, roughly } from './violation.ts';
+
+/** A read that may come from a cache. */
+export interface CachedRead {
+  /** It names the machine to which it is sent. */
+  readonly move: ClientMove;
+  /** What it does when it finds the entry. Absent if that is not known. */
+  readonly hit?: Call | undefined;
+}
+
+/** The usual lifetimes of entries, in seconds. A burst comes just after each, since a cache may treat an entry that has only just expired in another way. */
+const lifetimes = [
+  ...[0.1, 0.25, 0.5, 1, 2, 3, 5, 10, 15, 20, 30, 45],
+  ...[1, 1.5, 2, 3, 5, 10, 15, 20, 30, 60, 120, 360, 720, 1440].map((minutes) => minutes * 60),
+];
+const marginUs = 20_000;
+/** A load that follows the response gets so long. */
+const lateLoadUs = 1_000_000;
+/** Three requests fit side by side in a report. */
+const sizes = { small: 3, cold: 12 };
+
+/** The loads that several calls have made on one machine, in groups of the same kind. */
+function repeatedLoads(calls: readonly Call[], loadsIn: (call: Call) => readonly Access[]): Access[][] {
+  const groups = groupBy(calls.flatMap(loadsIn), (load) => `${load.host} ${kindOfLoad(load)}`);
+  return [...groups.values()].filter((loads) => new Set(loads.map(({ task }) => task.operation)).size > 1);
+}
+
+const stampedeCause = (read: Call, loads: readonly Access[], entries: Lab['entries']): Cause => ({
+  name: `cache stampede in ${routeOf(read)} on ${dataNames(
+    loads.flatMap(({ reads }) => reads),
+    entries,
+  )}`,
+  severity: 'warning',
+  kind: 'cache stampede',
+});
+
+/** Whether a round is there to show a stampede: a burst of reads that names its machine. */
+export const isCacheBurst = (round: Round, { support }: TestedSystem): boolean =>
+  isBurst(round) && support.isRead(round[0]!) && replicaOf(round[0]!) !== undefined;
+
+/** Follows one read through its bursts. */
+interface Watched extends CachedRead {
+  /** When its first burst has ended, and what that has loaded. */
+  readonly filledUs: number;
+  readonly loaded: readonly string[];
+  /** The later bursts. Their footprints may still grow. */
+  readonly bursts: Call[][];
+}
+
+/**
+ * Sends a burst of each read to a system that has just started, and then again after each of the usual lifetimes, until it loads once more.
+ * All of that takes one world, so a cache that several reads share is tried with the first of them.
+ * @throws WorldEnded the system cannot be simulated
+ */
+export async function tryStampedes(item: AgendaItem, { lab, system }: SearchContext): Promise<TriedItem> {
+  system.announce(`looking for stampedes in ${item.name}`);
+  const caches: NonNullable<TriedItem['caches']> = {};
+  const suspects: Suspect[] = [];
+  const burst = ({ move }: CachedRead, size: number, number: number) =>
+    burstOf(move, size, system.support.requests, number);
+  const missesOf =
+    ({ hit }: CachedRead) =>
+    (call: Call) =>
+      loadsBeyond(call, hit);
+  /** @param restUs the time since the entry was filled, unless it is cold */
+  const isStampede = (read: CachedRead, calls: readonly Call[], restUs?: number) => {
+    const loads = repeatedLoads(calls, missesOf(read)).flat();
+    const fill = restUs === undefined ? [] : [[{ ...duplicateOf(read.move, 'w'), restUs }]];
+    for (const size of loads.length === 0 ? [] : new Set([sizes.small, calls.length]))
+      suspects.push({
+        experiment: { state: [...item.state, ...fill], round: burst(read, size, 0), probes: [], settleUs: 0 },
+        cause: stampedeCause(calls[0]!, loads, lab.entries),
+        culprit: read.move.f,
+        mayFade: false,
+        routine: [],
+      });
+    return loads.length > 0;
+  };
+
+  const search = async () => {
+    await lab.close();
+    const [, beginUs] = (await lab.observe({ state: item.state, round: [], probes: [], settleUs: 0 }))
+      .periodUs;
+    let watched: Watched[] = [];
+    for (const read of item.cachedReads!) {
+      const calls = await lab.sendAt(0, burst(read, sizes.cold, 0));
+      if (calls === undefined) return;
+      const loaded = distinctBy(calls.flatMap(missesOf(read)).map(kindOfLoad));
+      if (loaded.length > 0) caches[read.move.f] = { waitedUs: 0, hasExpired: false };
+      const endUs = Math.max(...calls.map(({ operation }) => operation.returnUs ?? 0));
+      if (!isStampede(read, calls) && calls.some(hasSucceeded))
+        watched.push({ ...read, filledUs: endUs, loaded, bursts: [] });
+    }
+    const isSettled = (read: Watched) => {
+      const { move, filledUs, loaded, bursts } = read;
+      const reloaded = bursts.flat().flatMap(missesOf(read)).map(kindOfLoad);
+      const hasExpired = reloaded.length > 0 && loaded.every((kind) => reloaded.includes(kind));
+      const lastUs = bursts.findLast((calls) => calls.some(hasSucceeded))?.[0]?.operation.callUs ?? filledUs;
+      if (move.f in caches || hasExpired) caches[move.f] = { waitedUs: lastUs - filledUs, hasExpired };
+      // An entry that was there from the beginning has aged since then.
+      const restUsOf = ([first]: Call[]) =>
+        first!.operation.callUs! - (loaded.length > 0 ? filledUs : beginUs);
+      return (
+        bursts.some((calls) => isStampede(read, calls, restUsOf(calls) + marginUs)) ||
+        hasExpired ||
+        bursts.at(-1)?.some(hasSucceeded) === false
+      );
+    };
+    const dueUsOf = ({ filledUs, bursts }: Watched) => filledUs + lifetimes[bursts.length]! * 1e6 + marginUs;
+    for (;;) {
+      watched = watched.filter((read) => !isSettled(read));
+      const [next] = watched
+        .filter(({ bursts }) => bursts.length < lifetimes.length)
+        .sort((left, right) => dueUsOf(left) - dueUsOf(right));
+      const calls =
+        next && (await lab.sendAt(dueUsOf(next), burst(next, sizes.small, next.bursts.length + 1)));
+      if (calls === undefined) break;
+      next!.bursts.push(calls);
+    }
+    if (watched.length > 0) await lab.sendAt(0, [], lateLoadUs);
+    for (const read of watched) isSettled(read);
+  };
+  const isFinished = await unlessAbandoned(search().then(() => true));
+  await lab.close();
+  const omissions = isFinished ? [] : [{ reason: 'abandoned', path: [item.name] } as const];
+  return { collisions: 0, faults: 0, suspects, omissions, isCutShort: false, caches };
+}
+
+/**
+ * The violation for a burst of reads in which one machine has made a load more often than all machines do one at a time.
+ * @param serial the same reads one at a time
+ */
+export function stampedeViolation(
+  seen: Observed,
+  serial: Observed,
+  entries: Lab['entries'],
+): Violation | undefined {
+  const [calls, usual] = [callsOf(seen), callsOf(serial)];
+  const countOf = (kind: string, among: readonly Call[]) =>
+    among.flatMap(loadsOf).filter((load) => kindOfLoad(load) === kind).length;
+  const hit = usual.at(-1)!;
+  const shared = hasSucceeded(hit) ? loadsBeyond(usual[0]!, hit).map(kindOfLoad) : [];
+  const groups = repeatedLoads(calls, (call) => loadsBeyond(call, hit)).filter(([load]) => {
+    const kind = kindOfLoad(load!);
+    const onHost = calls.filter(({ footprint }) => footprint.some(({ host }) => host === load!.host));
+    return shared.includes(kind) && countOf(kind, onHost) > countOf(kind, usual);
+  });
+  if (groups.length === 0) return undefined;
+
+  const [loads] = groups as [Access[]];
+  const loaders = calls.filter(({ footprint }) => loads.some((load) => footprint.includes(load)));
+  const [{ host, store, reads }] = loads as [Access];
+  const source = distinctBy(reads.map(kindOfData)).join(' and ');
+  const filler = seen.earlier.findLast(({ operation }) => operation.title === calls[0]!.operation.title);
+  const occasion = filler
+    ? `${roughly(calls[0]!.operation.callUs! - filler.operation.callUs!)} after the read before them`
+    : 'at a cold cache';
+  const culprits = loaders.slice(0, sizes.small);
+  const sharers = usual.filter((call) => loadsBeyond(call, hit).length > 0).length;
+  return {
+    check: serialEquivalenceCheck,
+    message: `when ${namesOf(calls)} arrived together ${occasion}, ${host} ${store === 'call' ? 'called' : 'queried'} ${source} for ${loaders.length === calls.length ? 'each' : loaders.length} of them; one at a time, it only does so for ${sharers === 1 ? 'the first' : sharers}`,
+    ...shownByOperations(culprits.map(({ operation }) => operation)),
+    evidence: {
+      type: 'serial',
+      rows: [...seen.earlier, ...calls].flatMap(({ operation, isUnsent }) => (isUnsent ? [] : { operation })),
+      wrongPlace: 0,
+      culprits: culprits.map(({ operation }) => operation.call),
+      conflicts: culprits.flatMap((call, at) =>
+        marked(
+          call,
+          loads.filter((load) => call.footprint.includes(load)),
+          at === 0 ? 'load' : 'repeated load',
+        ),
+      ),
+      spansMachines: false,
+      differences: [],
+      changes: [],
+    },
+    cause: stampedeCause(calls[0]!, groups.flat(), entries),
+  };
+}
+
+/** Sends the reads of a burst one at a time, and says whether the burst was a stampede. */
+export async function stampedeIn(lab: Lab, experiment: Experiment, seen: Observed) {
+  const calls = callsOf(seen);
+  // A cache may answer first and load afterwards. The next read must wait for that, but not until the entry expires again.
+  const lateUs = calls.flatMap((call) => loadsOf(call).map(({ atUs }) => atUs - call.operation.returnUs!));
+  const settleUs = Math.max(0, ...lateUs) + marginUs;
+  const order = [...calls.keys()];
+  const serial = await lab.observe({ ...experiment, probes: [], settleUs }, { order, isPatient: true });
+  return stampedeViolation(seen, serial, lab.entries);
+}
