@@ -38,6 +38,7 @@ const programs = [
   'test/http/serial-equivalence.test.ts',
   'test/http/races.test.ts',
   'test/http/load.test.ts',
+  'test/http/caches.test.ts',
   'test/http/verdicts/',
   'test/http/models.test.ts',
   'test/http/clusters.test.ts',

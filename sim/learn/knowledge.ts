@@ -15,6 +15,8 @@ export interface ServiceKnowledge {
   readonly ambient: Set<string>;
   /** The names that clients have chosen for resources such as keys or queues, indexed by the part of the path before the name. */
   readonly names: Map<string, string>;
+  /** The values between which a field alternates, by the name of its variable. The first is the one with which it was learnt. */
+  readonly pools: Map<string, readonly unknown[]>;
   /** Why the other routes are left out, by their titles. */
   readonly obstacles: Map<string, Obstacle>;
 }
@@ -26,6 +28,7 @@ export const noKnowledge = (): ServiceKnowledge => ({
   sources: [],
   ambient: new Set(),
   names: new Map(),
+  pools: new Map(),
   obstacles: new Map(),
 });
 

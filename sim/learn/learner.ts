@@ -25,6 +25,7 @@ import {
   type ReferringField,
   sourcesFor,
 } from './requests/sources.ts';
+import { withVaryingValue } from './requests/stored-values.ts';
 import { replaced } from './requests/values.ts';
 import { shapeOf } from './routes/paths.ts';
 import { type ServiceRoute, titleOf } from './routes/route.ts';
@@ -195,7 +196,7 @@ export class Learner {
       fields.sent.some(fields.isDangling) &&
       /^\s*(<|null|$)/.test(attempt.seen.response?.text ?? '');
     if (attempt.works && isWrite(route) && !isRemoval(route))
-      attempt = await this.#withFixedNames(route, attempt);
+      attempt = await this.#withFixedNames(route, await withVaryingValue(search, session, attempt));
     if ((attempt.works && !readsNothing) || isRedirect) return this.#adopt(route, attempt);
     const references = fields.sent
       .map((field) => fields.referenceOf(field))

@@ -9,6 +9,7 @@ import { send } from '../http/client/exchange.ts';
 import { bodyText, type Outgoing } from '../http/messages.ts';
 import type { TestWorld } from '../run/drivers/test-body/test-world.ts';
 import type { Machine } from '../world/machines/machine.ts';
+import { changedBy, intersect } from '../world/programs/footprints.ts';
 import { plainText, type Reaction } from './requests/reaction.ts';
 import type { ReadWatcher } from './requests/reads.ts';
 
@@ -94,7 +95,8 @@ export class RequestSender {
       ...{ ...reads, response, printed, lacks },
       read: local(log.flatMap((access) => access.reads)),
       written: local(log.flatMap(({ writes }) => writes)),
-      changed: local(log.flatMap(({ writes, committedUs }) => (committedUs === undefined ? [] : writes))),
+      changed: local(log.flatMap((access) => changedBy([access]))),
+      updated: local(changedBy(log.filter(({ reads, writes }) => intersect(reads, writes)))),
       errors: log.flatMap(({ error }) =>
         error === undefined || /^(E[A-Z]+|NOSCRIPT)$/.test(error.code) ? [] : error.message,
       ),

@@ -54,9 +54,13 @@ describe.skipIf(!hasPackages)(`skerry init (${withoutPackages})`, { timeout: 240
       route('/hidden', (body) => z.object({ a: z.iso.date(), b: z.email(), c: z.string().min(9) }).safeParse(body).error && 'no');
       route('/flat', (body) => z.object({ slug: z.string() }).safeParse(body).error?.flatten().fieldErrors);
       route('/header', (_, req) => !req.get('idempotency-key') && 'no');
+      app.put('/settings', (req, res) => res.sendStatus(['dark', 'light'].includes(req.body.theme) ? 204 : 400));
       app.post('/liar', (_, res) => res.json({ success: false }));`,
     ).init();
-    expect(out, error).toContain('8 of 9 writes work');
+    expect(out, error).toContain('9 of 10 writes work');
+    // An update with a fixed value would store what is there already.
+    expect(workload.requests['put-settings'].json).toEqual({ theme: '{theme}' });
+    expect(workload.variables).toEqual({ theme: ['dark', 'light'] });
     expect(workload.requests['post-flat'].json).toEqual({ slug: 'slug-{key}' });
     expect(workload.requests['post-silent'].json).toEqual({ weight: 1, sort: 'dry' });
     expect(workload.leftOut).toEqual({ 'no accepted input was found': ['POST /liar'] });
@@ -292,4 +296,17 @@ test('only what the user has added, changed or deleted survives another skerry i
     nemesis: {},
   });
   expect(text).toContain('# why not');
+});
+
+test('a request that the user has changed keeps the variable that skerry init has made for it', () => {
+  const generated = (workload: string) => `workload:\n${workload}`;
+  const first = new UserEdits('').applyTo(
+    generated("  variables: { theme: [a, b], size: [1, 2] }\n  requests: { set: 'PUT /{theme}' }\n"),
+    false,
+  );
+  const text = new UserEdits(first.replace('PUT', 'PATCH')).applyTo(
+    generated('  requests: { show: GET / }\n'),
+    false,
+  );
+  expect(parse(text).workload.variables).toEqual({ theme: ['a', 'b'] });
 });

@@ -59,8 +59,16 @@ function rightIn({ record }: Outcome, races: readonly RaceCase[]): string[] {
 }
 
 test('every page has a case', () => {
-  // `test/http/servers/deployments.test.ts` has the case for dropped requests, and `load.test.ts` those of the other pages.
-  const others = ['dropped requests', 'pool deadlock', 'last unit', 'endless refusal', 'start-up race'];
+  // `test/http/servers/deployments.test.ts` has the case for dropped requests, and `load.test.ts` and `caches.test.ts` those of the other pages.
+  const others = [
+    'dropped requests',
+    'pool deadlock',
+    'last unit',
+    'endless refusal',
+    'start-up race',
+    'stale replica',
+    'cache stampede',
+  ];
   expect(readdirSync('docs/races').sort()).toEqual([...patterns, ...others].map(fileOf).sort());
 });
 

@@ -233,6 +233,19 @@ export class RequestFields {
       .slice(0, variantsMax);
   }
 
+  /** Other values of the same type that a field may accept, the likeliest first. */
+  alternativesTo(field: RequestField): unknown[] {
+    const { name, value, tried } = field;
+    const others = [
+      ...(typeof value === 'number' ? [value + 1, value - 1] : []),
+      ...(typeof value === 'boolean' ? [!value] : []),
+      ...field.mismatches.flatMap((list) => (Array.isArray(list) && list.includes(value) ? list : [])),
+      ...(this.#columnOf(name)?.options ?? []),
+      ...this.#candidatesFor(field),
+    ];
+    return [...new Set(others)].filter((other) => typeof other === typeof value && !tried.includes(other));
+  }
+
   #childrenOf({ path, value }: RequestField): RequestField[] {
     if (!holdsFields(value)) return [];
     return [...this.#all.values()].filter(

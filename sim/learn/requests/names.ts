@@ -53,3 +53,11 @@ export const namesLogout = (text: string): boolean =>
   /(?<![a-z])(log[-_ ]?(out|off)|sign[-_ ]?out)(all)?(?![a-z])/i.test(
     text.replace(/([a-z])([A-Z])/g, '$1 $2'),
   );
+
+/** The first of `stem`, `stem-2`, `stem-3` … that is not taken. */
+export function freeName(stem: string, taken: Iterable<string>): string {
+  const names = new Set(taken);
+  let name = stem;
+  for (let number = 2; names.has(name); number += 1) name = `${stem}-${number}`;
+  return name;
+}

@@ -12,6 +12,8 @@ export interface Reaction extends WatchedReads {
   readonly read: readonly string[];
   readonly written: readonly string[];
   readonly changed: readonly string[];
+  /** Those of them in which it may have changed what was there, rather than only adding to them. */
+  readonly updated: readonly string[];
   /** The errors of its statements. */
   readonly errors: readonly string[];
   /** What the program has printed or thrown. */

@@ -61,6 +61,7 @@ export class TrialSession {
       if (producer !== undefined && !this.#fresh.has(request)) await this.perform(producer);
     }
     Object.assign(values, knowledge.signIn?.variables);
+    for (const [name, [first]] of knowledge.pools) values[name] = first;
     this.#count += 1;
     if (!keepsKey && (variablesIn(step).includes('key') || !('key' in values)))
       values.key = this.#keyOf(this.#keys++);

@@ -4,12 +4,13 @@
  */
 import { createHash } from 'node:crypto';
 import { type Document, isMap, isNode, type Pair, parseDocument, visit, type YAMLMap } from 'yaml';
+import { variablesIn } from '../../http/template.ts';
 
 const marker = '# skerry init recognises your edits by this line:';
 const recordedMark = ' (with --record)';
 const markerLine = new RegExp(`^${marker} ?(\\S*).*\\r?\\n?`, 'm');
 /** The maps whose entries are compared one by one. */
-const sections = /^(|machines(\.[^.]+(\.env)?)?|workload(\.(requests|headers))?)$/;
+const sections = /^(|machines(\.[^.]+(\.env)?)?|workload(\.(requests|headers|variables))?)$/;
 const digits = { path: 4, value: 3 };
 
 const hash = (text: string, length: number): string =>
@@ -95,6 +96,11 @@ export class UserEdits {
         .filter((path) => !result.hasIn(path)),
     ];
     for (const path of whole) result.setIn(path, (this.document.getIn(path, true) as YAMLMap).clone());
+    // So does a request need its variables.
+    const needed = variablesIn(this.at('workload').map(({ pair }) => JSON.stringify(pair.value)));
+    for (const { path, pair } of this.#entries)
+      if (path[1] === 'variables' && needed.includes(path[2]!) && !result.hasIn(path))
+        this.#insert(result, path, pair);
     for (const { path, pair } of this.at()) this.#insert(result, path, pair);
     this.#copyComments(this.document.contents, result.contents, []);
     if (this.document.comment) result.comment = this.document.comment;

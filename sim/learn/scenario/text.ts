@@ -25,7 +25,7 @@ export function scenarioText(
   project: ServiceProject,
   { port = portDefault, mocks = [], workload, coverage }: Findings = {},
 ): string {
-  const { requests = {}, setup = [], login = [], headers = {} } = workload ?? {};
+  const { requests = {}, setup = [], login = [], headers = {}, variables = {} } = workload ?? {};
   const flows = Object.entries(requests).flatMap(([name, steps]) => {
     const lines = steps.length > 1 ? listOf(steps) : stepLines(steps[0]!);
     return lines.length > 1 ? section(`${inLine(name)}:`, lines) : `${inLine(name)}: ${lines[0]}`;
@@ -49,6 +49,7 @@ export function scenarioText(
       `keys: ${keys} # the number of different values for {key}`,
       `target: http://${programName}:${port}`,
       ...section('headers:', entries(headers)),
+      ...section('variables: # so that an update can change what it stores', entries(variables)),
       ...section('setup: # once, before the clients begin', listOf(setup)),
       ...section('login: # once for each client', listOf(login)),
       ...section('requests:', flows.length > 0 ? flows : ['home: GET / # TODO: list your requests']),

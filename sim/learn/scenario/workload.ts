@@ -2,12 +2,13 @@
 import type { FullStep } from '../../http/requests/notation.ts';
 import { variablesIn } from '../../http/template.ts';
 import type { HeaderTemplates, LearntRequest, ServiceKnowledge, ValueSource } from '../knowledge.ts';
-import { isWrite, routeSubject, wordsOf } from '../requests/names.ts';
+import { freeName, isWrite, routeSubject, wordsOf } from '../requests/names.ts';
 import { shapeOf } from '../routes/paths.ts';
 import type { ServiceRoute } from '../routes/route.ts';
 
 export interface LearntWorkload {
   readonly headers: HeaderTemplates;
+  readonly variables: Readonly<Record<string, readonly unknown[]>>;
   readonly setup: readonly FullStep[];
   readonly login: readonly FullStep[];
   /** Each is a single step or a flow. */
@@ -66,14 +67,6 @@ export function neededRequests({ requests, sources }: ServiceKnowledge, wanted: 
     requests: [...requests.values()].filter((request) => needed.has(request)),
     sources: sources.filter((source) => used.has(source)),
   };
-}
-
-/** The first of `stem`, `stem-2`, `stem-3` … that is not taken. */
-function freeName(stem: string, taken: Iterable<string>): string {
-  const names = new Set(taken);
-  let name = stem;
-  for (let number = 2; names.has(name); number += 1) name = `${stem}-${number}`;
-  return name;
 }
 
 /** `post-show-seats` for `POST /api/shows/{id}/seats`. */
@@ -163,6 +156,7 @@ export function workloadOf(
   const hasGuest = JSON.stringify([flows, written]).includes('guest');
   return {
     headers,
+    variables: Object.fromEntries([...knowledge.pools].filter(([name]) => variablesIn(flows).includes(name))),
     setup: setup.filter(({ isAuxiliary }) => hasGuest || !isAuxiliary).map(stepOf),
     login: login.map(stepOf),
     requests: flows,
