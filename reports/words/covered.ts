@@ -40,7 +40,7 @@ export function coveredLines({ sweep: { outcomes }, scenario, findings, replay }
   const caches = Object.entries<RaceCoverage['caches'][string]>(
     Object.assign({}, ...distinct.map((coverage) => coverage.caches)),
   );
-  const lasting = caches.filter(([, { hasExpired, waitedUs }]) => !hasExpired && waitedUs > 0);
+  const lasting = caches.filter(([, { lastedUs }]) => lastedUs !== undefined);
   const compared = [...new Set(distinct.flatMap((coverage) => coverage.compared))];
   const uncompared = [...new Set(replicas.map(({ entry }) => entry))].filter(
     (entry) => !compared.includes(entry),
@@ -68,11 +68,11 @@ export function coveredLines({ sweep: { outcomes }, scenario, findings, replay }
     unreached.length > 0 && `collisions of ${listed(unreached)}, for lack of a state in which to send them`,
     bursts.length === 0 && 'bursts',
     lasting.length > 0 &&
-      `the expiry of entries that lasted ${duration(Math.min(...lasting.map(([, { waitedUs }]) => waitedUs)) / 1000)} (${listed(lasting.map(([name]) => name))})`,
+      `the expiry of entries that lasted ${duration(Math.min(...lasting.map(([, { lastedUs }]) => lastedUs!)) / 1000)} (${listed(lasting.map(([name]) => name))})`,
     neglected,
     all > 0 &&
       uncompared.length > 0 &&
-      `whether the replicas of ${listed(uncompared)} agree, for lack of a read that they answer directly`,
+      `whether the replicas of ${listed(uncompared)} agree, since no read has gone straight to two of them after a write`,
     Object.keys(unlimited).length > 0 &&
       `${limited.some((name) => name in unlimited) ? 'further ' : ''}limits that ${Math.min(...Object.values(unlimited))} requests did not reach (${listed(Object.keys(unlimited))})`,
     Object.values(scenario.machines).every((spec) => spec.kind !== 'program' || spec.count < 2) &&

@@ -8,7 +8,7 @@ import { isSql, kindOfData, readBy, writtenBy } from '../world/programs/footprin
 import { behaviourOf, type ClientMove, durationUsOf, type Experiment, readsReplicas } from './experiment.ts';
 import type { OtherRequests } from './judge.ts';
 import { type Concern, freshStart, Lab } from './lab.ts';
-import { loadsBeyond, loadsOf } from './loads.ts';
+import { loadsBeyond } from './loads.ts';
 import { distinctBy, duplicateOf, labelOf, type MoveSequence, Moves, withValues } from './moves.ts';
 import { type Meeting, meetingsOf, ranks } from './pairs.ts';
 import { affects, dataOf, Profiler, type Situation, stateOf } from './profiles.ts';
@@ -42,6 +42,8 @@ export interface AgendaItem extends Experiment, Pick<HoldOptions, 'share'> {
   };
   /** Set if its round is empty, and these reads are to be sent in bursts. */
   readonly cachedReads?: readonly CachedRead[];
+  /** The names of the reads that its probes leave out. */
+  readonly unrelated?: readonly string[];
   /** Takes the place of what the lab knows about its requests. */
   readonly remedy?: number;
 }
@@ -281,7 +283,11 @@ function acrossReplicas(meetings: readonly Meeting[], replicas: ReplicaPlan): Me
 
 const agreementsOf = (writes: ReturnType<ReplicaPlan['writesAmong']>, profiler: Profiler): Planned[] =>
   writes.map((meeting) => ({
-    item: { ...itemOf(meeting, profiler), ...(meeting.concernsMemory && { remedy: freshStart }) },
+    item: {
+      ...itemOf(meeting, profiler),
+      unrelated: meeting.unrelated,
+      ...(meeting.concernsMemory && { remedy: freshStart }),
+    },
     rank: meeting.rank,
     work:
       accessesOf(meeting) +
@@ -289,7 +295,7 @@ const agreementsOf = (writes: ReturnType<ReplicaPlan['writesAmong']>, profiler: 
       workOf[meeting.concernsMemory ? 'freshStart' : 'experiment'],
   }));
 
-/** An item for the reads that need the same state, and that load less when they are repeated, or nothing so far. */
+/** An item for the reads that need the same state, and that load less when they are repeated, or may answer from memory. */
 function stampedesOf(profiler: Profiler, moves: Moves): Planned[] {
   const { profiles, system } = profiler;
   const all = [...profiles.values()];
@@ -297,12 +303,10 @@ function stampedesOf(profiler: Profiler, moves: Moves): Planned[] {
   const hasSource =
     Object.values(system.scenario.machines).length > 1 ||
     all.some(({ situations }) => situations[0]!.call.footprint.some(isSql));
-  const cached = all.filter(({ situations: [first], repeated, isRemembered }) => {
-    const { call } = first!;
-    return loadsOf(call).length === 0
-      ? hasSource && isRemembered !== undefined
-      : repeated && loadsBeyond(call, repeated).length > 0;
-  });
+  const cached = all.filter(
+    ({ situations: [first], repeated, mayUseMemory }) =>
+      repeated && ((hasSource && mayUseMemory) || loadsBeyond(first!.call, repeated).length > 0),
+  );
   const groups = groupBy(
     distinctBy(cached, ({ situations }) => signatureOf(situations[0]!.call.operation.f, moves)),
     ({ situations }) => JSON.stringify(stateOf(situations[0]!)),
@@ -310,7 +314,7 @@ function stampedesOf(profiler: Profiler, moves: Moves): Planned[] {
   return [...groups.values()].map((group) => {
     const cachedReads = group.map(({ situations: [first], repeated }, at) => ({
       move: withValues(duplicateOf(first!.walk.at(-1)!, `r${at}`), { replica: first!.call.servedBy }),
-      hit: repeated,
+      hit: repeated!,
     }));
     const item = {
       ...profiler.experimentOf(stateOf(group[0]!.situations[0]!), []),

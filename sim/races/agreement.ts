@@ -10,13 +10,21 @@ import {
   type Call,
   callsOf,
   hasSucceeded,
-  isUnserved,
+  isTurnedAway,
   type Observed,
   replicaOf,
   statusOf,
 } from './experiment.ts';
-import { fieldsIn, type Mismatch, mismatches, scalarsIn, wordsOf } from './noise.ts';
-import { answerIn, changedPart, type Declarations, parsed } from './result.ts';
+import {
+  type FieldPath,
+  fieldsIn,
+  leavesOf,
+  type Mismatch,
+  mismatches,
+  scalarsIn,
+  wordsOf,
+} from './noise.ts';
+import { answerIn, changedPart, type Declarations, namedValuesIn, parsed } from './result.ts';
 
 /** Two replicas have given different answers to one read. */
 export interface Disagreement {
@@ -25,12 +33,28 @@ export interface Disagreement {
   readonly mismatch?: Mismatch | undefined;
 }
 
+/** Runs that say what may differ. The fewer there are, the more remains unexplained. */
+export interface AgreementEvidence {
+  /** The controls of other experiments. */
+  readonly known?: readonly Observed[];
+  /** The experiment without its round. Later ones have run at other times, and with other random numbers. */
+  readonly controls: readonly Observed[];
+  /** The whole experiment, with all of its probes sent to one replica. It shows what reading itself changes, as when it marks a message as read. */
+  readonly onOneReplica?: Observed | undefined;
+}
+
+const isAnswered = (call: Call): boolean => !isTurnedAway(call) && call.operation.answer?.label !== undefined;
+
 /** The calls that are equal apart from their replicas, in the order in which they were sent. */
 const readsAmong = (calls: readonly Call[]): Call[][] => [
   ...groupBy(
-    calls.filter((call) => call.isRead && replicaOf(call.operation) !== undefined && !isUnserved(call)),
+    calls.filter((call) => call.isRead && replicaOf(call.operation) !== undefined && isAnswered(call)),
     ({ operation: { client, title } }) => `${client} ${title}`,
   ).values(),
+];
+
+const byReplica = (calls: readonly Call[]): Call[][] => [
+  ...groupBy(calls, ({ operation }) => replicaOf(operation)).values(),
 ];
 
 function differences(left: Call, right: Call, declarations: Declarations): Disagreement[] {
@@ -39,13 +63,6 @@ function differences(left: Call, right: Call, declarations: Declarations): Disag
   const [first, second] = calls.map((call) => answerIn(call, declarations));
   return mismatches(first, second).map((mismatch) => ({ calls, mismatch }));
 }
-
-/** Everything in which the first answer of a replica differs from that of the first replica. */
-export const disagreementsIn = ({ probes }: Observed, declarations: Declarations): Disagreement[] =>
-  readsAmong(probes).flatMap((calls) => {
-    const [first, ...others] = [...groupBy(calls, ({ operation }) => replicaOf(operation)).values()];
-    return others.flatMap(([other]) => differences(first![0]!, other!, declarations));
-  });
 
 const pathOf = ({ calls: [{ operation }], mismatch }: Disagreement): string[] => [
   operation.f,
@@ -61,7 +78,28 @@ function differingWords({ mismatch }: Disagreement): string[] {
   return [...left, ...right].filter((word) => !(left.includes(word) && right.includes(word)));
 }
 
-const isLongText = ({ mismatch }: Disagreement): boolean => (wordsOf(mismatch?.serial)?.length ?? 0) > 1;
+/** In the text at a field: how many words a replica always has, beyond those that another one ever has. A nonce is not among them. */
+function countExclusiveWords(calls: readonly Call[], field: FieldPath, declarations: Declarations): number {
+  const countsIn = (call: Call) =>
+    groupBy(
+      leavesOf(answerIn(call, declarations)).flatMap(
+        (leaf) => (`${leaf.field}` === `${field}` && wordsOf(leaf.value)) || [],
+      ),
+      (word) => word,
+    );
+  const replicas = byReplica(calls).map((answers) => answers.map(countsIn));
+  const countsOf = (word: string, answers: (typeof replicas)[number]) =>
+    answers.map((counts) => counts.get(word)?.length ?? 0);
+  return replicas
+    .flatMap((answers) =>
+      [...answers[0]!.keys()].map(
+        (word) =>
+          Math.min(...countsOf(word, answers)) -
+          Math.min(...replicas.map((other) => Math.max(...countsOf(word, other)))),
+      ),
+    )
+    .reduce((sum, count) => sum + Math.max(0, count), 0);
+}
 
 /** The words that the writes of an experiment have sent or stored. */
 function writtenWords(seen: Observed): Set<string> {
@@ -74,48 +112,68 @@ function writtenWords(seen: Observed): Set<string> {
 }
 
 /**
- * A field may differ between replicas if it also does without the write, as the name of a replica or the age of an entry does. Otherwise,
- * a value that the write has sent or stored must be the same everywhere. So must any other, unless it changes from one read to the
- * next, or is only there after the write.
- * @param controls the experiment without its round. Later ones have run at other times, and with other random numbers
- * @returns the disagreements that nothing explains, and the fields that were let pass
+ * Compares the first answer of each replica with that of the first replica.
+ *
+ * A field may differ if it also does without the write, as the name of a replica or the age of an entry does, or if reading changes it.
+ * Otherwise, a value that the write has sent or stored must be the same everywhere. So must any other, unless it changes from one read
+ * to the next, or is only there after the write.
+ * @returns the disagreements that nothing explains, and what was let pass
  */
 export function judgeAgreement(
   seen: Observed,
-  controls: readonly Observed[],
+  { known = [], controls, onOneReplica }: AgreementEvidence,
   declarations: Declarations,
 ): { unexplained: Disagreement[]; omissions: Omission[] } {
   const among = ([first, ...others]: readonly Call[]) =>
     others.flatMap((other) => differences(first!, other, declarations));
-  const usual = groupBy(
-    controls.flatMap(({ earlier, probes }) => readsAmong([...earlier, ...probes]).flatMap(among)),
-    keyOf,
+  const reads = readsAmong(seen.probes);
+  const usualReads = [...new Set([...known, ...controls])].flatMap(({ earlier, probes }) =>
+    readsAmong([...earlier, ...probes]),
   );
+  const usual = groupBy(usualReads.flatMap(among), keyOf);
   const drifting = [
-    ...controls[0]!.probes.flatMap((_, at) => among(controls.map(({ probes }) => probes[at]!))),
-    ...readsAmong(seen.probes).flatMap((calls) =>
-      [...groupBy(calls, ({ operation }) => replicaOf(operation)).values()].flatMap(among),
-    ),
+    ...(controls[0]?.probes ?? []).flatMap((_, at) => among(controls.map(({ probes }) => probes[at]!))),
+    ...reads.flatMap(byReplica).flatMap(among),
   ].map(keyOf);
   const written = writtenWords(seen);
+  const sent = namedValuesIn(callsOf(seen).map(({ body }) => body)).map(({ key }) => key);
+
+  /** For a field that also differs without the write: whether it now differs in the data, too. */
+  const showsData = (disagreement: Disagreement): boolean => {
+    const { calls, mismatch } = disagreement;
+    if (mismatch === undefined) return isMissingOnOne(calls);
+    const { field, serial, observed } = mismatch;
+    const name = field.findLast((step) => step !== '*') ?? '';
+    if ((wordsOf(serial)?.length ?? 0) < 2)
+      return namedValuesIn([{ [name]: serial }, { [name]: observed }]).some(({ key }) => sent.includes(key));
+    // A page may name its replica next to the data.
+    const usualWords = usual.get(keyOf(disagreement))!.flatMap(differingWords);
+    const countIn = (answers: readonly Call[]) =>
+      answers[0]!.operation.f === calls[0].operation.f
+        ? countExclusiveWords(answers, field, declarations)
+        : 0;
+    return (
+      differingWords(disagreement).some((word) => written.has(word) && !usualWords.includes(word)) ||
+      countIn(reads.find((answers) => answers.includes(calls[0]))!) > Math.max(...usualReads.map(countIn))
+    );
+  };
 
   const reasonFor = (disagreement: Disagreement): Omission['reason'] | undefined => {
     const { calls, mismatch } = disagreement;
-    const before = controls[0]!.probes[seen.probes.indexOf(calls[0])]!;
-    const known = usual.get(keyOf(disagreement));
-    const data = differingWords(disagreement).filter((word) => written.has(word));
-    if (known !== undefined) {
-      // A page may name its replica next to the data.
-      const usualWords = known.flatMap(differingWords);
-      const showsData = isLongText(disagreement) && data.some((word) => !usualWords.includes(word));
-      return showsData ? undefined : 'replica';
-    }
+    const places = calls.map((call) => seen.probes.indexOf(call));
+    const isDueToOrder =
+      onOneReplica !== undefined &&
+      among(places.map((at) => onOneReplica.probes[at]!)).some(
+        (other) => keyOf(other) === keyOf(disagreement),
+      );
+    if (usual.has(keyOf(disagreement)) && !showsData(disagreement)) return 'replica';
+    // A text that has a nonce differs in any case.
+    if (isDueToOrder && !usual.has(keyOf(disagreement))) return 'varying';
+    const before = controls[0]?.probes[places[0]!];
+    if (before === undefined || usual.has(keyOf(disagreement))) return undefined;
     // Without the write, a read of what it creates cannot be sent.
-    if (mismatch === undefined)
-      return before.isUnsent && !calls.some(({ operation }) => answerOf(operation) === 'missing')
-        ? 'replica'
-        : undefined;
-    if (data.length > 0) return undefined;
+    if (mismatch === undefined) return before.isUnsent && !isMissingOnOne(calls) ? 'replica' : undefined;
+    if (differingWords(disagreement).some((word) => written.has(word))) return undefined;
     if (drifting.includes(keyOf(disagreement))) return 'varying';
     const wasThere =
       hasSucceeded(before) === hasSucceeded(calls[0]) &&
@@ -124,20 +182,27 @@ export function judgeAgreement(
       ? undefined
       : 'replica';
   };
-  const all = disagreementsIn(seen, declarations);
+  const judged = reads
+    .flatMap((calls) => among(byReplica(calls).map(([first]) => first!)))
+    .map((disagreement) => ({ disagreement, reason: reasonFor(disagreement) }));
+  const unanswered = seen.probes.filter(
+    (call) => replicaOf(call.operation) !== undefined && !isAnswered(call),
+  );
   return {
-    unexplained: all.filter((disagreement) => reasonFor(disagreement) === undefined),
-    omissions: all.flatMap((disagreement) => {
-      const reason = reasonFor(disagreement);
-      return reason === undefined ? [] : { reason, path: pathOf(disagreement) };
-    }),
+    unexplained: judged.flatMap(({ disagreement, reason }) => (reason === undefined ? disagreement : [])),
+    omissions: [
+      ...judged.flatMap(({ disagreement, reason }) =>
+        reason === undefined ? [] : { reason, path: pathOf(disagreement) },
+      ),
+      ...unanswered.map(({ operation }): Omission => ({ reason: 'refusal', path: [operation.f] })),
+    ],
   };
 }
 
-/**
- * Puts the replica that is out of date last. That is the one which answers as it would without the write, or else the one that has not
- * received the write.
- */
+const isMissingOnOne = (calls: readonly Call[]): boolean =>
+  calls.some(hasSucceeded) && calls.some(({ operation }) => answerOf(operation) === 'missing');
+
+/** Puts the replica that is out of date last: the one that answers as it would without the write. */
 export function withStaleLast(
   disagreement: Disagreement,
   seen: Observed,

@@ -12,16 +12,10 @@ import {
   writtenBy,
 } from '../world/programs/footprints.ts';
 import type { Observed } from './experiment.ts';
-import { generalized, leavesOf, Varying } from './noise.ts';
+import { mismatches } from './noise.ts';
 import type { Situation } from './profiles.ts';
-import { changedPart, parsed } from './result.ts';
-
-/** `unitPrice: 5` in a body is `unit_price: "5"` in a row. */
-const entriesIn = (data: unknown) =>
-  leavesOf(parsed(data, false)).flatMap(({ field, value }) => {
-    const name = field.findLast((step) => step !== '*');
-    return name === undefined ? [] : { name, key: `${name.replace(/[_-]/g, '').toLowerCase()}=${value}` };
-  });
+import { namedValuesIn, parsed } from './result.ts';
+import { isTime } from './times.ts';
 
 /** What is known about the reads. */
 interface Reads {
@@ -31,9 +25,9 @@ interface Reads {
 }
 
 /**
- * The fields of a write's body that have been there with the same values. Undefined if it changes anything else than what varies anyway,
+ * The fields of a write's body that have been there with the same values. Undefined if it changes anything but times,
  * tables that no read looks at, and entries that reads fill, too.
- * @param samples repetitions of the write, at different times
+ * @param samples two runs of the write, at different times
  */
 export function idleFieldsOf(
   { call, changed, appended }: Situation,
@@ -41,17 +35,17 @@ export function idleFieldsOf(
   reads: Reads,
 ): string[] | undefined {
   const changesIn = ({ changes }: Observed, place: string) => changes.filter((each) => each.place === place);
+  /** A time that the request has sent is the same in both runs. */
   const isOnlyTouched = (place: string) =>
-    changesIn(samples[0]!, place).every(({ before, after }) => before !== undefined && after !== undefined) &&
-    leavesOf(
-      samples
-        .map((seen): unknown =>
-          changesIn(seen, place).map(({ before, after }) =>
-            changedPart(parsed(before, false), parsed(after, false)),
-          ),
-        )
-        .reduce(generalized),
-    ).every(({ value }) => value instanceof Varying);
+    changesIn(samples[0]!, place).every(({ before, after }, at) => {
+      const now = parsed(after, false);
+      const moving = mismatches(now, parsed(changesIn(samples[1]!, place)[at]?.after, false)).map(
+        ({ field }) => `${field}`,
+      );
+      return mismatches(parsed(before, false), now).every(
+        ({ field, serial, observed }) => isTime(serial) && isTime(observed) && moving.includes(`${field}`),
+      );
+    });
   const tables = writtenBy(call.footprint.filter(isSql));
   const updated = changedBy(call.footprint).filter((place) => !appended.includes(place));
   const isLog = (place: string) =>
@@ -61,11 +55,11 @@ export function idleFieldsOf(
   if (!changed.every((place) => isLog(place) || isCache(place) || isOnlyTouched(place))) return undefined;
   if (changed.length > 0 && updated.every(isCache)) return undefined;
 
-  const rows = samples[0]!.changes.map(({ before, key = {} }) =>
-    Object.fromEntries(Object.entries(Object(before)).filter(([column]) => !(column in key))),
-  );
-  const present = entriesIn([rows, reads.answers]).map(({ key }) => key);
-  const sent = entriesIn(call.body);
+  const { changes } = samples[0]!;
+  const present = namedValuesIn([changes.map(({ before }) => before), reads.answers]).map(({ key }) => key);
+  // A key says which row is meant, and is not stored.
+  const keys = namedValuesIn(changes.map(({ key }) => key)).map(({ key }) => key);
+  const sent = namedValuesIn(call.body).filter(({ key }) => !keys.includes(key));
   const stored = sent.filter(({ key }) => present.includes(key));
   // An update that has found its row and left it as it was shows that, too.
   const fields = stored.length === 0 && changed.length === 0 && updated.length > 0 ? sent : stored;

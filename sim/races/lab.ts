@@ -57,6 +57,8 @@ export class Lab {
   burstSize = 0;
   /** By the name of a request: the experiment after which it is refused for ever. Finding that out takes long. */
   readonly endlessRefusals = new Map<string, Experiment>();
+  /** The experiments without their rounds that have shown what differs between replicas anyway. */
+  readonly controls: Observed[] = [];
   /** By the name of a request: the entry of the program that has answered it. */
   readonly #servers = new Map<string, string | undefined>();
   readonly #system: TestedSystem;

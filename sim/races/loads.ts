@@ -1,6 +1,7 @@
 /** A *load* is how a read gets its data from elsewhere: a query or an outgoing call. A cache exists to save loads. */
+import { groupBy } from '../check/collections.ts';
 import type { Access } from '../world/programs/accesses.ts';
-import { intersect, isSql, kindOfData, writtenBy } from '../world/programs/footprints.ts';
+import { intersect, isSql, kindOfData, readBy, writtenBy } from '../world/programs/footprints.ts';
 import type { Call } from './experiment.ts';
 
 /** Drivers read these tables once for each connection. */
@@ -30,4 +31,22 @@ export function loadsBeyond(
     if (at >= 0) usual.splice(at, 1);
     return at < 0;
   });
+}
+
+/** The kinds of loads that more than half of these requests make, and at least two. */
+export const commonLoads = (calls: readonly Call[]): string[] =>
+  [
+    ...groupBy(
+      calls.flatMap((call) => [...new Set(loadsOf(call).map(kindOfLoad))]),
+      (kind) => kind,
+    ),
+  ].flatMap(([kind, { length }]) => (length > Math.max(1, calls.length / 2) ? kind : []));
+
+/** Whether a read takes its answer from memory when it is repeated: it makes no access, or fewer without looking at what it has stored. */
+export function isRemembered(first: Call, repeated: Call): boolean {
+  const [before, after] = [first, repeated].map(({ footprint }) =>
+    footprint.filter(({ reads, writes }) => ![...reads, ...writes].every(isCatalogue)),
+  ) as [Access[], Access[]];
+  const filled = writtenBy(before).filter((place) => !writtenBy(after).includes(place));
+  return after.length < Math.max(1, before.length) && !intersect(readBy(after), filled);
 }

@@ -23,6 +23,7 @@ import {
 } from './experiment.ts';
 import { idleFieldsOf } from './idle-writes.ts';
 import { freshStart, type Lab, remedyAfter, unlessAbandoned } from './lab.ts';
+import { commonLoads, isRemembered, kindOfLoad, loadsOf } from './loads.ts';
 import { duplicateOf, type MoveSequence, Moves, withValues } from './moves.ts';
 import { generalized, hasSteadyStep, leavesOf, type Mismatch, mismatches, scalarsIn } from './noise.ts';
 import { resultOf } from './result.ts';
@@ -52,8 +53,10 @@ export interface RequestProfile {
   readonly seemsCached: boolean;
   /** For a read: what it does when it follows itself on one machine. */
   repeated?: Call | undefined;
-  /** For a read: whether it then makes fewer accesses, or none at all, so that its answer may come from a cache. */
+  /** For a read: whether it then makes fewer accesses without looking at a cache in a store, or none at all. So its answer is in memory. */
   isRemembered?: boolean;
+  /** For a read: whether it is remembered, or loads nothing but what most requests do, such as their session. */
+  mayUseMemory?: boolean;
   /** For a write that only stores what is there already: the fields whose values make it so. */
   readonly idleFields?: readonly string[];
   /** Whether it goes on after its response. */
@@ -290,7 +293,7 @@ export class Profiler {
     const shownBy = [...namesOf(mismatches(generalized(usual, before), results[3]!.probes)), ...alsoShownBy];
     const reads = { answers: before, footprint: this.reads.flatMap(({ calls }) => calls[0]!.footprint) };
     const mayBeIdle = !call.isRead && (situation.changed.length > 0 || shownBy.length === 0);
-    const idleFields = mayBeIdle ? idleFieldsOf(situation, [first, slow, again], reads) : undefined;
+    const idleFields = mayBeIdle ? idleFieldsOf(situation, [first, slow], reads) : undefined;
     const profile: RequestProfile = {
       situations: [situation],
       hasEffect: situation.changed.length + shownBy.length > 0 && idleFields === undefined,
@@ -316,7 +319,8 @@ export class Profiler {
       return isRead && servedBy !== undefined;
     });
     const loading = reads.filter(({ situations }) => situations[0]!.call.footprint.length > 0);
-    for (const read of reads) read.isRemembered = !loading.includes(read);
+    for (const read of reads.filter((other) => !loading.includes(other)))
+      read.repeated = read.situations[0]!.call;
     for (const group of groupBy(loading, ({ situations }) =>
       JSON.stringify(stateOf(situations[0]!)),
     ).values()) {
@@ -328,11 +332,18 @@ export class Profiler {
       const experiment = this.experimentOf(stateOf(group[0]!.situations[0]!), round);
       const seen = await unlessAbandoned(this.lab.observe(experiment, { order: [...round.keys()] }));
       for (const [at, read] of group.entries()) {
-        const [{ call }, repeated] = [read.situations[0]!, seen?.calls[2 * at + 1]];
-        if (repeated === undefined || !hasSucceeded(repeated)) continue;
-        read.repeated = repeated;
-        read.isRemembered = repeated.footprint.length < call.footprint.length;
+        const repeated = seen?.calls[2 * at + 1];
+        if (repeated !== undefined && hasSucceeded(repeated)) read.repeated = repeated;
       }
+    }
+    const all = [...this.profiles.values()].map(
+      ({ situations, repeated }) => repeated ?? situations[0]!.call,
+    );
+    const common = commonLoads(all);
+    for (const read of reads.filter(({ repeated }) => repeated)) {
+      read.isRemembered = isRemembered(read.situations[0]!.call, read.repeated!);
+      read.mayUseMemory =
+        read.isRemembered || loadsOf(read.repeated!).every((load) => common.includes(kindOfLoad(load)));
     }
   }
 

@@ -2,7 +2,8 @@
 import { type Cause, serialEquivalenceCheck, shownByOperations, type Violation } from '../check/index.ts';
 import type { Omission } from '../run/outcome.ts';
 import { changedBy, intersect, readBy } from '../world/programs/footprints.ts';
-import { type Disagreement, disagreementsIn, judgeAgreement, withStaleLast } from './agreement.ts';
+import { type Disagreement, judgeAgreement, withStaleLast } from './agreement.ts';
+import type { InTurn } from './bench.ts';
 import { marked } from './diagnosis.ts';
 import {
   type Call,
@@ -21,8 +22,8 @@ import { affects, dataOf, type Profiler } from './profiles.ts';
 import type { Declarations } from './result.ts';
 import { nameOf, namesOf, roughly, sidesOf } from './violation.ts';
 
-/** So many different reads go to each replica after a write. */
-const readsMax = 16;
+/** Of the reads that a write does not seem to concern, so many go to each replica after it. */
+const unrelatedMax = 8;
 
 /** The same request, sent to one machine. */
 const sentTo = (replica: string, move: ClientMove): ClientMove =>
@@ -45,19 +46,32 @@ export class ReplicaPlan {
    * Each write by itself, after reads that have filled the caches. If a cache is never told of the write, its replicas agree for as
    * long as all have filled it. So a write that may concern one is also tried while the first replica has not.
    */
-  writesAmong(meetings: readonly Meeting[]): (Meeting & { readonly concernsMemory: boolean })[] {
+  writesAmong(
+    meetings: readonly Meeting[],
+  ): (Meeting & { readonly concernsMemory: boolean; readonly unrelated: string[] })[] {
     const writes = distinctBy(
       meetings.filter(({ round, situations }) => round.length === 1 && !situations[0]!.call.isRead),
       ({ round: [move] }) => this.#moves.requestOf(move!)?.signature ?? move!.f,
     );
     return writes.flatMap((meeting) => {
-      const reads = this.#readsAfter(meeting);
+      const all = this.#readsAfter(meeting);
+      const mayUseMemory = ({ f }: ClientMove) =>
+        Number(this.#profiler.profiles.get(f)!.mayUseMemory === true);
+      const others = distinctBy(
+        all.filter((read) => !this.#isConcerned(read, meeting)),
+        ({ f }) => f,
+      ).sort((left, right) => mayUseMemory(right) - mayUseMemory(left));
+      const reads = [
+        ...all.filter((read) => this.#isConcerned(read, meeting)),
+        ...others.slice(0, unrelatedMax),
+      ];
       if (reads.length === 0) return [];
       const concernsMemory = reads.some((read) => this.#mayBeStale(read, meeting));
       return (concernsMemory ? [0, 1] : [0]).map((cold) => ({
         ...this.#across(meeting, reads, [0], cold),
         rank: ranks.replicas,
         concernsMemory,
+        unrelated: others.slice(unrelatedMax).map(({ f }) => f),
       }));
     });
   }
@@ -80,24 +94,24 @@ export class ReplicaPlan {
   #readsAfter({ state, round, probes }: Meeting): ClientMove[] {
     const { profiles, lab, system } = this.#profiler;
     const listed = this.#moves.probes([...state, ...round], round, system.support.hasUsers);
-    const isRemembered = ({ f }: ClientMove) => Number(profiles.get(f)?.isRemembered === true);
     return distinctBy([...listed, ...probes], readOf)
       .filter(({ f }) => lab.replicasFor(f).length > 1 && profiles.has(f))
-      .sort((left, right) => isRemembered(right) - isRemembered(left))
-      .slice(0, readsMax);
+      .map((read, at) => withValues(read, { label: `final.${at + 1}` }));
   }
 
-  #mayBeStale({ f }: ClientMove, { round, situations }: Meeting): boolean {
+  /** Whether a write of the round changes what a read uses, or has been seen to change its answer. */
+  #isConcerned({ f }: ClientMove, { round, situations }: Meeting): boolean {
     const { profiles } = this.#profiler;
-    const { isRemembered, situations: [read] = [] } = profiles.get(f)!;
-    return (
-      isRemembered === true &&
-      situations.some(
-        (write, at) =>
-          !write.call.isRead &&
-          (affects(dataOf(write), dataOf(read!)) || profiles.get(round[at]!.f)!.shownBy.includes(f)),
-      )
+    const used = dataOf(profiles.get(f)!.situations[0]!);
+    return situations.some(
+      (write, at) =>
+        !write.call.isRead &&
+        (affects(dataOf(write), used) || profiles.get(round[at]!.f)!.shownBy.includes(f)),
     );
+  }
+
+  #mayBeStale(read: ClientMove, meeting: Meeting): boolean {
+    return this.#profiler.profiles.get(read.f)!.isRemembered === true && this.#isConcerned(read, meeting);
   }
 
   /**
@@ -133,25 +147,40 @@ export interface Compared {
   readonly found: readonly { readonly violation: Violation; readonly experiment: Experiment }[];
 }
 
-/** Runs controls only if some answers differ. */
+/** Runs controls only if some answers differ in a new way. They get a fresh start, since a replica may remember the write after an undo. */
 export async function compareReplicas(
   lab: Lab,
   experiment: Experiment,
   seen: Observed,
   declarations: Declarations,
 ): Promise<Compared> {
-  if (!readsReplicas(experiment) || disagreementsIn(seen, declarations).length === 0)
-    return { omissions: [], found: [] };
-  const controls = [await lab.observe(experiment, { order: [] })];
-  if (judgeAgreement(seen, controls, declarations).unexplained.length > 0)
-    controls.push(await lab.observe(experiment, { order: [], repetition: 1 }));
-  const { unexplained, omissions } = judgeAgreement(seen, controls, declarations);
+  if (!readsReplicas(experiment)) return { omissions: [], found: [] };
+  const afresh = (subject: Experiment, inTurn?: InTurn) =>
+    lab.close().then(() => lab.observe(subject, inTurn));
+  const evidence = {
+    known: lab.controls,
+    controls: [] as Observed[],
+    onOneReplica: undefined as Observed | undefined,
+  };
+  const isInDoubt = () => judgeAgreement(seen, evidence, declarations).unexplained.length > 0;
+  if (isInDoubt()) {
+    evidence.controls.push(await afresh(experiment, { order: [] }));
+    lab.controls.push(evidence.controls[0]!);
+  }
+  if (isInDoubt()) evidence.controls.push(await afresh(experiment, { order: [], repetition: 1 }));
+  if (isInDoubt()) {
+    const probes = experiment.probes.map((probe) =>
+      withValues(probe, { replica: lab.replicasFor(probe.f)[0] }),
+    );
+    evidence.onOneReplica = await afresh({ ...experiment, probes });
+  }
+  const { unexplained, omissions } = judgeAgreement(seen, evidence, declarations);
   const found = distinctBy(unexplained, ({ calls }) => calls[0].operation.f).map((disagreement) => {
     const { f, client } = experiment.probes[seen.probes.indexOf(disagreement.calls[0])]!;
     const isKept = (move: ClientMove) => move.f === f && move.client === client;
     const state = experiment.state.filter(([move]) => replicaOf(move!) === undefined || isKept(move!));
     return {
-      violation: staleViolation(withStaleLast(disagreement, seen, controls[0]!, declarations), seen),
+      violation: staleViolation(withStaleLast(disagreement, seen, evidence.controls[0]!, declarations), seen),
       experiment: { ...experiment, state, probes: experiment.probes.filter(isKept) },
     };
   });
@@ -173,9 +202,16 @@ function staleViolation({ calls: [fresh, stale], mismatch }: Disagreement, seen:
   const writes = round.filter(({ isRead }) => !isRead);
   const [got, gets] = sidesOf(stale, fresh, mismatch);
   const lateUs = stale.operation.callUs! - Math.max(...round.map(({ operation }) => operation.returnUs ?? 0));
+  const { f } = stale.operation;
+  const field = mismatch?.field.findLast((name) => name !== '*');
+  // A read that has never loaded anything may describe its own process.
+  const exception =
+    filler?.footprint.length === 0 && field
+      ? `; if each replica has its own, write ignore: [${f}.${field}]`
+      : '';
   const allowance =
     stale.staleUs === undefined
-      ? `if it may lag behind, give ${stale.operation.f} a time such as stale: 30s`
+      ? `if it may lag behind, give ${f} a time such as stale: 30s${exception}`
       : `it may be stale for ${roughly(stale.staleUs)}`;
   const occasion =
     round.length > 1

@@ -171,3 +171,10 @@ export function parsed(value: unknown, isOrdered: boolean): unknown {
   if (Array.isArray(value) && !isOrdered) return value.map((part) => parsed(part, isOrdered));
   return Object.fromEntries(Object.entries(value).map(([name, part]) => [name, parsed(part, isOrdered)]));
 }
+
+/** The values in some data, with the names of their fields. `unitPrice: 5` in a body has the same `key` as `unit_price: "5"` in a row. */
+export const namedValuesIn = (data: unknown): { readonly name: string; readonly key: string }[] =>
+  leavesOf(parsed(data, false)).flatMap(({ field, value }) => {
+    const name = field.findLast((step) => step !== '*');
+    return name === undefined ? [] : { name, key: `${name.replace(/[_-]/g, '').toLowerCase()}=${value}` };
+  });

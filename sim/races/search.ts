@@ -122,18 +122,16 @@ export async function tryUntilRestored(
 export const tryReplicas = (item: AgendaItem, context: SearchContext): Promise<TriedItem> =>
   tryUntilRestored(item, context, `reading from each replica after ${item.name}`, async (tried) => {
     const { system, lab } = context;
-    const { state, round, probes, settleUs, controls } = item;
+    const { state, round, probes, settleUs, unrelated = [] } = item;
     const experiment = { state, round, probes, settleUs };
     const seen = await lab.observe(experiment);
-    if (
-      controls.some(({ behaviour }) => behaviour !== behaviourOf(seen.calls[0]!)) &&
-      !hasSucceeded(seen.calls[0]!)
-    )
-      return false;
+    if (!hasSucceeded(seen.calls[0]!)) return false;
     await noteAgreement({ experiment, seen }, context, tried);
-    tried.compared = seen.probes
-      .filter(hasSucceeded)
-      .flatMap(({ servedBy }) => lab.entries.get(servedBy!) ?? []);
+    tried.omissions.push(...unrelated.map((f): Omission => ({ reason: 'unrelated', path: [f] })));
+    const servers = distinctBy(seen.probes.filter(hasSucceeded).map(({ servedBy }) => servedBy));
+    tried.compared = servers
+      .flatMap((id) => lab.entries.get(id!) ?? [])
+      .filter((entry, at, all) => all.indexOf(entry) < at);
     // What a replica has learnt of this write would outlast an undo.
     const isChanged = (before: Call) =>
       replicaOf(before.operation) !== undefined &&

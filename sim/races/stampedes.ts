@@ -23,7 +23,7 @@ import {
 import { type Lab, unlessAbandoned } from './lab.ts';
 import { kindOfLoad, loadsBeyond, loadsOf } from './loads.ts';
 import { distinctBy, duplicateOf } from './moves.ts';
-import type { SearchContext, Suspect, TriedItem } from './search.ts';
+import type { SearchContext, TriedItem } from './search.ts';
 import type { TestedSystem } from './system.ts';
 import { namesOf, roughly } from './violation.ts';
 
@@ -32,7 +32,7 @@ export interface CachedRead {
   /** It names the machine to which it is sent. */
   readonly move: ClientMove;
   /** What it does when it finds the entry. Absent if that is not known. */
-  readonly hit?: Call | undefined;
+  readonly hit?: Call;
 }
 
 /** The usual lifetimes of entries, in seconds. A burst comes just after each, since a cache may treat an entry that has only just expired in another way. */
@@ -41,14 +41,16 @@ const lifetimes = [
   ...[1, 1.5, 2, 3, 5, 10, 15, 20, 30, 60, 120, 360, 720, 1440].map((minutes) => minutes * 60),
 ];
 const marginUs = 20_000;
+const rateWindowUs = 61_000_000;
 /** A load that follows the response gets so long. */
 const lateLoadUs = 1_000_000;
 /** Three requests fit side by side in a report. */
 const sizes = { small: 3, cold: 12 };
 
-/** The loads that several calls have made on one machine, in groups of the same kind. */
-function repeatedLoads(calls: readonly Call[], loadsIn: (call: Call) => readonly Access[]): Access[][] {
-  const groups = groupBy(calls.flatMap(loadsIn), (load) => `${load.host} ${kindOfLoad(load)}`);
+/** The loads beyond those of a hit that several calls have made on one machine, in groups of the same kind. */
+function repeatedLoads(calls: readonly Call[], hit: Call): Access[][] {
+  const misses = calls.flatMap((call) => loadsBeyond(call, hit));
+  const groups = groupBy(misses, (load) => `${load.host} ${kindOfLoad(load)}`);
   return [...groups.values()].filter((loads) => new Set(loads.map(({ task }) => task.operation)).size > 1);
 }
 
@@ -66,91 +68,132 @@ export const isCacheBurst = (round: Round, { support }: TestedSystem): boolean =
   isBurst(round) && support.isRead(round[0]!) && replicaOf(round[0]!) !== undefined;
 
 /** Follows one read through its bursts. */
-interface Watched extends CachedRead {
-  /** When its first burst has ended, and what that has loaded. */
-  readonly filledUs: number;
-  readonly loaded: readonly string[];
-  /** The later bursts. Their footprints may still grow. */
-  readonly bursts: Call[][];
+interface Watched extends Required<CachedRead> {
+  readonly cold: readonly Call[];
+  /** One for each lifetime so far. Their footprints may still grow. */
+  readonly later: Call[][];
 }
+
+const isServed = (burst: readonly Call[]): boolean => burst.filter(hasSucceeded).length > 1;
+const kindsLoadedBy = (calls: readonly Call[], { hit }: Watched): string[] =>
+  calls.flatMap((call) => loadsBeyond(call, hit)).map(kindOfLoad);
+const beginUsOf = ([first]: readonly Call[]): number => first!.operation.callUs!;
+const endUsOf = (calls: readonly Call[]): number =>
+  Math.max(...calls.map(({ operation }) => operation.returnUs ?? 0));
+const dueUsOf = ({ cold, later }: Watched): number =>
+  endUsOf(cold) + lifetimes[later.length]! * 1e6 + marginUs;
 
 /**
  * Sends a burst of each read to a system that has just started, and then again after each of the usual lifetimes, until it loads once more.
  * All of that takes one world, so a cache that several reads share is tried with the first of them.
  * @throws WorldEnded the system cannot be simulated
  */
-export async function tryStampedes(item: AgendaItem, { lab, system }: SearchContext): Promise<TriedItem> {
-  system.announce(`looking for stampedes in ${item.name}`);
-  const caches: NonNullable<TriedItem['caches']> = {};
-  const suspects: Suspect[] = [];
-  const burst = ({ move }: CachedRead, size: number, number: number) =>
-    burstOf(move, size, system.support.requests, number);
-  const missesOf =
-    ({ hit }: CachedRead) =>
-    (call: Call) =>
-      loadsBeyond(call, hit);
-  /** @param restUs the time since the entry was filled, unless it is cold */
-  const isStampede = (read: CachedRead, calls: readonly Call[], restUs?: number) => {
-    const loads = repeatedLoads(calls, missesOf(read)).flat();
+export async function tryStampedes(item: AgendaItem, context: SearchContext): Promise<TriedItem> {
+  context.system.announce(`looking for stampedes in ${item.name}`);
+  const search = new StampedeSearch(item, context);
+  if (!(await unlessAbandoned(search.run().then(() => true))))
+    search.tried.omissions.push({ reason: 'abandoned', path: [item.name] });
+  await context.lab.close();
+  return search.tried;
+}
+
+class StampedeSearch {
+  readonly tried: TriedItem = {
+    collisions: 0,
+    faults: 0,
+    suspects: [],
+    omissions: [],
+    isCutShort: false,
+    caches: {},
+  };
+  readonly #item: AgendaItem;
+  readonly #context: SearchContext;
+  #beginUs = 0;
+
+  constructor(item: AgendaItem, context: SearchContext) {
+    this.#item = item;
+    this.#context = context;
+  }
+
+  async run(): Promise<void> {
+    const { lab } = this.#context;
+    const reads: Required<CachedRead>[] = [];
+    for (const { move, hit } of this.#item.cachedReads!)
+      reads.push({ move, hit: hit ?? (await this.#hitOf(move)) });
+    await lab.close();
+    [, this.#beginUs] = (await lab.observe(this.#experimentOf([]))).periodUs;
+    let watched: Watched[] = [];
+    for (const read of reads) {
+      let cold = await lab.sendAt(0, this.#burstOf(read, sizes.cold));
+      // The bursts of other reads may have used up a rate limit.
+      if (cold !== undefined && !cold.some(hasSucceeded))
+        cold = await lab.sendAt(
+          endUsOf(cold) + rateWindowUs,
+          this.#burstOf(read, sizes.cold, lifetimes.length + 1),
+        );
+      if (cold !== undefined && isServed(cold)) watched.push({ ...read, cold, later: [] });
+      else this.tried.omissions.push({ reason: 'refusal', path: [read.move.f] });
+    }
+    for (;;) {
+      watched = watched.filter((read) => !this.#isSettled(read));
+      const [next] = watched
+        .filter(({ later }) => later.length < lifetimes.length)
+        .sort((left, right) => dueUsOf(left) - dueUsOf(right));
+      const calls =
+        next && (await lab.sendAt(dueUsOf(next), this.#burstOf(next, sizes.small, next.later.length + 1)));
+      if (calls === undefined) break;
+      next!.later.push(calls);
+    }
+    if (watched.length > 0) await lab.sendAt(0, [], lateLoadUs);
+    for (const read of watched) this.#isSettled(read);
+  }
+
+  async #hitOf(move: ClientMove): Promise<Call> {
+    const twice = this.#experimentOf([move, duplicateOf(move)]);
+    return (await this.#context.lab.observe(twice, { order: [0, 1] })).calls[1]!;
+  }
+
+  #experimentOf(round: Round, fill: readonly Round[] = []): Experiment {
+    return { state: [...this.#item.state, ...fill], round, probes: [], settleUs: 0 };
+  }
+
+  #burstOf({ move }: CachedRead, size: number, number = 0): Round {
+    return burstOf(move, size, this.#context.system.support.requests, number);
+  }
+
+  /** Notes what the bursts of a read have shown so far, and returns whether later ones would show nothing more. */
+  #isSettled(read: Watched): boolean {
+    const { move, cold, later } = read;
+    const served = later.filter(isServed);
+    const [loaded, reloaded] = [kindsLoadedBy(cold, read), kindsLoadedBy(served.flat(), read)];
+    // An entry that was there from the beginning has aged since then.
+    const filledUs = loaded.length > 0 ? beginUsOf(cold) : this.#beginUs;
+    const isSettled =
+      this.#suspect(read, cold) ||
+      later.some((calls) => this.#suspect(read, calls, beginUsOf(calls) - filledUs + marginUs)) ||
+      (reloaded.length > 0 && loaded.every((kind) => reloaded.includes(kind)));
+    if (isSettled || loaded.length > 0)
+      this.tried.caches![move.f] = isSettled ? {} : { lastedUs: beginUsOf(served.at(-1) ?? cold) - filledUs };
+    return isSettled;
+  }
+
+  /**
+   * Returns whether a burst has repeated a load.
+   * @param restUs the time since the entry was filled, unless it is cold
+   */
+  #suspect(read: Watched, calls: readonly Call[], restUs?: number): boolean {
+    const loads = repeatedLoads(calls, read.hit).flat();
     const fill = restUs === undefined ? [] : [[{ ...duplicateOf(read.move, 'w'), restUs }]];
     for (const size of loads.length === 0 ? [] : new Set([sizes.small, calls.length]))
-      suspects.push({
-        experiment: { state: [...item.state, ...fill], round: burst(read, size, 0), probes: [], settleUs: 0 },
-        cause: stampedeCause(calls[0]!, loads, lab.entries),
+      this.tried.suspects.push({
+        experiment: this.#experimentOf(this.#burstOf(read, size), fill),
+        cause: stampedeCause(calls[0]!, loads, this.#context.lab.entries),
         culprit: read.move.f,
         mayFade: false,
         routine: [],
       });
     return loads.length > 0;
-  };
-
-  const search = async () => {
-    await lab.close();
-    const [, beginUs] = (await lab.observe({ state: item.state, round: [], probes: [], settleUs: 0 }))
-      .periodUs;
-    let watched: Watched[] = [];
-    for (const read of item.cachedReads!) {
-      const calls = await lab.sendAt(0, burst(read, sizes.cold, 0));
-      if (calls === undefined) return;
-      const loaded = distinctBy(calls.flatMap(missesOf(read)).map(kindOfLoad));
-      if (loaded.length > 0) caches[read.move.f] = { waitedUs: 0, hasExpired: false };
-      const endUs = Math.max(...calls.map(({ operation }) => operation.returnUs ?? 0));
-      if (!isStampede(read, calls) && calls.some(hasSucceeded))
-        watched.push({ ...read, filledUs: endUs, loaded, bursts: [] });
-    }
-    const isSettled = (read: Watched) => {
-      const { move, filledUs, loaded, bursts } = read;
-      const reloaded = bursts.flat().flatMap(missesOf(read)).map(kindOfLoad);
-      const hasExpired = reloaded.length > 0 && loaded.every((kind) => reloaded.includes(kind));
-      const lastUs = bursts.findLast((calls) => calls.some(hasSucceeded))?.[0]?.operation.callUs ?? filledUs;
-      if (move.f in caches || hasExpired) caches[move.f] = { waitedUs: lastUs - filledUs, hasExpired };
-      // An entry that was there from the beginning has aged since then.
-      const restUsOf = ([first]: Call[]) =>
-        first!.operation.callUs! - (loaded.length > 0 ? filledUs : beginUs);
-      return (
-        bursts.some((calls) => isStampede(read, calls, restUsOf(calls) + marginUs)) ||
-        hasExpired ||
-        bursts.at(-1)?.some(hasSucceeded) === false
-      );
-    };
-    const dueUsOf = ({ filledUs, bursts }: Watched) => filledUs + lifetimes[bursts.length]! * 1e6 + marginUs;
-    for (;;) {
-      watched = watched.filter((read) => !isSettled(read));
-      const [next] = watched
-        .filter(({ bursts }) => bursts.length < lifetimes.length)
-        .sort((left, right) => dueUsOf(left) - dueUsOf(right));
-      const calls =
-        next && (await lab.sendAt(dueUsOf(next), burst(next, sizes.small, next.bursts.length + 1)));
-      if (calls === undefined) break;
-      next!.bursts.push(calls);
-    }
-    if (watched.length > 0) await lab.sendAt(0, [], lateLoadUs);
-    for (const read of watched) isSettled(read);
-  };
-  const isFinished = await unlessAbandoned(search().then(() => true));
-  await lab.close();
-  const omissions = isFinished ? [] : [{ reason: 'abandoned', path: [item.name] } as const];
-  return { collisions: 0, faults: 0, suspects, omissions, isCutShort: false, caches };
+  }
 }
 
 /**
@@ -167,7 +210,7 @@ export function stampedeViolation(
     among.flatMap(loadsOf).filter((load) => kindOfLoad(load) === kind).length;
   const hit = usual.at(-1)!;
   const shared = hasSucceeded(hit) ? loadsBeyond(usual[0]!, hit).map(kindOfLoad) : [];
-  const groups = repeatedLoads(calls, (call) => loadsBeyond(call, hit)).filter(([load]) => {
+  const groups = repeatedLoads(calls, hit).filter(([load]) => {
     const kind = kindOfLoad(load!);
     const onHost = calls.filter(({ footprint }) => footprint.some(({ host }) => host === load!.host));
     return shared.includes(kind) && countOf(kind, onHost) > countOf(kind, usual);

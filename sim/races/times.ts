@@ -30,6 +30,8 @@ function timeOf(value: unknown): number {
   return Date.UTC(y!, mo! - 1, d, h, mi) + 1000 * s! - zoneMs;
 }
 
+export const isTime = (value: unknown): boolean => !Number.isNaN(timeOf(value));
+
 interface Distance {
   readonly field: FieldPath;
   readonly value: unknown;

@@ -139,10 +139,10 @@ export interface RaceCoverage {
   /** The entries of the programs whose replicas this part has compared after a write. */
   readonly compared: readonly string[];
   /**
-   * For each read that this part has found to use a cache, and has sent in bursts: for how long it has followed the entry, in microseconds,
-   * and whether the entry has expired in that time.
+   * The reads that this part has found to use a cache, and has tried for stampedes. If it has not seen the entry expire, `lastedUs` says
+   * for how long it has waited.
    */
-  readonly caches: Readonly<Record<string, { readonly waitedUs: number; readonly hasExpired: boolean }>>;
+  readonly caches: Readonly<Record<string, { readonly lastedUs?: number }>>;
   /** The writes for which no state was found in which they succeed. */
   readonly unreached: readonly string[];
   /** The requests that this part could not undo, so that each experiment with them began with a fresh start. */
@@ -167,7 +167,8 @@ export interface Omission {
    *
    * Because of evidence:
    * - `varying`: a field differs between runs of the same serial order, or holds the ids of new things.
-   * - `replica`: a field differs between replicas, but does so without a write, too, or is only there after one.
+   * - `replica`: a field differs between replicas, and nothing shows that a write is the cause.
+   * - `unrelated`: a read has not gone to each replica after a write that does not seem to concern it.
    * - `ambient`: a table, key or file changes without any request.
    * - `dead`: a read has put an entry that expires into a cache, and no longer looks it up.
    * - `routine`: reads change this, too, so a request that was refused or met a fault may have. The path is an entry for `ignore`.
@@ -192,6 +193,7 @@ export interface Omission {
     | 'partial'
     | 'varying'
     | 'replica'
+    | 'unrelated'
     | 'ambient'
     | 'dead'
     | 'routine'

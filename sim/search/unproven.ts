@@ -1,4 +1,5 @@
 /** What the runs of a sweep must have shown, all together, before it can pass. */
+import { replicaOf } from '../races/experiment.ts';
 import { sumOfCounts } from '../run/observing/exercised.ts';
 import type { KindCounts, Outcome } from '../run/outcome.ts';
 import type { Scenario } from '../scenario/index.ts';
@@ -46,7 +47,9 @@ function outdated(
 ): SweepReason[] {
   if (faults.length > 0 || outcomes.length < 2) return [];
   const racing = script
-    .filter(({ interrupt }, at) => interrupt !== undefined || script[at + 1]?.overlaps)
+    .filter(
+      (move, at) => move.interrupt !== undefined || script[at + 1]?.overlaps || replicaOf(move) !== undefined,
+    )
     .map(({ f }) => f);
   return [...new Set(racing)].flatMap((f) => {
     const counts = outcomes.flatMap(({ exercised }) => exercised?.kinds[f] ?? []);

@@ -33,7 +33,7 @@ function scenarioOf(
     let cached;
     const load = () => fs.readFile('/price', 'utf8').then(JSON.parse, () => ({ price: 0 }));
     const store = async (data, draft = '/' + Math.random()) => fs.writeFile(draft, JSON.stringify(data)).then(() => fs.rename(draft, '/price'));
-    const ask = async () => (await fetch('http://rates/today')).json();
+    const ask = () => sleep(200).then(async () => (await fetch('http://rates/today')).json());
     const tell = (news = {}) => Promise.all(['api1', 'api2'].map((host) => fetch('http://' + host + '/news', { method: 'POST', body: JSON.stringify(news) })));
     let hear = () => void (cached = undefined);
     ${start}
@@ -126,7 +126,7 @@ const cases: Readonly<Record<string, [Service, report: RegExp]>> = {
   'a cache that is filled at the start': [
     {
       ...onlyReads,
-      start: 'await sleep(200); cached = await ask(); let until = Date.now() + 3_600_000;',
+      start: 'cached = await ask(); let until = Date.now() + 3_600_000;',
       read: expiring(3_600_000, 'bug ? await ask() : ask()'),
     },
     /Cache stampede: when three GET \/price arrived together 1h after/,
@@ -169,6 +169,15 @@ test('responses that name their replica are no race, and a pass lists that field
   expect(await linesAfter(scenario)).toContain('reads from each replica of api after a write');
 });
 
+test('a read that uses up what it shows is no stale replica', async () => {
+  const read = "return fs.rename('/price', '/seen').then(() => fs.readFile('/seen', 'utf8'), () => ({}));";
+  const { findings } = await check(
+    scenarioOf({ read, write: 'await store(body);', workload: { clients: 1 } }),
+    { seeds: 1, twice: false, jobs: 0 },
+  );
+  expect(findings).toEqual([]);
+});
+
 test('a pass says which entries it has not seen expire', async () => {
   expect(await linesAfter(scenarioOf({ ...onlyReads, read: 'return (cached ??= ask());' }))).toMatch(
     /stampedes in the cache behind show\nnot covered: the expiry of entries that lasted 1d \(show\)/,
@@ -205,7 +214,7 @@ describe('with a model', () => {
 describe('a write that stores what is there', () => {
   const service = {
     count: 1,
-    start: 'await store({ price: 1, at: 0 });',
+    start: 'await store({ price: 1, at: Date.now() });',
     read: 'return load();',
     write: 'await store({ ...body, at: Date.now() });',
   };

@@ -1,6 +1,6 @@
 /** Which differences between the answers of two replicas are findings. */
 import { expect, test } from 'vitest';
-import { judgeAgreement } from '../../sim/races/agreement.ts';
+import { judgeAgreement, withStaleLast } from '../../sim/races/agreement.ts';
 import type { Call } from '../../sim/races/experiment.ts';
 import { call, row, seen } from './observations.ts';
 
@@ -18,11 +18,16 @@ const readsOf = (answers: readonly Answer[]): Call[] =>
 const twice = (...answers: Answer[]) => [...answers, ...answers];
 
 /** The write stores the price 7. Each control is a list of answers without it. */
-function verdictOf(after: readonly Answer[], controls: readonly Answer[][], ignore: string[] = []): string {
+function verdictOf(
+  after: readonly Answer[],
+  controls: readonly Answer[][],
+  { ignore = [], onOneReplica }: { ignore?: string[]; onOneReplica?: Answer[] } = {},
+): string {
+  const observed = (answers: Answer[]) => seen([], [], { probes: readsOf(answers) });
   const stored = [row('product', { price: 5 }, { price: 7 })];
   const { unexplained, omissions } = judgeAgreement(
-    seen([call(204)], stored, { probes: readsOf(after) }),
-    controls.map((answers) => seen([], [], { probes: readsOf(answers) })),
+    seen([call(204, undefined, { body: { price: 7 } })], stored, { probes: readsOf(after) }),
+    { controls: controls.map(observed), onOneReplica: onOneReplica && observed(onOneReplica) },
     { consistency: 'relaxed', ignore },
   );
   return [
@@ -67,7 +72,22 @@ test.each<[string, Answer[], Answer[][], string]>([
     'replica *,by',
   ],
   ['a follower that always refuses', twice(fresh, 409), [twice(old, 409)], 'replica (status)'],
-  ['a replica that is throttled', twice(fresh, 429), [unchanged], ''],
+  ['a replica that is throttled', twice(fresh, 429), [unchanged], 'refusal, refusal'],
+  ['a replica that fails', twice(fresh, 500), [unchanged], 'stale status'],
+  ['a value that was stale before', twice(fresh, old), [twice({ price: 6 }, old)], 'stale price'],
+  ['a thing that one replica has never found', twice(fresh, 404), [twice(old, 404)], 'stale status'],
+  [
+    'a page with a nonce and an old total',
+    ['$70 a', '$50 b', '$70 c', '$50 d'],
+    [['$50 e', '$50 f', '$50 g', '$50 h']],
+    'stale',
+  ],
+  [
+    'a page with only a nonce',
+    ['$70 a', '$70 b', '$70 c', '$70 d'],
+    [['$50 e', '$50 f', '$50 g', '$50 h']],
+    'replica',
+  ],
   [
     'a flag that says whether the cache was hit',
     [{ hit: false }, { hit: true }, { hit: true }, { hit: true }],
@@ -85,5 +105,24 @@ test.each<[string, Answer[], Answer[][], string]>([
 });
 
 test('an ignored field is not compared', () => {
-  expect(verdictOf(twice(fresh, old), [unchanged], ['show.price'])).toBe('');
+  expect(verdictOf(twice(fresh, old), [unchanged], { ignore: ['show.price'] })).toBe('');
+});
+
+test('a message that is only shown once is not stale on the replica that is asked second', () => {
+  const once = [[fresh], [], [], []];
+  expect(verdictOf(once, [twice([], [])], { onOneReplica: once })).toBe('varying *');
+  expect(verdictOf(twice([fresh], []), [twice([], [])], { onOneReplica: twice([fresh], [fresh]) })).toBe(
+    'stale *',
+  );
+});
+
+test('a report blames the replica that still has the old answer, even if it has received the write', () => {
+  const declarations = { consistency: 'relaxed', ignore: [] } as const;
+  const after = seen([call(204)], [], { probes: readsOf(twice(old, fresh)) });
+  const control = seen([], [], { probes: readsOf(unchanged) });
+  const [found] = judgeAgreement(after, { controls: [control] }, declarations).unexplained;
+  expect(withStaleLast(found!, after, control, declarations)).toMatchObject({
+    calls: [after.probes[1], after.probes[0]],
+    mismatch: { serial: 7, observed: 5 },
+  });
 });

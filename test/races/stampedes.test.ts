@@ -1,5 +1,7 @@
 /** Which bursts of reads are stampedes. */
 import { expect, test } from 'vitest';
+import type { Call } from '../../sim/races/experiment.ts';
+import { isRemembered } from '../../sim/races/loads.ts';
 import { stampedeViolation } from '../../sim/races/stampedes.ts';
 import { access, call, seen } from './observations.ts';
 
@@ -50,4 +52,19 @@ test.each<[string, string[][], string[][], string | undefined]>([
   expect(stampedeViolation(readsOf(...together), readsOf(...inTurn), new Map())?.cause).toEqual(
     source && { name: `cache stampede in GET / on ${source}`, kind: 'cache stampede', severity: 'warning' },
   );
+});
+
+test.each<[string, string[], string[], boolean]>([
+  ['a read without any access', [], [], true],
+  ['a cache in memory', [...session, ...load], session, true],
+  [
+    'a cache in memory, behind a rate limit',
+    ['r cache/rate', 'w cache/rate', ...viaRedis],
+    ['r cache/rate', 'w cache/rate'],
+    true,
+  ],
+  ['a cache in Redis', viaRedis, ['r cache/price'], false],
+  ['a new connection', ['r db/pg_type', ...load], load, false],
+])('%s: its answer is remembered, or it is not', (_, first, repeated, expected) => {
+  expect(isRemembered(...(readsOf(first, repeated).calls as [Call, Call]))).toBe(expected);
 });

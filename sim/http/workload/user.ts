@@ -212,11 +212,12 @@ export class User {
       const operation = operationOf(recorded, request);
       const replicas = this.#choice && { choice: this.#choice, servers: this.#context.servers };
       const { replica } = described;
+      const machineFor = ({ host: name }: URL) => (name === new URL(outgoing.url).host ? replica : undefined);
       const usual = this.sender({ jar });
       const sender = {
         ...usual,
         timeoutMs: usual.timeoutMs * (invocation.patience ?? 1),
-        ...(replica === undefined ? replicas && { replicas } : { machineFor: () => replica }),
+        ...(replica === undefined ? replicas && { replicas } : { machineFor }),
       };
       const received = await sendWithRetries(
         { operation: label, ...sender },
