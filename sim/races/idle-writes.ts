@@ -61,7 +61,9 @@ export function idleFieldsOf(
   const keys = namedValuesIn(changes.map(({ key }) => key)).map(({ key }) => key);
   const sent = namedValuesIn(call.body).filter(({ key }) => !keys.includes(key));
   const stored = sent.filter(({ key }) => present.includes(key));
-  // An update that has found its row and left it as it was shows that, too.
-  const fields = stored.length === 0 && changed.length === 0 && updated.length > 0 ? sent : stored;
+  // An update that has found its row and left it as it was is evidence enough. Otherwise, a field that is new may be the point, as a password is.
+  const isNoOp = changed.length === 0 && updated.length > 0;
+  if (stored.length < sent.length && !isNoOp) return undefined;
+  const fields = stored.length > 0 ? stored : sent;
   return fields.length === 0 ? undefined : [...new Set(fields.map(({ name }) => name))];
 }

@@ -17,6 +17,12 @@ test.each<[string, object, (run: number) => Change[], string[] | undefined]>([
   ['a time moves on', { id: 1, theme: 'dark' }, (run) => [updated({ at: timeIn(run) })], ['theme']],
   ['a log gets a line', { theme: 'dark' }, () => [added('audit')], ['theme']],
   ['the cache is filled', { theme: 'dark' }, () => [entry], ['theme']],
+  [
+    'a login notes its time',
+    { theme: 'dark', password: 'x' },
+    (run) => [updated({ at: timeIn(run) })],
+    undefined,
+  ],
   ['the value changes', { theme: 'light' }, () => [updated({ theme: 'light' })], undefined],
   ['a table that is read gets a row', { theme: 'dark' }, () => [added('orders')], undefined],
   ['a fixed time is stored', { theme: 'dark' }, () => [updated({ at: timeIn(0) })], undefined],
