@@ -31,6 +31,7 @@ const programs = [
   'test/protocols/raft/properties.test.ts',
   'test/scenario/fuzz.test.ts',
   'test/services/machines.test.ts',
+  'test/services/inside-stores.test.ts',
   'test/services/server.test.ts',
   'test/services/changes.test.ts',
   'test/services/real-machine.test.ts',

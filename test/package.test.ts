@@ -144,7 +144,7 @@ describe('in an empty project', () => {
       'sim',
     ]);
     // It is compiled on first use.
-    for (const name of ['real/preload.c', 'real/preload.h', 'postgres/hooks.c'])
+    for (const name of ['real/preload.c', 'real/preload.h', 'postgres/hooks.c', 'redis/module.c'])
       expect(files).toContain(join('sim', 'services', name));
     expect(files.filter((name) => /^(?!examples).*(?<!\.d)\.ts$/.test(name))).toEqual([]);
     for (const name of ['guides/agents.md', 'races/lost-update.md'])

@@ -93,7 +93,7 @@ function Timeline({ table: { columns, rows } }: Props) {
 }
 
 function Cell({
-  row: { kind, text, outcome, where, mark, isWrong, isFailure },
+  row: { kind, text, outcome, effects = [], where, mark, isWrong, isFailure },
 }: {
   readonly row: RequestRow;
 }) {
@@ -103,6 +103,11 @@ function Cell({
       {mark !== undefined && <span class="number">{mark}</span>}
       <code>{text}</code>
       {outcome && <samp>{outcome}</samp>}
+      {effects.map((effect, at) => (
+        <samp key={at} class="effect">
+          ↳ {effect}
+        </samp>
+      ))}
       {isWrong && <em> This never happens when requests run one at a time.</em>}
     </div>
   );

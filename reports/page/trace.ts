@@ -151,6 +151,8 @@ export function marksOf(event: TraceEvent): DiagramMark[] {
     case 'log':
       return [{ host: event.host, sign: event.type }];
     case 'statement':
+    case 'expiry':
+    case 'push':
       return [{ host: event.host, sign: 'log' }];
     case 'operation':
       return [{ host: event.host, sign: event.stage === 'invoke' ? 'call' : signOfEnd(event.stage) }];

@@ -15,6 +15,7 @@ import { answerText, invocationText, stepText } from '../words/counterexample.ts
 import { locationText } from '../words/locations.ts';
 import { remedies } from '../words/patterns.ts';
 import { briefly, outcomeText, placeText, queryText } from '../words/statements.ts';
+import { effectTexts } from '../words/stores.ts';
 import { valueText } from '../words/values.ts';
 
 export interface RequestTable {
@@ -57,10 +58,13 @@ export interface RequestRow {
   readonly atUs: number;
   /** Absent for faults, logs and other requests, which take the whole width. */
   readonly column?: number;
-  readonly kind: 'statement' | 'response' | 'other';
+  /** `store`: what a store has done by itself, such as expiring a key or delivering a message. */
+  readonly kind: 'statement' | 'response' | 'store' | 'other';
   readonly text: string;
   /** What follows the text: `→ UPDATE 1`. */
   readonly outcome?: string;
+  /** What a statement has done inside its store, a line for each: the writes of its script, and who has missed its message. */
+  readonly effects?: readonly string[];
   readonly where?: SourceLocation | undefined;
   readonly mark?: number;
   /** Whether no serial order gives this answer. */
@@ -198,7 +202,7 @@ export function requestTable({ counterexample, sources = {}, guide }: Explainabl
           }
         : {
             atUs,
-            kind: 'other',
+            kind: step.type === 'event' && ['expiry', 'push'].includes(step.event.type) ? 'store' : 'other',
             isFailure: step.type === 'event' && ['kill', 'fault', 'halt'].includes(step.event.type),
             text:
               withShortTokens(stepText(step, false)) +
@@ -214,6 +218,7 @@ export function requestTable({ counterexample, sources = {}, guide }: Explainabl
     );
     const mark = marked.findIndex(([key]) => key === markOf(step)) + 1;
     const text = `${isElsewhere ? `${placeText(statement)}: ` : ''}${withShortTokens(queryText(brief))}`;
+    const effects = effectTexts(statement, step.type === 'event' ? step.missed : undefined);
     return {
       atUs,
       column,
@@ -221,6 +226,7 @@ export function requestTable({ counterexample, sources = {}, guide }: Explainabl
       isFailure: (statement.isError ?? statement.unanswered) !== undefined,
       text,
       outcome: withShortTokens(outcomeText(brief)),
+      ...(effects.length > 0 && { effects: effects.map(withShortTokens) }),
       // Transaction control usually comes from a helper, whose line is not informative.
       where:
         statement.syntax?.command === 'begin' || statement.syntax?.command === 'end'

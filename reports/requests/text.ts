@@ -53,13 +53,25 @@ function timeline({ columns, rows }: RequestTable, style: Style): string[] {
       );
   const linesOf = (row: RequestRow): string[] => {
     const paint = row.isWrong ? palette.bad : row.mark ? palette.doubt : (text: string) => text;
-    if (row.column !== undefined && areSideBySide)
-      return beside(
-        columns.map((_, at) => (at === row.column ? folded(cellText(row), share) : [])),
-        paint,
-      );
+    const effects = (row.effects ?? []).map((effect) => `${isAscii ? '+' : '↳'} ${effect}`);
+    const below = (width: number) =>
+      effects.flatMap((effect) => folded(effect, width - 2)).map((line) => `  ${line}`);
+    if (row.column !== undefined && areSideBySide) {
+      const inColumn = (lines: string[]) => columns.map((_, at) => (at === row.column ? lines : []));
+      return [
+        ...beside(inColumn(folded(cellText(row), share)), paint),
+        ...beside(inColumn(below(share)), palette.command),
+      ];
+    }
     const text = `${row.column === undefined ? '' : `${columns[row.column]!.name}: `}${cellText(row)}`;
-    return (style.columns === undefined ? [text] : folded(text, whole)).map((line) => paint(line));
+    return [
+      ...(style.columns === undefined ? [text] : folded(text, whole)).map((line) =>
+        row.kind === 'store' ? palette.command(line) : paint(line),
+      ),
+      ...below(style.columns === undefined ? Number.POSITIVE_INFINITY : whole).map((line) =>
+        palette.command(line),
+      ),
+    ];
   };
   const first = rows.find(({ column }) => column !== undefined);
   return rows.flatMap((row) => [

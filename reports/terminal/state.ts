@@ -6,6 +6,7 @@ import { withoutLineBreaks } from '../printable.ts';
 import { type Style, wrapped } from '../style.ts';
 import { exitText, killText } from '../words/counterexample.ts';
 import { sessionText, statementText } from '../words/statements.ts';
+import { effectTexts, expiryText, pushEventText } from '../words/stores.ts';
 
 /** Longer values are cut. */
 const valueMax = 120;
@@ -149,7 +150,11 @@ export function lifeText(event: TraceEvent): string | undefined {
     case 'log':
       return printedText(event) ?? event.name + fieldsText(event.fields);
     case 'statement':
-      return `${sessionText(event)}: ${statementText(event)}`;
+      return [`${sessionText(event)}: ${statementText(event)}`, ...effectTexts(event)].join('; ');
+    case 'expiry':
+      return expiryText(event);
+    case 'push':
+      return pushEventText(event);
     case 'boot':
       return `started (incarnation ${event.incarnation})`;
     case 'kill':

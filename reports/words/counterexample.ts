@@ -4,13 +4,14 @@ import { counted, span } from '../numbers.ts';
 import { faultBegan, faultEnded, listed } from './faults.ts';
 import { bytesText, fieldsText, lossTexts, messageText } from './messages.ts';
 import { briefly, sessionText, statementText } from './statements.ts';
+import { effectTexts, expiryText, pushText } from './stores.ts';
 import { valueText } from './values.ts';
 
 /** @param isOverlapping of an operation: see `operationText` */
 export function stepText(step: CounterexampleStep, isOverlapping = true): string {
   switch (step.type) {
     case 'event':
-      return eventText(step.event, step.boot && backText(step.boot.atUs - step.atUs));
+      return eventText(step);
     case 'recovery':
       return recoveryText(step);
     case 'packet':
@@ -22,8 +23,9 @@ export function stepText(step: CounterexampleStep, isOverlapping = true): string
   }
 }
 
-/** @param back when the machine restarted, if it did */
-function eventText(event: Extract<CounterexampleStep, { type: 'event' }>['event'], back?: string): string {
+function eventText(step: Extract<CounterexampleStep, { type: 'event' }>): string {
+  const { event, boot, copies, missed } = step;
+  const back = boot && backText(boot.atUs - step.atUs);
   switch (event.type) {
     case 'fault':
       return faultBegan(event);
@@ -36,7 +38,13 @@ function eventText(event: Extract<CounterexampleStep, { type: 'event' }>['event'
     case 'boot':
       return `${event.host} restarted`;
     case 'statement':
-      return `${sessionText(event)}: ${statementText(briefly(event))}`;
+      return [`${sessionText(event)}: ${statementText(briefly(event))}`, ...effectTexts(event, missed)].join(
+        '; ',
+      );
+    case 'expiry':
+      return `${event.host}: ${expiryText(event)}`;
+    case 'push':
+      return pushText(event, copies);
     case 'log':
       return `${event.host}: ${logText(event)}`;
   }

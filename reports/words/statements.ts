@@ -25,8 +25,10 @@ export function outcomeText(statement: TraceEventOf<'statement'>): string {
   if (unanswered !== undefined)
     return `… never returns${unanswered.isForgotten ? `: ${host} has forgotten the connection` : ''}`;
   if (stage === 'wait') return '… waits';
-  if (result === undefined || result.toLowerCase() === text.toLowerCase().replace(/\s*;$/, '')) return '';
-  return `→ ${cut(result)}${overlapsFromUs === undefined ? '' : `, running since ${moment(overlapsFromUs)}`}`;
+  if (result === undefined) return '';
+  const isEcho = result.toLowerCase() === text.toLowerCase().replace(/\s*;$/, '');
+  if (overlapsFromUs === undefined) return isEcho ? '' : `→ ${cut(result)}`;
+  return `→ ${isEcho ? 'done' : cut(result)}, running since ${moment(overlapsFromUs)}`;
 }
 
 /** Longer statements were probably generated. */

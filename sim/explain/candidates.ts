@@ -12,7 +12,12 @@ export type CounterexampleStep = { readonly atUs: number } & (
       readonly type: 'event';
       /** Of a statement that has a part in the violation. */
       readonly role?: StatementRole;
-      readonly event: TraceEventOf<CounterexampleEventType | 'statement'>;
+      /** A push is shown when it is received. It is shown when it is sent only if it had not been received by the violation. */
+      readonly event: TraceEventOf<CounterexampleEventType | 'statement' | 'expiry' | 'push'>;
+      /** For a push: the same contents at the other clients that received them before the next step. */
+      readonly copies?: readonly TraceEventOf<'push'>[];
+      /** For a statement that publishes: whether a message reached no subscriber, and who subscribes only at other times. */
+      readonly missed?: { readonly byAll: boolean; readonly by: readonly string[] };
       /** For a kill or exit: the next start of the program, if there was one before the violation. */
       readonly boot?: TraceEventOf<'boot'>;
     }

@@ -10,6 +10,7 @@ import { raceSteps, staysInRace } from './race.ts';
 import { retryCandidates } from './retries.ts';
 import { type CounterexampleOptions, Scene } from './scene.ts';
 import { statementsAround } from './statements.ts';
+import { withEventsInStores } from './stores.ts';
 
 /** The few steps of a run that explain how a violation happened, as plain data. */
 export interface Counterexample {
@@ -21,7 +22,7 @@ export interface Counterexample {
   readonly pattern?: Pattern;
   /**
    * The steps in chronological order, ending with the violation. There are about 12, plus up to 16 statements executed by
-   * services.
+   * services. With these come the keys of theirs that have expired, and the arrivals of the messages that they have published.
    *
    * For a shrunk run, the steps include every operation and fault, unless there are more than 20 operations or 24 faults. For a
    * cluster, they also include the end of each fault and up to 36 logged events or printed lines. If its machines run programs, they
@@ -70,7 +71,7 @@ export function buildCounterexample(
     isCluster || (scene.isShrunk && processes === undefined && !isAboutRequests)
       ? wholeStory(survivors, others, room, scene)
       : [...survivors, ...choose(others, room)];
-  const chosen = (
+  const chosen =
     evidence?.type === 'serial'
       ? raceSteps(violation, evidence, record.trace, events)
       : evidence?.type === 'hang' || evidence?.type === 'leak'
@@ -79,10 +80,9 @@ export function buildCounterexample(
             ...(isCluster ? withoutStrays(events, scene) : events),
             ...statementsAround(events, scene),
             ...(isCluster ? messageCandidates(events, scene) : []),
-          ]
-  ).sort((left, right) => left.step.atUs - right.step.atUs || left.seq - right.seq);
+          ];
   const { guarantee } = options;
-  const steps = chosen.map(({ step }) => {
+  const steps = withEventsInStores(chosen, scene).map(({ step }) => {
     const where = step.type === 'operation' && record.responseLines?.[step.operation.id ?? ''];
     return where ? { ...step, where } : step;
   });

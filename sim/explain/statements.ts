@@ -15,7 +15,7 @@ const statementsMax = 16;
  * operations in evidence, and the faults that are shown.
  */
 export function statementsAround(chosen: readonly Candidate[], scene: Scene): Candidate[] {
-  const sent = scene.trace.filter((event) => event.type === 'statement');
+  const sent = withoutScriptLoading(scene.trace.filter((event) => event.type === 'statement'));
   const telling = tellingStatements(sent, scene);
   const ofServices = sent.filter(({ connection, unanswered }) => connection !== undefined && !unanswered);
   const others = scene.options.isMissing === true ? withoutRetries(ofServices) : ofServices;
@@ -37,6 +37,15 @@ export function statementsAround(chosen: readonly Candidate[], scene: Scene): Ca
     .sort((left, right) => left.distance - right.distance)
     .slice(0, statementsMax)
     .map(({ event }) => ({ step: { type: 'event', atUs: event.atUs, event }, seq: event.seq, score: 0 }));
+}
+
+/** Clients of Redis try the digest of a script first, and send its text if the server asks for it. Only the second attempt matters. */
+function withoutScriptLoading(sent: Period): Period {
+  const isSentAgain = ({ host, connection, seq }: StatementEvent) =>
+    sent
+      .find((next) => next.seq > seq && next.host === host && next.connection === connection)
+      ?.text.startsWith('EVAL ');
+  return sent.filter((event) => event.errorCode !== 'NOSCRIPT' || !isSentAgain(event));
 }
 
 /** The statements that name the key of the violation, if any do. Of those with the same text and answer, only the first and the last two. */
@@ -181,11 +190,12 @@ function withoutRepetitions(events: readonly StatementEvent[]): StatementEvent[]
     parameters,
     result,
     isError,
+    isIneffective,
     writes,
   }: StatementEvent) => {
     const [key, content] = [`${host} ${connection} ${stage}`, JSON.stringify([text, parameters, result])];
     // A repeated write may be the very bug.
-    const isWrite = writes.some((name) => !name.endsWith('/*'));
+    const isWrite = !isIneffective && writes.some((name) => !name.endsWith('/*'));
     const isSame = following.get(key) === content && (isError === true || !isWrite);
     following.set(key, content);
     return isSame;

@@ -1,7 +1,7 @@
 /** What differs between the kinds of service, whichever engine runs them: their wire protocols and their scripts. */
 
 import type { ServiceSpec } from '../scenario/machines/spec.ts';
-import type { StatementFacts } from '../world/events.ts';
+import type { PushFacts, StatementFacts } from '../world/events.ts';
 import type { Access, AccessOrigin, StatementFootprint } from '../world/programs/accesses.ts';
 
 export interface Dialect {
@@ -78,7 +78,20 @@ export interface Client {
   closed(): void;
 }
 
-export type Statement = Pick<StatementFacts, 'stage' | 'text' | 'parameters' | 'result' | 'isError'>;
+export type Statement = Pick<
+  StatementFacts,
+  | 'stage'
+  | 'text'
+  | 'parameters'
+  | 'result'
+  | 'isError'
+  | 'isIneffective'
+  | 'scriptWrites'
+  | 'published'
+  | 'subscribed'
+>;
+
+export type Push = Pick<PushFacts, 'kind' | 'channel' | 'text'>;
 
 /** Stands for all tables or keys, where it is not known which a statement touches. */
 export const anything = '*';
@@ -107,6 +120,13 @@ export interface StatementListener {
   report(statement: Statement, effect: Effect, offset?: number): void;
   /** Others can now see the change of a statement that has been reported. */
   committed(effect: Effect): void;
+  /**
+   * The server sends something that answers no statement. Called only if `isDetailed`.
+   * @param end where it ends in the stream of the server
+   */
+  pushed(push: Push, end: number): void;
+  /** The commands by which the scripts of a command have just written. Undefined if the server does not tell. */
+  scriptWritesOf(command: readonly Buffer[]): Buffer[][] | undefined;
 }
 
 export interface SentStatement {

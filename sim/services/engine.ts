@@ -40,6 +40,15 @@ export type Activity = 'executing' | 'syncing';
 /** Where skerry's own queries come from. They take no time. */
 export const directAddress = '127.0.0.1';
 
+/**
+ * What a server does beyond what its replies show. The words are a key or a command, as Latin-1; those of a command may be cut short.
+ * `scriptWrites` belongs to the last `scriptBegins`, which is a client's command that may run scripts.
+ */
+export interface ServerNote {
+  readonly kind: 'expired' | 'evicted' | 'scriptBegins' | 'scriptWrites';
+  readonly words: readonly string[];
+}
+
 /** All that a server knows of the world. */
 export interface ServerEnvironment {
   /** Determines the server's random bytes. */
@@ -58,6 +67,8 @@ export interface ServerEnvironment {
   dial(to: Endpoint, connection: ServerConnection): Peer;
   /** The server has ended after `shutDown`. */
   stopped(): void;
+  /** Is called before the replies that follow a note, and must not call the server. The server behaves the same if this is absent. */
+  readonly noted?: ((note: ServerNote) => void) | undefined;
 }
 
 /**

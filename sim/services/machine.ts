@@ -15,6 +15,7 @@ import type { ServiceProgram, World } from '../world/world.ts';
 import { acceptClient, dial, serviceTimeUs, type Wiring } from './connections.ts';
 import { type Dialect, QueryError } from './dialect.ts';
 import { type Instance, type Server, type ServerEnvironment, ServiceError, ServiceLimit } from './engine.ts';
+import { ServerNotes } from './notes.ts';
 import { keptAmong, servedAmong } from './open-connections.ts';
 import { ServiceSession } from './session.ts';
 import type { TrackedService } from './tracked.ts';
@@ -74,6 +75,7 @@ class ServiceMachine implements Service {
   /** Work that tracking sets off in the background takes no time, or its next query would have to wait for it. */
   #isTracking = false;
   readonly #observers: Wiring['observers'] = [];
+  readonly #notes: ServerNotes;
   /** The idle sessions that `query` can use again. */
   #idle: ServiceSession[] = [];
   /** The session that `queryNow` uses. */
@@ -85,6 +87,7 @@ class ServiceMachine implements Service {
     this.#plan = plan;
     this.#machine = machine;
     this.#world = world;
+    this.#notes = new ServerNotes(world, machine.id);
     const { spec, dialect, track } = plan;
     if (track === undefined || spec.replicaOf !== undefined) return;
     const { id } = machine;
@@ -128,7 +131,8 @@ class ServiceMachine implements Service {
         spec,
         dialect,
         observers: this.#observers,
-        lastChange: { atUs: 0 },
+        lastChange: { atUs: 0, replicatedUs: 0 },
+        notes: this.#notes,
         world: this.#world,
         drive: (task) => this.#drive(task),
         served: () => this.#activity++,
@@ -260,6 +264,7 @@ class ServiceMachine implements Service {
             ),
       dial,
       stopped,
+      noted: this.#world.observers.isTraced ? (note) => this.#notes.add(note) : undefined,
     };
   }
 

@@ -7,19 +7,22 @@ import type {
   Decoder,
   Dialect,
   Effect,
+  Push,
   SentStatement,
   SessionState,
   Statement,
   StatementListener,
 } from './dialect.ts';
+import type { ServerNotes } from './notes.ts';
 import { Origins } from './origin.ts';
 
 export interface ObservedServer {
   readonly host: ProcessHost;
   readonly world: World;
   readonly dialect: Dialect;
-  /** When a statement last wrote or committed. Kept only in recorded runs. */
-  readonly lastChange: { atUs: number };
+  /** When a statement last wrote or committed, and when logical replication last sent a change. Kept only in recorded runs. */
+  readonly lastChange: { atUs: number; replicatedUs: number };
+  readonly notes: ServerNotes;
 }
 
 export class ConnectionObserver implements StatementListener {
@@ -106,12 +109,31 @@ export class ConnectionObserver implements StatementListener {
     if (access !== undefined) access.committedUs = this.#server.world.nowUs;
   }
 
+  pushed(push: Push, end: number): void {
+    const { host, world, lastChange } = this.#server;
+    const { client, number: connection } = this;
+    const facts = { service: host.id, client, connection, offset: end, sentUs: world.nowUs, ...push };
+    if (push.kind === 'change') lastChange.replicatedUs = world.nowUs;
+    world.programs.traceInStore('push', host.id, { stage: 'sent', ...facts });
+    const receiver = world.machines[this.socket.to]!.id;
+    this.socket.whenPeerReads(end, () =>
+      world.programs.traceInStore('push', receiver, { stage: 'received', ...facts }),
+    );
+  }
+
+  scriptWritesOf(command: readonly Buffer[]): Buffer[][] | undefined {
+    return this.#server.notes.takeScriptWrites(command);
+  }
+
   #trace(statement: Statement, { origin, isCommit, hasChanged }: Effect, access: Access): void {
     const { task, store, syntax, reads, writes, error } = access;
     const { host, world, lastChange } = this.#server;
     const startUs = this.#startUs;
     const isDone = statement.stage === 'done';
-    const overlaps = isDone && isCommit === undefined && startUs !== undefined && lastChange.atUs > startUs;
+    const { atUs: changedUs, replicatedUs } = lastChange;
+    const followsReplication = (isCommit ?? hasChanged) === true && replicatedUs < world.nowUs;
+    const overlapUs = Math.max(isCommit === undefined ? changedUs : 0, followsReplication ? replicatedUs : 0);
+    const overlaps = isDone && startUs !== undefined && overlapUs > startUs;
     world.programs.traceStatement(host.id, {
       client: this.client,
       connection: this.number,

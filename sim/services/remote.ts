@@ -1,6 +1,14 @@
 /** The traffic between a machine and its `Instance` as plain data, so that it can be recorded, replayed, or sent to another thread. */
 import type { Endpoint } from '../world/sockets/api.ts';
-import type { Activity, Instance, Peer, Server, ServerConnection, ServerEnvironment } from './engine.ts';
+import type {
+  Activity,
+  Instance,
+  Peer,
+  Server,
+  ServerConnection,
+  ServerEnvironment,
+  ServerNote,
+} from './engine.ts';
 
 /** Connections that a server accepts have positive numbers; those that it opens have negative ones. */
 type Request =
@@ -21,6 +29,7 @@ export type ServerEffect =
   | { readonly type: 'dial'; readonly connection: number; readonly to: Endpoint }
   | { readonly type: 'draw'; readonly limit: number }
   | { readonly type: 'duration'; readonly activity: Activity }
+  | { readonly type: 'note'; readonly note: ServerNote }
   | { readonly type: 'stopped' };
 
 /** Carries out an effect, which may lead to further calls. Returns the number for a `draw` or a `duration`. */
@@ -45,6 +54,7 @@ export function instanceOf(open: (apply: Apply) => Remote): Instance {
     if (effect.type === 'draw') return draw(effect.limit);
     if (effect.type === 'duration') return environment!.durationUs(effect.activity);
     if (effect.type === 'stopped') environment!.stopped();
+    else if (effect.type === 'note') environment!.noted?.(effect.note);
     else if (effect.type === 'received') peers.get(effect.connection)?.received(Buffer.from(effect.bytes));
     else if (effect.type === 'closed') peers.get(effect.connection)?.closed();
     else if (effect.type === 'busy') peers.get(effect.connection)?.busy?.(effect.isBusy);
@@ -114,6 +124,8 @@ export function remoteOf(instance: Instance, apply: Apply): Remote {
     return peerOf(connection);
   };
   const stopped = () => void apply({ type: 'stopped' });
+  // Notes are always passed on, so that the same calls have the same effects in a run that is recorded and in one that is not.
+  const noted = (note: ServerNote) => void apply({ type: 'note', note });
   return {
     call(call, environment) {
       switch (call.type) {
@@ -125,7 +137,7 @@ export function remoteOf(instance: Instance, apply: Apply): Remote {
           connections.set(call.connection, server.accept(call.from, peerOf(call.connection)));
           return Number(connections.get(call.connection) !== undefined);
         case 'start':
-          server = instance.start({ ...environment!, choose: draw, durationUs, dial, stopped });
+          server = instance.start({ ...environment!, choose: draw, durationUs, dial, stopped, noted });
           break;
         case 'wipe':
           instance.wipe();

@@ -19,7 +19,7 @@ export class Standalone {
   constructor(
     instance: Instance,
     dialect: Dialect,
-    options: Partial<Pick<ServerEnvironment, 'seed' | 'choose' | 'durationUs' | 'turnMsMax'>> = {},
+    options: Partial<Pick<ServerEnvironment, 'seed' | 'choose' | 'durationUs' | 'turnMsMax' | 'noted'>> = {},
   ) {
     this.#dialect = dialect;
     this.server = instance.start({

@@ -53,7 +53,18 @@ export interface StatementFacts extends StatementFootprint {
   readonly isError?: true;
   /** The code of the error that a service has sent. For Postgres, this is the SQLSTATE. */
   readonly errorCode?: string;
-  /** When the statement began, if it did not have to wait and another connection has written or committed since. */
+  /** Set if a Redis command that can write is not known to have changed anything, like a `SET … NX` that finds its key. */
+  readonly isIneffective?: true;
+  /** The commands by which its Lua scripts have changed keys or published messages, in order. The embedded Redis does not tell. */
+  readonly scriptWrites?: readonly { readonly text: string; readonly keys: readonly string[] }[];
+  /** The messages that a Redis command has published, also from a transaction or a script. */
+  readonly published?: readonly Pick<PushFacts, 'channel' | 'text'>[];
+  /** The channels to which a Redis command subscribes. */
+  readonly subscribed?: readonly string[];
+  /**
+   * When the statement began, if it did not have to wait and another connection has written or committed since. For a commit: if
+   * logical replication has sent a change since.
+   */
   readonly overlapsFromUs?: number;
   /** Set if a request still waits for the result when the run ends. `isForgotten`: the service no longer knows of the connection. */
   readonly unanswered?: { readonly sinceUs: number; readonly isForgotten: boolean };
@@ -65,6 +76,23 @@ export interface StatementFacts extends StatementFootprint {
   readonly callers?: readonly SourceLocation[];
   /** The first of them that is not a shared helper. */
   readonly where?: SourceLocation;
+}
+
+/** What a service sends to a client without being asked. It appears when it is sent, and again when the client's program reads it. */
+export interface PushFacts {
+  readonly stage: 'sent' | 'received';
+  /** A message that was published in Redis, a notification of Postgres, or a change in its logical replication. */
+  readonly kind: 'message' | 'notification' | 'change';
+  /** For a change, this is its table, if that is known. */
+  readonly channel: string;
+  /** The contents, in short. */
+  readonly text: string;
+  readonly service: HostId;
+  readonly client: HostId;
+  readonly connection: number;
+  /** Where it ends among the bytes of its connection. That tells it from all others there. */
+  readonly offset: number;
+  readonly sentUs: number;
 }
 
 /** How many unsynced writes to a file a power loss has undone. */
@@ -94,6 +122,9 @@ interface HostEvents {
   readonly log: { readonly name: string; readonly fields: Readonly<Record<string, unknown>> };
   /** The machine has carried out a statement, a file operation or a call. */
   readonly statement: StatementFacts;
+  /** Redis has removed a key because its time was up, or because memory was short. The embedded Redis does not tell. */
+  readonly expiry: { readonly key: string; readonly isEvicted?: true };
+  readonly push: PushFacts;
   readonly timer: object;
   readonly timeout: object;
   /** The program learnt what had happened at one of its sockets. */

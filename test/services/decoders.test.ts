@@ -20,6 +20,8 @@ function observed(name: 'postgres' | 'redis') {
       originOf: () => ({ task: { name: '' } }),
       report,
       committed() {},
+      pushed() {},
+      scriptWritesOf: () => undefined,
     });
     const client = dialect.client(spec, (bytes) => {
       for (const byte of bytes) decoder.fromClient(Uint8Array.of(byte));

@@ -3,6 +3,7 @@
 import {
   type Decoder,
   type Effect,
+  type Push,
   type SessionState,
   type Statement,
   type StatementListener,
@@ -10,6 +11,7 @@ import {
   shownValue,
 } from '../dialect.ts';
 import { footprintOf } from './footprint.ts';
+import { ReplicationStream } from './replication.ts';
 import { Transaction } from './transaction.ts';
 import { type FieldReader, Framer, protocolVersion } from './wire.ts';
 
@@ -56,6 +58,8 @@ export class PostgresDecoder implements Decoder {
   #replyOffset = 0;
   /** After an error, the server ignores everything up to the next Sync. */
   #isSkipping = false;
+  /** Set once the connection has begun logical replication. */
+  #replication: ReplicationStream | undefined;
 
   constructor(listener: StatementListener) {
     this.#listener = listener;
@@ -151,7 +155,22 @@ export class PostgresDecoder implements Decoder {
       if (type !== 'I') this.#transaction.completed(first.effect, tag, step);
       this.#results.push(resultOf(tag, this.#rows.splice(0)));
       if (first.type === 'execute') this.#finish(this.#pending.shift()!);
-    } else if (this.#listener.isDetailed) this.#noteRows(type, fields);
+    } else if (this.#listener.isDetailed) {
+      this.#noteRows(type, fields);
+      const push = this.#pushIn(type, fields);
+      if (push !== undefined) this.#listener.pushed(push, this.#replies.offset);
+    }
+  }
+
+  #pushIn(type: string, fields: FieldReader): Push | undefined {
+    if (type === 'd') return this.#replication?.changeIn(fields);
+    if (type === 'W') {
+      const start = this.#pending[0]?.sent.sql ?? '';
+      this.#replication = /\sLOGICAL\s/i.test(start) ? new ReplicationStream(start) : undefined;
+    }
+    if (type !== 'A') return undefined;
+    const [, channel, payload] = [fields.integer(4), fields.text(), fields.text()];
+    return { kind: 'notification', channel, text: shownText(payload) };
   }
 
   #ready(isInTransaction: boolean): void {

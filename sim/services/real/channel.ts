@@ -14,6 +14,7 @@ export const reportKind = {
   synced: 9,
   diskFull: 10,
   refused: 11,
+  noted: 12,
 } as const;
 
 /** What a parked process is doing, by its number. `contending` is the wait for an internal lock of the server. */
@@ -27,6 +28,17 @@ export const refusals = [
   'callsFunction',
   'unknownVersion',
 ] as const;
+
+/** The kinds of notes, by their numbers. */
+export const noteKinds = ['expired', 'evicted', 'scriptBegins', 'scriptWrites'] as const;
+
+/** The words of a note, as Latin-1. */
+export function wordsIn(bytes: Buffer): string[] {
+  const words: string[] = [];
+  for (let at = 0; at < bytes.length; at += 4 + words.at(-1)!.length)
+    words.push(bytes.toString('latin1', at + 4, at + 4 + bytes.readUInt32LE(at)));
+  return words;
+}
 
 export const turnKind = {
   run: 0,

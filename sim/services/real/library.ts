@@ -1,4 +1,4 @@
-/** Compiles `preload.c` with the hooks for Postgres, and starts programs with it. */
+/** Compiles `preload.c` with the hooks for Postgres and the module for Redis, and starts programs with it. */
 import { spawnSync } from 'node:child_process';
 import { closeSync, openSync, readFileSync, readSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
@@ -8,12 +8,14 @@ import { cachedFile, digest } from './cache.ts';
 import { serverAccount } from './temporary.ts';
 
 const pathOf = (name: string) => fileURLToPath(new URL(`sim/services/${name}`, packageRoot));
-const sources = ['real/preload.c', 'postgres/hooks.c'].map(pathOf);
+const sources = ['real/preload.c', 'postgres/hooks.c', 'redis/module.c'].map(pathOf);
 const header = pathOf('real/preload.h');
 /** Fortified headers would define some of the same functions. */
 const flags = ['-O2', '-shared', '-fPIC', '-U_FORTIFY_SOURCE'];
 const libraries = ['-ldl', '-lpthread', '-lrt'];
 const libraryFd = 5;
+/** The path by which a server knows the library. */
+export const preloadedPath = `/proc/self/fd/${libraryFd}`;
 const probeStatus = 42;
 
 let compiled: string | undefined;
@@ -41,7 +43,7 @@ export function withLibrary<T>({ env, stdio }: ProgramOptions, start: (options: 
   const library = openSync(libraryPath(), 'r');
   try {
     return start({
-      env: { ...env, LD_PRELOAD: `/proc/self/fd/${libraryFd}`, TZ: 'UTC', LC_ALL: 'C' },
+      env: { ...env, LD_PRELOAD: preloadedPath, TZ: 'UTC', LC_ALL: 'C' },
       stdio: [...Array.from({ length: libraryFd }, (_, fd) => stdio[fd] ?? 'ignore'), library],
     });
   } finally {

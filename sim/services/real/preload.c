@@ -55,7 +55,7 @@
 enum { FIRST_PID = 100, PIDS_MAX = 1 << 20, FDS_MAX = 1 << 15, THREADS_MAX = 32, CHUNK_BYTES = 1 << 15 };
 
 /* Both kinds of message are followed by `size` bytes. */
-enum { PARKED, FORKED, SIGNALLED, LISTENING, CONNECTING, SENT, CLOSED, CONGESTED, WRITING, SYNCED, DISK_FULL, REFUSED };
+enum { PARKED, FORKED, SIGNALLED, LISTENING, CONNECTING, SENT, CLOSED, CONGESTED, WRITING, SYNCED, DISK_FULL, REFUSED, NOTED };
 struct report { int32_t kind, size; int64_t a, b, c; };
 enum { RUN, PROCEED, SIGNAL, REAP, ACCEPT, RECEIVE, END, RESET, QUIT };
 struct turn { int32_t kind, size; int64_t monotonic_us, wall_us, a, b; };
@@ -108,6 +108,10 @@ void refuse(enum refusal refusal, const char *what) {
   die();
   __builtin_unreachable();
 }
+
+int are_notes_wanted;
+
+void note(enum note note, const void *words, size_t size) { report(NOTED, note, 0, 0, words, size); }
 
 /* ---- Sockets ----
  * A TCP socket is one end of a Unix socket pair, so that reading and polling need no help. The process also holds the other end, the
@@ -380,6 +384,7 @@ __attribute__((constructor)) static void start(void) {
   if (!getenv("SKERRY_SEED")) return;
   shared->random = seed = strtoull(getenv("SKERRY_SEED"), NULL, 10);
   turn_ms_max = atoi(getenv("SKERRY_TURN_MS_MAX"));
+  are_notes_wanted = atoi(getenv("SKERRY_NOTES"));
   stat(".", &first_directory);
   if (is_postgres()) hook_into_postgres();
   fcntl(turns = 3, F_SETFD, FD_CLOEXEC);

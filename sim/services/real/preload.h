@@ -1,4 +1,5 @@
-/* What `preload.c`, which works for any server, and `../postgres/hooks.c` need from each other. */
+/* What `preload.c`, which works for any server, `../postgres/hooks.c` and `../redis/module.c` need from each other. */
+#include <stddef.h>
 #include <stdint.h>
 
 #pragma GCC visibility push(hidden)
@@ -7,11 +8,17 @@
 enum activity { IDLE, EXECUTING, SYNCING, CONTENDING };
 /* What a server must not do. `channel.ts` has the same numbers. */
 enum refusal { RUNS_PROGRAM, WRITES_FILE, READS_FILE, CALLS_FUNCTION, UNKNOWN_VERSION };
+/* What a server does beyond what its replies show. `channel.ts` has the same numbers. */
+enum note { KEY_EXPIRED, KEY_EVICTED, SCRIPT_BEGINS, SCRIPT_WRITES };
 
 /* Parks for as long as the controller decides that the activity takes. */
 void take_time(enum activity activity);
 /* Tells the controller, which ends the run. */
 __attribute__((noreturn)) void refuse(enum refusal refusal, const char *what);
+/* Whether the run is recorded. This must change nothing that the server does. */
+extern int are_notes_wanted;
+/* Tells the controller. Each word follows its size, which has 32 bits. */
+void note(enum note note, const void *words, size_t size);
 /* Random bits for the schedule of this process. They do not use up those that the server itself asks for. */
 uint64_t draw_for_schedule(void);
 

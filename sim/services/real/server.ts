@@ -25,11 +25,13 @@ import {
   activities,
   ControlChannel,
   chunkBytes,
+  noteKinds,
   openAtOnce,
   type ProcessReport,
   type ProcessTurn,
   reportKind,
   turnKind,
+  wordsIn,
 } from './channel.ts';
 import { withLibrary } from './library.ts';
 import { limitOf } from './refusals.ts';
@@ -168,7 +170,7 @@ export class RealServer implements Server {
 
   #spawn(): void {
     const { folder, data, log } = this.#workspace;
-    const { seed, addresses, turnMsMax } = this.#environment;
+    const { seed, addresses, turnMsMax, noted } = this.#environment;
     const turns = openAtOnce(join(folder, `${firstPid}.turns`), constants.O_RDONLY);
     const reports = openAtOnce(join(folder, `${firstPid}.reports`), constants.O_WRONLY);
     const output = openSync(log, 'w');
@@ -176,6 +178,7 @@ export class RealServer implements Server {
       ...Object.fromEntries(Object.entries(addresses).map(([name, address]) => [`host_${name}`, address])),
       SKERRY_SEED: String(seed),
       SKERRY_TURN_MS_MAX: String(turnMsMax),
+      SKERRY_NOTES: noted === undefined ? '0' : '1',
     };
     try {
       const child = withLibrary({ env, stdio: ['ignore', output, output, turns, reports] }, (options) =>
@@ -359,6 +362,9 @@ export class RealServer implements Server {
         break;
       case reportKind.synced:
         this.#unsynced.sync(a);
+        break;
+      case reportKind.noted:
+        this.#environment.noted?.({ kind: noteKinds[id]!, words: wordsIn(bytes) });
         break;
       case reportKind.signalled:
         this.#signalled(id);

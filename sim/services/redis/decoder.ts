@@ -3,8 +3,10 @@
 import {
   type Decoder,
   type Effect,
+  type Push,
   QueryError,
   type SessionState,
+  type Statement,
   type StatementListener,
   shownText,
   shownValue,
@@ -21,10 +23,13 @@ const routine = /^(auth|client|command|hello|info|ping|replconf)$/;
 /** Clients try these whatever the server's version, and ignore a refusal. */
 const offer = /^client (setinfo|maint_notifications)$/i;
 const subscription = /^[ps]?(un)?subscribe$/;
+const publication = /^s?publish$/i;
 
 interface Pending extends RedisCommand {
   readonly isOffer: boolean;
   readonly text: string;
+  /** As the client has sent them. Empty unless they are shown. */
+  readonly words: readonly Buffer[];
   readonly effect: Effect;
   isWaiting?: boolean;
 }
@@ -58,13 +63,13 @@ export class RedisDecoder implements Decoder {
       const name = String(value[0]).toLowerCase();
       const args = value.slice(1).map(String);
       const isShown = this.#listener.isDetailed && name !== 'auth' && name !== 'hello';
-      const words = isShown ? value.slice(1).map(word) : [];
+      const words = isShown ? value.filter((word) => Buffer.isBuffer(word)) : [];
       this.#isStream ||= /^(p?sync|monitor)$/.test(name);
       this.#hasSubscribed ||= subscription.test(name);
-      const text = shownText([name.toUpperCase(), ...words].join(' '));
+      const text = commandText(name, words.slice(1));
       const isOffer = offer.test(`${name} ${args[0]}`);
       const effect = { origin: this.#listener.originOf(name), footprint: footprintOf({ name, args }) };
-      this.#pending.push({ name, args, isOffer, text, effect });
+      this.#pending.push({ name, args, isOffer, text, words, effect });
     }
   }
 
@@ -73,6 +78,8 @@ export class RedisDecoder implements Decoder {
     for (const { type, value } of this.#replies.add(bytes)) {
       const kind = Array.isArray(value) && (type === '>' || this.#hasSubscribed) ? String(value[0]) : '';
       const isPush = type === '>' || /^[ps]?message$/.test(kind) || subscription.test(kind);
+      const push = isPush && this.#listener.isDetailed ? pushOf(kind, value as Value[]) : undefined;
+      if (push !== undefined) this.#listener.pushed(push, this.#replies.end);
       // A subscription is confirmed once for each channel.
       if (isPush && kind !== this.#pending[0]?.name) continue;
       const command = this.#pending.shift();
@@ -83,7 +90,8 @@ export class RedisDecoder implements Decoder {
   #finish(command: Pending, reply: Value): void {
     const { name, text, effect } = command;
     const listener = this.#listener;
-    const changes = this.#carriedOut(command, reply).filter(
+    const carriedOut = this.#carriedOut(command, reply);
+    const changes = carriedOut.filter(
       ([done, result]) => done.effect.footprint.writes.length > 0 && hasChanged(done, result),
     );
     const isError = reply instanceof QueryError;
@@ -93,8 +101,34 @@ export class RedisDecoder implements Decoder {
     if (name === 'exec') effect.isCommit = changes.length > 0;
     const result = listener.isDetailed ? shownText(shown(reply)) : '';
     const offset = isRoutine ? undefined : this.#replies.offset;
-    listener.report({ stage: 'done', text, result, ...(isError && { isError }) }, effect, offset);
+    const details = listener.isDetailed ? this.#detailsOf(command, carriedOut, changes.length > 0) : {};
+    listener.report({ stage: 'done', text, result, ...(isError && { isError }), ...details }, effect, offset);
     for (const [change] of changes) listener.committed(change.effect);
+  }
+
+  #detailsOf(
+    { name, args, words, effect }: Pending,
+    carriedOut: readonly (readonly [Pending, Value])[],
+    mayHaveChanged: boolean,
+  ): Partial<Statement> {
+    const ofScripts = this.#listener.scriptWritesOf(words);
+    const succeeded = carriedOut.flatMap(([done, result]) =>
+      result instanceof QueryError ? [] : [done.words],
+    );
+    const published = [...succeeded, ...(ofScripts ?? [])]
+      .filter(([first]) => publication.test(String(first)))
+      .map(([, channel, message]) => ({ channel: shown(channel ?? null), text: shown(message ?? null) }));
+    const scriptWrites = (ofScripts ?? []).map(([first, ...rest]) => {
+      const { writes } = footprintOf({ name: String(first).toLowerCase(), args: rest.map(String) });
+      return { text: commandText(String(first), rest), keys: writes };
+    });
+    const isWrite = effect.footprint.writes.length > 0 && carriedOut.length > 0;
+    return {
+      ...(isWrite && (!mayHaveChanged || ofScripts?.length === 0) && { isIneffective: true }),
+      ...(scriptWrites.length > 0 && { scriptWrites }),
+      ...(published.length > 0 && { published }),
+      ...(/^s?subscribe$/.test(name) && { subscribed: args }),
+    };
   }
 
   /** The commands that take effect with a reply, each with its result. */
@@ -118,15 +152,33 @@ export class RedisDecoder implements Decoder {
   }
 }
 
+const commandText = (name: string, args: readonly Value[]): string =>
+  shownText([name.toUpperCase(), ...args.map(word)].join(' '));
+
+/** Undefined unless it is a published message, or tells a client to drop keys from its cache. */
+function pushOf(kind: string, parts: readonly Value[]): Push | undefined {
+  if (!/^([ps]?message|invalidate)$/.test(kind)) return undefined;
+  return { kind: 'message', channel: shown(parts.at(-2) ?? null), text: shown(parts.at(-1) ?? null) };
+}
+
 function word(value: Value): string {
   const text = shown(value);
   return /^\S+$/.test(text) ? text : `'${text}'`;
 }
 
+/** Text with a few other bytes in it, as binary encodings of messages have, is shown as redis-cli shows it. */
+function escaped(bytes: Buffer): Buffer {
+  const start = bytes.toString('latin1', 0, 100);
+  if (start.length < 8 || !shownValue(bytes).startsWith('\\x')) return bytes;
+  const others = /[^ -~]/g;
+  if (4 * (start.match(others)?.length ?? 0) > start.length) return bytes;
+  return Buffer.from(start.replace(others, (byte) => `\\x${Buffer.from(byte, 'latin1').toString('hex')}`));
+}
+
 function shown(value: Value): string {
   if (value === null) return 'nil';
   if (value instanceof QueryError) return value.message;
-  if (Buffer.isBuffer(value)) return shownValue(value);
+  if (Buffer.isBuffer(value)) return shownValue(escaped(value));
   if (typeof value === 'number') return String(value);
   return `[${[...value.slice(0, elementsShown).map(shown), ...(value.length > elementsShown ? ['…'] : [])].join(', ')}]`;
 }

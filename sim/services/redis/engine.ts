@@ -3,7 +3,7 @@ import { constants } from 'node:os';
 import type { ServiceSpec } from '../../scenario/machines/spec.ts';
 import { type ServiceEngine, ServiceError } from '../engine.ts';
 import { findProgram, realInstance, versionText } from '../real/instance.ts';
-import { libraryPath } from '../real/library.ts';
+import { libraryPath, preloadedPath } from '../real/library.ts';
 
 const majorMin = 7;
 const install =
@@ -51,7 +51,8 @@ function configuration({ settings, user, password }: ServiceSpec): string {
     ...settings,
     ...required,
   };
-  return Object.entries(all)
+  // A scenario may load a module, too.
+  return [...Object.entries(all), ['loadmodule', preloadedPath]]
     .map(([name, value]) => `${name} ${value === '' ? '""' : value}\n`)
     .join('');
 }
@@ -63,6 +64,8 @@ const realField =
   /^(os|executable|config_file|total_system_memory\w*|used_memory\w*|allocator_\w+|rss_\w+|mem_(?!allocator)\w+|\w+_cow_(?:size|peak)|total_net_\w+|instantaneous_\w+_kbps|client_recent_max_\w+):.*/gm;
 /** The number of bytes sent to a client includes its replies to INFO at their real length. */
 const sentBytes = /(?<= tot-net-out=)\d+/g;
+/** The line of INFO about `module.c`. */
+const simulatorModule = /^module:name=skerry,.*\r\n/m;
 
 /** Removes what a reply shows of the real machine. Clients send INFO whenever they connect. */
 export function censor(reply: Buffer): Buffer {
@@ -76,6 +79,7 @@ export function censor(reply: Buffer): Buffer {
     const info = text
       .slice(index + header.length, end)
       .replace(realField, '$1:0')
+      .replace(simulatorModule, '')
       .replace(sentBytes, '0');
     result += `${text.slice(done, index)}${type}${info.length}\r\n${info}`;
     done = end;

@@ -17,6 +17,11 @@ export class Parser {
   #unread: Buffer = Buffer.alloc(0);
   #at = 0;
 
+  /** Where that value ends. */
+  get end(): number {
+    return this.offset + this.#at;
+  }
+
   *add(bytes: Uint8Array): Generator<ParsedReply> {
     this.#unread = Buffer.concat([this.#unread, bytes]);
     for (;;) {

@@ -138,6 +138,8 @@ export interface NotedSocket {
   readonly isForgotten: boolean;
   /** Control over what this end writes from a position in its stream on; by default, over what it writes next. */
   resultAt(offset?: number): PendingResult;
+  /** Calls back just before the program at the other end gets the bytes of this end up to a position. Positions must not decrease. */
+  whenPeerReads(end: number, callback: () => void): void;
 }
 
 /** What a statement is sent to. `call` is another program or a mock. */

@@ -1,6 +1,6 @@
 /** What the ordinary programs and the services of a run share. */
 
-import type { StatementFacts } from '../events.ts';
+import type { HostEventFields, StatementFacts } from '../events.ts';
 import type { Observers } from '../observers.ts';
 import { Absences } from './absences.ts';
 import { Accesses } from './accesses.ts';
@@ -48,5 +48,10 @@ export class SharedRunState {
   /** Adds what a machine has carried out to the trace. No fault can wait for it, so it changes no run. */
   traceStatement(host: string, facts: StatementFacts): void {
     this.#world.observers.record('statement', this.#world.indexOf(host), () => facts);
+  }
+
+  /** Likewise for what a service does by itself. */
+  traceInStore<T extends 'expiry' | 'push'>(type: T, host: string, facts: HostEventFields<T>): void {
+    this.#world.observers.record(type, this.#world.indexOf(host), () => facts);
   }
 }

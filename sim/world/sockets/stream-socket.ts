@@ -59,6 +59,8 @@ export class TcpSocket extends Tcp implements StreamSocket {
   #readBytes = 0;
   /** The positions in the stream of the other end from which the program must not read yet. */
   #holds: readonly { readonly offset: number }[] = [];
+  /** Who wants to know when the program has read up to a position in that stream. */
+  #watchers: { readonly end: number; readonly callback: () => void }[] | undefined = undefined;
   /** The event of the last write. */
   #written = -1;
   /** The kind of the last write. */
@@ -128,6 +130,12 @@ export class TcpSocket extends Tcp implements StreamSocket {
         if (!this.isGone) this.sever();
       },
     };
+  }
+
+  whenPeerReads(end: number, callback: () => void): void {
+    const peer = this.peer!;
+    peer.#watchers ??= [];
+    peer.#watchers.push({ end, callback });
   }
 
   #holdFrom(offset: number): () => void {
@@ -370,6 +378,8 @@ export class TcpSocket extends Tcp implements StreamSocket {
     const isWhole = chunks.length === 1 && first!.length === first!.buffer.byteLength;
     const bytes = isWhole ? first! : joined(chunks);
     this.#readBytes += bytes.length;
+    while (this.#watchers?.[0] !== undefined && this.#watchers[0].end <= this.#readBytes)
+      this.#watchers.shift()!.callback();
     const grownBytes = this.windowEnd - this.peer!.peerWindowEnd;
     if (this.state === 'open' && 4 * grownBytes >= receiveBufferBytes) this.acknowledge();
     return bytes;
