@@ -35,6 +35,10 @@ export interface Subject {
    * two clients acquired the same lock.
    */
   readonly sinceUs?: readonly number[];
+  /** The first of the rows for which an invariant about data does not hold, as JSON. */
+  readonly rows?: readonly unknown[];
+  /** The queries with which that invariant has found them. */
+  readonly queries?: readonly string[];
 }
 
 /** One violation of a guarantee, as plain JSON data. */

@@ -8,6 +8,7 @@ import { hangSteps } from './hang.ts';
 import { type Pattern, patternOf } from './patterns.ts';
 import { raceSteps, staysInRace } from './race.ts';
 import { retryCandidates } from './retries.ts';
+import { rowSteps } from './rows.ts';
 import { type CounterexampleOptions, Scene } from './scene.ts';
 import { statementsAround } from './statements.ts';
 import { withEventsInStores } from './stores.ts';
@@ -76,11 +77,11 @@ export function buildCounterexample(
       ? raceSteps(violation, evidence, record.trace, events)
       : evidence?.type === 'hang' || evidence?.type === 'leak'
         ? hangSteps(evidence, record, events, violation.atUs)
-        : [
+        : (rowSteps(events, scene) ?? [
             ...(isCluster ? withoutStrays(events, scene) : events),
             ...statementsAround(events, scene),
             ...(isCluster ? messageCandidates(events, scene) : []),
-          ];
+          ]);
   const { guarantee } = options;
   const steps = withEventsInStores(chosen, scene).map(({ step }) => {
     const where = step.type === 'operation' && record.responseLines?.[step.operation.id ?? ''];

@@ -8,7 +8,7 @@ import type { Scene } from './scene.ts';
 
 type StatementEvent = TraceEventOf<'statement'>;
 
-const statementsMax = 16;
+export const statementsMax = 16;
 
 /**
  * A transaction can be understood only as a whole, so these are unbroken stretches around the moments that matter: the violation, the
@@ -40,7 +40,7 @@ export function statementsAround(chosen: readonly Candidate[], scene: Scene): Ca
 }
 
 /** Clients of Redis try the digest of a script first, and send its text if the server asks for it. Only the second attempt matters. */
-function withoutScriptLoading(sent: Period): Period {
+export function withoutScriptLoading(sent: Period): Period {
   const isSentAgain = ({ host, connection, seq }: StatementEvent) =>
     sent
       .find((next) => next.seq > seq && next.host === host && next.connection === connection)
@@ -180,7 +180,7 @@ const isFault = ({ step }: Candidate): boolean =>
   step.type === 'event' && (step.event.type === 'fault' || step.event.type === 'kill');
 
 /** If a connection polls, keeps only the last time that it got the same answer. */
-function withoutRepetitions(events: readonly StatementEvent[]): StatementEvent[] {
+export function withoutRepetitions(events: readonly StatementEvent[]): StatementEvent[] {
   const following = new Map<string, string>();
   const isRepeated = ({
     host,

@@ -29,6 +29,20 @@ export function serviceTimeUs({ random }: ProcessHost, { serviceUs }: Dialect, l
   return serviceUs / 2 + random.below(serviceUs * (isSlow ? slow.factor : 1), label);
 }
 
+/**
+ * Most commits are visible before anything that replication sends can arrive. One in so many loses its processor first, for a few time
+ * slices of a busy machine. They stay rare, because a slow commit also gives a lagging standby time to catch up.
+ */
+const preempted = { oneIn: 8, usMin: 1000, doublingsMax: 5 };
+
+/** Draws how long a commit stays invisible after it has woken replication: usually not at all, or else from 1 to 64 ms. */
+export function commitDelayUs({ random }: ProcessHost): number {
+  const label = 'commit delay';
+  if (random.below(preempted.oneIn, label) < preempted.oneIn - 1) return 0;
+  const leastUs = preempted.usMin << random.below(preempted.doublingsMax + 1, label);
+  return leastUs + random.below(leastUs, label);
+}
+
 /** @param number of the connection, for the trace */
 export function acceptClient(wiring: Wiring, socket: StreamSocket, number: number): void {
   const { host, server, world, dialect, spec } = wiring;

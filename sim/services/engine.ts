@@ -34,8 +34,11 @@ export interface Instance {
   release(): void;
 }
 
-/** What takes a server time: a part of a client's statement, and a sync of its disk. */
-export type Activity = 'executing' | 'syncing';
+/**
+ * What takes a server time: a part of a client's statement, a sync of its disk, and the rest of a commit that replication can already
+ * send. Only that last one is called `committing`.
+ */
+export type Activity = 'executing' | 'syncing' | 'committing';
 
 /** Where skerry's own queries come from. They take no time. */
 export const directAddress = '127.0.0.1';

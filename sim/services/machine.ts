@@ -12,9 +12,16 @@ import type { Store } from '../world/programs/store.ts';
 import { addressOf } from '../world/sockets/addresses.ts';
 import type { Storage } from '../world/spec.ts';
 import type { ServiceProgram, World } from '../world/world.ts';
-import { acceptClient, dial, serviceTimeUs, type Wiring } from './connections.ts';
+import { acceptClient, commitDelayUs, dial, serviceTimeUs, type Wiring } from './connections.ts';
 import { type Dialect, QueryError } from './dialect.ts';
-import { type Instance, type Server, type ServerEnvironment, ServiceError, ServiceLimit } from './engine.ts';
+import {
+  type Activity,
+  type Instance,
+  type Server,
+  type ServerEnvironment,
+  ServiceError,
+  ServiceLimit,
+} from './engine.ts';
 import { ServerNotes } from './notes.ts';
 import { keptAmong, servedAmong } from './open-connections.ts';
 import { ServiceSession } from './session.ts';
@@ -254,18 +261,22 @@ class ServiceMachine implements Service {
       monotonicUs: () => this.#monotonicUs(),
       wallUs: () => Math.round(this.#machine.clock.wallMs(this.#world.nowUs) * 1000),
       choose: (count) => host.random.below(count, 'server process'),
-      durationUs: (activity) =>
-        this.#isTracking
-          ? 0
-          : Math.round(
-              activity === 'syncing'
-                ? (host.disk as SimulatedDisk).durationUs('sync')
-                : serviceTimeUs(host, this.#plan.dialect, 'execution time'),
-            ),
+      durationUs: (activity) => (this.#isTracking ? 0 : Math.round(this.#durationUs(host, activity))),
       dial,
       stopped,
       noted: this.#world.observers.isTraced ? (note) => this.#notes.add(note) : undefined,
     };
+  }
+
+  #durationUs(host: ProcessHost, activity: Activity): number {
+    switch (activity) {
+      case 'executing':
+        return serviceTimeUs(host, this.#plan.dialect, 'execution time');
+      case 'syncing':
+        return (host.disk as SimulatedDisk).durationUs('sync');
+      case 'committing':
+        return commitDelayUs(host);
+    }
   }
 
   #monotonicUs(): number {

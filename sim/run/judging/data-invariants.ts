@@ -35,6 +35,12 @@ interface UndecidedReason {
   readonly isMistake: boolean;
 }
 
+/** Receives the machines that an evaluation asks, and its queries. */
+interface Asked {
+  readonly hosts: Set<string>;
+  readonly queries: Set<string>;
+}
+
 interface Watched {
   readonly name: string;
   readonly spec: InvariantSpec;
@@ -131,12 +137,13 @@ export class DataInvariants {
   #evaluate(watched: Watched): void {
     if (watched.undecidedBy?.isMistake) return;
     const { name, spec } = watched;
-    const hosts = new Set<string>();
+    const asked: Asked = { hosts: new Set(), queries: new Set() };
+    let rows: unknown[] = [];
     watched.undecidedBy = undefined;
     watched.evaluate ??= this.#functionOf(spec);
     let wrong: string | undefined;
     try {
-      const result = watched.evaluate(this.#data(watched, hosts));
+      const result = watched.evaluate(this.#data(watched, asked));
       if (isPromise(result)) {
         result.then(undefined, () => {});
         watched.undecidedBy = {
@@ -144,6 +151,7 @@ export class DataInvariants {
           isMistake: true,
         };
       } else wrong = wrongIn(result);
+      if (Array.isArray(result)) rows = result.slice(0, rowsShown);
     } catch (error) {
       wrong = `: ${(error as Partial<Error> | null)?.message?.replace(/\s+/g, ' ') ?? formatThrown(error)}`;
     }
@@ -153,12 +161,13 @@ export class DataInvariants {
     else {
       const message = `"${name}" does not hold${spec.when === 'always' ? '' : ' after recovery'}${wrong}`;
       const cause = { name: `invariant "${name}"`, severity: 'data', faults: [] } as const;
-      watched.violation = { check, message, cause, about: { hosts: [...hosts] }, atUs: this.#world.nowUs };
+      const named = rows.length > 0 && { rows: JSON.parse(toJson(rows)), queries: [...asked.queries] };
+      const about = { hosts: [...asked.hosts], ...named };
+      watched.violation = { check, message, cause, about, atUs: this.#world.nowUs };
     }
   }
 
-  /** @param hosts receives the machines that are asked */
-  #data(watched: Watched, hosts: Set<string>): Data {
+  #data(watched: Watched, { hosts, queries }: Asked): Data {
     const world = this.#world;
     const refuse = (text: string, isMistake: boolean): never => {
       watched.undecidedBy ??= { text, isMistake };
@@ -172,6 +181,7 @@ export class DataInvariants {
         const { sqlite } = world.programs;
         const asked = service ? [name] : sqlite.all.flatMap((database) => [...database.hosts]);
         for (const host of asked) hosts.add(host);
+        queries.add(text);
         try {
           if (service !== undefined) return service.queryNow(text, parameters) as Result;
           const meant = asked.filter((id) => [anyProgram, id, world.machine(id).entry].includes(name));

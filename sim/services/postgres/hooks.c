@@ -6,7 +6,8 @@
  * 1. When a statement has its snapshot and its table locks, but has not touched a row.
  * 2. Between two rows. The last such place comes after the last write and before the commit.
  * 3. Between the objects that a statement creates, changes or empties, each of which it locks in turn.
- * The commit itself takes time in `fsync`, while its rows are locked but not yet visible.
+ * The commit itself takes time in `fsync`, while its rows are locked but not yet visible. With replication, it may take more
+ * time after that; see `woke_log_sender`.
  */
 #include <stdbool.h>
 #include <stddef.h>
@@ -40,6 +41,8 @@ FROM_POSTGRES void (*object_access_hook)(int access, unsigned catalog, unsigned 
 FROM_POSTGRES char *get_func_name(unsigned function);
 FROM_POSTGRES void pfree(void *);
 FROM_POSTGRES const char *debug_query_string;
+FROM_POSTGRES bool am_walsender;
+FROM_POSTGRES volatile uint32_t CritSectionCount;
 FROM_POSTGRES char my_exec_path[], pkglib_path[];
 FROM_POSTGRES void get_share_path(const char *program, char *folder);
 
@@ -91,6 +94,19 @@ static void start_statement(struct query *query, int flags) {
   if (tracks_changes(query->text)) return;
   intercept_rows(query->root, NULL);
   step(16);
+}
+
+/* ---- Commits that are announced before they are visible ----
+ * A commit flushes its record, wakes the processes that send the log, and only then shows its rows to other connections (XLogFlush in
+ * xlog.c; RecordTransactionCommit and ProcArrayEndTransaction in xact.c). The operating system often runs a woken process in place of
+ * the one that woke it. So a subscriber or a standby can have a row that the primary does not show yet. The rows stay locked meanwhile,
+ * and notifications are sent later, as Postgres itself sees to. */
+
+int is_sending_log(void) { return &am_walsender && am_walsender; }
+
+/* A commit stays in a critical section until it has marked itself as committed. Nobody holds the lock of the log at this point. */
+void woke_log_sender(void) {
+  if (CritSectionCount > 0) take_time(COMMITTING);
 }
 
 /* ---- The real machine ---- */

@@ -18,7 +18,7 @@ export const reportKind = {
 } as const;
 
 /** What a parked process is doing, by its number. `contending` is the wait for an internal lock of the server. */
-export const activities = ['idle', 'executing', 'syncing', 'contending'] as const;
+export const activities = ['idle', 'executing', 'syncing', 'contending', 'committing'] as const;
 
 /** What a process has tried to do, by its number. */
 export const refusals = [

@@ -66,6 +66,7 @@ static struct {
   int next_pid, connections_made;
   pid_t real_pids[PIDS_MAX];
   const sem_t *awaited[PIDS_MAX];
+  char is_sending_log[PIDS_MAX];
 } *shared;
 static pid_t own_pid = FIRST_PID;
 static int turns = -1, reports = -1;
@@ -352,6 +353,7 @@ static int park(int64_t until_us) {
   /* Postgres replaces this setting. It ends all processes if the simulator is killed. */
   prctl(PR_SET_PDEATHSIG, SIGKILL);
   arm_watchdog(0);
+  shared->is_sending_log[own_pid] = is_sending_log();
   report(PARKED, until_us < alarm_us ? until_us : alarm_us, activity, 0, NULL, 0);
   int is_interrupted = await_turn();
   if (monotonic_us >= alarm_us) {
@@ -435,7 +437,9 @@ int kill(pid_t target, int signal) {
   pid_t pid = abs(target);
   if (pid >= PIDS_MAX || !shared->real_pids[pid]) return FAIL(ESRCH);
   if (pid != own_pid && signal) report(SIGNALLED, pid, 0, 0, NULL, 0);
-  return syscall(SYS_kill, shared->real_pids[pid], signal);
+  int result = syscall(SYS_kill, shared->real_pids[pid], signal);
+  if (pid != own_pid && signal == SIGURG && shared->is_sending_log[pid]) woke_log_sender();
+  return result;
 }
 
 pid_t waitpid(pid_t wanted, int *status, int options) {

@@ -5,7 +5,7 @@
 #pragma GCC visibility push(hidden)
 
 /* What a parked process is doing. It is busy unless it is idle. `channel.ts` has the same numbers. */
-enum activity { IDLE, EXECUTING, SYNCING, CONTENDING };
+enum activity { IDLE, EXECUTING, SYNCING, CONTENDING, COMMITTING };
 /* What a server must not do. `channel.ts` has the same numbers. */
 enum refusal { RUNS_PROGRAM, WRITES_FILE, READS_FILE, CALLS_FUNCTION, UNKNOWN_VERSION };
 /* What a server does beyond what its replies show. `channel.ts` has the same numbers. */
@@ -26,6 +26,10 @@ int is_postgres(void);
 void hook_into_postgres(void);
 /* To be called when the process gets input from its client. */
 void begin_request(void);
+/* Whether this process sends the log to a replica, or its changes to a subscriber. */
+int is_sending_log(void);
+/* To be called when the process has woken such a sender. */
+void woke_log_sender(void);
 /* Whether a file has come with Postgres: an extension, a dictionary, a time zone. */
 int is_part_of_postgres(const char *path);
 

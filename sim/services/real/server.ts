@@ -339,11 +339,9 @@ export class RealServer implements Server {
   #parked(process: Process, { a, b }: ProcessReport): void {
     const activity = activities[b]!;
     process.isBusy = activity !== 'idle';
-    if (activity === 'executing' || activity === 'syncing') {
+    if (activity !== 'idle' && activity !== 'contending') {
       const takesTime =
-        activity === 'executing'
-          ? process.serves === 'client'
-          : process.serves !== 'direct' && this.#hasRested;
+        activity === 'syncing' ? process.serves !== 'direct' && this.#hasRested : process.serves === 'client';
       process.busyUntilUs ??= this.#monotonicUs() + (takesTime ? this.#environment.durationUs(activity) : 0);
     }
     const wantedUs = a > Number.MAX_SAFE_INTEGER ? Number.POSITIVE_INFINITY : Number(a);
