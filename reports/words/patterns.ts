@@ -72,6 +72,11 @@ export const remedies: Readonly<Record<Pattern, Remedy>> = {
     about: 'A request changes two systems one after the other, and the second change can fail or be cut off.',
     fix: 'Commit the intent together with the data (a transactional outbox), and let a worker repeat the other write with an idempotency key.',
   },
+  'invisible commit': {
+    about:
+      'Logical replication announces a row before its commit has ended, and a query in between does not find the row.',
+    fix: 'If an announced row is missing, ask again until it is there. Confirm its position in the log only after that.',
+  },
   'unsafe retry': {
     about:
       'A client, a worker or a webhook repeats a request, and the second attempt does not account for the first.',

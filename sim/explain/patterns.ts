@@ -16,6 +16,7 @@ export type Pattern =
   | 'job taken twice'
   | 'stale cache'
   | 'dual write'
+  | 'invisible commit'
   | 'unsafe retry'
   | 'start-up race'
   | 'endless refusal'
@@ -63,6 +64,7 @@ export function patternOf(
     );
   // A replica that loses a race for a migration usually crashes.
   const starters = new Set(statementsIn().flatMap(({ task, client }) => (task.isStart ? client : [])));
+  if (readsInvisibleCommit(steps, statementsIn())) return 'invisible commit';
   if (evidence?.type !== 'serial') return starters.size > 1 ? 'start-up race' : undefined;
   switch (cause?.kind) {
     case 'deadlock':
@@ -77,6 +79,41 @@ export function patternOf(
     default:
       return undefined;
   }
+}
+
+/** Whether a program was told of a change, and has used its table while the commit of that change was still running. */
+function readsInvisibleCommit(
+  steps: readonly CounterexampleStep[],
+  statements: readonly Statement[],
+): boolean {
+  return steps.some((step) => {
+    if (step.type !== 'event' || step.event.type !== 'push' || step.event.kind !== 'change') return false;
+    const { stage, service, client, channel, sentUs, atUs: receivedUs } = step.event;
+    const table = [`${service}/${channel}`];
+    const isOfWriter = (commit: Statement) =>
+      statements.some(
+        ({ connection, writes, atUs }) =>
+          connection === commit.connection && atUs <= commit.atUs && intersect(writes, table),
+      );
+    const commit = statements.find(
+      (event) =>
+        event.host === service &&
+        (event.overlapsFromUs ?? event.atUs) <= sentUs &&
+        sentUs < event.atUs &&
+        isOfWriter(event),
+    );
+    return (
+      stage === 'received' &&
+      commit !== undefined &&
+      statements.some(
+        (read) =>
+          read.client === client &&
+          intersect(read.reads, table) &&
+          receivedUs < read.atUs &&
+          read.atUs < commit.atUs,
+      )
+    );
+  });
 }
 
 function ofRace(
