@@ -34,7 +34,11 @@ const shipping = (variant: 'hasty' | 'patient') =>
   followed(
     {
       machines: {
-        db: { service: 'postgres', init: './schema.sql', settings: { wal_level: 'logical' } },
+        db: {
+          service: 'postgres',
+          init: './schema.sql',
+          settings: { wal_level: 'logical', wal_sender_timeout: 0 },
+        },
         app: { run: './main.cjs', args: [variant] },
       },
       ...{ duration: '2s', recovery: '100ms' },

@@ -40,7 +40,8 @@ describe.skipIf(!hasServers)(`the trace of Redis (${withoutServers})`, () => {
       ),
     ).toEqual([
       [1, 'read', undefined],
-      [3, 'unread', undefined],
+      // Versions differ in how soon their sweep finds a key.
+      [expect.toSatisfy((tenth) => tenth === 3 || tenth === 4), 'unread', undefined],
       [5, 'a', true],
     ]);
     expect(
