@@ -52,25 +52,25 @@ function timeline({ columns, rows }: RequestTable, style: Style): string[] {
         folded(`${name}: ${title} (${path})`, whole).map((line) => palette.strong(line)),
       );
   const linesOf = (row: RequestRow): string[] => {
-    const paint = row.isWrong ? palette.bad : row.mark ? palette.doubt : (text: string) => text;
-    const effects = (row.effects ?? []).map((effect) => `${isAscii ? '+' : '↳'} ${effect}`);
-    const below = (width: number) =>
-      effects.flatMap((effect) => folded(effect, width - 2)).map((line) => `  ${line}`);
-    if (row.column !== undefined && areSideBySide) {
-      const inColumn = (lines: string[]) => columns.map((_, at) => (at === row.column ? lines : []));
+    const { column, kind, isWrong, mark, effects = [] } = row;
+    const plain = kind === 'store' ? palette.command : (text: string) => text;
+    const paint = isWrong ? palette.bad : mark ? palette.doubt : plain;
+    const effectLines = (width: number) =>
+      effects
+        .flatMap((effect) => folded(`${isAscii ? '+' : '↳'} ${effect}`, width - 2))
+        .map((line) => `  ${line}`);
+    if (column !== undefined && areSideBySide) {
+      const inColumn = (lines: string[]) => columns.map((_, at) => (at === column ? lines : []));
       return [
         ...beside(inColumn(folded(cellText(row), share)), paint),
-        ...beside(inColumn(below(share)), palette.command),
+        ...beside(inColumn(effectLines(share)), palette.command),
       ];
     }
-    const text = `${row.column === undefined ? '' : `${columns[row.column]!.name}: `}${cellText(row)}`;
+    const text = `${column === undefined ? '' : `${columns[column]!.name}: `}${cellText(row)}`;
+    const isFolded = style.columns !== undefined || (kind === 'store' && areSideBySide);
     return [
-      ...(style.columns === undefined ? [text] : folded(text, whole)).map((line) =>
-        row.kind === 'store' ? palette.command(line) : paint(line),
-      ),
-      ...below(style.columns === undefined ? Number.POSITIVE_INFINITY : whole).map((line) =>
-        palette.command(line),
-      ),
+      ...(isFolded ? folded(text, whole) : [text]).map((line) => paint(line)),
+      ...effectLines(whole).map((line) => palette.command(line)),
     ];
   };
   const first = rows.find(({ column }) => column !== undefined);

@@ -38,10 +38,14 @@ const contentsOf = ({ text }: Push): string => (text === '' ? '' : `: ${cut(text
 /** `a message on prices reached app1 after 0.6 ms and app2 after 2 s: clear`. One that is only sent has not arrived. */
 export function pushText(push: Push, copies: readonly Push[] = []): string {
   const all = [push, ...copies];
+  const delays = all.map(({ atUs, sentUs }) => delayText(atUs - sentUs));
+  const arrivals = all.map(({ client }, at) =>
+    delays[at] === delays[at + 1] ? client : `${client} after ${delays[at]}`,
+  );
   const fate =
     push.stage === 'sent'
       ? `was sent to ${listed(all.map(({ client }) => client))}, but had not arrived when the check failed`
-      : `reached ${listed(all.map(({ client, atUs, sentUs }) => `${client} after ${delayText(atUs - sentUs)}`))}`;
+      : `reached ${listed(arrivals)}`;
   return `${subjectOf(push)} ${fate}${contentsOf(push)}`;
 }
 

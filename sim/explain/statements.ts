@@ -9,6 +9,8 @@ import type { Scene } from './scene.ts';
 type StatementEvent = TraceEventOf<'statement'>;
 
 export const statementsMax = 16;
+/** This many of the last statements before a violation are shown, however many faults compete with them. */
+const latestMin = 5;
 
 /**
  * A transaction can be understood only as a whole, so these are unbroken stretches around the moments that matter: the violation, the
@@ -29,6 +31,7 @@ export function statementsAround(chosen: readonly Candidate[], scene: Scene): Ca
   const faults = chosen.filter(isFault).map(({ step }) => rankOf(step.atUs));
   const distanceOf = (index: number) =>
     Math.min(
+      index >= all.length - latestMin ? 0 : Number.POSITIVE_INFINITY,
       ...ends.map((rank) => (index < rank ? rank - 1 - index : Number.POSITIVE_INFINITY)),
       ...faults.map((rank) => Math.abs(index + 0.5 - rank)),
     );
@@ -191,11 +194,13 @@ export function withoutRepetitions(events: readonly StatementEvent[]): Statement
     result,
     isError,
     isIneffective,
+    scriptWrites,
     writes,
   }: StatementEvent) => {
     const [key, content] = [`${host} ${connection} ${stage}`, JSON.stringify([text, parameters, result])];
     // A repeated write may be the very bug.
-    const isWrite = !isIneffective && writes.some((name) => !name.endsWith('/*'));
+    const isWrite =
+      scriptWrites !== undefined || (!isIneffective && writes.some((name) => !name.endsWith('/*')));
     const isSame = following.get(key) === content && (isError === true || !isWrite);
     following.set(key, content);
     return isSame;

@@ -2,8 +2,11 @@
 
 import { expect, test } from 'vitest';
 import { briefly } from '../../reports/words/statements.ts';
+import type { Candidate } from '../../sim/explain/candidates.ts';
+import type { Scene } from '../../sim/explain/scene.ts';
 import {
   lockingAmong,
+  statementsAround,
   statementsOf,
   statementsOfRace,
   withoutRetries,
@@ -59,6 +62,19 @@ test('a wrong final state is explained by the period with a conflict', () => {
 test('a race shows its own requests, and the background work on their data', () => {
   const sent = period('1 select * from a', '0 delete from a', '0 delete from b', '2 delete from a');
   expect(statementsOf(new Set(['1']), sent)).toEqual(sent.slice(0, 2));
+});
+
+test('many faults do not push out the last statements before a violation', () => {
+  const trace = period(...many('delete from seats'), ...many('delete from users')).map((event, atUs) => ({
+    ...event,
+    atUs,
+  }));
+  const faults = trace
+    .slice(0, 20)
+    .map(({ atUs }) => ({ step: { type: 'event', atUs, event: { type: 'fault' } } }));
+  const scene = { trace, seenUs: 40, evidence: [], names: new Set(), about: {}, options: {} };
+  const chosen = statementsAround(faults as Candidate[], scene as unknown as Scene);
+  expect(chosen.map(({ step }) => step.atUs).filter((atUs) => atUs > 20)).toEqual([35, 36, 37, 38, 39]);
 });
 
 test('programs that cannot start show what came before their retries', () => {

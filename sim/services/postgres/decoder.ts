@@ -97,6 +97,8 @@ export class PostgresDecoder implements Decoder {
   }
 
   settled(): void {
+    // The command that has begun a stream never ends, but nothing waits for that.
+    if (this.#replication !== undefined) return;
     // Without a Sync, the server may merely hold back its answer.
     if (!this.#pending.some(({ type }) => type === 'query' || type === 'sync')) return;
     const running = this.#running();

@@ -107,7 +107,7 @@ export class RedisDecoder implements Decoder {
   }
 
   #detailsOf(
-    { name, args, words, effect }: Pending,
+    { name, words, effect }: Pending,
     carriedOut: readonly (readonly [Pending, Value])[],
     mayHaveChanged: boolean,
   ): Partial<Statement> {
@@ -127,7 +127,7 @@ export class RedisDecoder implements Decoder {
       ...(isWrite && (!mayHaveChanged || ofScripts?.length === 0) && { isIneffective: true }),
       ...(scriptWrites.length > 0 && { scriptWrites }),
       ...(published.length > 0 && { published }),
-      ...(/^s?subscribe$/.test(name) && { subscribed: args }),
+      ...(/^s?subscribe$/.test(name) && { subscribed: words.slice(1).map(shown) }),
     };
   }
 
