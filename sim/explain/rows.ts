@@ -24,7 +24,7 @@ const firstMax = 4;
  */
 export function rowSteps(usual: readonly Candidate[], scene: Scene): Candidate[] | undefined {
   const { about, trace, record, isShrunk, seenUs } = scene;
-  const { rows = [], queries = [] } = about;
+  const { rows = [] } = about;
   if (rows.length === 0) return undefined;
   const sent = withoutScriptLoading(trace.filter((event) => event.type === 'statement'));
   if (isShrunk && withoutRepetitions(sent).length <= statementsMax) return undefined;
@@ -41,7 +41,7 @@ export function rowSteps(usual: readonly Candidate[], scene: Scene): Candidate[]
       (operation.returnUs ?? 0) <= seenUs &&
       !kept.some(({ step }) => step.type === 'operation' && step.operation === operation),
   );
-  const values = identifiersOf(rows[0], queries).filter(isUnique);
+  const values = identifiersOf(rows[0]).filter(isUnique);
   const printed = trace
     .filter((event) => event.type === 'log')
     .filter(({ name }) => name === 'stdout' || name === 'stderr');
@@ -74,9 +74,7 @@ export function statementsAboutRows(
 ): Period {
   const [first, ...others] = rows
     .map((row) => ({
-      keys: identifiersOf(row, queries).flatMap(({ isKey, column, value }) =>
-        isKey ? `${column} ${value}` : [],
-      ),
+      keys: identifiersOf(row).flatMap(({ isKey, column, value }) => (isKey ? `${column} ${value}` : [])),
       naming: statementsOfRow(row, queries, sent),
     }))
     .filter(({ naming }) => naming.length > 0);
@@ -110,9 +108,9 @@ export function statementsAboutRows(
     : [...rest.slice(0, firstMax), ...rest.slice(firstMax - statementsMax)];
 }
 
-/** Those that name the first of its keys that somebody writes. If there is none, those that name the rarest of its texts. */
+/** Those that name the first of its keys that somebody writes. If there is none, those that name the rarest of its other values. */
 function statementsOfRow(row: unknown, queries: readonly string[], sent: Period): Period {
-  const found = identifiersOf(row, queries)
+  const found = identifiersOf(row)
     .map((identifier) => ({ ...identifier, naming: statementsNaming(identifier, queries, sent) }))
     .filter(({ naming }) => naming.some(({ writes }) => writes.length > 0));
   const [rarest] = found.toSorted((left, right) => left.naming.length - right.naming.length);

@@ -45,9 +45,7 @@ export function statementsAround(chosen: readonly Candidate[], scene: Scene): Ca
 /** Clients of Redis try the digest of a script first, and send its text if the server asks for it. Only the second attempt matters. */
 export function withoutScriptLoading(sent: Period): Period {
   const isSentAgain = ({ host, connection, seq }: StatementEvent) =>
-    sent
-      .find((next) => next.seq > seq && next.host === host && next.connection === connection)
-      ?.text.startsWith('EVAL ');
+    sent.find((next) => next.seq > seq && next.host === host && next.connection === connection)?.sendsScript;
   return sent.filter((event) => event.errorCode !== 'NOSCRIPT' || !isSentAgain(event));
 }
 

@@ -83,34 +83,31 @@ function expiriesAround(shown: readonly Statement[], trace: readonly TraceEvent[
 }
 
 /**
- * For each connection, the first push that carries what a statement has published or written. It may be sent much later: by a replica, by
- * logical replication, or to a listener that was in a transaction. The longest parameter of SQL is the likeliest to be an id.
+ * For each connection, the push that carries what a statement has published or written. It may be sent much later: by a replica, by
+ * logical replication, or to a listener that was in a transaction. Of the changes of a table, it is the first with the most equal values.
  */
 function laterPushesOf(statement: Statement, sent: readonly Push[]): Push[] {
-  const { host, atUs, overlapsFromUs = atUs, text, parameters = [], writes, published = [] } = statement;
-  const longest = parameters.reduce((best, next) => (next.length > best.length ? next : best), '');
-  const values = parameters.filter(({ length }) => length >= Math.min(longest.length, idLengthMin));
+  const { host, atUs, overlapsFromUs = atUs, writes, published = [] } = statement;
+  const values = new Set(statement.values?.map(({ value }) => value));
+  const equalIn = (push: Push) => push.values?.filter(({ value }) => values.has(value)).length ?? 0;
   const carries = (push: Push) => {
-    if (push.kind === 'message')
-      return push.host !== host && published.some((message) => isSame(message, push));
-    const isOfChannel =
-      push.kind === 'change'
-        ? writes.some((name) => push.channel === '' || name === `${host}/${push.channel}`)
-        : /notify/i.test(text) && [text, ...parameters].some((part) => part.includes(push.channel));
-    return isOfChannel && push.host === host;
+    switch (push.kind) {
+      case 'message':
+        return push.host !== host && published.some((message) => isSame(message, push));
+      case 'notification':
+        return push.host === host && values.has(push.channel);
+      case 'change':
+        return writes.includes(`${push.host}/${push.channel}`) && (values.size === 0 || equalIn(push) > 0);
+    }
   };
-  const matches = (push: Push) =>
-    values.filter((value) => push.text.includes(value.replace(/…$/, ''))).length;
   const byConnection = groupBy(
     sent.filter((push) => push.atUs >= overlapsFromUs && carries(push)),
     ({ service, connection }) => `${service} ${connection}`,
   );
-  return [...byConnection.values()]
-    .map((pushes) => pushes.reduce((best, push) => (matches(push) > matches(best) ? push : best)))
-    .filter((push) => values.length === 0 || matches(push) > 0);
+  return [...byConnection.values()].map((pushes) =>
+    pushes.reduce((best, push) => (equalIn(push) > equalIn(best) ? push : best)),
+  );
 }
-
-const idLengthMin = 8;
 
 const isSame = (left: Pick<Push, 'channel' | 'text'>, right: Pick<Push, 'channel' | 'text'>): boolean =>
   left.channel === right.channel && left.text === right.text;

@@ -80,18 +80,11 @@ export interface Client {
 
 export type Statement = Pick<
   StatementFacts,
-  | 'stage'
-  | 'text'
-  | 'parameters'
-  | 'result'
-  | 'isError'
-  | 'isIneffective'
-  | 'scriptWrites'
-  | 'published'
-  | 'subscribed'
+  | ('stage' | 'text' | 'parameters' | 'result' | 'isError' | 'values')
+  | ('sendsScript' | 'isIneffective' | 'scriptWrites' | 'published' | 'subscribed')
 >;
 
-export type Push = Pick<PushFacts, 'kind' | 'channel' | 'text'>;
+export type Push = Pick<PushFacts, 'kind' | 'channel' | 'text' | 'values'>;
 
 /** Stands for all tables or keys, where it is not known which a statement touches. */
 export const anything = '*';

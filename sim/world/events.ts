@@ -38,6 +38,12 @@ export interface PacketFacts extends Partial<SocketFacts> {
   readonly dueUs?: number;
 }
 
+/** A value in a statement or a row, as text, and its column if that is known. */
+export interface NamedValue {
+  readonly column?: string;
+  readonly value: string;
+}
+
 /** An SQL statement or a Redis command, as the server saw it; or a file operation or an outgoing call of a request. */
 export interface StatementFacts extends StatementFootprint {
   /** The machine that has sent the statement. */
@@ -53,6 +59,10 @@ export interface StatementFacts extends StatementFootprint {
   readonly isError?: true;
   /** The code of the error that a service has sent. For Postgres, this is the SQLSTATE. */
   readonly errorCode?: string;
+  /** For SQL: the values by which it picks or inserts rows, and those of the first rows that it returns. */
+  readonly values?: readonly NamedValue[];
+  /** Set if a Redis command carries the text of its script, rather than a digest. */
+  readonly sendsScript?: true;
   /** Set if a Redis command that can write is not known to have changed anything, like a `SET … NX` that finds its key. */
   readonly isIneffective?: true;
   /** The commands by which its Lua scripts have changed keys or published messages, in order. The embedded Redis does not tell. */
@@ -83,10 +93,12 @@ export interface PushFacts {
   readonly stage: 'sent' | 'received';
   /** A message that was published in Redis, a notification of Postgres, or a change in its logical replication. */
   readonly kind: 'message' | 'notification' | 'change';
-  /** For a change, this is its table, if that is known. */
+  /** For a change, this is its table. */
   readonly channel: string;
   /** The contents, in short. */
   readonly text: string;
+  /** For a change: the values of its row. */
+  readonly values?: readonly NamedValue[];
   readonly service: HostId;
   readonly client: HostId;
   readonly connection: number;

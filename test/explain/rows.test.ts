@@ -3,13 +3,14 @@ import { expect, test } from 'vitest';
 import { statementsAboutRows } from '../../sim/explain/rows.ts';
 import type { TraceEventOf } from '../../sim/index.ts';
 import { footprintOf, loadParser } from '../../sim/services/postgres/footprint.ts';
+import { valuesIn } from '../../sim/services/postgres/values.ts';
 
 await loadParser();
 
-/** The numbers of the lines that are shown. A line has its request, or 0 for background work; then `SQL | parameters | result`. */
+/** The numbers of the lines that are shown. A line has its request, or 0 for background work; then `SQL | parameters | returned id`. */
 function shown(rows: unknown[], query: string, lines: string[], seenUs = 1000): number[] {
   const sent = lines.map((line, atUs) => {
-    const [text = '', parameters, result] = line.slice(2).split(' | ');
+    const [text = '', parameters, id] = line.slice(2).split(' | ');
     const task = { operation: line[0] === '0' ? undefined : line[0] };
     const facts = {
       atUs,
@@ -17,7 +18,7 @@ function shown(rows: unknown[], query: string, lines: string[], seenUs = 1000): 
       connection: line[0],
       text,
       parameters: parameters?.split(' '),
-      result,
+      values: [...valuesIn(text, parameters?.split(' ')), ...(id ? [{ column: 'id', value: id }] : [])],
       task,
     };
     return { ...facts, ...footprintOf(text) } as unknown as TraceEventOf<'statement'>;
@@ -43,23 +44,24 @@ test('a row brings the requests that name it, and the frame of a transaction in 
 
 test('a small number names a row only as its key, in a table of the invariant', () => {
   const lines = [
-    '1 insert into orders (amount) values ($1) returning id | 5 | INSERT 1 (id: 1)',
-    '2 insert into orders (amount) values ($1) returning id | 1 | INSERT 1 (id: 2)',
-    '3 update users set name = $1 where id = 1 | a | UPDATE 1',
+    '1 insert into orders (amount) values ($1) returning id | 5 | 1',
+    '2 insert into orders (amount) values ($1) returning id | 1 | 2',
+    '3 update users set name = $1 where id = 1 | a',
     '4 update orders set amount = 1 where id = 11',
     '5 insert into shipments (weight, order_id) values (2, 1)',
     '6 delete from shipments where order_id in ($1, $2) | 3 1',
+    '7 select * from orders o where o.id = any($1::int[]) | {4,1}',
   ];
-  expect(shown([{ id: 1, amount: 1 }], unshipped, lines)).toEqual([0, 4, 5]);
+  expect(shown([{ id: 1, amount: 1 }], unshipped, lines)).toEqual([0, 4, 5, 6]);
 });
 
-test('an amount names no row, but a column by which the invariant groups does', () => {
+test('a column by which the invariant groups names rows, but a sum does not', () => {
   const lines = ['1 insert into booking (seat) values (5)', '2 insert into booking (seat) values (2)'];
   const rows = [{ seat: 5, count: 2 }];
   expect(shown(rows, 'select seat, count(*) from booking group by seat having count(*) > 1', lines)).toEqual([
     0,
   ]);
-  expect(shown(rows, 'select sum(seat) as seat from booking', lines)).toEqual([]);
+  expect(shown([{ sum: 5 }], 'select sum(seat) from booking', lines)).toEqual([]);
 });
 
 test('further rows are shown only if they share a key with the first, or were used at the same time', () => {

@@ -42,7 +42,7 @@ test('shows the expiry of a key that a statement uses and what a script wrote, b
       [50, { type: 'expiry', host: 'cache', key: 'other' }],
       [101, { type: 'expiry', host: 'cache', key: 'lock' }],
       [200, command('app1', 'EVALSHA f0 1 lock', 'NOSCRIPT', { isError: true, errorCode: 'NOSCRIPT' })],
-      [201, command('app1', 'EVAL … 1 lock', '1', { ...lock, scriptWrites })],
+      [201, command('app1', 'EVAL … 1 lock', '1', { ...lock, scriptWrites, sendsScript: true })],
     ]),
   ).toMatchInlineSnapshot(`
     "

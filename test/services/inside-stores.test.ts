@@ -1,6 +1,7 @@
 /** What a recorded run learns about the inside of real servers. */
 import { describe, expect, test } from 'vitest';
 import type { TraceEvent } from '../../sim/index.ts';
+import { hasPackages, inPackages } from '../packages/installed.ts';
 import { followed } from '../process/followed.ts';
 import { hasServers, withoutServers } from './servers.ts';
 
@@ -10,10 +11,14 @@ const redisClient = `
   for (const line of process.argv.slice(2))
     setTimeout(() => socket.write(line.replace(/^\\d+ /, '') + '\\r\\n'), Number.parseInt(line));`;
 
-const withRedis = (clients: Record<string, string[]>, rest: object = {}) => {
+const withRedis = (clients: Record<string, string[]>, rest: object = {}, engine = 'installed') => {
   const programs = Object.entries(clients).map(([name, args]) => [name, { run: './main.cjs', args }]);
-  const machines = { db: { service: 'redis' }, ...Object.fromEntries(programs) };
-  return followed({ machines, duration: '1s', recovery: '0s', ...rest }, { 'main.cjs': redisClient });
+  const machines = { db: { service: 'redis', engine }, ...Object.fromEntries(programs) };
+  return followed(
+    { machines, duration: '1s', recovery: '0s', ...rest },
+    { 'main.cjs': redisClient },
+    hasPackages ? inPackages('node_modules') : undefined,
+  );
 };
 
 const tenthOf = ({ atUs }: TraceEvent) => Math.floor(atUs / 100_000);
@@ -56,22 +61,27 @@ describe.skipIf(!hasServers)(`the trace of Redis (${withoutServers})`, () => {
     expect(lean.outcome.fingerprint).toBe(outcome.fingerprint);
   });
 
-  test('has a message when it is sent, and again when a subscriber reads it', async () => {
-    const run = await withRedis(
-      { app: ['200 PUBLISH news x'], quick: ['0 HELLO 3', '0 PSUBSCRIBE n*'], slow: ['0 SUBSCRIBE news'] },
-      { faults: [{ at: '150ms', pause: ['slow'], for: '400ms' }] },
-    );
-    const { trace } = await run({ record: true });
-    expect(
-      trace
-        .filter((event) => event.type === 'push')
-        .map((push) => `${tenthOf(push)} ${push.stage} ${push.client} ${push.channel} ${push.text}`)
-        .sort(),
-    ).toEqual([
-      '2 received quick news x',
-      '2 sent quick news x',
-      '2 sent slow news x',
-      '5 received slow news x',
-    ]);
-  });
+  const engines = hasPackages ? ['installed', 'embedded'] : ['installed'];
+  test.for(engines)(
+    'has a message when it is sent, and again when a subscriber reads it (%s)',
+    async (engine) => {
+      const run = await withRedis(
+        { app: ['200 PUBLISH news x'], quick: ['0 HELLO 3', '0 PSUBSCRIBE n*'], slow: ['0 SUBSCRIBE news'] },
+        { faults: [{ at: '150ms', pause: ['slow'], for: '400ms' }] },
+        engine,
+      );
+      const { trace } = await run({ record: true });
+      expect(
+        trace
+          .filter((event) => event.type === 'push')
+          .map((push) => `${tenthOf(push)} ${push.stage} ${push.client} ${push.channel} ${push.text}`)
+          .sort(),
+      ).toEqual([
+        '2 received quick news x',
+        '2 sent quick news x',
+        '2 sent slow news x',
+        '5 received slow news x',
+      ]);
+    },
+  );
 });

@@ -1,5 +1,6 @@
 /** Reports the statements of one connection to SQLite as a service would: as accesses, and in the trace. */
 
+import type { NamedValue } from '../../world/events.ts';
 import type { Access, StatementFootprint } from '../../world/programs/accesses.ts';
 import type { SocketProcess } from '../net/system.ts';
 import type { Untyped } from '../node-library.ts';
@@ -65,6 +66,7 @@ export class SqliteReporter {
         ...(parameters.flat().length > 0 && { parameters: parameters.flat().map(valueText) }),
         result: error ? `ERROR: ${error.message}` : (rowsText(execution, result) ?? tag),
         ...(error && { isError: true }),
+        values: valuesOf(execution, result),
         ...{ task, callers: origin.callers?.(), ...footprint },
       });
     }
@@ -148,6 +150,23 @@ function rowsText({ method }: Execution, result: Untyped): string | undefined {
   const more = rows.length > rowsShown ? ` and ${rows.length - rowsShown} more` : '';
   return rows.length === 0 ? 'no rows' : rows.slice(0, rowsShown).map(valueText).join(', ') + more;
 }
+
+/** SQLite does not tell to which column a parameter belongs. The row that an insert has added is taken to be known by its `id`. */
+function valuesOf({ method, parameters, statement }: Execution, result: Untyped): NamedValue[] {
+  const given = parameters.flat().flatMap((value) => (isRow(value) ? Object.values(value) : value));
+  const rows: unknown[] =
+    method === 'all' ? (result ?? []).slice(0, rowsShown) : method === 'get' ? [result] : [];
+  const hasInserted = method === 'run' && result?.changes > 0 && syntaxOf(statement).command === 'insert';
+  return [
+    ...given.map((value) => ({ value: scalarText(value) })),
+    ...[...rows, ...(hasInserted ? [{ id: result.lastInsertRowid }] : [])]
+      .filter(isRow)
+      .flatMap((row) => Object.entries(row).map(([column, value]) => ({ column, value: scalarText(value) }))),
+  ];
+}
+
+const isRow = (value: unknown): value is object =>
+  typeof value === 'object' && value !== null && !ArrayBuffer.isView(value);
 
 const scalarText = (value: unknown): string =>
   ArrayBuffer.isView(value) ? `${value.byteLength} bytes` : Object(value) === value ? '…' : String(value);

@@ -1,5 +1,6 @@
 /** Turns the bytes of a Postgres connection into statements with their results. */
 
+import type { NamedValue } from '../../world/events.ts';
 import {
   type Decoder,
   type Effect,
@@ -13,6 +14,7 @@ import {
 import { footprintOf } from './footprint.ts';
 import { ReplicationStream } from './replication.ts';
 import { Transaction } from './transaction.ts';
+import { valuesIn } from './values.ts';
 import { type FieldReader, Framer, protocolVersion } from './wire.ts';
 
 const rowsShown = 3;
@@ -52,13 +54,15 @@ export class PostgresDecoder implements Decoder {
   /** What was prepared or bound last. */
   #latest: Sent = unsent('');
   #rows: string[] = [];
+  /** The values in the rows that are shown. */
+  #returned: NamedValue[] = [];
   #results: string[] = [];
   readonly #transaction = new Transaction();
   /** Where the reply to the running statement begins. */
   #replyOffset = 0;
   /** After an error, the server ignores everything up to the next Sync. */
   #isSkipping = false;
-  /** Set once the connection has begun logical replication. */
+  /** Set once the connection has begun logical replication with pgoutput, the only plugin that has a `proto_version`. */
   #replication: ReplicationStream | undefined;
 
   constructor(listener: StatementListener) {
@@ -168,7 +172,7 @@ export class PostgresDecoder implements Decoder {
     if (type === 'd') return this.#replication?.changeIn(fields);
     if (type === 'W') {
       const start = this.#pending[0]?.sent.sql ?? '';
-      this.#replication = /\sLOGICAL\s/i.test(start) ? new ReplicationStream(start) : undefined;
+      this.#replication = /\sLOGICAL\s.*proto_version/is.test(start) ? new ReplicationStream() : undefined;
     }
     if (type !== 'A') return undefined;
     const [, channel, payload] = [fields.integer(4), fields.text(), fields.text()];
@@ -197,8 +201,11 @@ export class PostgresDecoder implements Decoder {
 
   #rowOf(fields: FieldReader, text: string): string {
     const names = this.#columns.get(text) ?? [];
-    const values = fields.values().map((value, index) => `${names[index] ?? index + 1}: ${shown(value)}`);
-    return `(${values.join(', ')})`;
+    const values = fields
+      .values()
+      .map((value, at) => ({ column: names[at] ?? String(at + 1), value: shown(value) }));
+    this.#returned.push(...values);
+    return `(${values.map(({ column, value }) => `${column}: ${value}`).join(', ')})`;
   }
 
   #failed({ severity, code, message }: ReturnType<FieldReader['error']>): void {
@@ -218,7 +225,16 @@ export class PostgresDecoder implements Decoder {
     const result = this.#results.splice(0).join('; ') || 'OK';
     const isError = effect.error !== undefined;
     const isAccess = type === 'sync' ? isError : type !== 'connection';
-    const statement: Statement = { stage: 'done', ...sent.shown, result, ...(isError && { isError }) };
+    const values = this.#listener.isDetailed
+      ? [...valuesIn(sent.sql, sent.shown.parameters), ...this.#returned.splice(0)]
+      : [];
+    const statement: Statement = {
+      stage: 'done',
+      ...sent.shown,
+      result,
+      ...(isError && { isError }),
+      ...(values.length > 0 && { values }),
+    };
     this.#listener.report(statement, effect, isAccess ? this.#replyOffset : undefined);
     this.#replyOffset = this.#replies.offset;
     this.#rows = [];

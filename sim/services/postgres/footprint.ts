@@ -21,6 +21,8 @@ const unknown: SqlFootprint = { store: 'postgres', reads: [anything], writes: [a
 /** Programs that put values into their SQL have no end of texts. */
 const knownMax = 5000;
 const known = new Map<string, SqlFootprint>();
+/** Filled only by recorded runs, and forgotten with `known`. */
+const trees = new WeakMap<SqlFootprint, object>();
 let parser: typeof import('libpg-query') | undefined;
 
 export async function loadParser(): Promise<void> {
@@ -36,6 +38,18 @@ export function footprintOf(sql: string): SqlFootprint {
     known.set(sql, footprint);
   }
   return footprint;
+}
+
+/** Undefined if the text is empty, or cannot be parsed. */
+export function treeOf(sql: string): object | undefined {
+  const footprint = footprintOf(sql);
+  if (footprint.steps.length === 0) return undefined;
+  if (!trees.has(footprint))
+    trees.set(
+      footprint,
+      unguarded(() => parser!.parseSync(sql)),
+    );
+  return trees.get(footprint);
 }
 
 function analyse(sql: string): SqlFootprint {

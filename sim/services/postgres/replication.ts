@@ -1,4 +1,4 @@
-/** The changes in a stream of logical replication (PostgreSQL manual, "Logical Replication Message Formats"). */
+/** The changes in a stream of logical replication with pgoutput (PostgreSQL manual, "Logical Replication Message Formats"). */
 import { type Push, shownText, shownValue } from '../dialect.ts';
 import type { FieldReader } from './wire.ts';
 
@@ -7,28 +7,19 @@ const commands: Readonly<Record<string, string>> = { I: 'INSERT', U: 'UPDATE', D
 const letterOf = (fields: FieldReader): string => fields.take(1).toString('latin1');
 
 export class ReplicationStream {
-  /** Other plugins than pgoutput, such as wal2json, send text. */
-  readonly #isText: boolean;
   readonly #tables = new Map<number, { readonly name: string; readonly columns: readonly string[] }>();
   /** The changes of a transaction that is streamed before its end begin with its id. */
   #isInBlock = false;
 
-  /** @param start the command that has begun the stream */
-  constructor(start: string) {
-    this.#isText = !start.includes('proto_version');
-  }
-
-  /** Undefined unless a CopyData message has a change, or a message of `pg_logical_emit_message`. */
+  /** Undefined unless a CopyData message has a change. */
   changeIn(fields: FieldReader): Push | undefined {
     if (letterOf(fields) !== 'w') return undefined;
     // Two positions in the log, and the time.
     fields.take(24);
-    if (this.#isText) return { kind: 'change', channel: '', text: shownText(String(fields.rest())) };
     const type = letterOf(fields);
     if (type === 'S' || type === 'E') this.#isInBlock = type === 'S';
     if (this.#isInBlock) fields.take(4);
     if (type === 'R') this.#describe(fields);
-    if (type === 'M') return messageIn(fields);
     const table = type in commands ? this.#tables.get(fields.integer(4)) : undefined;
     if (table === undefined) return undefined;
     // An update may send the old row before the new one.
@@ -36,11 +27,16 @@ export class ReplicationStream {
       valuesIn(fields);
       letterOf(fields);
     }
-    const row = valuesIn(fields).flatMap((value, at) =>
-      value === undefined ? [] : `${table.columns[at]}: ${value}`,
+    const values = valuesIn(fields).flatMap((value, at) =>
+      value === undefined ? [] : { column: table.columns[at]!, value },
     );
-    const text = shownText(`${commands[type]} ${table.name} (${row.join(', ')})`);
-    return { kind: 'change', channel: table.name, text };
+    const row = values.map(({ column, value }) => `${column}: ${value}`).join(', ');
+    return {
+      kind: 'change',
+      channel: table.name,
+      text: shownText(`${commands[type]} ${table.name} (${row})`),
+      values,
+    };
   }
 
   #describe(fields: FieldReader): void {
@@ -56,10 +52,3 @@ export class ReplicationStream {
 /** Undefined stands for null, and for a long value that has not changed. */
 const valuesIn = (fields: FieldReader): (string | undefined)[] =>
   fields.list(() => (/[tb]/.test(letterOf(fields)) ? shownValue(fields.take(fields.integer(4))) : undefined));
-
-function messageIn(fields: FieldReader): Push {
-  // The flags, and a position in the log.
-  fields.take(9);
-  const channel = fields.text();
-  return { kind: 'change', channel, text: shownText(`${channel} ${fields.take(fields.integer(4))}`) };
-}

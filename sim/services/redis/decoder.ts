@@ -125,6 +125,7 @@ export class RedisDecoder implements Decoder {
     const isWrite = effect.footprint.writes.length > 0 && carriedOut.length > 0;
     return {
       ...(isWrite && (!mayHaveChanged || ofScripts?.length === 0) && { isIneffective: true }),
+      ...(/^eval(_ro)?$/.test(name) && { sendsScript: true }),
       ...(scriptWrites.length > 0 && { scriptWrites }),
       ...(published.length > 0 && { published }),
       ...(/^s?subscribe$/.test(name) && { subscribed: words.slice(1).map(shown) }),
