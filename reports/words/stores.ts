@@ -13,7 +13,7 @@ const cut = (text: string): string => (text.length > lengthMax ? `${text.slice(0
 export const expiryText = ({ key, isEvicted }: TraceEventOf<'expiry'>): string =>
   `the key ${cut(key)} ${isEvicted ? 'was evicted to free memory' : 'expired'}`;
 
-/** `the script ran SET lock a PX 1000`, `the message missed app2, which was not subscribed at the time`. */
+/** `the script ran SET lock a PX 1000`, `app2 was not subscribed at the time, and missed the message`. */
 export function effectTexts(
   { scriptWrites = [] }: TraceEventOf<'statement'>,
   missed?: Extract<CounterexampleStep, { type: 'event' }>['missed'],

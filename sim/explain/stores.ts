@@ -90,6 +90,9 @@ function laterPushesOf(statement: Statement, sent: readonly Push[]): Push[] {
   const { host, atUs, overlapsFromUs = atUs, writes, published = [] } = statement;
   const values = new Set(statement.values?.map(({ value }) => value));
   const equalIn = (push: Push) => push.values?.filter(({ value }) => values.has(value)).length ?? 0;
+  const ids = statement.values?.filter(({ column }) => column === 'id') ?? [];
+  const isOfOtherRow = (push: Push) =>
+    ids.length > 0 && push.values?.some(({ column, value }) => column === 'id' && !values.has(value));
   const carries = (push: Push) => {
     switch (push.kind) {
       case 'message':
@@ -97,7 +100,11 @@ function laterPushesOf(statement: Statement, sent: readonly Push[]): Push[] {
       case 'notification':
         return push.host === host && values.has(push.channel);
       case 'change':
-        return writes.includes(`${push.host}/${push.channel}`) && (values.size === 0 || equalIn(push) > 0);
+        return (
+          writes.includes(`${push.host}/${push.channel}`) &&
+          (values.size === 0 || equalIn(push) > 0) &&
+          !isOfOtherRow(push)
+        );
     }
   };
   const byConnection = groupBy(
