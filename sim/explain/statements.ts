@@ -8,14 +8,16 @@ import type { Scene } from './scene.ts';
 
 type StatementEvent = TraceEventOf<'statement'>;
 
-const statementsMax = 16;
+export const statementsMax = 16;
+/** This many of the last statements before a violation are shown, however many faults compete with them. */
+const latestMin = 5;
 
 /**
  * A transaction can be understood only as a whole, so these are unbroken stretches around the moments that matter: the violation, the
  * operations in evidence, and the faults that are shown.
  */
 export function statementsAround(chosen: readonly Candidate[], scene: Scene): Candidate[] {
-  const sent = scene.trace.filter((event) => event.type === 'statement');
+  const sent = withoutScriptLoading(scene.trace.filter((event) => event.type === 'statement'));
   const telling = tellingStatements(sent, scene);
   const ofServices = sent.filter(({ connection, unanswered }) => connection !== undefined && !unanswered);
   const others = scene.options.isMissing === true ? withoutRetries(ofServices) : ofServices;
@@ -29,6 +31,7 @@ export function statementsAround(chosen: readonly Candidate[], scene: Scene): Ca
   const faults = chosen.filter(isFault).map(({ step }) => rankOf(step.atUs));
   const distanceOf = (index: number) =>
     Math.min(
+      index >= all.length - latestMin ? 0 : Number.POSITIVE_INFINITY,
       ...ends.map((rank) => (index < rank ? rank - 1 - index : Number.POSITIVE_INFINITY)),
       ...faults.map((rank) => Math.abs(index + 0.5 - rank)),
     );
@@ -37,6 +40,13 @@ export function statementsAround(chosen: readonly Candidate[], scene: Scene): Ca
     .sort((left, right) => left.distance - right.distance)
     .slice(0, statementsMax)
     .map(({ event }) => ({ step: { type: 'event', atUs: event.atUs, event }, seq: event.seq, score: 0 }));
+}
+
+/** Clients of Redis try the digest of a script first, and send its text if the server asks for it. Only the second attempt matters. */
+export function withoutScriptLoading(sent: Period): Period {
+  const isSentAgain = ({ host, connection, seq }: StatementEvent) =>
+    sent.find((next) => next.seq > seq && next.host === host && next.connection === connection)?.sendsScript;
+  return sent.filter((event) => event.errorCode !== 'NOSCRIPT' || !isSentAgain(event));
 }
 
 /** The statements that name the key of the violation, if any do. Of those with the same text and answer, only the first and the last two. */
@@ -171,7 +181,7 @@ const isFault = ({ step }: Candidate): boolean =>
   step.type === 'event' && (step.event.type === 'fault' || step.event.type === 'kill');
 
 /** If a connection polls, keeps only the last time that it got the same answer. */
-function withoutRepetitions(events: readonly StatementEvent[]): StatementEvent[] {
+export function withoutRepetitions(events: readonly StatementEvent[]): StatementEvent[] {
   const following = new Map<string, string>();
   const isRepeated = ({
     host,
@@ -181,11 +191,14 @@ function withoutRepetitions(events: readonly StatementEvent[]): StatementEvent[]
     parameters,
     result,
     isError,
+    isIneffective,
+    scriptWrites,
     writes,
   }: StatementEvent) => {
     const [key, content] = [`${host} ${connection} ${stage}`, JSON.stringify([text, parameters, result])];
     // A repeated write may be the very bug.
-    const isWrite = writes.some((name) => !name.endsWith('/*'));
+    const isWrite =
+      scriptWrites !== undefined || (!isIneffective && writes.some((name) => !name.endsWith('/*')));
     const isSame = following.get(key) === content && (isError === true || !isWrite);
     following.set(key, content);
     return isSame;

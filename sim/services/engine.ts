@@ -34,11 +34,23 @@ export interface Instance {
   release(): void;
 }
 
-/** What takes a server time: a part of a client's statement, and a sync of its disk. */
-export type Activity = 'executing' | 'syncing';
+/**
+ * What takes a server time: a part of a client's statement, a sync of its disk, and the rest of a commit that replication can already
+ * send. Only that last one is called `committing`.
+ */
+export type Activity = 'executing' | 'syncing' | 'committing';
 
 /** Where skerry's own queries come from. They take no time. */
 export const directAddress = '127.0.0.1';
+
+/**
+ * What a server does beyond what its replies show. The words are a key or a command, as Latin-1; those of a command may be cut short.
+ * `scriptWrites` belongs to the last `scriptBegins`, which is a client's command that may run scripts.
+ */
+export interface ServerNote {
+  readonly kind: 'expired' | 'evicted' | 'scriptBegins' | 'scriptWrites';
+  readonly words: readonly string[];
+}
 
 /** All that a server knows of the world. */
 export interface ServerEnvironment {
@@ -58,6 +70,8 @@ export interface ServerEnvironment {
   dial(to: Endpoint, connection: ServerConnection): Peer;
   /** The server has ended after `shutDown`. */
   stopped(): void;
+  /** Is called before the replies that follow a note, and must not call the server. The server behaves the same if this is absent. */
+  readonly noted?: ((note: ServerNote) => void) | undefined;
 }
 
 /**

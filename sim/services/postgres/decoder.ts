@@ -1,8 +1,10 @@
 /** Turns the bytes of a Postgres connection into statements with their results. */
 
+import type { NamedValue } from '../../world/events.ts';
 import {
   type Decoder,
   type Effect,
+  type Push,
   type SessionState,
   type Statement,
   type StatementListener,
@@ -10,7 +12,9 @@ import {
   shownValue,
 } from '../dialect.ts';
 import { footprintOf } from './footprint.ts';
+import { ReplicationStream } from './replication.ts';
 import { Transaction } from './transaction.ts';
+import { valuesIn } from './values.ts';
 import { type FieldReader, Framer, protocolVersion } from './wire.ts';
 
 const rowsShown = 3;
@@ -50,12 +54,16 @@ export class PostgresDecoder implements Decoder {
   /** What was prepared or bound last. */
   #latest: Sent = unsent('');
   #rows: string[] = [];
+  /** The values in the rows that are shown. */
+  #returned: NamedValue[] = [];
   #results: string[] = [];
   readonly #transaction = new Transaction();
   /** Where the reply to the running statement begins. */
   #replyOffset = 0;
   /** After an error, the server ignores everything up to the next Sync. */
   #isSkipping = false;
+  /** Set once the connection has begun logical replication with pgoutput, the only plugin that has a `proto_version`. */
+  #replication: ReplicationStream | undefined;
 
   constructor(listener: StatementListener) {
     this.#listener = listener;
@@ -93,6 +101,8 @@ export class PostgresDecoder implements Decoder {
   }
 
   settled(): void {
+    // The command that has begun a stream never ends, but nothing waits for that.
+    if (this.#replication !== undefined) return;
     // Without a Sync, the server may merely hold back its answer.
     if (!this.#pending.some(({ type }) => type === 'query' || type === 'sync')) return;
     const running = this.#running();
@@ -151,7 +161,22 @@ export class PostgresDecoder implements Decoder {
       if (type !== 'I') this.#transaction.completed(first.effect, tag, step);
       this.#results.push(resultOf(tag, this.#rows.splice(0)));
       if (first.type === 'execute') this.#finish(this.#pending.shift()!);
-    } else if (this.#listener.isDetailed) this.#noteRows(type, fields);
+    } else if (this.#listener.isDetailed) {
+      this.#noteRows(type, fields);
+      const push = this.#pushIn(type, fields);
+      if (push !== undefined) this.#listener.pushed(push, this.#replies.offset);
+    }
+  }
+
+  #pushIn(type: string, fields: FieldReader): Push | undefined {
+    if (type === 'd') return this.#replication?.changeIn(fields);
+    if (type === 'W') {
+      const start = this.#pending[0]?.sent.sql ?? '';
+      this.#replication = /\sLOGICAL\s.*proto_version/is.test(start) ? new ReplicationStream() : undefined;
+    }
+    if (type !== 'A') return undefined;
+    const [, channel, payload] = [fields.integer(4), fields.text(), fields.text()];
+    return { kind: 'notification', channel, text: shownText(payload) };
   }
 
   #ready(isInTransaction: boolean): void {
@@ -176,8 +201,11 @@ export class PostgresDecoder implements Decoder {
 
   #rowOf(fields: FieldReader, text: string): string {
     const names = this.#columns.get(text) ?? [];
-    const values = fields.values().map((value, index) => `${names[index] ?? index + 1}: ${shown(value)}`);
-    return `(${values.join(', ')})`;
+    const values = fields
+      .values()
+      .map((value, at) => ({ column: names[at] ?? String(at + 1), value: shown(value) }));
+    this.#returned.push(...values);
+    return `(${values.map(({ column, value }) => `${column}: ${value}`).join(', ')})`;
   }
 
   #failed({ severity, code, message }: ReturnType<FieldReader['error']>): void {
@@ -197,7 +225,16 @@ export class PostgresDecoder implements Decoder {
     const result = this.#results.splice(0).join('; ') || 'OK';
     const isError = effect.error !== undefined;
     const isAccess = type === 'sync' ? isError : type !== 'connection';
-    const statement: Statement = { stage: 'done', ...sent.shown, result, ...(isError && { isError }) };
+    const values = this.#listener.isDetailed
+      ? [...valuesIn(sent.sql, sent.shown.parameters), ...this.#returned.splice(0)]
+      : [];
+    const statement: Statement = {
+      stage: 'done',
+      ...sent.shown,
+      result,
+      ...(isError && { isError }),
+      ...(values.length > 0 && { values }),
+    };
     this.#listener.report(statement, effect, isAccess ? this.#replyOffset : undefined);
     this.#replyOffset = this.#replies.offset;
     this.#rows = [];

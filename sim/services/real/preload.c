@@ -55,7 +55,7 @@
 enum { FIRST_PID = 100, PIDS_MAX = 1 << 20, FDS_MAX = 1 << 15, THREADS_MAX = 32, CHUNK_BYTES = 1 << 15 };
 
 /* Both kinds of message are followed by `size` bytes. */
-enum { PARKED, FORKED, SIGNALLED, LISTENING, CONNECTING, SENT, CLOSED, CONGESTED, WRITING, SYNCED, DISK_FULL, REFUSED };
+enum { PARKED, FORKED, SIGNALLED, LISTENING, CONNECTING, SENT, CLOSED, CONGESTED, WRITING, SYNCED, DISK_FULL, REFUSED, NOTED };
 struct report { int32_t kind, size; int64_t a, b, c; };
 enum { RUN, PROCEED, SIGNAL, REAP, ACCEPT, RECEIVE, END, RESET, QUIT };
 struct turn { int32_t kind, size; int64_t monotonic_us, wall_us, a, b; };
@@ -66,6 +66,7 @@ static struct {
   int next_pid, connections_made;
   pid_t real_pids[PIDS_MAX];
   const sem_t *awaited[PIDS_MAX];
+  char is_sending_log[PIDS_MAX];
 } *shared;
 static pid_t own_pid = FIRST_PID;
 static int turns = -1, reports = -1;
@@ -108,6 +109,10 @@ void refuse(enum refusal refusal, const char *what) {
   die();
   __builtin_unreachable();
 }
+
+int are_notes_wanted;
+
+void note(enum note note, const void *words, size_t size) { report(NOTED, note, 0, 0, words, size); }
 
 /* ---- Sockets ----
  * A TCP socket is one end of a Unix socket pair, so that reading and polling need no help. The process also holds the other end, the
@@ -348,6 +353,7 @@ static int park(int64_t until_us) {
   /* Postgres replaces this setting. It ends all processes if the simulator is killed. */
   prctl(PR_SET_PDEATHSIG, SIGKILL);
   arm_watchdog(0);
+  shared->is_sending_log[own_pid] = is_sending_log();
   report(PARKED, until_us < alarm_us ? until_us : alarm_us, activity, 0, NULL, 0);
   int is_interrupted = await_turn();
   if (monotonic_us >= alarm_us) {
@@ -380,6 +386,7 @@ __attribute__((constructor)) static void start(void) {
   if (!getenv("SKERRY_SEED")) return;
   shared->random = seed = strtoull(getenv("SKERRY_SEED"), NULL, 10);
   turn_ms_max = atoi(getenv("SKERRY_TURN_MS_MAX"));
+  are_notes_wanted = atoi(getenv("SKERRY_NOTES"));
   stat(".", &first_directory);
   if (is_postgres()) hook_into_postgres();
   fcntl(turns = 3, F_SETFD, FD_CLOEXEC);
@@ -430,7 +437,9 @@ int kill(pid_t target, int signal) {
   pid_t pid = abs(target);
   if (pid >= PIDS_MAX || !shared->real_pids[pid]) return FAIL(ESRCH);
   if (pid != own_pid && signal) report(SIGNALLED, pid, 0, 0, NULL, 0);
-  return syscall(SYS_kill, shared->real_pids[pid], signal);
+  int result = syscall(SYS_kill, shared->real_pids[pid], signal);
+  if (pid != own_pid && signal == SIGURG && shared->is_sending_log[pid]) woke_log_sender();
+  return result;
 }
 
 pid_t waitpid(pid_t wanted, int *status, int options) {

@@ -1,0 +1,65 @@
+/** Tells which statements name a row that an invariant has returned. It goes by values alone, so it only selects what a report shows. */
+import type { NamedValue, TraceEventOf } from '../world/events.ts';
+
+type Statement = TraceEventOf<'statement'>;
+
+/** A value by which a statement may name a row. */
+interface Identifier extends Required<NamedValue> {
+  /** Whether its column is called like a key. */
+  readonly isKey: boolean;
+}
+
+const keyColumn = /(^|_)(id|key|uuid)$|[a-z]I[dD]$/;
+
+/** Whether a value is unlikely to appear by chance, wherever it does. */
+export const isUnique = ({ value }: NamedValue): boolean => value.length >= 8 && /[\d@]/.test(value);
+
+/** The texts and numbers of a row, however deep. A row that is a single value is taken for an id. */
+export function identifiersOf(row: unknown, column = 'id'): Identifier[] {
+  if (typeof row === 'string' || typeof row === 'number')
+    return [{ column, value: String(row), isKey: keyColumn.test(column) }];
+  return Object.entries(row ?? {}).flatMap(([name, part]) =>
+    identifiersOf(part, Array.isArray(row) ? column : name),
+  );
+}
+
+/** Whether a statement uses a table that the queries mention. */
+export function usingTablesOf(queries: readonly string[]): (statement: Statement) => boolean {
+  const words = new Set(queries.flatMap((query) => query.toLowerCase().split(/\W+/)));
+  return ({ reads, writes }) =>
+    [...reads, ...writes].some((name) => words.has(name.toLowerCase().replace(/.*[/.]/, '')));
+}
+
+/**
+ * A long value counts wherever it appears, also inside JSON or a key of Redis. A short one, such as `7`, counts only as a whole key of
+ * Redis, or as a value of its column in a table of the invariant.
+ */
+export function statementsNaming(
+  identifier: Identifier,
+  queries: readonly string[],
+  sent: readonly Statement[],
+): Statement[] {
+  if (isUnique(identifier)) {
+    const whole = new RegExp(`(?<![a-z\\d])${identifier.value.replace(/[^\w\s]/g, '\\$&')}(?![a-z\\d])`, 'i');
+    return sent.filter(({ text, parameters = [], result = '', scriptWrites = [] }) =>
+      [text, ...parameters, result, ...scriptWrites.map((write) => write.text)].some((part) =>
+        whole.test(part),
+      ),
+    );
+  }
+  const usesTables = usingTablesOf(queries);
+  return sent.filter((statement) => {
+    const { host, reads, writes, values = [] } = statement;
+    if ([...reads, ...writes].includes(`${host}/${identifier.value}`)) return true;
+    return (
+      values.some(({ column, value }) => value === identifier.value && mayBeColumnOf(identifier, column)) &&
+      usesTables(statement)
+    );
+  });
+}
+
+/** One table's `id` is another's `order_id`. */
+function mayBeColumnOf({ column, isKey }: Identifier, other: string | undefined): boolean {
+  if (other === undefined) return isKey;
+  return column === other || (isKey && keyColumn.test(other) && [column, other].includes('id'));
+}
