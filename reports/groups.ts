@@ -6,6 +6,7 @@ import { conflictingLines } from './requests/table.ts';
 import { expectedIn, isNew, type ReportedFinding, type Result } from './result.ts';
 import { spoken } from './style.ts';
 import { violationsOf, violationText } from './terminal/counterexample.ts';
+import { cureOf } from './words/leases.ts';
 import { locationText } from './words/locations.ts';
 
 /** One bug, in all scenarios that show it. */
@@ -14,6 +15,8 @@ export interface FailureGroup {
   readonly title: string;
   /** What happened in its smallest failure. */
   readonly headline: string;
+  /** The usual fix, for a finding about a lock. */
+  readonly cure?: string;
   readonly check: string;
   readonly severity: Severity;
   /** Only `new` fails a command. */
@@ -112,9 +115,11 @@ export function groupOf(result: Result, finding: ReportedFinding): FailureGroup 
   } = finding;
   const violation = violationsOf(finding)[0]!;
   const { scenario } = result.sweep;
+  const cure = cureOf(violation);
   return {
     title: titleOf(result, cause!, violation.check),
     headline: violationText(violation),
+    ...(cure !== undefined && { cure }),
     check: violation.check,
     severity: cause!.severity,
     state: accepted ? 'accepted' : isNew(result.scenario, finding) ? 'new' : 'warning',

@@ -14,7 +14,7 @@ import { diagramLines } from './diagram-text.ts';
 export function violationText(violation: Violation): string {
   const { check, cause, evidence, message } = violation;
   if (cause?.kind === undefined) return `${spoken(check)}: ${plainContradiction(violation) ?? message}`;
-  const kind = `${cause.severity === 'warning' ? 'harmless ' : ''}${cause.kind}`;
+  const kind = `${cause.severity === 'warning' && cause.kind !== 'lost lease' ? 'harmless ' : ''}${cause.kind}`;
   return `${kind[0]!.toUpperCase()}${kind.slice(1)}: ${evidence?.type === 'hang' ? hangText(evidence) : message}`;
 }
 

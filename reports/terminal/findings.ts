@@ -44,14 +44,14 @@ export function findingLines(report: Report, { palette, columns }: Style): strin
   const below = (text: string, paint = palette.faint) =>
     ' '.repeat(indent) + paint(wrapped(text, indent, indent, columns));
   const rows = groups.flatMap((group) => {
-    const { state, title, headline, reason, example } = group;
+    const { state, title, headline, cure, reason, example } = group;
     const [sign, paint] = (
       { new: ['✗', palette.bad], warning: ['!', palette.doubt], accepted: ['-', palette.faint] } as const
     )[state];
     const isShownAbove = state === 'new' && !report.isMerged;
     return [
       `  ${paint(`${sign} ${standingText(group).padEnd(width)}`)}  ${wrapped(title, indent, indent, columns)}`,
-      ...(state === 'warning' ? [below(headline)] : []),
+      ...(state === 'warning' ? [below(headline), ...(cure === undefined ? [] : [below(cure)])] : []),
       below(
         `${occurrenceText(group, report.results.length > 1)}${reason === undefined ? '' : `; reason: ${reason}`}`,
       ),

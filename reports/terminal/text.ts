@@ -19,6 +19,7 @@ import { gapText, isLong } from '../words/availability.ts';
 import { coveredLines, idleLines } from '../words/covered.ts';
 import { causeLines, differenceText } from '../words/difference.ts';
 import { engineLimits } from '../words/engines.ts';
+import { cureOf, leaseHint, leaseLines } from '../words/leases.ts';
 import { locationText } from '../words/locations.ts';
 import { gradingText } from '../words/maelstrom.ts';
 import { omissionLines } from '../words/omissions.ts';
@@ -54,6 +55,9 @@ export function resultText(result: Result, style: Style): string {
           indented(line, style, at > 0 ? style.palette.faint : undefined),
         )
       : []),
+    ...(statusOf(result) === 'passed' ? leaseLines(result) : []).map((line) =>
+      indented(line, style, style.palette.faint),
+    ),
     ...(result.sweep.verdict === 'failed'
       ? idleLines(outcomes).map((line) => indented(line, style, style.palette.faint))
       : notCompared(result, style)),
@@ -148,11 +152,20 @@ export function findingText(result: Result, finding: ReportedFinding, style: Sty
     ...violationsOf(finding).map((violation) => indented(violationText(violation), style, paint)),
     ...finding.outcome.reasons.map((reason) => indented(reasonText(reason), style, doubt)),
     ...counterexample(finding, style),
+    ...lockAdvice(finding, style),
     ...unhealthyLines(finding.outcome, style),
     statusOf(result) === 'failed' ? replayLine(result, style) : '',
     ...next('replay', finding.replay, style),
     ...next('page', finding.page, style),
   );
+}
+
+function lockAdvice(finding: ReportedFinding, { palette, columns }: Style): string[] {
+  const cure = cureOf(violationsOf(finding)[0] ?? {});
+  const [label, text] = cure === undefined ? ['Lost lease?', leaseHint(finding)] : ['Usual fix:', cure];
+  return text === undefined
+    ? []
+    : [`  ${palette.strong(label)} ${wrapped(text, 2, label.length + 3, columns)}`];
 }
 
 function inconclusive(result: Result, style: Style): string {

@@ -1,6 +1,6 @@
 /** What clients do in scenarios with `machines`, and what is guaranteed there. */
 import { programClients } from '../../protocols/clients.ts';
-import { grantsLocks } from '../../sim/functions/checks.ts';
+import { grantsLocks, keepsLeases } from '../../sim/functions/checks.ts';
 import { createMutexWorkload } from '../../sim/functions/workloads.ts';
 import { httpChecks, httpMachineKinds, httpWorkload, patientAnswers } from '../../sim/http/index.ts';
 import type { Workload } from '../../sim/index.ts';
@@ -22,5 +22,5 @@ const none: Workload = {
 };
 
 export const workloads = [none, httpWorkload, createMutexWorkload()];
-export const checks = [...httpChecks, grantsLocks];
+export const checks = [...httpChecks, grantsLocks, keepsLeases];
 export const machineKinds = httpMachineKinds;

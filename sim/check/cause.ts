@@ -4,7 +4,7 @@
  * From the worst to the mildest.
  * - `data`: wrong or lost data, or an effect that happens twice.
  * - `error`: an error, a hang or a crash.
- * - `warning`: a race that changes nothing but a status.
+ * - `warning`: a race that changes nothing but a status, or a lease that a fault has cost its holder.
  */
 const severities = ['data', 'error', 'warning'] as const;
 
@@ -37,7 +37,12 @@ export interface Cause {
     | 'endless refusal'
     | 'pool deadlock'
     | 'hang'
-    | 'connection leak';
+    | 'connection leak'
+    | 'lost lease'
+    | 'two holders'
+    | 'unnoticed loss'
+    | 'stale release'
+    | 'stale token';
   /**
    * The faults of the run, if the name only says which guarantee was violated. Such bugs are told apart by the faults that remain
    * after shrinking.

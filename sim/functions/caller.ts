@@ -14,6 +14,8 @@ export interface Returned {
   readonly result: unknown;
   readonly answer: Answer;
   readonly process: Exporter;
+  /** When the function began to run, in virtual microseconds. That is later than the call if the process was paused. */
+  readonly begunUs: number;
 }
 
 /** Programs may take this long to load their main module. */
@@ -37,12 +39,20 @@ export class FunctionCaller {
   readonly #machines: readonly HostId[];
   readonly #choice: ServerChoice;
 
-  /** @param startClient if given, the client calls a program of its own instead of those of the servers */
-  constructor(context: WorkloadContext, host: Host<never>, startClient: StartClient | undefined) {
+  /**
+   * @param startClient if given, the client calls a program of its own instead of those of the servers
+   * @param home see `ServerChoice`
+   */
+  constructor(
+    context: WorkloadContext,
+    host: Host<never>,
+    startClient: StartClient | undefined,
+    home?: number,
+  ) {
     this.host = host as ProcessHost;
     this.#context = context;
     this.#machines = startClient === undefined ? context.servers : [host.id];
-    this.#choice = new ServerChoice(context, host);
+    this.#choice = new ServerChoice(context, host, home);
     const started = context.shared!(createStarted);
     if (!started.has(host)) startClient?.(this.host);
     started.add(host);
@@ -109,10 +119,14 @@ export class FunctionCaller {
     const task = process.isRunning ? process.find(name) : undefined;
     if (task === undefined)
       throw Object.assign(new Refused(), { answer: { kind: 'unavailable', label: 'not running', ...place } });
-    const returned = process.run(host, () => task(...args));
+    let begunUs = 0;
+    const returned = process.run(host, () => {
+      begunUs = host.run.nowUs;
+      return task(...args);
+    });
     try {
       const result = await (timeoutMs === undefined ? returned : this.#within(timeoutMs, returned));
-      return { result, answer: { kind: 'success', ...place }, process };
+      return { result, answer: { kind: 'success', ...place }, process, begunUs };
     } catch (error) {
       const output = String((error as Error | undefined)?.message ?? error);
       const text = output.length > labelLengthMax ? `${output.slice(0, labelLengthMax)}…` : output;

@@ -1,9 +1,31 @@
-/** Whether the locks of the workload `mutex` can be taken again once the faults are over. */
+/** The checks of the workload `mutex`. */
 import { groupBy } from '../check/collections.ts';
-import { answerOf, failed, inconclusive, passed, shownByOperations } from '../check/index.ts';
+import {
+  answerOf,
+  countLostLeases,
+  failed,
+  inconclusive,
+  leasesKept,
+  passed,
+  shownByOperations,
+} from '../check/index.ts';
 import { showUs } from '../check/plain.ts';
 import type { Check } from '../scenario/catalogue/content.ts';
 import { grace } from '../scenario/catalogue/grace.ts';
+
+export const keepsLeases: Check = {
+  name: 'lease',
+  about:
+    'A lock only has two holders if a fault has cost one of them its lease. That holder is told in time and leaves its successor alone, and fencing tokens rise.',
+  kind: 'history',
+  fits: ({ name }) => name === 'mutex',
+  judge: ({ locks, history, faultTimeline }) => leasesKept(locks!, history, faultTimeline.endUs!),
+  figures: ({ locks, history, faultTimeline }) => ({
+    'lost leases': countLostLeases(locks!, history, faultTimeline.endUs!),
+    'holds that can be told': locks!.holds.filter(({ canBeTold }) => canBeTold).length,
+    'holds with a token': locks!.holds.filter(({ token }) => token !== undefined).length,
+  }),
+};
 
 /** Only an attempt within this last part of the grace shows that a lock is stuck: an earlier one may have met a lease that later ran out. */
 const lastPartUs = 10_000_000;

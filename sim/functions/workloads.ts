@@ -6,15 +6,16 @@ import type { Answer } from '../check/index.ts';
 import type { ConfiguredWorkload, Workload, WorkloadContext } from '../scenario/catalogue/content.ts';
 import { patientProgress } from '../scenario/catalogue/grace.ts';
 import { writtenValue } from '../scenario/catalogue/key-writes.ts';
-import type { Invocation, Session } from '../scenario/catalogue/session.ts';
+import type { Session } from '../scenario/catalogue/session.ts';
 import { think } from '../scenario/catalogue/think.ts';
+import { clientIds } from '../scenario/hosts.ts';
 import { variables } from '../scenario/machines/program.ts';
-import { formatDuration } from '../scenario/notation/units.ts';
 import { text } from '../scenario/notation/values.ts';
 import type { Issue } from '../scenario/problem.ts';
 import type { WorkloadSpec } from '../scenario/scenario.ts';
 import { timeoutOption } from '../scenario/temporary.ts';
-import { FunctionCaller, type Returned, type StartClient } from './caller.ts';
+import { FunctionCaller, type StartClient } from './caller.ts';
+import { Holder } from './holder.ts';
 
 const keys = {
   run: text(1_000)
@@ -114,14 +115,27 @@ function withStore(context: WorkloadContext, caller: FunctionCaller): WorkloadCo
 const briefHoldMs = 10;
 
 export function createMutexWorkload(startClient?: StartClient): Workload {
-  const holderOn = (context: WorkloadContext, host: Host<never>) =>
-    new Holder(context, new FunctionCaller(context, host, startClient));
+  const holderOn = (context: WorkloadContext, host: Host<never>) => {
+    // Clients wait for `acquire` without a limit. If they picked machines at random, one that is paused would soon have caught them all.
+    const home = Math.max(0, clientIds(context.clients).indexOf(host.id));
+    return new Holder(context, new FunctionCaller(context, host, startClient, home));
+  };
   return forPrograms({
     name: 'mutex',
     about: 'acquiring a lock through the functions of a program, holding it, and releasing it',
-    options: { hold: duration(1000, 'The longest time for which a client holds a lock.') },
+    options: {
+      hold: duration(1000, 'The longest time for which a client holds a lock.'),
+      lease: duration(
+        0,
+        'The time after which the lock expires unless it is renewed. If you give it, two holders are accepted where a fault has cost one of them its lease.',
+      ),
+      notice: duration(
+        0,
+        'The time within which a holder must be told that it has lost the lock, once no fault hinders it. Unless you give it, that is 10 s more than `lease`, or than twice `hold`.',
+      ),
+    },
     operations: ['acquire'],
-    checks: ['mutual-exclusion', 'lock-granted'],
+    checks: ['lock-granted', 'lease'],
     tryOut: (context, host) => holderOn(context, host).caller.tryOut(['acquire'], ['release']),
     performer(context, host) {
       const holder = holderOn(context, host);
@@ -140,58 +154,4 @@ export function createMutexWorkload(startClient?: StartClient): Workload {
       }
     },
   });
-}
-
-/** A client that takes locks. It holds one from the return of `acquire` until it is done, is told that it has lost it, or its process ends. */
-class Holder {
-  readonly caller: FunctionCaller;
-  readonly #session: Session;
-  #held: readonly { readonly key: string }[] = [];
-
-  constructor(context: WorkloadContext, caller: FunctionCaller) {
-    this.caller = caller;
-    this.#session = context.session(caller.host);
-    // A lease expires in a database, where no timer shows it. It has to outlast the work, so faults aim for such times.
-    for (const factor of [1, 2]) caller.host.noteTimer(factor * Number(context.options.hold), true);
-    // The check `mutual-exclusion` reads this.
-    caller.host.expose(() => ({ role: 'client', held: this.#held }));
-  }
-
-  /** Acquires a lock, holds it for `value` milliseconds by the clock of the process, and releases it. */
-  async use({ f, key = '', value = 0 }: Invocation): Promise<void> {
-    const { caller } = this;
-    let isLost = false;
-    let stopWork = () => {};
-    const lose = () => {
-      isLost = true;
-      stopWork();
-    };
-    let granted: Returned | undefined;
-    const title = `${f} "${key}" for ${formatDuration(1000 * Number(value))}`;
-    await this.#session.operate({ f, key, value, title }, async () => {
-      const returned = await caller.call(f, [key, lose]);
-      if (returned.result === false || returned.result === null)
-        return { ok: false, answer: { ...returned.answer, kind: 'busy' } };
-      granted = returned;
-      return { ok: true, answer: returned.answer };
-    });
-    if (granted === undefined) return;
-    const { process, result: lock, answer } = granted;
-    const log = (event: string, detail?: object) => caller.host.log(event, { key, ...detail });
-    const work = () =>
-      new Promise<void>((resolve) => {
-        stopWork = resolve;
-        void process.sleep(Number(value)).then(resolve);
-      });
-    if (!isLost && process.isRunning) {
-      this.#held = [{ key }];
-      await process.run(caller.host, () => (isLost ? undefined : work())).catch(() => {});
-      this.#held = [];
-    }
-    if (!process.isRunning) return log('stops working, because its process has ended');
-    log(isLost ? 'is told that it has lost the lock' : 'releases the lock');
-    await caller
-      .callOn(answer.by ?? caller.host.id, 'release', [key, lock], caller.timeoutMs)
-      .catch(({ output }) => log('cannot release the lock', { error: output }));
-  }
 }

@@ -5,7 +5,7 @@ import { Choices, type ChoicesOptions } from '../kernel/choices.ts';
 import { limitsDefault } from '../kernel/loop.ts';
 import type { Catalogue } from '../scenario/catalogue/catalogue.ts';
 import type { FinishedRun } from '../scenario/catalogue/content.ts';
-import { callsFunctions, isClusterOfPrograms } from '../scenario/cluster.ts';
+import { callsFunctions, isClusterOfPrograms, usesLocks } from '../scenario/cluster.ts';
 import { changesMembers, hostsOf, operatorId, testHostId } from '../scenario/hosts.ts';
 import type { Scenario } from '../scenario/index.ts';
 import type { Machines } from '../scenario/machines/spec.ts';
@@ -26,6 +26,7 @@ import { Assertions, uncaughtViolation } from './judging/assertions.ts';
 import { CheckRunner } from './judging/check-runner.ts';
 import { DataInvariants } from './judging/data-invariants.ts';
 import { createFaultTimeline } from './observing/availability.ts';
+import { LockRecorder } from './observing/locks.ts';
 import { Recorder } from './observing/recorder.ts';
 import { Recording } from './observing/recording.ts';
 import { Phases } from './phases/phases.ts';
@@ -130,6 +131,7 @@ export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, opti
     phases: new Phases(world, nemesis, scenario),
     recovery: new Recovery(world, faults, scenario),
     recorder,
+    locks: usesLocks(scenario) ? new LockRecorder(scenario, world, faults) : undefined,
     verdictOf,
     end,
   };
@@ -167,6 +169,7 @@ export function settingsOf(
   const { contention = [1, 3], allowsIncidents } = seed.strategy;
   const varying = drawsSettings(seed, options) ? scenario : withoutOpenSettings(scenario);
   const settings = drawSettings(varying, choices, { catalogue, timescales: options.timescales, contention });
+  if (seed.strategy.settings !== undefined) return [...settings, ...seed.strategy.settings(scenario, choices)];
   if (scenario.nemesis?.incidents === undefined || !allowsIncidents || !drawsSettings(seed, options))
     return settings;
   return [...settings, ...drawIncident(withSettings(scenario, settings), seed.base, choices, catalogue)];
@@ -196,6 +199,7 @@ export function finishedRun(run: Run): FinishedRun {
     shutdowns: run.world.machines.some(({ shutdowns }) => shutdowns.length > 0) ? shutdownsOf(run) : [],
     forwarded: undisturbedRequests(run),
     keptConnections: run.world.machines.flatMap(({ service }) => service?.keptConnections() ?? []),
+    locks: run.locks,
     workload,
     model: model === undefined ? undefined : catalogue.models.get(model),
     ...(core && { healed: new Set(core.map(({ id }) => id)) }),

@@ -1,5 +1,6 @@
 /** What a search can change about a run. The strategies themselves are in `sim/search/strategies`. */
-import type { ChoicesOptions, Odds, Tape } from '../kernel/choices.ts';
+import type { LockLog } from '../check/index.ts';
+import type { Choices, ChoicesOptions, Odds, Tape } from '../kernel/choices.ts';
 import type { Scenario } from '../scenario/index.ts';
 import type { Faults } from '../world/faults/faults.ts';
 import type { Nemesis } from '../world/faults/nemesis.ts';
@@ -17,6 +18,8 @@ export interface Strategy {
   appliesTo(subject: SearchSubject): boolean;
   /** Whether the settings that a scenario leaves open keep their defaults. Default: the seed draws them. */
   readonly keepsDefaults?: boolean;
+  /** Values that it needs for settings which the scenario leaves open. */
+  settings?(scenario: Scenario, choices: Choices): ChosenSetting[];
   /** Whether it leaves faults to chance, so that its seeds may have an incident instead; see `settings/incidents.ts`. */
   readonly allowsIncidents?: boolean;
   /** The odds that its seeds draw a contended run: a few clients that keep using one key. Default: one in three. */
@@ -46,6 +49,8 @@ export interface Stage {
   readonly phases: Phases;
   /** What the seed has drawn. `scenario` has these values. */
   readonly settings: readonly ChosenSetting[];
+  /** Undefined unless clients take locks through the functions of programs. */
+  readonly locks?: LockLog | undefined;
 }
 
 /** Watches a run without changing it. The function that it returns is called at the end, and gives `Outcome.observed`. */

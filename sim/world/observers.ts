@@ -36,6 +36,14 @@ export interface Subscriber<M> {
   turn?(machine: M): void;
   /** Called with every datagram that a machine sends to another one. Between replicas, also with the data of TCP. */
   departure?(packet: Packet): void;
+  /**
+   * Follows what one machine sends to another on a stream, which is one direction of a TCP connection, or all its datagrams to that machine.
+   * - `sent`: a segment, an attempt to connect or a datagram is on its way for the first time.
+   * - `received`: the oldest of them has arrived.
+   * - `settled`: none of them is awaited any more.
+   * - `broken`: an open connection has failed.
+   */
+  transit?(stage: TransitStage, stream: unknown, from: number, to: number): void;
   /** Called with the timeout of every call, and the length of every timer of a server. Those of clients are mostly pauses. */
   wait?(us: number, isCall: boolean): void;
   /** Called when a client calls an operation or learns its outcome. `hasValue`: whether there is an argument, or a result. */
@@ -52,6 +60,8 @@ export interface Subscriber<M> {
   /** Called when a `sometimes` condition is true, or a `buggify` site fires. */
   coveragePoint?(name: string): void;
 }
+
+export type TransitStage = 'sent' | 'received' | 'settled' | 'broken';
 
 interface ObservedMachine {
   readonly id: HostId;
@@ -108,6 +118,12 @@ export class Observers<M extends ObservedMachine = ObservedMachine> {
   /** A machine sends a message to another one. */
   departs(packet: Packet): void {
     for (const subscriber of this.#subscribers) subscriber.departure?.(packet);
+  }
+
+  /** See `Subscriber.transit`. */
+  transits(stage: TransitStage, stream: unknown, from: number, to: number): void {
+    if (from !== to)
+      for (const subscriber of this.#subscribers) subscriber.transit?.(stage, stream, from, to);
   }
 
   /** A program has set a timer, or made a call with this timeout. */

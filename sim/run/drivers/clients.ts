@@ -84,7 +84,7 @@ export class Clients {
   }
 
   #createContext(): WorkloadContext {
-    const { scenario, system, workload, world, recorder, recovery, faults } = this.run;
+    const { scenario, system, workload, world, recorder, recovery, faults, locks } = this.run;
     const { clients, keys } = scenario.workload;
     const connect = workload.needs.of(system);
     if (connect === undefined) throw new TypeError(`${system.name} has no ${workload.needs.name} client`);
@@ -107,6 +107,7 @@ export class Clients {
         return faults.started.some(({ line }) => line.fault.kind === 'clock');
       },
       isCluster: isCluster(scenario),
+      locks,
       keys: keyNames(keys),
       connect: (host: Host<never>) => connect(host, servers, scenario.options as never),
       session: (host) => recorder.session(host),

@@ -57,7 +57,7 @@ export class Recording {
   ): RunRecord {
     const { responseLines } = world.programs.accesses;
     return {
-      trace: attributed(this.trace, known.history),
+      trace: attributed(withRealLengths(this.trace), known.history),
       ...known,
       ...(Object.keys(responseLines).length > 0 && { responseLines }),
       ...(world.network.mishaps.length > 0 && { mishaps: world.network.mishaps }),
@@ -84,6 +84,21 @@ export class Recording {
     this.#files.set(id, now);
     return Object.fromEntries(changed.map((name) => [name, now.get(name)?.file ?? null]));
   }
+}
+
+/** A fault is traced with the length that it is meant to have. But the recovery phase ends it sooner, and so does the end of a paused program. */
+function withRealLengths(trace: readonly TraceEvent[]): TraceEvent[] {
+  const ends = trace.filter(({ type }) => type === 'heal' || type === 'resume' || type === 'kill');
+  return trace.map((event) => {
+    if (event.type !== 'fault' || event.forUs === undefined) return event;
+    const later = ends.filter(({ seq }) => seq > event.seq);
+    const pauseEndsUs = event.hosts.map((id) => later.find(({ host }) => host === id)?.atUs ?? Infinity);
+    const endUs = Math.min(
+      later.find((end) => end.type === 'heal' && end.label === event.label)?.atUs ?? Infinity,
+      event.fault.kind === 'pause' ? Math.max(...pauseEndsUs) : Infinity,
+    );
+    return endUs < event.atUs + event.forUs ? { ...event, forUs: endUs - event.atUs } : event;
+  });
 }
 
 interface SeenFile {

@@ -1,4 +1,5 @@
 /** What follows the safety phase. One loop takes step after step, until nothing is left to wait for or something ends the run. */
+import { isGoingOn } from '../../check/index.ts';
 import type { Pump, Stop } from '../../kernel/loop.ts';
 import { runsProcesses } from '../../scenario/machines/spec.ts';
 import { finishedRun, type Run } from '../build.ts';
@@ -8,6 +9,8 @@ import { Extension } from './extension.ts';
 
 /** How often copies that must converge are compared. */
 const quietStepUs = 50_000;
+/** The run waits for holders of lost locks in steps of a tenth of the time in which they must be told, and for so many of them. */
+const noticeStepsMax = 30;
 
 /**
  * @param safetyEnd why the safety phase has ended
@@ -45,6 +48,12 @@ function* stepsOf(run: Run, onRecovered: () => void): Generator<Step> {
     while (checks.needsQuiet && !checks.settle(finishedRun(run), world.nowUs - quietFromUs)) {
       recorder.close();
       yield waitUntil(world.nowUs + quietStepUs);
+    }
+
+    // A client that has lost its lock may still be waiting to be told.
+    for (let step = 0; step < noticeStepsMax && run.locks?.holds.some(isGoingOn); step += 1) {
+      recorder.close();
+      yield waitUntil(world.nowUs + Math.ceil(run.locks.terms.noticeUs / 10));
     }
 
     const finalReads = checks.hasFailed ? undefined : run.driving.finalReads?.();

@@ -11,6 +11,7 @@ import type {
   FinalInvariant,
   History,
   Invariant,
+  LockLog,
   Model,
   Verdict,
 } from '../../check/index.ts';
@@ -176,6 +177,8 @@ export interface WorkloadContext<Client = unknown> {
   readonly hadWrongClock?: boolean;
   /** Whether the servers are a cluster, which may have a leader. Available only in simulations. */
   readonly isCluster?: boolean;
+  /** Where clients note the locks that they hold. Available only to the workload `mutex`. */
+  readonly locks?: LockLog | undefined;
 
   /** The options of the workload. */
   readonly options: OptionValues;
@@ -246,6 +249,8 @@ export interface FinishedRun {
   readonly forwarded?: readonly Forwarded[];
   /** The service connections that requests still held after their response was sent. */
   readonly keptConnections?: readonly KeptConnection[];
+  /** For the workload `mutex`: who has held which lock, and what has hindered them. */
+  readonly locks?: LockLog | undefined;
   /** The workload that the clients ran. */
   readonly workload?: Workload;
   /** The model of the workload, if it has one. */

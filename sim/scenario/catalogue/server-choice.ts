@@ -9,15 +9,19 @@ import type { WorkloadContext } from './content.ts';
 export class ServerChoice {
   readonly #context: WorkloadContext;
   readonly #host: Host<never>;
+  readonly #home: number | undefined;
   #serving: HostId | undefined;
   #failed: HostId | undefined;
 
-  constructor(context: WorkloadContext, host: Host<never>) {
+  /** @param home if given, the client keeps to the server at this position, modulo their number, instead of picking one at random */
+  constructor(context: WorkloadContext, host: Host<never>, home?: number) {
+    this.#home = home;
     this.#context = context;
     this.#host = host;
   }
 
   next(servers: readonly HostId[]): HostId {
+    if (this.#home !== undefined && this.#failed === undefined) return servers[this.#home % servers.length]!;
     const { random } = this.#host;
     const strays = !this.#context.isRecovering && random.chance([1, 4], 'tries another server');
     if (this.#failed === undefined || strays) return servers[random.below(servers.length, 'server')]!;

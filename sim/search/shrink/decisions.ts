@@ -37,7 +37,7 @@ export function decisionsOf({
   readonly draws?: Tape;
 }): Decision[] {
   return [
-    ...scenario.faults.map((line): Decision => ({ type: 'fault', line })),
+    ...scenario.faults.map((line): Decision => ({ type: 'fault', line: asItRan(line, scenario) })),
     ...(scenario.workload.script ?? []).map((operation): Decision => ({ type: 'operation', operation })),
     ...[...draws].flatMap(([label, values]) =>
       [...values].map(([ordinal, value]) => drawDecision(label, ordinal, value, scenario)),
@@ -58,4 +58,10 @@ function drawDecision(label: string, ordinal: number, value: number, { network }
     value,
     ...(isKnown && { delayUs: new Sampler(network.latency).sample(value) }),
   };
+}
+
+/** The recovery phase ends a fault before its time, unless it leaves some machines unhealed. */
+function asItRan(line: TimedFault, { durationUs, core }: Scenario): TimedFault {
+  const { atUs = 0, forUs = 0 } = line;
+  return core === 'all' && atUs + forUs > durationUs ? { ...line, forUs: durationUs - atUs } : line;
 }

@@ -2,6 +2,7 @@ import type { Strategy } from '../../run/strategy.ts';
 import { timing } from '../timings.ts';
 import { events } from './events/events.ts';
 import { faultFree } from './fault-free.ts';
+import { leases } from './leases.ts';
 import { majorities } from './majorities.ts';
 import { messages } from './messages.ts';
 import { overlaps } from './overlaps.ts';
@@ -11,11 +12,23 @@ import { random } from './random.ts';
 
 /** The order in which the seeds of a sweep use the strategies that apply. Those that find more bugs get more turns; see docs/zoo.md. */
 export const rotations: Readonly<Record<'longRuns' | 'shortRuns', readonly Strategy[]>> = {
-  longRuns: [random, events, priorities, events, majorities, messages, overlaps, quorums],
+  longRuns: [
+    random,
+    leases,
+    events,
+    priorities,
+    leases,
+    events,
+    majorities,
+    leases,
+    messages,
+    overlaps,
+    quorums,
+  ],
   // These have no use for `priorities`: they draw uneven latencies anyway, and `quorums` starves messages, too.
   shortRuns: [
-    ...[random, events, majorities, messages, overlaps, quorums],
-    ...[majorities, messages, overlaps, quorums, majorities, majorities, majorities],
+    ...[random, leases, events, leases, majorities, leases, messages, overlaps, leases, quorums],
+    ...[majorities, leases, messages, overlaps, leases, quorums, majorities, majorities, majorities],
   ],
 };
 

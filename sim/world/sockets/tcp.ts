@@ -14,6 +14,7 @@
  * 2. A segment is in transit, or acknowledged, or the timer of its sender is set.
  */
 import type { Packet, SocketFacts, Waiter } from '../network/packet.ts';
+import type { TransitStage } from '../observers.ts';
 import { packetOf, type SegmentPath } from './segment-path.ts';
 import { Segment, type SegmentSender, UnacknowledgedSegments } from './segments.ts';
 import { Alarm, type NetworkStack } from './stack.ts';
@@ -135,6 +136,7 @@ export abstract class Tcp implements SegmentSender, Waiter {
   /** @param retries how often SYN is sent again */
   connect(retries: number): void {
     this.#retriesMax = retries;
+    this.#report('sent');
     this.#shakeHands();
   }
 
@@ -183,6 +185,7 @@ export abstract class Tcp implements SegmentSender, Waiter {
 
   #open(): void {
     const { nowUs } = this.path.context;
+    this.#report('settled');
     this.state = 'open';
     this.heardUs = nowUs;
     this.timeoutUs = timeoutUsMin + nowUs - this.#handshakeUs;
@@ -246,6 +249,7 @@ export abstract class Tcp implements SegmentSender, Waiter {
     }
     const segment = new Segment(this, packet, this.#sent, bytes, cause);
     this.#sent += 1;
+    this.#report('sent');
     this.unacknowledged.add(segment);
     this.#transmit(segment);
   }
@@ -323,6 +327,7 @@ export abstract class Tcp implements SegmentSender, Waiter {
     for (let next: Packet | undefined = packet; next !== undefined; next = this.#early?.get(this.#received)) {
       this.#early?.delete(this.#received);
       this.#received += 1;
+      this.peer!.#report('received');
       this.receive(next);
     }
   }
@@ -387,6 +392,7 @@ export abstract class Tcp implements SegmentSender, Waiter {
     if (!this.isLocal) {
       const [from, to] = [context.names[this.from]!, context.names[this.to]!];
       wire.counters.resets += 1;
+      if (this.state === 'open' && !this.isOrphan) this.#report('broken');
       context.observers.trace('reset', this.from, () => ({ from, to }));
     }
     this.abort(false);
@@ -396,10 +402,15 @@ export abstract class Tcp implements SegmentSender, Waiter {
   /** Forgets the connection. */
   protected abort(sendsReset: boolean): void {
     const tellsPeer = sendsReset && !this.isGone && this.peer !== undefined;
+    this.#report('settled');
     this.state = 'closed';
     this.#early = undefined;
     this.#stopTimer();
     if (tellsPeer) this.peer!.#resetByPeer();
+  }
+
+  #report(stage: TransitStage): void {
+    this.path.context.observers.transits(stage, this, this.from, this.to);
   }
 
   /** Called when the program has closed this end, which still delivers what it has to send. */

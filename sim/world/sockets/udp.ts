@@ -142,8 +142,13 @@ export class UdpSocket implements DatagramSocket, BoundSocket, Waiter {
 
   #packetTo(machine: number, kind: MessageKind, { bytes, from }: Datagram, to: Endpoint): Packet {
     const { path } = this.#routes;
+    const sender = this.#stack.index;
+    // A datagram that is lost counts as under way until a later one arrives.
+    const stream = sender * path.stacks.length + machine;
+    path.context.observers.transits('sent', stream, sender, machine);
     const carrier = {
       arrive: (packet: Packet) => {
+        path.context.observers.transits('settled', stream, sender, machine);
         path.context.dispatcher.arrived(packet);
         this.#arrive(machine, { bytes: packet.body as Uint8Array, from }, to);
       },

@@ -1,0 +1,65 @@
+/** Findings about locks in words, and what the check `lease` has accepted or left out. */
+import type { Cause, Finding, Violation } from '../../sim/index.ts';
+import { counted, span } from '../numbers.ts';
+import type { Result } from '../result.ts';
+
+const cures: Partial<Record<NonNullable<Cause['kind']>, string>> = {
+  'lost lease':
+    'No lease can prevent this. Give each holder a fencing token, and let your data refuse writes with an older one. To accept it, add the length of the lease to the workload, as in lease: 10s.',
+  'two holders':
+    'Take the lock, or take over an expired one, in a single atomic step. Renew it before it expires, or stop the holder in time by calling lost.',
+  'unnoticed loss':
+    'Renew a lock only if it still has the value that this holder gave it, and never create it again. In any other case, call lost. If the holder only needs more time to find out, raise notice in the workload.',
+  'stale release':
+    'Give each holder a value of its own, and delete the lock only if it still has that value, in a single atomic step.',
+  'stale token':
+    'Draw the token in the same atomic step that grants the lock, from a counter that neither expires nor is lost in a crash.',
+};
+
+/** The usual fix of a finding of the check `lease`. */
+export const cureOf = ({ cause }: Pick<Violation, 'cause'>): string | undefined =>
+  cause?.kind && cures[cause.kind];
+
+/**
+ * A program's own assertion cannot tell a lease that has run out from a defect of its lock. This only guesses that a lock is involved:
+ * after a fault, two machines have written a key of Redis that looks like one.
+ */
+export function leaseHint({ counterexample }: Pick<Finding, 'counterexample'>): string | undefined {
+  if (counterexample?.check !== 'assertions') return undefined;
+  const events = counterexample.steps.flatMap((step) => (step.type === 'event' ? [step.event] : []));
+  const writes = events.flatMap((event) =>
+    event.type === 'statement' && event.store === 'redis' ? [event] : [],
+  );
+  const keys = writes.flatMap(({ text, writes }) =>
+    writes.filter((name) => /lock|mutex|lease/i.test(name) || /^SET (?=.* NX\b).* [EP]X /i.test(text)),
+  );
+  const lock = keys.find(
+    (key) => new Set(writes.flatMap(({ client, writes }) => (writes.includes(key) ? [client] : []))).size > 1,
+  );
+  if (lock === undefined || !events.some(({ type }) => type === 'fault')) return undefined;
+  return (
+    `${lock} looks like a lock that expires. A fault can give any such lock two holders, and an assertion cannot tell that from a defect. ` +
+    'To tell them apart, export acquire and release, and write workload: { type: mutex }.'
+  );
+}
+
+/** Empty unless the scenario has the check `lease`. */
+export function leaseLines({ sweep: { outcomes }, scenario, replay }: Result): string[] {
+  if (replay !== undefined || !scenario.checks.some(({ name }) => name === 'lease')) return [];
+  const total = (name: string) => outcomes.reduce((sum, { figures }) => sum + (figures?.[name] ?? 0), 0);
+  const [lost, leaseMs] = [total('lost leases'), Number(scenario.workload.options.lease)];
+  const unchecked = [
+    lost === 0 && 'what a holder does after it has lost its lock, since no fault has led to two holders',
+    total('holds that can be told') === 0 &&
+      'whether a holder is told of a loss, since acquire has no parameter lost',
+    total('holds with a token') === 0 && 'fencing tokens, since acquire returns no fencingToken',
+  ].filter(Boolean);
+  return [
+    ...(lost > 0 && leaseMs > 0
+      ? [
+          `accepted: ${counted(lost, 'time')}, a fault has cost a holder its lease of ${span(1000 * leaseMs)}, and the lock had two holders. Only fencing protects your data then`,
+        ]
+      : []),
+    ...(unchecked.length > 0 ? [`not checked: ${unchecked.join('; ')}`] : []),
+  ];
+}

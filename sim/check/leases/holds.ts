@@ -1,0 +1,87 @@
+/** Who has held a lock, and what has kept machines from acting in time. All times are in virtual microseconds. */
+import type { PeriodUs } from '../availability.ts';
+
+/** One client has one lock, from the return of `acquire` on. Times that are absent have not come yet. */
+export interface Hold {
+  readonly client: string;
+  /** The machine on which the code of the lock runs. */
+  readonly machine: string;
+  readonly key: string;
+  /** When `acquire` began to run, and when it returned. */
+  readonly askedUs: number;
+  readonly fromUs: number;
+  /** For how long the client means to work. */
+  readonly workUs: number;
+  /** Whether the program can tell the client that it has lost the lock. */
+  readonly canBeTold: boolean;
+  /** `NaN` if the program has returned something that is no number. */
+  readonly token?: number | bigint | undefined;
+  /** When the work was done, if the client went on in order to see whether it is told of its loss. */
+  doneUs?: number;
+  /** When the client stopped: it was done, it was told, or its process ended. */
+  untilUs?: number;
+  wasTold?: boolean;
+  /** When `release` was called, and when it ended. */
+  release?: { readonly fromUs: number; toUs?: number };
+}
+
+/** Something that has happened to a machine, and may have cost it a lock. One that is not over has an infinite `toUs`. */
+export interface Hindrance extends PeriodUs {
+  /**
+   * - `stall`: it was paused, or its processor was behind.
+   * - `delay`: a message between it and `peer` was late, or waited for the peer to go on.
+   * - `disk`, `dns`: these were faulty.
+   * - `reset`: a connection to `peer` broke.
+   * - `crash`: `peer`, a database that it uses, was down.
+   * - `clock`: its clock, or that of `peer`, was wrong by up to `errorUs`.
+   * - `skew`: such a clock has stayed wrong after a fault.
+   */
+  readonly kind: 'stall' | 'delay' | 'disk' | 'dns' | 'reset' | 'crash' | 'clock' | 'skew';
+  readonly machine: string;
+  readonly peer?: string | undefined;
+  readonly errorUs?: number;
+}
+
+/** What a scenario says about its lock, and the times that follow from it. */
+export interface LeaseTerms {
+  /** The length of the lease, if the scenario gives it. */
+  readonly leaseUs: number | undefined;
+  /** The longest time for which a client works. */
+  readonly holdUs: number;
+  /** A holder that nothing hinders must learn of its loss within this time. */
+  readonly noticeUs: number;
+  /** A holder must keep its lock if it is hindered for less than this. */
+  readonly marginUs: number;
+  /** A message that takes less than this is on time. */
+  readonly lateUs: number;
+}
+
+/** What is known about the locks of a run, at any time during it. */
+export interface LockLog {
+  readonly terms: LeaseTerms;
+  /** Whether the programs share a database or a disk, which cannot ask a holder before it gives a lock to another. */
+  readonly hasStore: boolean;
+  /** In the order of `fromUs`. */
+  readonly holds: Hold[];
+  hindrances(): readonly Hindrance[];
+}
+
+const second = 1_000_000;
+
+/**
+ * @param options those of the workload `mutex`, in milliseconds; 0 if they are not given
+ * @param latencyUs how long a message usually takes when there are no faults
+ */
+export function termsOf(options: Readonly<Record<string, unknown>>, latencyUs: number): LeaseTerms {
+  const microseconds = (name: string) => 1000 * Number(options[name] ?? 0) || undefined;
+  const [holdUs = second, leaseUs] = [microseconds('hold'), microseconds('lease')];
+  // A lock that is renewed may be held for much longer than its lease, so a long hold says nothing about the lease.
+  const shortUs = Math.min(leaseUs ?? holdUs, second);
+  return {
+    leaseUs,
+    holdUs,
+    noticeUs: microseconds('notice') ?? 10 * second + (leaseUs ?? 2 * holdUs),
+    marginUs: (leaseUs ?? shortUs) / 10,
+    lateUs: Math.max(shortUs / 50, 3 * latencyUs),
+  };
+}

@@ -1,0 +1,118 @@
+/** One client of the workload `mutex`. */
+import { Excuses, type Hold, type LockLog } from '../check/index.ts';
+import type { WorkloadContext } from '../scenario/catalogue/content.ts';
+import type { Invocation, Session } from '../scenario/catalogue/session.ts';
+import { formatDuration } from '../scenario/notation/units.ts';
+import type { Exporter } from '../world/programs/exported.ts';
+import type { FunctionCaller, Returned } from './caller.ts';
+
+/** It holds a lock from the return of `acquire` until it is done, is told that it has lost it, or its process ends. */
+export class Holder {
+  readonly caller: FunctionCaller;
+  readonly #session: Session;
+  readonly #locks: LockLog;
+  #hold: Hold | undefined;
+
+  constructor(context: WorkloadContext, caller: FunctionCaller) {
+    this.caller = caller;
+    this.#session = context.session(caller.host);
+    this.#locks = context.locks!;
+    // A lease expires in a database, where no timer shows it. It has to outlast the work, so faults aim for such times.
+    const { holdUs, leaseUs = 2 * holdUs } = this.#locks.terms;
+    for (const us of [holdUs, leaseUs]) caller.host.noteTimer(us / 1000, true);
+    // The check `mutual-exclusion` reads this.
+    caller.host.expose(() => ({ role: 'client', held: this.#hold ? [{ key: this.#hold.key }] : [] }));
+  }
+
+  /** Acquires a lock, holds it for `value` milliseconds by the clock of the process, and releases it. */
+  async use({ f, key = '', value = 0 }: Invocation): Promise<void> {
+    const { caller } = this;
+    const { host } = caller;
+    let isLost = false;
+    let stopWork = () => {};
+    const lose = () => {
+      isLost = true;
+      stopWork();
+    };
+    let granted: Returned | undefined;
+    const workUs = 1000 * Number(value);
+    const title = `${f} "${key}" for ${formatDuration(workUs)}`;
+    await this.#session.operate({ f, key, value, title }, async () => {
+      const returned = await caller.call(f, [key, lose]);
+      if (returned.result === false || returned.result === null)
+        return { ok: false, answer: { ...returned.answer, kind: 'busy' } };
+      granted = returned;
+      return { ok: true, answer: returned.answer };
+    });
+    if (granted === undefined) return;
+
+    const { process, result: lock, answer, begunUs } = granted;
+    const hold: Hold = {
+      client: host.id,
+      machine: answer.by ?? host.id,
+      key,
+      askedUs: begunUs,
+      fromUs: host.run.nowUs,
+      workUs,
+      // A function with a rest parameter has the length 0.
+      canBeTold: process.find(f)!.length !== 1,
+      token: tokenOf(lock),
+    };
+    this.#locks.holds.push(hold);
+    const log = (event: string, detail?: object) => host.log(event, { key, ...detail });
+    if (hold.token !== undefined) log('has a fencing token', { token: String(hold.token) });
+    const stop = () => {
+      hold.untilUs ??= host.run.nowUs;
+      hold.wasTold ??= isLost;
+    };
+    const work = () =>
+      new Promise<void>((resolve) => {
+        stopWork = () => resolve(stop());
+        void this.#work(hold, process).then(stopWork);
+      });
+    if (!isLost && process.isRunning) {
+      this.#hold = hold;
+      stopWork = stop;
+      await process.run(host, () => (isLost ? undefined : work())).catch(() => {});
+      this.#hold = undefined;
+    }
+    stop();
+
+    if (!process.isRunning) return log('stops working, because its process has ended');
+    log(isLost ? 'is told that it has lost the lock' : 'releases the lock');
+    hold.release = { fromUs: host.run.nowUs };
+    await caller
+      .callOn(hold.machine, 'release', [key, lock], caller.timeoutMs)
+      .catch(({ output }) => log('cannot release the lock', { error: output }));
+    hold.release.toUs = host.run.nowUs;
+  }
+
+  /**
+   * A fault that costs a client its lock usually outlasts its work, too, so nobody would see whether it is told. A client with a long task
+   * therefore goes on once it has certainly lost the lock. The others release it at once, which may do harm as well.
+   */
+  async #work(hold: Hold, process: Exporter): Promise<void> {
+    const { run } = this.caller.host;
+    const { holds, terms } = this.#locks;
+    await process.sleep(hold.workUs / 1000);
+    if (hold.untilUs !== undefined || !hold.canBeTold || 2 * hold.workUs < terms.holdUs) return;
+    const successor = holds
+      .slice(holds.lastIndexOf(hold) + 1)
+      .find((other) => other.key === hold.key && new Excuses(this.#locks).follows(other, hold));
+    if (successor === undefined) return;
+    hold.doneUs = run.nowUs;
+    while (hold.untilUs === undefined) {
+      const calm = new Excuses(this.#locks).calmest(hold, { fromUs: successor.fromUs, toUs: run.nowUs });
+      const leftUs = terms.noticeUs - (calm.toUs - calm.fromUs);
+      if (leftUs <= 0) return;
+      await process.sleep(Math.max(leftUs, terms.noticeUs / 10) / 1000);
+    }
+  }
+}
+
+function tokenOf(lock: unknown): Hold['token'] {
+  const { fencingToken } = Object(lock) as { readonly fencingToken?: unknown };
+  if (typeof fencingToken === 'string') return /^\d+$/.test(fencingToken) ? BigInt(fencingToken) : Number.NaN;
+  const isNumber = typeof fencingToken === 'number' || typeof fencingToken === 'bigint';
+  return isNumber || fencingToken === undefined ? fencingToken : Number.NaN;
+}

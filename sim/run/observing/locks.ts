@@ -1,0 +1,170 @@
+/**
+ * Records what hinders the holders of locks. It measures what has happened to machines and messages, instead of listing the faults: a
+ * partition that delays no message has hindered nobody, and one that does goes on hindering until TCP has sent the message again.
+ */
+import { getOrCreate } from '../../check/collections.ts';
+import { type Hindrance, type Hold, type LeaseTerms, type LockLog, termsOf } from '../../check/index.ts';
+import type { Scenario } from '../../scenario/index.ts';
+import { recoverySettings } from '../../scenario/temporary.ts';
+import { medianUs } from '../../world/distribution.ts';
+import type { Faults, StartedFault } from '../../world/faults/faults.ts';
+import type { Machine } from '../../world/machines/machine.ts';
+import type { World } from '../../world/world.ts';
+
+/** Something that one machine has sent, and the other has not got yet. */
+interface Transit {
+  readonly from: Machine;
+  readonly to: Machine;
+  readonly fromUs: number;
+}
+
+const never = Number.POSITIVE_INFINITY;
+
+export class LockRecorder implements LockLog {
+  readonly terms: LeaseTerms;
+  readonly hasStore: boolean;
+  readonly holds: Hold[] = [];
+  readonly #world: World;
+  readonly #faults: Faults;
+  readonly #ended: Hindrance[] = [];
+  /** By stream of data: what is under way in it, the oldest first. */
+  readonly #underWay = new Map<unknown, Transit[]>();
+  /** By machine: what has arrived during its stall. */
+  readonly #unread = new Map<Machine, Transit[]>();
+  readonly #stalledSinceUs = new Map<Machine, number>();
+  readonly #downSinceUs = new Map<Machine, number>();
+  /** By machine: those that have sent something to it. */
+  readonly #users = new Map<Machine, Set<Machine>>();
+
+  constructor(scenario: Scenario, world: World, faults: Faults) {
+    this.terms = termsOf(scenario.workload.options, medianUs(recoverySettings(scenario).network.latency));
+    this.hasStore =
+      Object.values(scenario.machines).some(({ kind }) => kind === 'service') ||
+      world.machines.some(({ sharesDisk }) => sharesDisk);
+    this.#world = world;
+    this.#faults = faults;
+    world.observers.subscribe({
+      turn: (machine) => this.#observe(machine),
+      transit: (stage, stream, from, to) => {
+        const [sender, receiver] = [world.machines[from]!, world.machines[to]!];
+        if (stage === 'sent') this.#sent(stream, sender, receiver);
+        else if (stage === 'broken')
+          this.#ended.push(...between('reset', sender, receiver, world.nowUs, world.nowUs));
+        else this.#finish(stream, stage === 'received' ? 1 : never);
+      },
+    });
+  }
+
+  hindrances(): Hindrance[] {
+    const { nowUs } = this.#world;
+    const isLate = ({ fromUs }: Transit) => nowUs - fromUs >= this.terms.lateUs;
+    const open = [...this.#underWay.values(), ...this.#unread.values()].flat().filter(isLate);
+    return [
+      ...this.#ended,
+      ...[...this.#stalledSinceUs].map(([machine, fromUs]) => stall(machine, fromUs, never)),
+      ...[...this.#downSinceUs].flatMap(([machine, fromUs]) => this.#crash(machine, fromUs, never)),
+      ...open.flatMap(({ from, to, fromUs }) =>
+        between('delay', from, to, fromUs, never).filter(({ machine }) => machine !== to.id || !to.stalled),
+      ),
+      ...this.#faults.started.flatMap((started) => this.#ofFault(started)),
+    ];
+  }
+
+  #sent(stream: unknown, from: Machine, to: Machine): void {
+    getOrCreate(this.#users, to, () => new Set()).add(from);
+    getOrCreate(this.#underWay, stream, () => []).push({ from, to, fromUs: this.#world.nowUs });
+  }
+
+  #finish(stream: unknown, count: number): void {
+    const transits = this.#underWay.get(stream) ?? [];
+    for (const transit of transits.splice(0, count)) {
+      this.#ended.push(...this.#delay(transit));
+      if (transit.to.stalled) getOrCreate(this.#unread, transit.to, () => []).push(transit);
+    }
+    if (transits.length === 0) this.#underWay.delete(stream);
+  }
+
+  #delay({ from, to, fromUs }: Transit): Hindrance[] {
+    const { nowUs } = this.#world;
+    return nowUs - fromUs < this.terms.lateUs ? [] : between('delay', from, to, fromUs, nowUs);
+  }
+
+  #observe(machine: Machine): void {
+    const { nowUs } = this.#world;
+    const stalledUs = changed(this.#stalledSinceUs, machine, machine.stalled, nowUs);
+    if (stalledUs !== undefined) {
+      this.#ended.push(stall(machine, stalledUs, nowUs));
+      // Those who have sent something to it have had to wait as well.
+      const waited = (this.#unread.get(machine) ?? []).flatMap((transit) => this.#delay(transit));
+      this.#ended.push(...waited.filter(({ peer }) => peer === machine.id));
+      this.#unread.delete(machine);
+    }
+    const downUs = changed(this.#downSinceUs, machine, !machine.up, nowUs);
+    if (downUs !== undefined) this.#ended.push(...this.#crash(machine, downUs, nowUs));
+    if (machine.up) return;
+    for (const hold of this.holds)
+      if (hold.machine === machine.id || hold.client === machine.id) hold.untilUs ??= nowUs;
+    // The next process waits for nothing that was meant for this one. But the clients of a database still wait for it.
+    const isVoid = ({ from, to }: Transit) => from === machine || (to === machine && !machine.service);
+    for (const [stream, [first]] of this.#underWay) if (isVoid(first!)) this.#finish(stream, never);
+  }
+
+  /** A database may forget. Any other machine is part of the lock, so its crash is only an excuse for the wait. */
+  #crash(machine: Machine, fromUs: number, toUs: number): Hindrance[] {
+    const kind = machine.service === undefined ? 'delay' : 'crash';
+    return this.#usersOf(machine).map(({ id }) => ({ kind, machine: id, peer: machine.id, fromUs, toUs }));
+  }
+
+  /** The faults whose effects cannot be measured. */
+  #ofFault({
+    line: { fault, atUs: fromUs },
+    hosts,
+    endedUs: toUs = never,
+    tookEffect,
+  }: StartedFault): Hindrance[] {
+    if (fault.kind !== 'clock' && fault.kind !== 'disk' && fault.kind !== 'dns') return [];
+    const effects: Omit<Hindrance, 'machine'>[] = [];
+    if (fault.kind === 'clock') {
+      const lastedUs = Math.min(toUs, this.#world.nowUs) - fromUs;
+      const errorUs = Math.abs(
+        'offsetUs' in fault
+          ? fault.offsetUs
+          : 'skipUs' in fault
+            ? fault.skipUs
+            : lastedUs * ('driftPpm' in fault ? fault.driftPpm / 1_000_000 : 1),
+      );
+      effects.push({ kind: 'clock', fromUs, toUs, errorUs });
+      if ('driftPpm' in fault) effects.push({ kind: 'skew', fromUs: toUs, toUs: never, errorUs });
+    } else if (tookEffect()) effects.push({ kind: fault.kind, fromUs, toUs });
+    return hosts.flatMap((host) => {
+      const users = fault.kind === 'dns' ? [] : this.#usersOf(this.#world.machine(host));
+      const places = [{ machine: host }, ...users.map(({ id }) => ({ machine: id, peer: host }))];
+      return places.flatMap((place) => effects.map((effect) => ({ ...place, ...effect })));
+    });
+  }
+
+  #usersOf(machine: Machine): Machine[] {
+    return [...(this.#users.get(machine) ?? [])];
+  }
+}
+
+/** Keeps track of since when something is true of a machine. Returns that time once it no longer is. */
+function changed(since: Map<Machine, number>, machine: Machine, isTrue: boolean, nowUs: number) {
+  const sinceUs = since.get(machine);
+  if (!isTrue) since.delete(machine);
+  else if (sinceUs === undefined) since.set(machine, nowUs);
+  return isTrue ? undefined : sinceUs;
+}
+
+const stall = ({ id }: Machine, fromUs: number, toUs: number): Hindrance => ({
+  kind: 'stall',
+  machine: id,
+  fromUs,
+  toUs,
+});
+
+/** The same hindrance for each of two machines. */
+const between = (kind: Hindrance['kind'], left: Machine, right: Machine, fromUs: number, toUs: number) => [
+  { kind, machine: left.id, peer: right.id, fromUs, toUs },
+  { kind, machine: right.id, peer: left.id, fromUs, toUs },
+];
