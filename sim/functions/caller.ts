@@ -125,7 +125,7 @@ export class FunctionCaller {
       return task(...args);
     });
     try {
-      const result = await (timeoutMs === undefined ? returned : this.#within(timeoutMs, returned));
+      const result = await (timeoutMs === undefined ? returned : this.within(timeoutMs, returned));
       return { result, answer: { kind: 'success', ...place }, process, begunUs };
     } catch (error) {
       const output = String((error as Error | undefined)?.message ?? error);
@@ -144,7 +144,8 @@ export class FunctionCaller {
     return Number(this.#context.options.timeout);
   }
 
-  #within<T>(ms: number, promise: Promise<T>): Promise<T> {
+  /** @throws TimedOut */
+  within<T>(ms: number, promise: Promise<T>): Promise<T> {
     return new Promise((resolve, reject) => {
       const timer = this.host.clock.after(ms, () => reject(new TimedOut()));
       promise.then(resolve, reject).finally(() => timer.cancel());

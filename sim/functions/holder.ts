@@ -1,10 +1,13 @@
 /** One client of the workload `mutex`. */
-import { Excuses, type Hold, type LockLog } from '../check/index.ts';
+import { type Hold, type LockLog, shouldGoOn } from '../check/index.ts';
 import type { WorkloadContext } from '../scenario/catalogue/content.ts';
 import type { Invocation, Session } from '../scenario/catalogue/session.ts';
 import { formatDuration } from '../scenario/notation/units.ts';
 import type { Exporter } from '../world/programs/exported.ts';
 import type { FunctionCaller, Returned } from './caller.ts';
+
+/** How often a client that goes on after its work looks whether it may stop. */
+const looksPerNotice = 50;
 
 /** It holds a lock from the return of `acquire` until it is done, is told that it has lost it, or its process ends. */
 export class Holder {
@@ -80,32 +83,23 @@ export class Holder {
 
     if (!process.isRunning) return log('stops working, because its process has ended');
     log(isLost ? 'is told that it has lost the lock' : 'releases the lock');
-    hold.release = { fromUs: host.run.nowUs };
+    const release: Hold['release'] = { fromUs: host.run.nowUs };
+    hold.release = release;
+    // A release may take effect long after the client has stopped waiting for it.
+    const released = caller.callOn(hold.machine, 'release', [key, lock]).finally(() => {
+      release.toUs = host.run.nowUs;
+    });
     await caller
-      .callOn(hold.machine, 'release', [key, lock], caller.timeoutMs)
-      .catch(({ output }) => log('cannot release the lock', { error: output }));
-    hold.release.toUs = host.run.nowUs;
+      .within(caller.timeoutMs, released)
+      .catch(({ output = 'no answer in time' }) => log('cannot release the lock', { error: output }));
   }
 
-  /**
-   * A fault that costs a client its lock usually outlasts its work, too, so nobody would see whether it is told. A client with a long task
-   * therefore goes on once it has certainly lost the lock. The others release it at once, which may do harm as well.
-   */
   async #work(hold: Hold, process: Exporter): Promise<void> {
     const { run } = this.caller.host;
-    const { holds, terms } = this.#locks;
     await process.sleep(hold.workUs / 1000);
-    if (hold.untilUs !== undefined || !hold.canBeTold || 2 * hold.workUs < terms.holdUs) return;
-    const successor = holds
-      .slice(holds.lastIndexOf(hold) + 1)
-      .find((other) => other.key === hold.key && new Excuses(this.#locks).follows(other, hold));
-    if (successor === undefined) return;
-    hold.doneUs = run.nowUs;
-    while (hold.untilUs === undefined) {
-      const calm = new Excuses(this.#locks).calmest(hold, { fromUs: successor.fromUs, toUs: run.nowUs });
-      const leftUs = terms.noticeUs - (calm.toUs - calm.fromUs);
-      if (leftUs <= 0) return;
-      await process.sleep(Math.max(leftUs, terms.noticeUs / 10) / 1000);
+    while (hold.untilUs === undefined && shouldGoOn(hold, this.#locks, run.nowUs)) {
+      hold.doneUs ??= run.nowUs;
+      await process.sleep(this.#locks.terms.noticeUs / looksPerNotice / 1000);
     }
   }
 }

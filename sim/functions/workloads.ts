@@ -33,11 +33,11 @@ function forPrograms(workload: Omit<ConfiguredWorkload, 'needs'>): Workload {
     options: { ...workload.options, timeout: timeoutOption },
   };
   // A lock may be held for that long after the faults.
-  const configure = ({ options: { hold = 0 } }: WorkloadSpec) => ({
+  const configure = ({ options: { hold = 0, lease = 0, notice = 0 } }: WorkloadSpec) => ({
     ...listed,
     checkOptions: {
       ...patientProgress,
-      'lock-granted': { grace: patientProgress.progress.grace + Number(hold) },
+      'lock-granted': { grace: patientProgress.progress.grace + Number(hold) + Number(lease) + Number(notice) },
     },
   });
   const check = ({ settings = {} }: WorkloadSpec): Issue[] =>

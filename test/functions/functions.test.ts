@@ -73,7 +73,7 @@ describe('the functions of one process', () => {
   test.each([
     [undefined, undefined],
     ['expires-and-says-so', undefined],
-    ['expires', 'mutual-exclusion'],
+    ['expires', 'lease'],
     ['never-frees', 'lock-granted'],
   ])('a lock with the bug %s violates %s', async (bug, violated) => {
     const { violations, verdict } = await outcomeOf(

@@ -97,6 +97,10 @@ export class Excuses {
     return longest;
   }
 
+  isHindered(hold: Hold, atUs: number): boolean {
+    return this.#of(hold).some((each) => each.kind !== 'skew' && touches(each, atUs, atUs));
+  }
+
   #of({ machine, client }: Hold): Hindrance[] {
     return this.#hindrances.filter((each) => each.machine === machine || each.machine === client);
   }

@@ -16,7 +16,7 @@ export interface Hold {
   readonly canBeTold: boolean;
   /** `NaN` if the program has returned something that is no number. */
   readonly token?: number | bigint | undefined;
-  /** When the work was done, if the client went on in order to see whether it is told of its loss. */
+  /** When the work was done, if the client went on; see `shouldGoOn`. */
   doneUs?: number;
   /** When the client stopped: it was done, it was told, or its process ended. */
   untilUs?: number;

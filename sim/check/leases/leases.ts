@@ -14,6 +14,7 @@ import { show, showUs } from '../plain.ts';
 import { failed, inconclusive, passed, type Verdict, type Violation } from '../verdict.ts';
 import { Excuses } from './excuses.ts';
 import type { Hindrance, Hold, LockLog } from './holds.ts';
+import { isGoingOn } from './overtime.ts';
 
 const check = 'lease';
 
@@ -60,10 +61,6 @@ export function leasesKept(log: LockLog, history: History, endUs: number): Verdi
         `${waiting.client} has not been told of its loss, but was never left alone for long enough`,
       );
 }
-
-/** Whether a client has done its work, and only keeps its lock to see whether it is told that it has lost it. */
-export const isGoingOn = ({ doneUs, untilUs }: Hold): boolean =>
-  doneUs !== undefined && untilUs === undefined;
 
 /** How often a fault has led to two holders. */
 export const countLostLeases = (log: LockLog, history: History, endUs: number): number =>
@@ -121,7 +118,11 @@ class Judge {
   staleToken(): Violation | undefined {
     const [earlier, later] = this.#tokensOutOfOrder() ?? [];
     if (earlier === undefined || later === undefined) return undefined;
-    const message = `${later.client} was granted ${show(later.key)} after ${earlier.client}, but its fencing token ${later.token} is not greater than ${earlier.token}`;
+    const crash = this.#log
+      .hindrances()
+      .findLast(({ kind, fromUs }) => kind === 'crash' && fromUs > earlier.askedUs && fromUs < later.fromUs);
+    const since = crash === undefined ? '' : `; ${crash.peer} had gone down in between`;
+    const message = `${later.client} was granted ${show(later.key)} after ${earlier.client}, but its fencing token ${later.token} is not greater than ${earlier.token}${since}`;
     return this.#violation('stale token', message, Math.max(earlier.fromUs, later.fromUs), [earlier, later]);
   }
 
@@ -158,7 +159,9 @@ class Judge {
       const other = change(hold.client, atUs, begins ? hold : undefined);
       if (other === undefined) continue;
       const overlap = this.#overlapOf(other, hold);
-      overlaps.push(overlap);
+      // A lock need not last for longer than the work.
+      const isOverdue = overlap.excuse === undefined && (overlap.loser.doneUs ?? atUs) < atUs;
+      if (!isOverdue) overlaps.push(overlap);
       change(overlap.loser.client, atUs);
     }
     return overlaps;

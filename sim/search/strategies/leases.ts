@@ -3,6 +3,7 @@
  * while its successor has the lock, or when the lock is free again. Nothing else goes wrong, so no other holder has an excuse.
  */
 import type { Hold, LockLog } from '../../check/index.ts';
+import type { RandomStream } from '../../kernel/choices.ts';
 import { createSetting } from '../../run/settings/chosen.ts';
 import type { Stage, Strategy } from '../../run/strategy.ts';
 import { usesLocks } from '../../scenario/cluster.ts';
@@ -12,12 +13,13 @@ import { isOpen } from '../../scenario/open.ts';
 import type { StartedFault } from '../../world/faults/faults.ts';
 import type { Nemesis } from '../../world/faults/nemesis.ts';
 import { allowsFault } from '../../world/faults/permissions.ts';
+import type { Machine } from '../../world/machines/machine.ts';
 import type { Fault } from '../../world/spec.ts';
 
 /** Longer than the usual default of a lease, which is up to half a minute. */
 const stopUsMin = 40_000_000;
 /** A run whose length is open ends after so many stops, or after the first one that ends beyond so many events. */
-const [stopsMax, eventsMax] = [6, 2000];
+const [stopsMax, eventsMax] = [8, 2500];
 /** How often clients ask for the lock during the longest hold. */
 const requestsPerHold = 10;
 
@@ -54,78 +56,120 @@ export const leases: Strategy = {
     const { nemesis, locks } = stage;
     if (nemesis === undefined) return;
     if (locks === undefined || !leases.appliesTo(stage.scenario)) return nemesis.start();
-    stopHolders(stage, nemesis, locks);
+    new HolderStops(stage, nemesis, locks).start();
   },
 };
 
-function stopHolders(
-  { world, faults, phases, scenario }: Stage,
-  nemesis: Nemesis,
-  { holds, terms }: LockLog,
-): void {
-  const { permissions } = nemesis;
-  const random = world.choices.stream('leases');
-  const isShort = scenario.shortRunEvents !== undefined;
-  const isLong = ({ workUs }: Hold) => 4 * workUs >= terms.holdUs;
-  let [count, seen] = [0, 0];
-  /** Undefined between two stops. */
-  let stop: { isOver(): boolean; end(): void } | undefined;
+/** A machine that is stopped, or is about to be. */
+interface Stop {
+  readonly machine: Machine;
+  readonly key: string;
+  /** Whether it goes on when a successor has released the lock, rather than when one has got it. */
+  readonly waitsForRelease: boolean;
+}
 
-  const strike = (hold: Hold) => {
-    const targets = [hold.machine];
-    const kinds: Fault[] = [
-      ...(permissions.allows('pause') ? Array<Fault>(3).fill({ kind: 'pause', targets }) : []),
-      ...(permissions.allows('partition', 'isolate')
-        ? [{ kind: 'partition', shape: 'isolate', targets } as const]
-        : []),
-    ];
+class HolderStops {
+  readonly #stage: Stage;
+  readonly #nemesis: Nemesis;
+  readonly #locks: LockLog;
+  readonly #random: RandomStream;
+  #count = 0;
+  /** How many holds have been looked at. */
+  #seen = 0;
+  /** Whether a stop is planned, in force, or has only just ended. */
+  #isBusy = false;
+  /** What to do after the next turn of any machine, and before the next message or file operation. */
+  #onTurn: (() => void) | undefined;
+  #onEffect: ((machine: Machine) => void) | undefined;
+
+  constructor(stage: Stage, nemesis: Nemesis, locks: LockLog) {
+    this.#stage = stage;
+    this.#nemesis = nemesis;
+    this.#locks = locks;
+    this.#random = stage.world.choices.stream('leases');
+  }
+
+  start(): void {
+    this.#stage.world.observers.subscribe({
+      effect: (machine) => this.#onEffect?.(machine),
+      turn: () => {
+        this.#onTurn?.();
+        for (const hold of this.#locks.holds.slice(this.#seen)) if (!this.#isBusy) this.#plan(hold);
+        this.#seen = this.#locks.holds.length;
+      },
+    });
+  }
+
+  #plan(hold: Hold): void {
+    const { world, scenario } = this.#stage;
+    const random = this.#random;
+    const { key } = hold;
+    const machine = world.machine(hold.machine);
+    const mayStrike = (target: Machine) => this.#nemesis.permissions.mayStrike(target);
+    if (!mayStrike(machine) || (!this.#isLong(hold) && random.below(4) > 0)) return;
+    this.#isBusy = true;
+    const isPair = scenario.workload.clients === 2;
+    const moment = isPair ? 'work' : random.pick(['work', 'work', 'release', 'acquire'] as const);
+    if (moment === 'work') {
+      const stop = { machine, key, waitsForRelease: isPair || random.below(4) === 0 };
+      world.at(world.nowUs + 1 + random.below(Math.max(1, hold.workUs)), () => {
+        if (hold.untilUs === undefined) this.#begin(stop);
+        else this.#isBusy = false;
+      });
+      return;
+    }
+    // Between two steps of a function: after the first one of `release`, or after the first that any client takes once the lock is free.
+    this.#onEffect = (acting) => {
+      if (hold.untilUs === undefined || acting.service !== undefined || !mayStrike(acting)) return;
+      const isDue = moment === 'release' ? acting === machine : hold.release?.toUs !== undefined;
+      if (!isDue && machine.up) return;
+      this.#onEffect = undefined;
+      world.at(world.nowUs + 1, () => this.#begin({ machine: acting, key, waitsForRelease: false }));
+    };
+  }
+
+  #begin({ machine, key, waitsForRelease }: Stop): void {
+    const { world, faults, phases } = this.#stage;
+    const { permissions, untilUs, lastsUsMax } = this.#nemesis;
     const { downMax } = permissions;
-    const options = { label: `lease ${count + 1}`, ...(downMax !== undefined && { downMax }) };
-    const mayStrike = hold.untilUs === undefined && world.nowUs < nemesis.untilUs - 1;
-    const started = mayStrike ? faults.start(random.pick(kinds), options) : undefined;
-    stop = started && stopUntilOvertaken(hold, started);
-  };
-
-  const stopUntilOvertaken = (hold: Hold, started: StartedFault) => {
-    count += 1;
+    const targets = [machine.id];
+    const isPause =
+      !permissions.allows('partition', 'isolate') || (permissions.allows('pause') && this.#random.below(4) > 0);
+    const fault: Fault = isPause ? { kind: 'pause', targets } : { kind: 'partition', shape: 'isolate', targets };
+    const options = { label: `lease ${this.#count + 1}`, ...(downMax !== undefined && { downMax }) };
+    const started = world.nowUs < untilUs - 1 ? faults.start(fault, options) : undefined;
+    this.#isBusy = started !== undefined;
+    if (started === undefined) return;
+    this.#count += 1;
     // The run must not end before the lease does.
     phases.safetyEndUsMin = phases.safetyEndUs;
+    world.at(Math.min(world.nowUs + lastsUsMax, untilUs - 1), () => this.#end(started));
+    const { holds } = this.#locks;
     const first = holds.length;
-    const waitsForRelease = scenario.workload.clients === 2 || random.below(3) === 0;
-    const isOver = () => {
-      const successor = holds.slice(first).findLast(({ key }) => key === hold.key);
-      if (successor === undefined) return false;
-      return waitsForRelease ? successor.release?.toUs !== undefined : isLong(successor);
+    this.#onTurn = () => {
+      const successor = holds.findLast((hold, at) => at >= first && hold.key === key);
+      if (successor === undefined) return;
+      if (waitsForRelease ? successor.release?.toUs === undefined : !this.#isLong(successor)) return;
+      this.#onTurn = undefined;
+      world.at(world.nowUs + 1, () => this.#end(started));
     };
-    const end = () => {
-      if (started.endedUs !== undefined) return;
-      faults.endNow(started);
-      phases.safetyEndUsMin = 0;
-      // What the former holder does next must not be blamed on the next stop.
-      world.at(world.nowUs + terms.holdUs, () => {
-        stop = undefined;
-        const isEnough = count >= stopsMax || world.loop.event >= eventsMax;
-        if (isShort && isEnough) phases.endSafetyAt(world.nowUs + 2);
-      });
-    };
-    world.at(Math.min(world.nowUs + nemesis.lastsUsMax, nemesis.untilUs - 1), end);
-    return { isOver, end };
-  };
+  }
 
-  const pending = { isOver: () => false, end() {} };
-  world.observers.subscribe({
-    turn() {
-      if (stop?.isOver()) {
-        world.at(world.nowUs + 1, stop.end);
-        stop = pending;
-      }
-      const hold = holds[seen];
-      if (hold === undefined) return;
-      seen += 1;
-      if (stop !== undefined || !permissions.mayStrike(world.machine(hold.machine))) return;
-      if (!isLong(hold) && random.below(4) > 0) return;
-      stop = pending;
-      world.at(world.nowUs + 1 + random.below(Math.max(1, hold.workUs)), () => strike(hold));
-    },
-  });
+  #end(started: StartedFault): void {
+    const { world, faults, phases, scenario } = this.#stage;
+    if (started.endedUs !== undefined) return;
+    faults.endNow(started);
+    this.#onTurn = undefined;
+    phases.safetyEndUsMin = 0;
+    // The next stop must not excuse what the former holder does now.
+    world.at(world.nowUs + this.#locks.terms.holdUs, () => {
+      this.#isBusy = false;
+      const isEnough = this.#count >= stopsMax || world.loop.event >= eventsMax;
+      if (isEnough && scenario.shortRunEvents !== undefined) phases.endSafetyAt(world.nowUs + 2);
+    });
+  }
+
+  #isLong({ workUs }: Hold): boolean {
+    return 4 * workUs >= this.#locks.terms.holdUs;
+  }
 }

@@ -229,6 +229,8 @@ export abstract class Tcp implements SegmentSender, Waiter {
   }
 
   protected flush(): void {
+    // What waits for the timer is under way, too, even if all that was sent has arrived and only its ACK was lost.
+    if (this.state === 'open' && !this.maySend) this.#report('sent', this.#timer);
     // Within a machine, the ACK comes back before `send` returns.
     if (this.#isFlushing || !this.maySend) return;
     this.#isFlushing = true;
@@ -281,6 +283,7 @@ export abstract class Tcp implements SegmentSender, Waiter {
   }
 
   #stopTimer(): void {
+    if (this.#retries > 0) this.#report('settled', this.#timer);
     this.#retries = 0;
     this.#timer.cancel();
     this.path.retransmitters.delete(this);
@@ -409,8 +412,8 @@ export abstract class Tcp implements SegmentSender, Waiter {
     if (tellsPeer) this.peer!.#resetByPeer();
   }
 
-  #report(stage: TransitStage): void {
-    this.path.context.observers.transits(stage, this, this.from, this.to);
+  #report(stage: TransitStage, stream: object = this): void {
+    this.path.context.observers.transits(stage, stream, this.from, this.to);
   }
 
   /** Called when the program has closed this end, which still delivers what it has to send. */

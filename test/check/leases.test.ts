@@ -1,0 +1,208 @@
+/** The check `lease` on plain data. Times are in milliseconds. */
+import { describe, expect, test } from 'vitest';
+import {
+  type Hindrance,
+  type Hold,
+  type LockLog,
+  leasesKept,
+  type Operation,
+  shouldGoOn,
+  termsOf,
+} from '../../sim/check/index.ts';
+
+/** Client `cN` runs on machine `wN`. */
+const hold = (number: number, fromMs: number, untilMs: number | undefined, more: Partial<Hold> = {}): Hold => ({
+  client: `c${number}`,
+  machine: `w${number}`,
+  key: 'a',
+  askedUs: 1000 * (fromMs - 2),
+  fromUs: 1000 * fromMs,
+  ...(untilMs !== undefined && { untilUs: 1000 * untilMs }),
+  workUs: 1_000_000,
+  canBeTold: true,
+  ...more,
+});
+
+const at = (
+  kind: Hindrance['kind'],
+  machine: string,
+  fromMs: number,
+  toMs: number,
+  more: Partial<Hindrance> = {},
+): Hindrance => ({ kind, machine, fromUs: 1000 * fromMs, toUs: 1000 * toMs, ...more });
+
+const logOf = (holds: Hold[], hindrances: Hindrance[] = [], options: object = {}, hasStore = true): LockLog => ({
+  terms: termsOf({ hold: 1000, ...options }, 1000),
+  hasStore,
+  holds,
+  hindrances: () => hindrances,
+});
+
+/** The kinds of the violations, or else the verdict. */
+function judged(log: LockLog, history: Operation[] = []): string {
+  const result = leasesKept(log, history, 60_000_000);
+  return result.verdict === 'failed' ? result.violations.map(({ cause }) => cause!.kind).join(', ') : result.verdict;
+}
+
+const pause = at('stall', 'w1', 1200, 2500);
+
+describe('two holders', () => {
+  const overlapping = [hold(1, 1000, 2600), hold(2, 2100, 2900)];
+
+  test('holds that follow each other, or have different keys, are fine', () => {
+    expect(judged(logOf([hold(1, 1000, 2000), hold(2, 2000, 3000), hold(3, 2500, 2600, { key: 'b' })]))).toBe(
+      'passed',
+    );
+  });
+
+  test('a run without a grant shows nothing', () => {
+    expect(judged(logOf([]))).toBe('inconclusive');
+  });
+
+  test.each([
+    ['a pause of the holder', pause],
+    ['a late message', at('delay', 'w1', 1700, 2050, { peer: 'db' })],
+    ['a crash of its store', at('crash', 'w1', 2000, 2001, { peer: 'db' })],
+    ['a broken connection', at('reset', 'w1', 2000, 2000, { peer: 'db' })],
+    ['a jump of the clock of its store', at('clock', 'w1', 2000, 3000, { peer: 'db', errorUs: 500_000 })],
+    ['a jump of the clock of its rival', at('clock', 'w2', 2000, 3000, { errorUs: 500_000 })],
+  ])('are explained by %s, and accepted once the lease is given', (_, hindrance) => {
+    expect(judged(logOf(overlapping, [hindrance]))).toBe('lost lease');
+    expect(judged(logOf(overlapping, [hindrance], { lease: 1000 }))).toBe('passed');
+  });
+
+  test.each([
+    ['nothing', []],
+    ['a pause of another machine', [at('stall', 'w3', 1200, 2500)]],
+    ['a pause of the successor before it asks', [at('stall', 'w2', 1200, 2000)]],
+    ['a pause before the hold', [at('stall', 'w1', 0, 900)]],
+    ['a pause after the overlap has begun', [at('stall', 'w1', 2200, 2400)]],
+    ['a pause of a few milliseconds', [at('stall', 'w1', 2090, 2110)]],
+    ['a crash of the store before the hold', [at('crash', 'w1', 100, 999, { peer: 'db' })]],
+    ['a clock that is hardly wrong', [at('clock', 'w1', 1500, 3000, { errorUs: 5000 })]],
+    ['the clock of a machine that never has the lock', [at('clock', 'w3', 1500, 3000, { errorUs: 5_000_000 })]],
+  ])('are not explained by %s', (_, hindrances) => {
+    expect(judged(logOf(overlapping, hindrances))).toBe('two holders');
+  });
+
+  test('are explained by a short pause without which the holder would have stopped in time', () => {
+    const holds = [hold(1, 1000, 2110), hold(2, 2100, 2900)];
+    expect(judged(logOf(holds, [at('stall', 'w1', 2090, 2110)]))).toBe('lost lease');
+  });
+
+  test('are not explained by any pause before a lease can have run out', () => {
+    expect(judged(logOf(overlapping, [pause], { lease: 5000 }))).toBe('two holders');
+  });
+
+  test('are not explained by a pause that the holder has long survived', () => {
+    const log = logOf([hold(1, 1000, 9000), hold(2, 8000, 8500)], [pause], { lease: 1000 });
+    const refusal = { key: 'a', type: 'ok', answer: { kind: 'busy' }, callUs: 7_000_000, returnUs: 7_002_000 };
+    expect([judged(log), judged(log, [refusal as Operation])]).toEqual(['passed', 'two holders']);
+  });
+
+  test('are not explained by a pause while the holder was still waiting for the lock', () => {
+    const holds = [hold(1, 3000, 4500, { askedUs: 0 }), hold(2, 4000, 4100)];
+    expect(judged(logOf(holds, [pause]))).toBe('two holders');
+  });
+
+  test('are explained if the second has learnt too late of an earlier grant', () => {
+    const holds = [hold(2, 2100, 2900), hold(1, 2501, 2700, { askedUs: 1_199_000 })];
+    expect(judged(logOf(holds, [pause]))).toBe('lost lease');
+  });
+
+  test('are only a warning if something shows that the lock is a lease', () => {
+    const severityOf = (canBeTold: boolean, hasStore: boolean) => {
+      const holds = overlapping.map((each) => ({ ...each, canBeTold }));
+      const result = leasesKept(logOf(holds, [pause], {}, hasStore), [], 60_000_000);
+      return result.verdict === 'failed' && result.violations[0]!.cause!.severity;
+    };
+    expect([severityOf(true, false), severityOf(false, true), severityOf(false, false)]).toEqual([
+      'warning',
+      'warning',
+      'data',
+    ]);
+  });
+
+  test('that are explained do not hide two later ones', () => {
+    const holds = [...overlapping, hold(2, 5000, 6000), hold(3, 5500, 5600)];
+    expect(judged(logOf(holds, [pause]))).toBe('two holders, lost lease');
+  });
+
+  test('are no error once the first has only gone on for the sake of the check', () => {
+    expect(judged(logOf([hold(1, 1000, 4000, { doneUs: 2_000_000 }), hold(2, 3000, 3100)]))).toBe('passed');
+  });
+});
+
+describe('a holder that has lost its lock', () => {
+  const lease = { lease: 1000, notice: 3000 };
+  const successor = hold(2, 2100, 2900);
+
+  test('must be told in time after the fault', () => {
+    expect(judged(logOf([hold(1, 1000, 5400), successor], [pause], lease))).toBe('passed');
+    expect(judged(logOf([hold(1, 1000, 5600), successor], [pause], lease))).toBe('unnoticed loss');
+  });
+
+  test('gets more time if it is hindered again', () => {
+    const hindrances = [pause, at('delay', 'w1', 4000, 4100)];
+    expect(judged(logOf([hold(1, 1000, 7000), successor], hindrances, lease))).toBe('passed');
+  });
+
+  test('need not be told if the lock has no way to tell it', () => {
+    expect(judged(logOf([hold(1, 1000, 9000, { canBeTold: false }), successor], [pause], lease))).toBe('passed');
+  });
+
+  test('leaves the check undecided if it is hindered to the end', () => {
+    const holds = [hold(1, 1000, undefined, { doneUs: 2_000_000 }), successor];
+    expect(judged(logOf(holds, [at('delay', 'w1', 1200, Infinity)], lease))).toBe('inconclusive');
+  });
+
+  const releasing = hold(1, 1000, 2500, { release: { fromUs: 2_500_000, toUs: 2_502_000 } });
+
+  test('must not release that of its successor', () => {
+    expect(judged(logOf([releasing, successor, hold(3, 2510, 2600)], [pause], lease))).toBe('stale release');
+  });
+
+  test('is blamed for that even if the third client has been waiting on the same machine', () => {
+    const third = hold(3, 2504, 2600, { machine: 'w1', askedUs: 1_100_000 });
+    expect(judged(logOf([releasing, successor, third], [pause], lease))).toBe('stale release');
+  });
+
+  test('goes on with a long task until it should have been told, and so does its successor', () => {
+    const [former, next] = [hold(1, 1000, undefined), hold(2, 2100, undefined)];
+    const goOn = (nowMs: number, ...holds: Hold[]) =>
+      holds.map((each) => shouldGoOn(each, logOf(holds, [pause], lease), 1000 * nowMs));
+    const goingOn = { ...former, doneUs: 2_500_000 };
+    expect(goOn(2500, former)).toEqual([false]);
+    expect(goOn(2500, former, next)).toEqual([true, false]);
+    expect(goOn(2500, { ...former, workUs: 100_000 }, next)).toEqual([false, false]);
+    expect(goOn(3100, goingOn, next)).toEqual([true, true]);
+    expect(goOn(5500, goingOn, next)[0]).toBe(false);
+  });
+});
+
+describe('fencing tokens', () => {
+  const inTurn = (...tokens: Hold['token'][]) =>
+    logOf(tokens.map((token, index) => hold(index, 1000 * index + 10, 1000 * index + 500, { token })));
+
+  test.each([
+    [[1, 2, 7], 'passed'],
+    [[2n ** 60n, 2n ** 60n + 1n], 'passed'],
+    [[1, 2, 2], 'stale token'],
+    [[5, 6, 1], 'stale token'],
+    [[1, Number.NaN], 'inconclusive'],
+  ])('%s: %s', (tokens, expected) => {
+    expect(judged(inTurn(...tokens))).toBe(expected);
+  });
+
+  test('of different locks are not compared', () => {
+    expect(judged(logOf([hold(1, 10, 20, { token: 5 }), hold(2, 30, 40, { token: 1, key: 'b' })]))).toBe('passed');
+  });
+
+  test('must be smaller for a holder that learns of its grant after its successor', () => {
+    const late = (token: number) =>
+      logOf([hold(2, 2100, 2900, { token: 5 }), hold(1, 2501, 2700, { askedUs: 1_199_000, token })], [pause], {
+        lease: 800,
+      });
+    expect([judged(late(4)), judged(late(6))]).toEqual(['passed', 'stale token']);
+  });
+});
