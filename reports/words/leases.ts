@@ -1,6 +1,6 @@
 /** Findings about locks in words, and what the check `lease` has accepted or left out. */
 import type { Cause, Finding, Violation } from '../../sim/index.ts';
-import { counted, span } from '../numbers.ts';
+import { counted } from '../numbers.ts';
 import type { Result } from '../result.ts';
 
 const cures: Partial<Record<NonNullable<Cause['kind']>, string>> = {
@@ -9,7 +9,7 @@ const cures: Partial<Record<NonNullable<Cause['kind']>, string>> = {
   'two holders':
     'Take the lock, or take over an expired one, in a single atomic step. Renew it before it expires, or stop the holder in time by calling lost.',
   'unnoticed loss':
-    'Renew a lock only if it still has the value that this holder gave it, and never create it again. In any other case, call lost. If the holder only needs more time to find out, raise notice in the workload.',
+    'Renew a lock only if it still has the value that this holder gave it, and never create it again. In any other case, call lost. If the holder only needs more time, raise notice in the workload; if it cannot be told at all, remove the parameter lost.',
   'stale release':
     'Give each holder a value of its own, and delete the lock only if it still has that value, in a single atomic step.',
   'stale token':
@@ -57,7 +57,7 @@ export function leaseLines({ sweep: { outcomes }, scenario, replay }: Result): s
   return [
     ...(lost > 0 && leaseMs > 0
       ? [
-          `accepted: ${counted(lost, 'time')}, a fault has cost a holder its lease of ${span(1000 * leaseMs)}, and the lock had two holders. Only fencing protects your data then`,
+          `accepted: ${counted(lost, 'lost lease')}, where a fault gave the lock two holders. Only fencing protects your data from those`,
         ]
       : []),
     ...(unchecked.length > 0 ? [`not checked: ${unchecked.join('; ')}`] : []),

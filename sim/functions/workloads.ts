@@ -37,7 +37,9 @@ function forPrograms(workload: Omit<ConfiguredWorkload, 'needs'>): Workload {
     ...listed,
     checkOptions: {
       ...patientProgress,
-      'lock-granted': { grace: patientProgress.progress.grace + Number(hold) + Number(lease) + Number(notice) },
+      'lock-granted': {
+        grace: patientProgress.progress.grace + Number(hold) + Number(lease) + Number(notice),
+      },
     },
   });
   const check = ({ settings = {} }: WorkloadSpec): Issue[] =>

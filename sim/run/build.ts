@@ -169,7 +169,8 @@ export function settingsOf(
   const { contention = [1, 3], allowsIncidents } = seed.strategy;
   const varying = drawsSettings(seed, options) ? scenario : withoutOpenSettings(scenario);
   const settings = drawSettings(varying, choices, { catalogue, timescales: options.timescales, contention });
-  if (seed.strategy.settings !== undefined) return [...settings, ...seed.strategy.settings(scenario, choices)];
+  if (seed.strategy.settings !== undefined)
+    return [...settings, ...seed.strategy.settings(scenario, choices)];
   if (scenario.nemesis?.incidents === undefined || !allowsIncidents || !drawsSettings(seed, options))
     return settings;
   return [...settings, ...drawIncident(withSettings(scenario, settings), seed.base, choices, catalogue)];

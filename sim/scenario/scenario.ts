@@ -60,7 +60,7 @@ export interface Scenario {
   /** Seeds that run first, before any others. */
   readonly seeds: readonly string[];
   readonly expect: Expectation;
-  /** Whether a harmless race fails a sweep. If absent, it does not. */
+  /** Whether a harmless race or a lost lease fails a sweep. If absent, it does not. */
   readonly warnings?: 'pass' | 'fail';
   readonly limits: Limits;
   /** The order of events at the same virtual time: random, or as they were scheduled. */

@@ -11,7 +11,12 @@ import {
 } from '../../sim/check/index.ts';
 
 /** Client `cN` runs on machine `wN`. */
-const hold = (number: number, fromMs: number, untilMs: number | undefined, more: Partial<Hold> = {}): Hold => ({
+const hold = (
+  number: number,
+  fromMs: number,
+  untilMs: number | undefined,
+  more: Partial<Hold> = {},
+): Hold => ({
   client: `c${number}`,
   machine: `w${number}`,
   key: 'a',
@@ -31,7 +36,12 @@ const at = (
   more: Partial<Hindrance> = {},
 ): Hindrance => ({ kind, machine, fromUs: 1000 * fromMs, toUs: 1000 * toMs, ...more });
 
-const logOf = (holds: Hold[], hindrances: Hindrance[] = [], options: object = {}, hasStore = true): LockLog => ({
+const logOf = (
+  holds: Hold[],
+  hindrances: Hindrance[] = [],
+  options: object = {},
+  hasStore = true,
+): LockLog => ({
   terms: termsOf({ hold: 1000, ...options }, 1000),
   hasStore,
   holds,
@@ -41,7 +51,9 @@ const logOf = (holds: Hold[], hindrances: Hindrance[] = [], options: object = {}
 /** The kinds of the violations, or else the verdict. */
 function judged(log: LockLog, history: Operation[] = []): string {
   const result = leasesKept(log, history, 60_000_000);
-  return result.verdict === 'failed' ? result.violations.map(({ cause }) => cause!.kind).join(', ') : result.verdict;
+  return result.verdict === 'failed'
+    ? result.violations.map(({ cause }) => cause!.kind).join(', ')
+    : result.verdict;
 }
 
 const pause = at('stall', 'w1', 1200, 2500);
@@ -80,7 +92,10 @@ describe('two holders', () => {
     ['a pause of a few milliseconds', [at('stall', 'w1', 2090, 2110)]],
     ['a crash of the store before the hold', [at('crash', 'w1', 100, 999, { peer: 'db' })]],
     ['a clock that is hardly wrong', [at('clock', 'w1', 1500, 3000, { errorUs: 5000 })]],
-    ['the clock of a machine that never has the lock', [at('clock', 'w3', 1500, 3000, { errorUs: 5_000_000 })]],
+    [
+      'the clock of a machine that never has the lock',
+      [at('clock', 'w3', 1500, 3000, { errorUs: 5_000_000 })],
+    ],
   ])('are not explained by %s', (_, hindrances) => {
     expect(judged(logOf(overlapping, hindrances))).toBe('two holders');
   });
@@ -96,7 +111,13 @@ describe('two holders', () => {
 
   test('are not explained by a pause that the holder has long survived', () => {
     const log = logOf([hold(1, 1000, 9000), hold(2, 8000, 8500)], [pause], { lease: 1000 });
-    const refusal = { key: 'a', type: 'ok', answer: { kind: 'busy' }, callUs: 7_000_000, returnUs: 7_002_000 };
+    const refusal = {
+      key: 'a',
+      type: 'ok',
+      answer: { kind: 'busy' },
+      callUs: 7_000_000,
+      returnUs: 7_002_000,
+    };
     expect([judged(log), judged(log, [refusal as Operation])]).toEqual(['passed', 'two holders']);
   });
 
@@ -148,7 +169,9 @@ describe('a holder that has lost its lock', () => {
   });
 
   test('need not be told if the lock has no way to tell it', () => {
-    expect(judged(logOf([hold(1, 1000, 9000, { canBeTold: false }), successor], [pause], lease))).toBe('passed');
+    expect(judged(logOf([hold(1, 1000, 9000, { canBeTold: false }), successor], [pause], lease))).toBe(
+      'passed',
+    );
   });
 
   test('leaves the check undecided if it is hindered to the end', () => {
@@ -195,14 +218,20 @@ describe('fencing tokens', () => {
   });
 
   test('of different locks are not compared', () => {
-    expect(judged(logOf([hold(1, 10, 20, { token: 5 }), hold(2, 30, 40, { token: 1, key: 'b' })]))).toBe('passed');
+    expect(judged(logOf([hold(1, 10, 20, { token: 5 }), hold(2, 30, 40, { token: 1, key: 'b' })]))).toBe(
+      'passed',
+    );
   });
 
   test('must be smaller for a holder that learns of its grant after its successor', () => {
     const late = (token: number) =>
-      logOf([hold(2, 2100, 2900, { token: 5 }), hold(1, 2501, 2700, { askedUs: 1_199_000, token })], [pause], {
-        lease: 800,
-      });
+      logOf(
+        [hold(2, 2100, 2900, { token: 5 }), hold(1, 2501, 2700, { askedUs: 1_199_000, token })],
+        [pause],
+        {
+          lease: 800,
+        },
+      );
     expect([judged(late(4)), judged(late(6))]).toEqual(['passed', 'stale token']);
   });
 });

@@ -14,7 +14,9 @@ const sweep = (BUG: string, more: object, options: Parameters<typeof check>[1] =
 };
 
 const kindsIn = ({ outcomes }: Awaited<ReturnType<typeof sweep>>) => [
-  ...new Set(outcomes.flatMap(({ violations }) => violations.map(({ check, cause }) => cause?.kind ?? check))),
+  ...new Set(
+    outcomes.flatMap(({ violations }) => violations.map(({ check, cause }) => cause?.kind ?? check)),
+  ),
 ];
 
 const searched = {
@@ -50,7 +52,7 @@ const scripted = (fault: object, workload: object = {}) => ({
     hold: '3s',
     script: [
       { client: 'c1', at: '100ms', f: 'acquire', key: 'a', value: 3000 },
-      { client: 'c2', at: '2s', f: 'acquire', key: 'a', value: 1000 },
+      { client: 'c2', at: '2s', f: 'acquire', key: 'a', value: 100 },
     ],
     ...workload,
   },
@@ -73,13 +75,18 @@ test('the check mutual-exclusion accepts no excuse', async () => {
 });
 
 test('a run goes on until a holder should have been told', async () => {
-  const { outcomes } = await sweep('renew any', scripted(paused, { lease: '1s' }));
+  const { outcomes } = await sweep('renew or take', scripted(paused, { lease: '1s' }));
   expect(outcomes[0]!.violations).toMatchObject([{ cause: { kind: 'unnoticed loss' }, atUs: 13_200_000 }]);
 });
 
 test('a pause that the recovery phase cuts short is shown with the length that it had', async () => {
-  const { failure } = await sweep('renew any', scripted({ ...paused, for: '9s' }, { lease: '1s', notice: '1s' }));
-  expect(failure!.counterexample!.steps.map((step) => stepText(step, false))).toContain('w1 was paused for 2.8 s');
+  const { failure } = await sweep(
+    'renew or take',
+    scripted({ ...paused, for: '9s' }, { lease: '1s', notice: '1s' }),
+  );
+  expect(failure!.counterexample!.steps.map((step) => stepText(step, false))).toContain(
+    'w1 was paused for 2.8 s',
+  );
 });
 
 test('a pass says what it has accepted, and what it has not checked', () => {
@@ -91,15 +98,26 @@ test('a pass says what it has accepted, and what it has not checked', () => {
   const all = { 'lost leases': 2, 'holds that can be told': 1, 'holds with a token': 1 };
   expect(linesOf(0, all)).toEqual([]);
   expect(linesOf(1000, all)).toEqual([expect.stringMatching(/^accepted: 2 /)]);
-  expect(linesOf(1000, {})).toEqual([expect.stringMatching(/^not checked: .*two holders.*lost.*fencingToken/)]);
+  expect(linesOf(1000, {})).toEqual([
+    expect.stringMatching(/^not checked: .*two holders.*lost.*fencingToken/),
+  ]);
 });
 
 test('a failed assertion about a key that looks like a lock points to the workload mutex', () => {
   const hintFor = (text: string, ...others: object[]) => {
-    const statements = ['w1', 'w2'].map((client) => ({ type: 'statement', store: 'redis', client, text, writes: ['db/a'] }));
+    const statements = ['w1', 'w2'].map((client) => ({
+      type: 'statement',
+      store: 'redis',
+      client,
+      text,
+      writes: ['db/a'],
+    }));
     const steps = [...statements, ...others].map((event) => ({ type: 'event', event }));
     return leaseHint({ counterexample: { check: 'assertions', steps } } as unknown as Finding);
   };
   expect(hintFor('SET a 7 PX 1000 NX', { type: 'fault' })).toContain('type: mutex');
-  expect([hintFor('SET a 7 PX 1000 NX'), hintFor('SET a 7 PX 1000', { type: 'fault' })]).toEqual([undefined, undefined]);
+  expect([hintFor('SET a 7 PX 1000 NX'), hintFor('SET a 7 PX 1000', { type: 'fault' })]).toEqual([
+    undefined,
+    undefined,
+  ]);
 });

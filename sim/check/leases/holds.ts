@@ -32,7 +32,7 @@ export interface Hindrance extends PeriodUs {
    * - `delay`: a message between it and `peer` was late, or waited for the peer to go on.
    * - `disk`, `dns`: these were faulty.
    * - `reset`: a connection to `peer` broke.
-   * - `crash`: `peer`, a database that it uses, was down.
+   * - `crash`: `peer`, a database that it uses, went down. That lasts until it next sends something to the restarted database.
    * - `clock`: its clock, or that of `peer`, was wrong by up to `errorUs`.
    * - `skew`: such a clock has stayed wrong after a fault.
    */

@@ -2,7 +2,8 @@
 import { Excuses } from './excuses.ts';
 import type { Hold, LockLog } from './holds.ts';
 
-export const isGoingOn = ({ doneUs, untilUs }: Hold): boolean => doneUs !== undefined && untilUs === undefined;
+export const isGoingOn = ({ doneUs, untilUs }: Hold): boolean =>
+  doneUs !== undefined && untilUs === undefined;
 
 /**
  * A fault that costs a client its lock usually outlasts its work, too. So a client with a long task goes on once it has certainly lost

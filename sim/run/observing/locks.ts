@@ -33,6 +33,8 @@ export class LockRecorder implements LockLog {
   readonly #unread = new Map<Machine, Transit[]>();
   readonly #stalledSinceUs = new Map<Machine, number>();
   readonly #downSinceUs = new Map<Machine, number>();
+  /** The crashes of databases that are up again, for each machine that has sent them nothing since. Its connection may be half open. */
+  #unnoticed: Hindrance[] = [];
   /** By machine: those that have sent something to it. */
   readonly #users = new Map<Machine, Set<Machine>>();
 
@@ -61,6 +63,7 @@ export class LockRecorder implements LockLog {
     const open = [...this.#underWay.values(), ...this.#unread.values()].flat().filter(isLate);
     return [
       ...this.#ended,
+      ...this.#unnoticed,
       ...[...this.#stalledSinceUs].map(([machine, fromUs]) => stall(machine, fromUs, never)),
       ...[...this.#downSinceUs].flatMap(([machine, fromUs]) => this.#crash(machine, fromUs, never)),
       ...open.flatMap(({ from, to, fromUs }) =>
@@ -71,6 +74,10 @@ export class LockRecorder implements LockLog {
   }
 
   #sent(stream: unknown, from: Machine, to: Machine): void {
+    const isNoticed = ({ machine, peer }: Hindrance) => to.up && machine === from.id && peer === to.id;
+    for (const crash of this.#unnoticed.filter(isNoticed))
+      this.#ended.push({ ...crash, toUs: this.#world.nowUs });
+    this.#unnoticed = this.#unnoticed.filter((crash) => !isNoticed(crash));
     getOrCreate(this.#users, to, () => new Set()).add(from);
     getOrCreate(this.#underWay, stream, () => []).push({ from, to, fromUs: this.#world.nowUs });
   }
@@ -100,7 +107,8 @@ export class LockRecorder implements LockLog {
       this.#unread.delete(machine);
     }
     const downUs = changed(this.#downSinceUs, machine, !machine.up, nowUs);
-    if (downUs !== undefined) this.#ended.push(...this.#crash(machine, downUs, nowUs));
+    if (downUs !== undefined && machine.service) this.#unnoticed.push(...this.#crash(machine, downUs, never));
+    else if (downUs !== undefined) this.#ended.push(...this.#crash(machine, downUs, nowUs));
     if (machine.up) return;
     for (const hold of this.holds)
       if (hold.machine === machine.id || hold.client === machine.id) hold.untilUs ??= nowUs;

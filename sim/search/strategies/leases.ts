@@ -134,8 +134,11 @@ class HolderStops {
     const { downMax } = permissions;
     const targets = [machine.id];
     const isPause =
-      !permissions.allows('partition', 'isolate') || (permissions.allows('pause') && this.#random.below(4) > 0);
-    const fault: Fault = isPause ? { kind: 'pause', targets } : { kind: 'partition', shape: 'isolate', targets };
+      !permissions.allows('partition', 'isolate') ||
+      (permissions.allows('pause') && this.#random.below(4) > 0);
+    const fault: Fault = isPause
+      ? { kind: 'pause', targets }
+      : { kind: 'partition', shape: 'isolate', targets };
     const options = { label: `lease ${this.#count + 1}`, ...(downMax !== undefined && { downMax }) };
     const started = world.nowUs < untilUs - 1 ? faults.start(fault, options) : undefined;
     this.#isBusy = started !== undefined;
