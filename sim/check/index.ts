@@ -122,7 +122,7 @@ export { setFull, stableLatenciesUs } from './jepsen/set-full.ts';
 export { uniqueIds } from './jepsen/unique-ids.ts';
 export { type Hindrance, type Hold, type LeaseTerms, type LockLog, termsOf } from './leases/holds.ts';
 export { countLostLeases, leasesKept } from './leases/leases.ts';
-export { isGoingOn, shouldGoOn } from './leases/overtime.ts';
+export { isGoingOn, isLong, shouldGoOn } from './leases/overtime.ts';
 export { linearizable } from './linearizable/linearizable.ts';
 export { casRegister, illegal, kv, type Model, modelNamed, models, register } from './models/index.ts';
 export { isolated } from './transactions/isolated.ts';

@@ -5,7 +5,7 @@ import { Choices, type ChoicesOptions } from '../kernel/choices.ts';
 import { limitsDefault } from '../kernel/loop.ts';
 import type { Catalogue } from '../scenario/catalogue/catalogue.ts';
 import type { FinishedRun } from '../scenario/catalogue/content.ts';
-import { callsFunctions, isClusterOfPrograms, usesLocks } from '../scenario/cluster.ts';
+import { callsFunctions, isClusterOfPrograms } from '../scenario/cluster.ts';
 import { changesMembers, hostsOf, operatorId, testHostId } from '../scenario/hosts.ts';
 import type { Scenario } from '../scenario/index.ts';
 import type { Machines } from '../scenario/machines/spec.ts';
@@ -131,7 +131,7 @@ export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, opti
     phases: new Phases(world, nemesis, scenario),
     recovery: new Recovery(world, faults, scenario),
     recorder,
-    locks: usesLocks(scenario) ? new LockRecorder(scenario, world, faults) : undefined,
+    locks: scenario.workload.type === 'mutex' ? new LockRecorder(scenario, world, faults) : undefined,
     verdictOf,
     end,
   };

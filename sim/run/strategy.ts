@@ -49,7 +49,7 @@ export interface Stage {
   readonly phases: Phases;
   /** What the seed has drawn. `scenario` has these values. */
   readonly settings: readonly ChosenSetting[];
-  /** Undefined unless clients take locks through the functions of programs. */
+  /** Undefined unless the workload is `mutex`. */
   readonly locks?: LockLog | undefined;
 }
 

@@ -13,6 +13,7 @@ import type { Loaded } from '../load/load.ts';
 import { writeWhole } from '../modules/whole-file.ts';
 import { focusedOn } from '../run/judging/causes.ts';
 import { asShrunk, scriptFor } from '../search/shrink/shrink.ts';
+import { isWarning } from '../search/sweep.ts';
 import { shellArguments, shellWord } from '../shell.ts';
 import type { Deadline } from './deadline.ts';
 import { runFully } from './one-run.ts';
@@ -101,6 +102,9 @@ async function repeat(
 export function isWorthShrinking(loaded: Loaded, outcome: Outcome, { what }: Shrinking): boolean {
   if (loaded.isRealTime) return false;
   if (what !== 'unexpected') return what === 'all';
+  // Its headline says all there is to say, and every lease would pay for the search in each sweep.
+  const [first] = outcome.violations;
+  if (first?.cause?.kind === 'lost lease' && isWarning(loaded.scenario, first)) return false;
   // A regression was shrunk when it was found.
   return loaded.scenario.regression === undefined && isUnexpected(loaded.scenario, outcome);
 }

@@ -14,10 +14,6 @@ const callers = ['kv', 'mutex'];
 export const callsFunctions = ({ machines = {}, workload }: Subject): boolean =>
   callers.includes(workload?.type ?? '') && protocolsOf(machines).length === 0;
 
-/** Whether clients take locks through such functions. */
-export const usesLocks = (subject: Subject): boolean =>
-  subject.workload?.type === 'mutex' && callsFunctions(subject);
-
 /**
  * Whether the system keeps its own state on several machines: a protocol, a library, or copies of a program. Copies that share a
  * database or a disk have their state there, so they are a service instead.

@@ -37,7 +37,7 @@ test.each([
 test('a correct lease passes, although its holders lose it', async () => {
   const { verdict, outcomes } = await sweep('none', searched, { seeds: 4 });
   expect(verdict).toBe('passed');
-  expect(outcomes[1]!.figures!['lost leases']).toBeGreaterThan(2);
+  expect(outcomes[1]!.figures!['lost leases']).toBeGreaterThan(0);
 });
 
 /** c1 works on w1 from 0.1 s on, and c2 asks on w2 at 2 s. */

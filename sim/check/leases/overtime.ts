@@ -1,6 +1,8 @@
 /** When a client keeps a lock although its work is done, so that the run shows whether a former holder is told of its loss. */
 import { Excuses } from './excuses.ts';
-import type { Hold, LockLog } from './holds.ts';
+import type { Hold, LeaseTerms, LockLog } from './holds.ts';
+
+export const isLong = ({ workUs }: Hold, { holdUs }: LeaseTerms): boolean => 2 * workUs >= holdUs;
 
 export const isGoingOn = ({ doneUs, untilUs }: Hold): boolean =>
   doneUs !== undefined && untilUs === undefined;
@@ -22,5 +24,5 @@ export function shouldGoOn(hold: Hold, log: LockLog, nowUs: number): boolean {
   if (successor === undefined)
     return former.some((other) => excuses.follows(hold, other) && !excuses.isHindered(other, nowUs));
   const calm = excuses.calmest(hold, { fromUs: successor.fromUs, toUs: nowUs });
-  return 2 * hold.workUs >= terms.holdUs && calm.toUs - calm.fromUs < terms.noticeUs;
+  return isLong(hold, terms) && calm.toUs - calm.fromUs < terms.noticeUs;
 }

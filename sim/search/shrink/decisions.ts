@@ -61,7 +61,8 @@ function drawDecision(label: string, ordinal: number, value: number, { network }
 }
 
 /** The recovery phase ends a fault before its time, unless it leaves some machines unhealed. */
-function asItRan(line: TimedFault, { durationUs, core }: Scenario): TimedFault {
+function asItRan(line: TimedFault, { durationUs, recoveryUs, core }: Scenario): TimedFault {
   const { atUs = 0, forUs = 0 } = line;
-  return core === 'all' && atUs + forUs > durationUs ? { ...line, forUs: durationUs - atUs } : line;
+  const isCutShort = core === 'all' && recoveryUs > 0 && atUs + forUs > durationUs;
+  return isCutShort ? { ...line, forUs: durationUs - atUs } : line;
 }

@@ -2,11 +2,11 @@
  * Stops the holder of a lock until another client has been granted it, however long the lease is, and lets it go on at the worst moments:
  * while its successor has the lock, or when the lock is free again. Nothing else goes wrong, so no other holder has an excuse.
  */
-import type { Hold, LockLog } from '../../check/index.ts';
+import { type Hold, isLong, type LockLog } from '../../check/index.ts';
 import type { RandomStream } from '../../kernel/choices.ts';
 import { createSetting } from '../../run/settings/chosen.ts';
 import type { Stage, Strategy } from '../../run/strategy.ts';
-import { usesLocks } from '../../scenario/cluster.ts';
+import { callsFunctions } from '../../scenario/cluster.ts';
 import { formatDuration } from '../../scenario/notation/units.ts';
 import { writeDistribution } from '../../scenario/notation/write-values.ts';
 import { isOpen } from '../../scenario/open.ts';
@@ -18,17 +18,21 @@ import type { Fault } from '../../world/spec.ts';
 
 /** Longer than the usual default of a lease, which is up to half a minute. */
 const stopUsMin = 40_000_000;
-/** A run whose length is open ends after so many stops, or after the first one that ends beyond so many events. */
-const [stopsMax, eventsMax] = [8, 2500];
+/** A run whose length is open has so many stops, and more as long as it has few events. The first ones are those that show most. */
+const [stopsMin, stopsMax, eventsMax] = [2, 8, 2500];
 /** How often clients ask for the lock during the longest hold. */
 const requestsPerHold = 10;
 
 export const leases: Strategy = {
   name: 'leases',
   about: 'The holder of a lock is paused or cut off until another client has got the lock.',
-  appliesTo: ({ nemesis, ...system }) =>
-    usesLocks(system) &&
+  appliesTo: ({ nemesis, machines, workload }) =>
+    workload?.type === 'mutex' &&
+    callsFunctions({ machines, workload }) &&
     nemesis !== undefined &&
+    // Clients that run the lock themselves are only struck if the scenario says so.
+    (workload.settings?.run === undefined ||
+      nemesis.targets.some((targets) => targets === 'one-client' || typeof targets !== 'string')) &&
     (allowsFault(nemesis, 'pause') || allowsFault(nemesis, 'partition', 'isolate')),
   keepsDefaults: true,
   settings(scenario, choices) {
@@ -38,7 +42,7 @@ export const leases: Strategy = {
     const maxUs = 4 * holdUs + (2000 * Number(lease) || stopUsMin);
     const lasts = { dist: 'uniform', minUs: 0, maxUs } as const;
     const rate = Math.ceil((requestsPerHold * 1_000_000) / holdUs);
-    const durationUs = 3 * maxUs;
+    const durationUs = stopsMin * maxUs;
     // With two clients, the lock is often free. It takes a third to find out that the successor has been robbed of it.
     const clients = choices.below(2, 'draw workload.clients') === 0 ? 2 : 4;
     return [
@@ -106,10 +110,11 @@ class HolderStops {
     const { key } = hold;
     const machine = world.machine(hold.machine);
     const mayStrike = (target: Machine) => this.#nemesis.permissions.mayStrike(target);
-    if (!mayStrike(machine) || (!this.#isLong(hold) && random.below(4) > 0)) return;
+    if (!mayStrike(machine) || (!isLong(hold, this.#locks.terms) && random.below(8) > 0)) return;
     this.#isBusy = true;
     const isPair = scenario.workload.clients === 2;
-    const moment = isPair ? 'work' : random.pick(['work', 'work', 'release', 'acquire'] as const);
+    const moment =
+      isPair || this.#count === 0 ? 'work' : random.pick(['work', 'release', 'acquire'] as const);
     if (moment === 'work') {
       const stop = { machine, key, waitsForRelease: isPair || random.below(4) === 0 };
       world.at(world.nowUs + 1 + random.below(Math.max(1, hold.workUs)), () => {
@@ -135,7 +140,7 @@ class HolderStops {
     const targets = [machine.id];
     const isPause =
       !permissions.allows('partition', 'isolate') ||
-      (permissions.allows('pause') && this.#random.below(4) > 0);
+      (permissions.allows('pause') && (this.#count < stopsMin || this.#random.below(4) > 0));
     const fault: Fault = isPause
       ? { kind: 'pause', targets }
       : { kind: 'partition', shape: 'isolate', targets };
@@ -144,15 +149,15 @@ class HolderStops {
     this.#isBusy = started !== undefined;
     if (started === undefined) return;
     this.#count += 1;
-    // The run must not end before the lease does.
+    // From now on, the stops decide when the run ends.
     phases.safetyEndUsMin = phases.safetyEndUs;
     world.at(Math.min(world.nowUs + lastsUsMax, untilUs - 1), () => this.#end(started));
-    const { holds } = this.#locks;
+    const { holds, terms } = this.#locks;
     const first = holds.length;
     this.#onTurn = () => {
       const successor = holds.findLast((hold, at) => at >= first && hold.key === key);
       if (successor === undefined) return;
-      if (waitsForRelease ? successor.release?.toUs === undefined : !this.#isLong(successor)) return;
+      if (waitsForRelease ? successor.release?.toUs === undefined : !isLong(successor, terms)) return;
       this.#onTurn = undefined;
       world.at(world.nowUs + 1, () => this.#end(started));
     };
@@ -162,17 +167,16 @@ class HolderStops {
     const { world, faults, phases, scenario } = this.#stage;
     if (started.endedUs !== undefined) return;
     faults.endNow(started);
+    // If nobody has taken over by now, the lock does not expire, and further stops would only take time.
+    const isInVain = this.#onTurn !== undefined;
     this.#onTurn = undefined;
-    phases.safetyEndUsMin = 0;
     // The next stop must not excuse what the former holder does now.
     world.at(world.nowUs + this.#locks.terms.holdUs, () => {
       this.#isBusy = false;
-      const isEnough = this.#count >= stopsMax || world.loop.event >= eventsMax;
-      if (isEnough && scenario.shortRunEvents !== undefined) phases.endSafetyAt(world.nowUs + 2);
+      const isEnough = isInVain || this.#count >= (world.loop.event < eventsMax ? stopsMax : stopsMin);
+      if (!isEnough || scenario.shortRunEvents === undefined) return;
+      phases.safetyEndUsMin = 0;
+      phases.endSafetyAt(world.nowUs + 2);
     });
-  }
-
-  #isLong({ workUs }: Hold): boolean {
-    return 4 * workUs >= this.#locks.terms.holdUs;
   }
 }
