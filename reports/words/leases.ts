@@ -9,7 +9,7 @@ const cures: Partial<Record<NonNullable<Cause['kind']>, string>> = {
   'two holders':
     'Take the lock, or take over an expired one, in a single atomic step. Renew it before it expires, or stop the holder in time by calling lost.',
   'unnoticed loss':
-    'Renew a lock only if it still has the value that this holder gave it, and never create it again. In any other case, call lost. If the holder only needs more time, raise notice in the workload; if it cannot be told at all, remove the parameter lost.',
+    'Call lost when the lock expires or a renewal fails. Renew it only if it still has the value that this holder gave it, and never create it again. If the holder only needs more time, raise notice in the workload; if it cannot be told at all, remove the parameter lost.',
   'stale release':
     'Give each holder a value of its own, and delete the lock only if it still has that value, in a single atomic step.',
   'stale token':

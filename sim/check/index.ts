@@ -120,7 +120,7 @@ export { deletedStaysDeleted, type TableEntry, tableNeverGoesBack } from './inva
 export { eventLog } from './jepsen/event-log.ts';
 export { setFull, stableLatenciesUs } from './jepsen/set-full.ts';
 export { uniqueIds } from './jepsen/unique-ids.ts';
-export { type Hindrance, type Hold, type LeaseTerms, type LockLog, termsOf } from './leases/holds.ts';
+export { type Hindrance, type LeaseTerms, type LockHold, type LockLog, termsOf } from './leases/holds.ts';
 export { countLostLeases, leasesKept } from './leases/leases.ts';
 export { isGoingOn, isLong, shouldGoOn } from './leases/overtime.ts';
 export { linearizable } from './linearizable/linearizable.ts';

@@ -15,7 +15,7 @@ import type { Issue } from '../scenario/problem.ts';
 import type { WorkloadSpec } from '../scenario/scenario.ts';
 import { timeoutOption } from '../scenario/temporary.ts';
 import { FunctionCaller, type StartClient } from './caller.ts';
-import { Holder } from './holder.ts';
+import { MutexClient } from './mutex-client.ts';
 
 const keys = {
   run: text(1_000)
@@ -120,7 +120,7 @@ export function createMutexWorkload(startClient?: StartClient): Workload {
   const holderOn = (context: WorkloadContext, host: Host<never>) => {
     // Clients wait for `acquire` without a limit. If they picked machines at random, one that is paused would soon have caught them all.
     const home = Math.max(0, clientIds(context.clients).indexOf(host.id));
-    return new Holder(context, new FunctionCaller(context, host, startClient, home));
+    return new MutexClient(context, new FunctionCaller(context, host, startClient, home));
   };
   return forPrograms({
     name: 'mutex',

@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import {
   type Hindrance,
-  type Hold,
+  type LockHold,
   type LockLog,
   leasesKept,
   type Operation,
@@ -15,8 +15,8 @@ const hold = (
   number: number,
   fromMs: number,
   untilMs: number | undefined,
-  more: Partial<Hold> = {},
-): Hold => ({
+  more: Partial<LockHold> = {},
+): LockHold => ({
   client: `c${number}`,
   machine: `w${number}`,
   key: 'a',
@@ -37,7 +37,7 @@ const at = (
 ): Hindrance => ({ kind, machine, fromUs: 1000 * fromMs, toUs: 1000 * toMs, ...more });
 
 const logOf = (
-  holds: Hold[],
+  holds: LockHold[],
   hindrances: Hindrance[] = [],
   options: object = {},
   hasStore = true,
@@ -192,7 +192,7 @@ describe('a holder that has lost its lock', () => {
 
   test('goes on with a long task until it should have been told, and so does its successor', () => {
     const [former, next] = [hold(1, 1000, undefined), hold(2, 2100, undefined)];
-    const goOn = (nowMs: number, ...holds: Hold[]) =>
+    const goOn = (nowMs: number, ...holds: LockHold[]) =>
       holds.map((each) => shouldGoOn(each, logOf(holds, [pause], lease), 1000 * nowMs));
     const goingOn = { ...former, doneUs: 2_500_000 };
     expect(goOn(2500, former)).toEqual([false]);
@@ -204,7 +204,7 @@ describe('a holder that has lost its lock', () => {
 });
 
 describe('fencing tokens', () => {
-  const inTurn = (...tokens: Hold['token'][]) =>
+  const inTurn = (...tokens: LockHold['token'][]) =>
     logOf(tokens.map((token, index) => hold(index, 1000 * index + 10, 1000 * index + 500, { token })));
 
   test.each([

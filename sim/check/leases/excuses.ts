@@ -1,7 +1,7 @@
 /** Decides whether a fault can have cost a given holder its lock, and for how long nothing has kept it from learning so. */
 import type { PeriodUs } from '../availability.ts';
 import { getOrCreate } from '../collections.ts';
-import type { Hindrance, Hold, LeaseTerms, LockLog } from './holds.ts';
+import type { Hindrance, LeaseTerms, LockHold, LockLog } from './holds.ts';
 
 /** Between the grant of a lock and the return of `acquire`, there may be so many messages that are on time. */
 const messagesAfterGrant = 5;
@@ -14,9 +14,9 @@ const touches = (period: PeriodUs, fromUs: number, toUs: number) =>
 
 export class Excuses {
   readonly #terms: LeaseTerms;
-  readonly #holds: readonly Hold[];
+  readonly #holds: readonly LockHold[];
   readonly #hindrances: readonly Hindrance[];
-  readonly #grantsUs = new Map<Hold, number>();
+  readonly #grantsUs = new Map<LockHold, number>();
 
   constructor(log: LockLog) {
     this.#terms = log.terms;
@@ -28,11 +28,11 @@ export class Excuses {
    * The earliest time at which the lock can have been granted. An `acquire` that waits for the lock may have begun long before, and what
    * happened while it waited is no excuse. But its answer may have been held up.
    */
-  grantedUs(hold: Hold): number {
+  grantedUs(hold: LockHold): number {
     return getOrCreate(this.#grantsUs, hold, () => this.#earliestGrantUs(hold));
   }
 
-  #earliestGrantUs(hold: Hold): number {
+  #earliestGrantUs(hold: LockHold): number {
     const periods = this.#of(hold).filter((each) => stops(each) && touches(each, hold.askedUs, hold.fromUs));
     let [atUs, spareUs] = [hold.fromUs, messagesAfterGrant * this.#terms.lateUs];
     for (const period of periods.toSorted((left, right) => right.toUs - left.toUs)) {
@@ -46,7 +46,7 @@ export class Excuses {
   }
 
   /** Whether `later` was certainly granted the lock after `earlier`. */
-  follows(later: Hold, earlier: Hold): boolean {
+  follows(later: LockHold, earlier: LockHold): boolean {
     return this.grantedUs(later) > earlier.fromUs;
   }
 
@@ -54,7 +54,7 @@ export class Excuses {
    * What explains that a holder had lost its lock by a given time, without having stopped. Undefined if nothing does.
    * @param refusedUs when a request for the lock was last made that was then refused
    */
-  forLoss(hold: Hold, atUs: number, refusedUs = 0): Hindrance | undefined {
+  forLoss(hold: LockHold, atUs: number, refusedUs = 0): Hindrance | undefined {
     const { leaseUs, marginUs } = this.#terms;
     const grantedUs = this.grantedUs(hold);
     // What the holder has survived by more than a lease no longer matters. The refusal may be due to a successor that nobody has seen yet.
@@ -86,7 +86,7 @@ export class Excuses {
   }
 
   /** The longest part of a period in which nothing hindered a holder. */
-  calmest(hold: Hold, { fromUs, toUs }: PeriodUs): PeriodUs {
+  calmest(hold: LockHold, { fromUs, toUs }: PeriodUs): PeriodUs {
     const periods = this.#of(hold).filter((each) => each.kind !== 'skew' && touches(each, fromUs, toUs));
     let [longest, sinceUs] = [{ fromUs, toUs: fromUs }, fromUs];
     for (const period of [...periods.toSorted(byStart), { fromUs: toUs, toUs }]) {
@@ -97,16 +97,16 @@ export class Excuses {
     return longest;
   }
 
-  isHindered(hold: Hold, atUs: number): boolean {
+  isHindered(hold: LockHold, atUs: number): boolean {
     return this.#of(hold).some((each) => each.kind !== 'skew' && touches(each, atUs, atUs));
   }
 
-  #of({ machine, client }: Hold): Hindrance[] {
+  #of({ machine, client }: LockHold): Hindrance[] {
     return this.#hindrances.filter((each) => each.machine === machine || each.machine === client);
   }
 
   /** Some locks expire by the clock of whoever asks for them, so the machines of the other holders count, too. */
-  #worstClock(hold: Hold, fromUs: number, toUs: number): Hindrance | undefined {
+  #worstClock(hold: LockHold, fromUs: number, toUs: number): Hindrance | undefined {
     const rivals = new Set(this.#holds.flatMap(({ key, machine }) => (key === hold.key ? [machine] : [])));
     return this.#hindrances
       .filter(
@@ -122,7 +122,7 @@ export class Excuses {
    * Whether a client cannot have got a lock before the end of a stall: it sent nothing during it, and when it began, somebody else had
    * the lock and no reason to have lost it.
    */
-  #wasTakenThroughout(period: Hindrance, hold: Hold, all: readonly Hindrance[]): boolean {
+  #wasTakenThroughout(period: Hindrance, hold: LockHold, all: readonly Hindrance[]): boolean {
     const { kind, fromUs, toUs } = period;
     if (kind !== 'stall' || all.some((other) => other.kind !== 'stall' && touches(other, fromUs, toUs)))
       return false;

@@ -2,7 +2,7 @@
 import type { PeriodUs } from '../availability.ts';
 
 /** One client has one lock, from the return of `acquire` on. Times that are absent have not come yet. */
-export interface Hold {
+export interface LockHold {
   readonly client: string;
   /** The machine on which the code of the lock runs. */
   readonly machine: string;
@@ -62,7 +62,7 @@ export interface LockLog {
   /** Whether the programs share a database or a disk, which cannot ask a holder before it gives a lock to another. */
   readonly hasStore: boolean;
   /** In the order of `fromUs`. */
-  readonly holds: Hold[];
+  readonly holds: LockHold[];
   hindrances(): readonly Hindrance[];
 }
 

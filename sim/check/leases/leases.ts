@@ -13,7 +13,7 @@ import { risingIds } from '../models/ids.ts';
 import { show, showUs } from '../plain.ts';
 import { failed, inconclusive, passed, type Verdict, type Violation } from '../verdict.ts';
 import { Excuses } from './excuses.ts';
-import type { Hindrance, Hold, LockLog } from './holds.ts';
+import type { Hindrance, LockHold, LockLog } from './holds.ts';
 import { isGoingOn } from './overtime.ts';
 
 const check = 'lease';
@@ -29,8 +29,8 @@ const causeNames = {
 /** Two clients held one lock at once. */
 interface Overlap {
   readonly atUs: number;
-  readonly loser: Hold;
-  readonly winner: Hold;
+  readonly loser: LockHold;
+  readonly winner: LockHold;
   /** Undefined if no fault explains it. */
   readonly excuse: Hindrance | undefined;
   /** False if the winner may just as well be the one that had lost the lock. */
@@ -138,10 +138,10 @@ class Judge {
 
   /** A holder that has lost its lock no longer counts, so that later overlaps are judged by themselves. */
   #findOverlaps(): Overlap[] {
-    const exclusion = mutualExclusion(check, '', (hold) => [{ resource: (hold as Hold).key }]).start();
-    const current = new Map<string, Hold | undefined>();
+    const exclusion = mutualExclusion(check, '', (hold) => [{ resource: (hold as LockHold).key }]).start();
+    const current = new Map<string, LockHold | undefined>();
     /** Returns a hold that conflicts with the new state of the client. */
-    const change = (host: string, atUs: number, state?: Hold) => {
+    const change = (host: string, atUs: number, state?: LockHold) => {
       current.set(host, state);
       const [other] =
         exclusion.observe({ seq: 0, incarnation: 1, up: true, host, atUs, state })?.about.hosts ?? [];
@@ -168,7 +168,7 @@ class Judge {
   }
 
   /** Usually the first has lost the lock. But the second may have been granted it earlier, and have learnt so too late. */
-  #overlapOf(first: Hold, second: Hold): Overlap {
+  #overlapOf(first: LockHold, second: LockHold): Overlap {
     const atUs = second.fromUs;
     const refusal = this.#history.findLast(
       (operation) =>
@@ -182,7 +182,7 @@ class Judge {
   }
 
   /** Whether a client that no longer had the lock was releasing it during the hold that was then overtaken. */
-  #isStaleRelease(hold: Hold, { atUs, loser, winner }: Overlap): boolean {
+  #isStaleRelease(hold: LockHold, { atUs, loser, winner }: Overlap): boolean {
     if (hold.key !== loser.key || hold === loser || hold === winner || hold.release === undefined)
       return false;
     const { fromUs, toUs = this.#endUs } = hold.release;
@@ -194,7 +194,7 @@ class Judge {
   }
 
   /** Two holds of which the second was granted later, but has no greater token. */
-  #tokensOutOfOrder(): readonly Hold[] | undefined {
+  #tokensOutOfOrder(): readonly LockHold[] | undefined {
     const overtaken = this.explained.find(
       ({ loser, winner, isCertain }) => isCertain && loser.token! >= winner.token!,
     );
@@ -233,7 +233,7 @@ class Judge {
     kind: keyof typeof causeNames,
     message: string,
     atUs: number,
-    holds: readonly Hold[],
+    holds: readonly LockHold[],
     severity: Cause['severity'] = 'data',
   ): Violation {
     const about = {

@@ -1,10 +1,10 @@
 /** When a client keeps a lock although its work is done, so that the run shows whether a former holder is told of its loss. */
 import { Excuses } from './excuses.ts';
-import type { Hold, LeaseTerms, LockLog } from './holds.ts';
+import type { LeaseTerms, LockHold, LockLog } from './holds.ts';
 
-export const isLong = ({ workUs }: Hold, { holdUs }: LeaseTerms): boolean => 2 * workUs >= holdUs;
+export const isLong = ({ workUs }: LockHold, { holdUs }: LeaseTerms): boolean => 2 * workUs >= holdUs;
 
-export const isGoingOn = ({ doneUs, untilUs }: Hold): boolean =>
+export const isGoingOn = ({ doneUs, untilUs }: LockHold): boolean =>
   doneUs !== undefined && untilUs === undefined;
 
 /**
@@ -13,7 +13,7 @@ export const isGoingOn = ({ doneUs, untilUs }: Hold): boolean =>
  *
  * Meanwhile its successor keeps the lock, too. A renewal that does not ask whose lock it is would otherwise soon find none, and fail.
  */
-export function shouldGoOn(hold: Hold, log: LockLog, nowUs: number): boolean {
+export function shouldGoOn(hold: LockHold, log: LockLog, nowUs: number): boolean {
   const { terms } = log;
   const ofKey = log.holds.filter(({ key }) => key === hold.key);
   const at = ofKey.lastIndexOf(hold);

@@ -3,7 +3,7 @@
  * partition that delays no message has hindered nobody, and one that does goes on hindering until TCP has sent the message again.
  */
 import { getOrCreate } from '../../check/collections.ts';
-import { type Hindrance, type Hold, type LeaseTerms, type LockLog, termsOf } from '../../check/index.ts';
+import { type Hindrance, type LeaseTerms, type LockHold, type LockLog, termsOf } from '../../check/index.ts';
 import type { Scenario } from '../../scenario/index.ts';
 import { recoverySettings } from '../../scenario/temporary.ts';
 import { medianUs } from '../../world/distribution.ts';
@@ -23,7 +23,7 @@ const never = Number.POSITIVE_INFINITY;
 export class LockRecorder implements LockLog {
   readonly terms: LeaseTerms;
   readonly hasStore: boolean;
-  readonly holds: Hold[] = [];
+  readonly holds: LockHold[] = [];
   readonly #world: World;
   readonly #faults: Faults;
   readonly #ended: Hindrance[] = [];

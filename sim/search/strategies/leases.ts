@@ -2,7 +2,7 @@
  * Stops the holder of a lock until another client has been granted it, however long the lease is, and lets it go on at the worst moments:
  * while its successor has the lock, or when the lock is free again. Nothing else goes wrong, so no other holder has an excuse.
  */
-import { type Hold, isLong, type LockLog } from '../../check/index.ts';
+import { isLong, type LockHold, type LockLog } from '../../check/index.ts';
 import type { RandomStream } from '../../kernel/choices.ts';
 import { createSetting } from '../../run/settings/chosen.ts';
 import type { Stage, Strategy } from '../../run/strategy.ts';
@@ -104,7 +104,7 @@ class HolderStops {
     });
   }
 
-  #plan(hold: Hold): void {
+  #plan(hold: LockHold): void {
     const { world, scenario } = this.#stage;
     const random = this.#random;
     const { key } = hold;

@@ -1,5 +1,5 @@
 /** One client of the workload `mutex`. */
-import { type Hold, type LockLog, shouldGoOn } from '../check/index.ts';
+import { type LockHold, type LockLog, shouldGoOn } from '../check/index.ts';
 import type { WorkloadContext } from '../scenario/catalogue/content.ts';
 import type { Invocation, Session } from '../scenario/catalogue/session.ts';
 import { formatDuration } from '../scenario/notation/units.ts';
@@ -10,11 +10,11 @@ import type { FunctionCaller, Returned } from './caller.ts';
 const looksPerNotice = 50;
 
 /** It holds a lock from the return of `acquire` until it is done, is told that it has lost it, or its process ends. */
-export class Holder {
+export class MutexClient {
   readonly caller: FunctionCaller;
   readonly #session: Session;
   readonly #locks: LockLog;
-  #hold: Hold | undefined;
+  #hold: LockHold | undefined;
 
   constructor(context: WorkloadContext, caller: FunctionCaller) {
     this.caller = caller;
@@ -50,7 +50,7 @@ export class Holder {
     if (granted === undefined) return;
 
     const { process, result: lock, answer, begunUs } = granted;
-    const hold: Hold = {
+    const hold: LockHold = {
       client: host.id,
       machine: answer.by ?? host.id,
       key,
@@ -83,7 +83,7 @@ export class Holder {
 
     if (!process.isRunning) return log('stops working, because its process has ended');
     log(isLost ? 'is told that it has lost the lock' : 'releases the lock');
-    const release: Hold['release'] = { fromUs: host.run.nowUs };
+    const release: LockHold['release'] = { fromUs: host.run.nowUs };
     hold.release = release;
     // A release may take effect long after the client has stopped waiting for it.
     const released = caller.callOn(hold.machine, 'release', [key, lock]).finally(() => {
@@ -94,7 +94,7 @@ export class Holder {
       .catch(({ output = 'no answer in time' }) => log('cannot release the lock', { error: output }));
   }
 
-  async #work(hold: Hold, process: Exporter): Promise<void> {
+  async #work(hold: LockHold, process: Exporter): Promise<void> {
     const { run } = this.caller.host;
     await process.sleep(hold.workUs / 1000);
     while (hold.untilUs === undefined && shouldGoOn(hold, this.#locks, run.nowUs)) {
@@ -104,7 +104,7 @@ export class Holder {
   }
 }
 
-function tokenOf(lock: unknown): Hold['token'] {
+function tokenOf(lock: unknown): LockHold['token'] {
   const { fencingToken } = Object(lock) as { readonly fencingToken?: unknown };
   if (typeof fencingToken === 'string') return /^\d+$/.test(fencingToken) ? BigInt(fencingToken) : Number.NaN;
   const isNumber = typeof fencingToken === 'number' || typeof fencingToken === 'bigint';
