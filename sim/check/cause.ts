@@ -4,7 +4,7 @@
  * From the worst to the mildest.
  * - `data`: wrong or lost data, or an effect that happens twice.
  * - `error`: an error, a hang or a crash.
- * - `warning`: a race that changes nothing but a status, or that only wastes work.
+ * - `warning`: a race that changes nothing but a status or only wastes work, or a lease that a fault has cost its holder.
  */
 const severities = ['data', 'error', 'warning'] as const;
 
@@ -39,7 +39,12 @@ export interface Cause {
     | 'cache stampede'
     | 'pool deadlock'
     | 'hang'
-    | 'connection leak';
+    | 'connection leak'
+    | 'lost lease'
+    | 'two holders'
+    | 'unnoticed loss'
+    | 'stale release'
+    | 'stale token';
   /**
    * The faults of the run, if the name only says which guarantee was violated. Such bugs are told apart by the faults that remain
    * after shrinking.

@@ -1,0 +1,112 @@
+/** One client of the workload `mutex`. */
+import { type LockHold, type LockLog, shouldGoOn } from '../check/index.ts';
+import type { WorkloadContext } from '../scenario/catalogue/content.ts';
+import type { Invocation, Session } from '../scenario/catalogue/session.ts';
+import { formatDuration } from '../scenario/notation/units.ts';
+import type { Exporter } from '../world/programs/exported.ts';
+import type { FunctionCaller, Returned } from './caller.ts';
+
+/** How often a client that goes on after its work looks whether it may stop. */
+const looksPerNotice = 50;
+
+/** It holds a lock from the return of `acquire` until it is done, is told that it has lost it, or its process ends. */
+export class MutexClient {
+  readonly caller: FunctionCaller;
+  readonly #session: Session;
+  readonly #locks: LockLog;
+  #hold: LockHold | undefined;
+
+  constructor(context: WorkloadContext, caller: FunctionCaller) {
+    this.caller = caller;
+    this.#session = context.session(caller.host);
+    this.#locks = context.locks!;
+    // A lease expires in a database, where no timer shows it. It has to outlast the work, so faults aim for such times.
+    const { holdUs, leaseUs = 2 * holdUs } = this.#locks.terms;
+    for (const us of [holdUs, leaseUs]) caller.host.noteTimer(us / 1000, true);
+    // The check `mutual-exclusion` reads this.
+    caller.host.expose(() => ({ role: 'client', held: this.#hold ? [{ key: this.#hold.key }] : [] }));
+  }
+
+  /** Acquires a lock, holds it for `value` milliseconds by the clock of the process, and releases it. */
+  async use({ f, key = '', value = 0 }: Invocation): Promise<void> {
+    const { caller } = this;
+    const { host } = caller;
+    let isLost = false;
+    let stopWork = () => {};
+    const lose = () => {
+      isLost = true;
+      stopWork();
+    };
+    let granted: Returned | undefined;
+    const workUs = 1000 * Number(value);
+    const title = `${f} "${key}" for ${formatDuration(workUs)}`;
+    await this.#session.operate({ f, key, value, title }, async () => {
+      const returned = await caller.call(f, [key, lose]);
+      if (returned.result === false || returned.result === null)
+        return { ok: false, answer: { ...returned.answer, kind: 'busy' } };
+      granted = returned;
+      return { ok: true, answer: returned.answer };
+    });
+    if (granted === undefined) return;
+
+    const { process, result: lock, answer, begunUs } = granted;
+    const hold: LockHold = {
+      client: host.id,
+      machine: answer.by ?? host.id,
+      key,
+      askedUs: begunUs,
+      fromUs: host.run.nowUs,
+      workUs,
+      // A function with a rest parameter has the length 0.
+      canBeTold: process.find(f)!.length !== 1,
+      token: tokenOf(lock),
+    };
+    this.#locks.holds.push(hold);
+    const log = (event: string, detail?: object) => host.log(event, { key, ...detail });
+    if (hold.token !== undefined) log('has a fencing token', { token: String(hold.token) });
+    const stop = () => {
+      hold.untilUs ??= host.run.nowUs;
+      hold.wasTold ??= isLost;
+    };
+    const work = () =>
+      new Promise<void>((resolve) => {
+        stopWork = () => resolve(stop());
+        void this.#work(hold, process).then(stopWork);
+      });
+    if (!isLost && process.isRunning) {
+      this.#hold = hold;
+      stopWork = stop;
+      await process.run(host, () => (isLost ? undefined : work())).catch(() => {});
+      this.#hold = undefined;
+    }
+    stop();
+
+    if (!process.isRunning) return log('stops working, because its process has ended');
+    log(isLost ? 'is told that it has lost the lock' : 'releases the lock');
+    const release: LockHold['release'] = { fromUs: host.run.nowUs };
+    hold.release = release;
+    // A release may take effect long after the client has stopped waiting for it.
+    const released = caller.callOn(hold.machine, 'release', [key, lock]).finally(() => {
+      release.toUs = host.run.nowUs;
+    });
+    await caller
+      .within(caller.timeoutMs, released)
+      .catch(({ output = 'no answer in time' }) => log('cannot release the lock', { error: output }));
+  }
+
+  async #work(hold: LockHold, process: Exporter): Promise<void> {
+    const { run } = this.caller.host;
+    await process.sleep(hold.workUs / 1000);
+    while (hold.untilUs === undefined && shouldGoOn(hold, this.#locks, run.nowUs)) {
+      hold.doneUs ??= run.nowUs;
+      await process.sleep(this.#locks.terms.noticeUs / looksPerNotice / 1000);
+    }
+  }
+}
+
+function tokenOf(lock: unknown): LockHold['token'] {
+  const { fencingToken } = Object(lock) as { readonly fencingToken?: unknown };
+  if (typeof fencingToken === 'string') return /^\d+$/.test(fencingToken) ? BigInt(fencingToken) : Number.NaN;
+  const isNumber = typeof fencingToken === 'number' || typeof fencingToken === 'bigint';
+  return isNumber || fencingToken === undefined ? fencingToken : Number.NaN;
+}

@@ -1,0 +1,182 @@
+/**
+ * Stops the holder of a lock until another client has been granted it, however long the lease is, and lets it go on at the worst moments:
+ * while its successor has the lock, or when the lock is free again. Nothing else goes wrong, so no other holder has an excuse.
+ */
+import { isLong, type LockHold, type LockLog } from '../../check/index.ts';
+import type { RandomStream } from '../../kernel/choices.ts';
+import { createSetting } from '../../run/settings/chosen.ts';
+import type { Stage, Strategy } from '../../run/strategy.ts';
+import { callsFunctions } from '../../scenario/cluster.ts';
+import { formatDuration } from '../../scenario/notation/units.ts';
+import { writeDistribution } from '../../scenario/notation/write-values.ts';
+import { isOpen } from '../../scenario/open.ts';
+import type { StartedFault } from '../../world/faults/faults.ts';
+import type { Nemesis } from '../../world/faults/nemesis.ts';
+import { allowsFault } from '../../world/faults/permissions.ts';
+import type { Machine } from '../../world/machines/machine.ts';
+import type { Fault } from '../../world/spec.ts';
+
+/** Longer than the usual default of a lease, which is up to half a minute. */
+const stopUsMin = 40_000_000;
+/** A run whose length is open has so many stops, and more as long as it has few events. The first ones are those that show most. */
+const [stopsMin, stopsMax, eventsMax] = [2, 8, 2500];
+/** How often clients ask for the lock during the longest hold. */
+const requestsPerHold = 10;
+
+export const leases: Strategy = {
+  name: 'leases',
+  about: 'The holder of a lock is paused or cut off until another client has got the lock.',
+  appliesTo: ({ nemesis, machines, workload }) =>
+    workload?.type === 'mutex' &&
+    callsFunctions({ machines, workload }) &&
+    nemesis !== undefined &&
+    // Clients that run the lock themselves are only struck if the scenario says so.
+    (workload.settings?.run === undefined ||
+      nemesis.targets.some((targets) => targets === 'one-client' || typeof targets !== 'string')) &&
+    (allowsFault(nemesis, 'pause') || allowsFault(nemesis, 'partition', 'isolate')),
+  keepsDefaults: true,
+  settings(scenario, choices) {
+    if (!leases.appliesTo(scenario)) return [];
+    const { hold, lease } = scenario.workload.options;
+    const holdUs = 1000 * Number(hold);
+    const maxUs = 4 * holdUs + (2000 * Number(lease) || stopUsMin);
+    const lasts = { dist: 'uniform', minUs: 0, maxUs } as const;
+    const rate = Math.ceil((requestsPerHold * 1_000_000) / holdUs);
+    const durationUs = stopsMin * maxUs;
+    // With two clients, the lock is often free. It takes a third to find out that the successor has been robbed of it.
+    const clients = choices.below(2, 'draw workload.clients') === 0 ? 2 : 4;
+    return [
+      createSetting('workload.clients', clients, { workload: { clients } }),
+      createSetting('workload.keys', 1, { workload: { keys: 1 } }),
+      createSetting('workload.rate', rate, { workload: { rate } }),
+      createSetting('nemesis.lasts', writeDistribution(lasts), { nemesis: { lasts } }),
+      createSetting('duration', `up to ${formatDuration(durationUs)}`, {
+        durationUs,
+        shortRunEvents: eventsMax,
+      }),
+    ].filter(({ path }) => isOpen(scenario, path));
+  },
+  install(stage) {
+    const { nemesis, locks } = stage;
+    if (nemesis === undefined) return;
+    if (locks === undefined || !leases.appliesTo(stage.scenario)) return nemesis.start();
+    new HolderStops(stage, nemesis, locks).start();
+  },
+};
+
+/** A machine that is stopped, or is about to be. */
+interface Stop {
+  readonly machine: Machine;
+  readonly key: string;
+  /** Whether it goes on when a successor has released the lock, rather than when one has got it. */
+  readonly waitsForRelease: boolean;
+}
+
+class HolderStops {
+  readonly #stage: Stage;
+  readonly #nemesis: Nemesis;
+  readonly #locks: LockLog;
+  readonly #random: RandomStream;
+  #count = 0;
+  /** How many holds have been looked at. */
+  #seen = 0;
+  /** Whether a stop is planned, in force, or has only just ended. */
+  #isBusy = false;
+  /** What to do after the next turn of any machine, and before the next message or file operation. */
+  #onTurn: (() => void) | undefined;
+  #onEffect: ((machine: Machine) => void) | undefined;
+
+  constructor(stage: Stage, nemesis: Nemesis, locks: LockLog) {
+    this.#stage = stage;
+    this.#nemesis = nemesis;
+    this.#locks = locks;
+    this.#random = stage.world.choices.stream('leases');
+  }
+
+  start(): void {
+    this.#stage.world.observers.subscribe({
+      effect: (machine) => this.#onEffect?.(machine),
+      turn: () => {
+        this.#onTurn?.();
+        for (const hold of this.#locks.holds.slice(this.#seen)) if (!this.#isBusy) this.#plan(hold);
+        this.#seen = this.#locks.holds.length;
+      },
+    });
+  }
+
+  #plan(hold: LockHold): void {
+    const { world, scenario } = this.#stage;
+    const random = this.#random;
+    const { key } = hold;
+    const machine = world.machine(hold.machine);
+    const mayStrike = (target: Machine) => this.#nemesis.permissions.mayStrike(target);
+    if (!mayStrike(machine) || (!isLong(hold, this.#locks.terms) && random.below(8) > 0)) return;
+    this.#isBusy = true;
+    const isPair = scenario.workload.clients === 2;
+    const moment =
+      isPair || this.#count === 0 ? 'work' : random.pick(['work', 'release', 'acquire'] as const);
+    if (moment === 'work') {
+      const stop = { machine, key, waitsForRelease: isPair || random.below(4) === 0 };
+      world.at(world.nowUs + 1 + random.below(Math.max(1, hold.workUs)), () => {
+        if (hold.untilUs === undefined) this.#begin(stop);
+        else this.#isBusy = false;
+      });
+      return;
+    }
+    // Between two steps of a function: after the first one of `release`, or after the first that any client takes once the lock is free.
+    this.#onEffect = (acting) => {
+      if (hold.untilUs === undefined || acting.service !== undefined || !mayStrike(acting)) return;
+      const isDue = moment === 'release' ? acting === machine : hold.release?.toUs !== undefined;
+      if (!isDue && machine.up) return;
+      this.#onEffect = undefined;
+      world.at(world.nowUs + 1, () => this.#begin({ machine: acting, key, waitsForRelease: false }));
+    };
+  }
+
+  #begin({ machine, key, waitsForRelease }: Stop): void {
+    const { world, faults, phases } = this.#stage;
+    const { permissions, untilUs, lastsUsMax } = this.#nemesis;
+    const { downMax } = permissions;
+    const targets = [machine.id];
+    const isPause =
+      !permissions.allows('partition', 'isolate') ||
+      (permissions.allows('pause') && (this.#count < stopsMin || this.#random.below(4) > 0));
+    const fault: Fault = isPause
+      ? { kind: 'pause', targets }
+      : { kind: 'partition', shape: 'isolate', targets };
+    const options = { label: `lease ${this.#count + 1}`, ...(downMax !== undefined && { downMax }) };
+    const started = world.nowUs < untilUs - 1 ? faults.start(fault, options) : undefined;
+    this.#isBusy = started !== undefined;
+    if (started === undefined) return;
+    this.#count += 1;
+    // From now on, the stops decide when the run ends.
+    phases.safetyEndUsMin = phases.safetyEndUs;
+    world.at(Math.min(world.nowUs + lastsUsMax, untilUs - 1), () => this.#end(started));
+    const { holds, terms } = this.#locks;
+    const first = holds.length;
+    this.#onTurn = () => {
+      const successor = holds.findLast((hold, at) => at >= first && hold.key === key);
+      if (successor === undefined) return;
+      if (waitsForRelease ? successor.release?.toUs === undefined : !isLong(successor, terms)) return;
+      this.#onTurn = undefined;
+      world.at(world.nowUs + 1, () => this.#end(started));
+    };
+  }
+
+  #end(started: StartedFault): void {
+    const { world, faults, phases, scenario } = this.#stage;
+    if (started.endedUs !== undefined) return;
+    faults.endNow(started);
+    // If nobody has taken over by now, the lock does not expire, and further stops would only take time.
+    const isInVain = this.#onTurn !== undefined;
+    this.#onTurn = undefined;
+    // The next stop must not excuse what the former holder does now.
+    world.at(world.nowUs + this.#locks.terms.holdUs, () => {
+      this.#isBusy = false;
+      const isEnough = isInVain || this.#count >= (world.loop.event < eventsMax ? stopsMax : stopsMin);
+      if (!isEnough || scenario.shortRunEvents === undefined) return;
+      phases.safetyEndUsMin = 0;
+      phases.endSafetyAt(world.nowUs + 2);
+    });
+  }
+}
