@@ -56,7 +56,7 @@ function workshop(): string {
   symlinkSync(root, join(modules, 'skerry'), 'dir');
   for (const name of ['fast-check', 'vitest', '@types'])
     symlinkSync(join(root, 'node_modules', name), join(modules, name), 'dir');
-  for (const name of hasPackages ? ['express', 'pg', 'ioredis', 'redlock'] : [])
+  for (const name of hasPackages ? ['express', 'pg', 'ioredis', 'redlock', 'lru-cache'] : [])
     symlinkSync(inPackages(`node_modules/${name}`), join(modules, name), 'dir');
   writeFileSync(join(folder, 'package.json'), '{ "type": "module" }');
   return folder;
