@@ -5,7 +5,7 @@ import type { Result } from '../result.ts';
 
 const cures: Partial<Record<NonNullable<Cause['kind']>, string>> = {
   'lost lease':
-    'No lease can prevent this. Give each holder a fencing token, and let your data refuse writes with an older one. To accept it, add the length of the lease to the workload, as in lease: 10s.',
+    'No lease can rule out two holders under every fault. Give each holder a fencing token, and let your data refuse writes with an older one. To accept it, add the length of the lease to the workload, as in lease: 10s.',
   'two holders':
     'Take the lock, or take over an expired one, in a single atomic step. Renew it before it expires, or stop the holder in time by calling lost.',
   'unnoticed loss':
@@ -47,17 +47,28 @@ export function leaseHint({ counterexample }: Pick<Finding, 'counterexample'>): 
 export function leaseLines({ sweep: { outcomes }, scenario, replay }: Result): string[] {
   if (replay !== undefined || !scenario.checks.some(({ name }) => name === 'lease')) return [];
   const total = (name: string) => outcomes.reduce((sum, { figures }) => sum + (figures?.[name] ?? 0), 0);
-  const [lost, leaseMs] = [total('lost leases'), Number(scenario.workload.options.lease)];
+  const { workload } = scenario;
+  const [lost, leaseMs] = [total('lost leases'), Number(workload.options.lease)];
+  const [early, waiting] = [total('leases lost to a breakdown'), total('holders still waiting to be told')];
+  const breakdowns =
+    early > 0
+      ? `. For ${early} of them, the fault was a crash of a database or a broken connection, which is taken to end a lease at any age`
+      : '';
   const unchecked = [
     lost === 0 && 'what a holder does after it has lost its lock, since no fault has led to two holders',
     total('holds that can be told') === 0 &&
-      'whether a holder is told of a loss, since acquire has no parameter lost',
+      'whether a holder is told of a loss, since acquire declares no parameter lost and has never called it',
+    waiting > 0 &&
+      `whether ${counted(waiting, 'former holder')} would have been told, since the run ended first`,
+    total('processes with several clients') === 0 &&
+      workload.settings?.run === undefined &&
+      'two clients in one process (use more clients than machines)',
     total('holds with a token') === 0 && 'fencing tokens, since acquire returns no fencingToken',
   ].filter(Boolean);
   return [
     ...(lost > 0 && leaseMs > 0
       ? [
-          `accepted: ${counted(lost, 'lost lease')}, where a fault gave the lock two holders. Only fencing protects your data from those`,
+          `accepted: ${counted(lost, 'lost lease')}, where a fault gave the lock two holders. Only fencing protects your data from those${breakdowns}`,
         ]
       : []),
     ...(unchecked.length > 0 ? [`not checked: ${unchecked.join('; ')}`] : []),

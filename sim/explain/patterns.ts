@@ -85,7 +85,7 @@ export function patternOf(
   }
 }
 
-/** Whether a program was told of a change, and has used its table while the commit of that change was still running. */
+/** Whether a program was told of a change, and has asked for its row while the commit of that change was still running. */
 function readsInvisibleCommit(
   steps: readonly CounterexampleStep[],
   statements: readonly Statement[],
@@ -94,10 +94,15 @@ function readsInvisibleCommit(
     if (step.type !== 'event' || step.event.type !== 'push' || step.event.kind !== 'change') return false;
     const { stage, service, client, channel, sentUs, atUs: receivedUs } = step.event;
     const table = [`${service}/${channel}`];
+    const announced = step.event.values?.map(({ value }) => value) ?? [];
+    const namesRow = ({ values = [] }: Statement) => values.some(({ value }) => announced.includes(value));
     const isOfWriter = (commit: Statement) =>
       statements.some(
-        ({ connection, writes, atUs }) =>
-          connection === commit.connection && atUs <= commit.atUs && intersect(writes, table),
+        (write) =>
+          write.connection === commit.connection &&
+          write.atUs <= commit.atUs &&
+          intersect(write.writes, table) &&
+          namesRow(write),
       );
     const commit = statements.find(
       (event) =>
@@ -113,6 +118,7 @@ function readsInvisibleCommit(
         (read) =>
           read.client === client &&
           intersect(read.reads, table) &&
+          namesRow(read) &&
           receivedUs < read.atUs &&
           read.atUs < commit.atUs,
       )

@@ -9,6 +9,8 @@ interface Identifier extends Required<NamedValue> {
   readonly isKey: boolean;
 }
 
+/** A longer text is content, and no statement names a row by it. */
+const identifierLengthMax = 200;
 const keyColumn = /(^|_)(id|key|uuid)$|[a-z]I[dD]$/;
 
 /** Whether a value is unlikely to appear by chance, wherever it does. */
@@ -16,6 +18,7 @@ export const isUnique = ({ value }: NamedValue): boolean => value.length >= 8 &&
 
 /** The texts and numbers of a row, however deep. A row that is a single value is taken for an id. */
 export function identifiersOf(row: unknown, column = 'id'): Identifier[] {
+  if (typeof row === 'string' && row.length > identifierLengthMax) return [];
   if (typeof row === 'string' || typeof row === 'number')
     return [{ column, value: String(row), isKey: keyColumn.test(column) }];
   return Object.entries(row ?? {}).flatMap(([name, part]) =>

@@ -5,6 +5,7 @@ import {
   countLostLeases,
   failed,
   inconclusive,
+  isGoingOn,
   leasesKept,
   passed,
   shownByOperations,
@@ -20,11 +21,21 @@ export const keepsLeases: Check = {
   kind: 'history',
   fits: ({ name }) => name === 'mutex',
   judge: ({ locks, history, faultTimeline }) => leasesKept(locks!, history, faultTimeline.endUs!),
-  figures: ({ locks, history, faultTimeline }) => ({
-    'lost leases': countLostLeases(locks!, history, faultTimeline.endUs!),
-    'holds that can be told': locks!.holds.filter(({ canBeTold }) => canBeTold).length,
-    'holds with a token': locks!.holds.filter(({ token }) => token !== undefined).length,
-  }),
+  figures({ locks, history, faultTimeline }) {
+    const { holds } = locks!;
+    const lost = countLostLeases(locks!, history, faultTimeline.endUs!);
+    const machines = [...groupBy(history, ({ answer }) => answer?.by).entries()];
+    return {
+      'lost leases': lost.all,
+      'leases lost to a breakdown': lost.toBreakdowns,
+      'holds that can be told': holds.filter(({ canBeTold }) => canBeTold).length,
+      'holds with a token': holds.filter(({ token }) => token !== undefined).length,
+      'holders still waiting to be told': holds.filter(isGoingOn).length,
+      'processes with several clients': machines.filter(
+        ([by, operations]) => by !== undefined && new Set(operations.map(({ client }) => client)).size > 1,
+      ).length,
+    };
+  },
 };
 
 /** Only an attempt within this last part of the grace shows that a lock is stuck: an earlier one may have met a lease that later ran out. */

@@ -35,6 +35,7 @@ export class MutexClient {
     let stopWork = () => {};
     const lose = () => {
       isLost = true;
+      for (const hold of this.#locks.holds) hold.canBeTold = true;
       stopWork();
     };
     let granted: Returned | undefined;
@@ -57,8 +58,8 @@ export class MutexClient {
       askedUs: begunUs,
       fromUs: host.run.nowUs,
       workUs,
-      // A function with a rest parameter has the length 0.
-      canBeTold: process.find(f)!.length !== 1,
+      // The length of a function leaves out default and rest parameters.
+      canBeTold: process.find(f)!.length > 1 || isLost || this.#locks.holds.at(-1)?.canBeTold === true,
       token: tokenOf(lock),
     };
     this.#locks.holds.push(hold);

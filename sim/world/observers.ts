@@ -42,8 +42,9 @@ export interface Subscriber<M> {
    * - `received`: the oldest of them has arrived.
    * - `settled`: none of them is awaited any more.
    * - `broken`: an open connection has failed.
+   * @param reverse the other direction of the same connection
    */
-  transit?(stage: TransitStage, stream: unknown, from: number, to: number): void;
+  transit?(stage: TransitStage, stream: unknown, from: number, to: number, reverse?: unknown): void;
   /** Called with the timeout of every call, and the length of every timer of a server. Those of clients are mostly pauses. */
   wait?(us: number, isCall: boolean): void;
   /** Called when a client calls an operation or learns its outcome. `hasValue`: whether there is an argument, or a result. */
@@ -121,9 +122,9 @@ export class Observers<M extends ObservedMachine = ObservedMachine> {
   }
 
   /** See `Subscriber.transit`. */
-  transits(stage: TransitStage, stream: unknown, from: number, to: number): void {
+  transits(stage: TransitStage, stream: unknown, from: number, to: number, reverse?: unknown): void {
     if (from !== to)
-      for (const subscriber of this.#subscribers) subscriber.transit?.(stage, stream, from, to);
+      for (const subscriber of this.#subscribers) subscriber.transit?.(stage, stream, from, to, reverse);
   }
 
   /** A program has set a timer, or made a call with this timeout. */

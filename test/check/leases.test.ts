@@ -131,6 +131,35 @@ describe('two holders', () => {
     expect(judged(logOf(holds, [pause]))).toBe('lost lease');
   });
 
+  test('are explained if a server that queues its clients has granted the lock to one that was paused', () => {
+    const holds = [
+      hold(1, 1000, 2500),
+      hold(2, 3200, 3900),
+      hold(3, 3501, 3700, { machine: 'w1', askedUs: 1_100_000 }),
+    ];
+    const stall = (lastArrivalUs?: number) => at('stall', 'w1', 1200, 3500, { lastArrivalUs });
+    expect(judged(logOf(holds, [stall(2_100_000)], { lease: 1000 }))).toBe('passed');
+    expect(judged(logOf(holds, [stall()], { lease: 1000 }))).toBe('two holders');
+  });
+
+  test('are explained by a wait for the database only while a rival is hindered', () => {
+    const wait = at('wait', 'w1', 1300, 2090, { peer: 'db' });
+    expect(judged(logOf(overlapping, [wait, at('stall', 'w2', 1250, 2080)]))).toBe('lost lease');
+    expect(judged(logOf(overlapping, [wait]))).toBe('two holders');
+  });
+
+  test('are explained by a crash even if a later request was refused, as it is while the store is down', () => {
+    const log = logOf(overlapping, [at('crash', 'w1', 1500, 2050, { peer: 'db' })], { lease: 100 });
+    const refusal = {
+      key: 'a',
+      type: 'ok',
+      answer: { kind: 'busy' },
+      callUs: 2_000_000,
+      returnUs: 2_002_000,
+    };
+    expect(judged(log, [refusal as Operation])).toBe('passed');
+  });
+
   test('are only a warning if something shows that the lock is a lease', () => {
     const severityOf = (canBeTold: boolean, hasStore: boolean) => {
       const holds = overlapping.map((each) => ({ ...each, canBeTold }));

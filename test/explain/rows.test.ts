@@ -1,5 +1,6 @@
 /** Which statements explain an invariant that names rows. */
 import { expect, test } from 'vitest';
+import { identifiersOf } from '../../sim/explain/row-names.ts';
 import { statementsAboutRows } from '../../sim/explain/rows.ts';
 import type { TraceEventOf } from '../../sim/index.ts';
 import { footprintOf, loadParser } from '../../sim/services/postgres/footprint.ts';
@@ -80,4 +81,8 @@ test('the request that breaks an invariant is shown with its rivals, even if nei
     '3 delete from shipments',
   ];
   expect(shown([{ id: 1 }], unshipped, lines, 4)).toEqual([0, 2, 3, 4]);
+});
+
+test('a long text in a row names nothing', () => {
+  expect(identifiersOf({ id: 7, body: '1'.repeat(40_000) }).map(({ column }) => column)).toEqual(['id']);
 });

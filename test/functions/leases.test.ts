@@ -95,11 +95,22 @@ test('a pass says what it has accepted, and what it has not checked', () => {
       sweep: { outcomes: [{ figures }] },
       scenario: { checks: [{ name: 'lease' }], workload: { options: { lease } } },
     } as unknown as Result);
-  const all = { 'lost leases': 2, 'holds that can be told': 1, 'holds with a token': 1 };
+  const all = {
+    'lost leases': 2,
+    'holds that can be told': 1,
+    'holds with a token': 1,
+    'processes with several clients': 1,
+  };
   expect(linesOf(0, all)).toEqual([]);
   expect(linesOf(1000, all)).toEqual([expect.stringMatching(/^accepted: 2 /)]);
   expect(linesOf(1000, {})).toEqual([
-    expect.stringMatching(/^not checked: .*two holders.*lost.*fencingToken/),
+    expect.stringMatching(/^not checked: .*two holders.*lost.*in one process.*fencingToken/),
+  ]);
+  expect(
+    linesOf(1000, { ...all, 'leases lost to a breakdown': 1, 'holders still waiting to be told': 1 }),
+  ).toEqual([
+    expect.stringContaining('For 1 of them, the fault was a crash'),
+    expect.stringContaining('1 former holder would have been told'),
   ]);
 });
 

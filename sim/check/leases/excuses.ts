@@ -8,7 +8,9 @@ const messagesAfterGrant = 5;
 /** A lease may seem this much shorter than it is, since stores round times and clocks differ. */
 const leaseShareMin = 0.9;
 
-const stops = ({ kind }: Hindrance) => ['stall', 'delay', 'disk', 'dns'].includes(kind);
+const stops = ({ kind }: Hindrance) => ['stall', 'delay', 'wait', 'disk', 'dns'].includes(kind);
+/** Whether it can end a lock at once, however long its lease is. */
+export const isBreakdown = ({ kind }: Hindrance): boolean => kind === 'crash' || kind === 'reset';
 const touches = (period: PeriodUs, fromUs: number, toUs: number) =>
   period.fromUs <= toUs && period.toUs >= fromUs;
 
@@ -16,12 +18,15 @@ export class Excuses {
   readonly #terms: LeaseTerms;
   readonly #holds: readonly LockHold[];
   readonly #hindrances: readonly Hindrance[];
+  readonly #waits: readonly Hindrance[];
   readonly #grantsUs = new Map<LockHold, number>();
 
   constructor(log: LockLog) {
     this.#terms = log.terms;
     this.#holds = log.holds;
-    this.#hindrances = log.hindrances();
+    const all = log.hindrances();
+    this.#hindrances = all.filter(({ kind }) => kind !== 'wait');
+    this.#waits = all.filter(({ kind }) => kind === 'wait');
   }
 
   /**
@@ -62,9 +67,10 @@ export class Excuses {
     const hindrances = this.#of(hold).filter((each) => touches(each, fromUs, atUs));
 
     // A store may forget a lock at any age, and some locks end with their connection.
-    const breakdown =
-      hindrances.find((each) => each.kind === 'crash' && each.fromUs >= fromUs) ??
-      hindrances.find(({ kind }) => kind === 'reset');
+    // A refusal does not show that the lock has survived that, since `acquire` may refuse whenever it fails.
+    const breakdown = this.#of(hold).find(
+      (each) => isBreakdown(each) && each.fromUs >= grantedUs && each.fromUs <= atUs,
+    );
     if (breakdown !== undefined) return breakdown;
 
     const clock = this.#worstClock(hold, fromUs, atUs);
@@ -101,8 +107,21 @@ export class Excuses {
     return this.#of(hold).some((each) => each.kind !== 'skew' && touches(each, atUs, atUs));
   }
 
-  #of({ machine, client }: LockHold): Hindrance[] {
-    return this.#hindrances.filter((each) => each.machine === machine || each.machine === client);
+  /** A renewal may have to wait for a row that a hindered rival has locked. */
+  #of({ machine, client, fromUs }: LockHold): Hindrance[] {
+    const isOfHolder = (each: Hindrance) => each.machine === machine || each.machine === client;
+    const blocked = this.#waits
+      .filter((wait) => isOfHolder(wait) && wait.fromUs > fromUs)
+      .flatMap((wait) =>
+        this.#hindrances
+          .filter((other) => stops(other) && !isOfHolder(other) && touches(other, wait.fromUs, wait.toUs))
+          .map((other) => ({
+            ...wait,
+            fromUs: Math.max(wait.fromUs, other.fromUs),
+            toUs: Math.min(wait.toUs, other.toUs),
+          })),
+      );
+    return [...this.#hindrances.filter(isOfHolder), ...blocked];
   }
 
   /** Some locks expire by the clock of whoever asks for them, so the machines of the other holders count, too. */
@@ -119,11 +138,13 @@ export class Excuses {
   }
 
   /**
-   * Whether a client cannot have got a lock before the end of a stall: it sent nothing during it, and when it began, somebody else had
+   * Whether a client cannot have got a lock before the end of a stall: it neither sent nor received anything during it, and when it began, somebody else had
    * the lock and no reason to have lost it.
    */
   #wasTakenThroughout(period: Hindrance, hold: LockHold, all: readonly Hindrance[]): boolean {
-    const { kind, fromUs, toUs } = period;
+    const { kind, fromUs, toUs, lastArrivalUs = fromUs } = period;
+    // A server that queues its clients may grant the lock to one that is stalled.
+    if (lastArrivalUs > fromUs + this.#terms.lateUs) return false;
     if (kind !== 'stall' || all.some((other) => other.kind !== 'stall' && touches(other, fromUs, toUs)))
       return false;
     return this.#holds.some(

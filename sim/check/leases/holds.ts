@@ -12,8 +12,8 @@ export interface LockHold {
   readonly fromUs: number;
   /** For how long the client means to work. */
   readonly workUs: number;
-  /** Whether the program can tell the client that it has lost the lock. */
-  readonly canBeTold: boolean;
+  /** Whether the program is known to tell its clients of a loss: it declares a parameter for that, or has done so. */
+  canBeTold: boolean;
   /** `NaN` if the program has returned something that is no number. */
   readonly token?: number | bigint | undefined;
   /** When the work was done, if the client went on; see `shouldGoOn`. */
@@ -30,16 +30,19 @@ export interface Hindrance extends PeriodUs {
   /**
    * - `stall`: it was paused, or its processor was behind.
    * - `delay`: a message between it and `peer` was late, or waited for the peer to go on.
+   * - `wait`: `peer`, a database, was slow to answer it, perhaps because of a lock. That only counts while another machine was hindered.
    * - `disk`, `dns`: these were faulty.
    * - `reset`: a connection to `peer` broke.
    * - `crash`: `peer`, a database that it uses, went down. That lasts until it next sends something to the restarted database.
    * - `clock`: its clock, or that of `peer`, was wrong by up to `errorUs`.
    * - `skew`: such a clock has stayed wrong after a fault.
    */
-  readonly kind: 'stall' | 'delay' | 'disk' | 'dns' | 'reset' | 'crash' | 'clock' | 'skew';
+  readonly kind: 'stall' | 'delay' | 'wait' | 'disk' | 'dns' | 'reset' | 'crash' | 'clock' | 'skew';
   readonly machine: string;
   readonly peer?: string | undefined;
   readonly errorUs?: number;
+  /** For a stall: when something last arrived during it. */
+  readonly lastArrivalUs?: number | undefined;
 }
 
 /** What a scenario says about its lock, and the times that follow from it. */

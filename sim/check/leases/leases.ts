@@ -12,7 +12,7 @@ import { linearizable } from '../linearizable/linearizable.ts';
 import { risingIds } from '../models/ids.ts';
 import { show, showUs } from '../plain.ts';
 import { failed, inconclusive, passed, type Verdict, type Violation } from '../verdict.ts';
-import { Excuses } from './excuses.ts';
+import { Excuses, isBreakdown } from './excuses.ts';
 import type { Hindrance, LockHold, LockLog } from './holds.ts';
 import { isGoingOn } from './overtime.ts';
 
@@ -62,9 +62,18 @@ export function leasesKept(log: LockLog, history: History, endUs: number): Verdi
       );
 }
 
-/** How often a fault has led to two holders. */
-export const countLostLeases = (log: LockLog, history: History, endUs: number): number =>
-  new Judge(log, history, endUs).explained.length;
+/** How often a fault has led to two holders, and how often that fault was a crash of a store or a broken connection. */
+export function countLostLeases(
+  log: LockLog,
+  history: History,
+  endUs: number,
+): { all: number; toBreakdowns: number } {
+  const { explained } = new Judge(log, history, endUs);
+  return {
+    all: explained.length,
+    toBreakdowns: explained.filter(({ excuse }) => isBreakdown(excuse!)).length,
+  };
+}
 
 class Judge {
   readonly explained: readonly Overlap[];
@@ -255,6 +264,7 @@ function excuseText({ kind, machine, peer, fromUs, toUs, errorUs = 0 }: Hindranc
   return {
     stall: `${machine} had been paused or too slow ${period}`,
     delay: `a message between ${machine} and ${peer} had been held up ${period}`,
+    wait: `${peer} had kept ${machine} waiting ${period}, while another machine was hindered`,
     disk: `the disk of ${peer ?? machine} had been faulty ${period}`,
     dns: `${machine} had been unable to resolve names ${period}`,
     reset: `a connection between ${machine} and ${peer} had broken at ${moment(fromUs)}`,

@@ -16,6 +16,8 @@ interface Transit {
   readonly from: Machine;
   readonly to: Machine;
   readonly fromUs: number;
+  /** Set once it waits for a stalled machine to read it. */
+  readonly arrivedUs?: number;
 }
 
 const never = Number.POSITIVE_INFINITY;
@@ -31,6 +33,8 @@ export class LockRecorder implements LockLog {
   readonly #underWay = new Map<unknown, Transit[]>();
   /** By machine: what has arrived during its stall. */
   readonly #unread = new Map<Machine, Transit[]>();
+  /** By stream: since when a database has had a request without answering it. */
+  readonly #unanswered = new Map<unknown, Hindrance>();
   readonly #stalledSinceUs = new Map<Machine, number>();
   readonly #downSinceUs = new Map<Machine, number>();
   /** The crashes of databases that are up again, for each machine that has sent them nothing since. Its connection may be half open. */
@@ -47,8 +51,9 @@ export class LockRecorder implements LockLog {
     this.#faults = faults;
     world.observers.subscribe({
       turn: (machine) => this.#observe(machine),
-      transit: (stage, stream, from, to) => {
+      transit: (stage, stream, from, to, reverse) => {
         const [sender, receiver] = [world.machines[from]!, world.machines[to]!];
+        if (stage !== 'received') this.#answered(stage === 'sent' ? reverse : stream);
         if (stage === 'sent') this.#sent(stream, sender, receiver);
         else if (stage === 'broken')
           this.#ended.push(...between('reset', sender, receiver, world.nowUs, world.nowUs));
@@ -59,12 +64,13 @@ export class LockRecorder implements LockLog {
 
   hindrances(): Hindrance[] {
     const { nowUs } = this.#world;
-    const isLate = ({ fromUs }: Transit) => nowUs - fromUs >= this.terms.lateUs;
+    const isLate = ({ fromUs }: Pick<Transit, 'fromUs'>) => nowUs - fromUs >= this.terms.lateUs;
     const open = [...this.#underWay.values(), ...this.#unread.values()].flat().filter(isLate);
     return [
       ...this.#ended,
       ...this.#unnoticed,
-      ...[...this.#stalledSinceUs].map(([machine, fromUs]) => stall(machine, fromUs, never)),
+      ...[...this.#unanswered.values()].filter(isLate),
+      ...[...this.#stalledSinceUs].map(([machine, fromUs]) => this.#stall(machine, fromUs, never)),
       ...[...this.#downSinceUs].flatMap(([machine, fromUs]) => this.#crash(machine, fromUs, never)),
       ...open.flatMap(({ from, to, fromUs }) =>
         between('delay', from, to, fromUs, never).filter(({ machine }) => machine !== to.id || !to.stalled),
@@ -86,9 +92,31 @@ export class LockRecorder implements LockLog {
     const transits = this.#underWay.get(stream) ?? [];
     for (const transit of transits.splice(0, count)) {
       this.#ended.push(...this.#delay(transit));
-      if (transit.to.stalled) getOrCreate(this.#unread, transit.to, () => []).push(transit);
+      const { from, to } = transit;
+      const { nowUs } = this.#world;
+      if (to.stalled) getOrCreate(this.#unread, to, () => []).push({ ...transit, arrivedUs: nowUs });
+      if (count === 1 && to.service && !this.#unanswered.has(stream))
+        this.#unanswered.set(stream, {
+          kind: 'wait',
+          machine: from.id,
+          peer: to.id,
+          fromUs: nowUs,
+          toUs: never,
+        });
     }
     if (transits.length === 0) this.#underWay.delete(stream);
+  }
+
+  #answered(stream: unknown): void {
+    const [wait, { nowUs }] = [this.#unanswered.get(stream), this.#world];
+    this.#unanswered.delete(stream);
+    if (wait !== undefined && nowUs - wait.fromUs >= this.terms.lateUs)
+      this.#ended.push({ ...wait, toUs: nowUs });
+  }
+
+  #stall(machine: Machine, fromUs: number, toUs: number): Hindrance {
+    const lastArrivalUs = this.#unread.get(machine)?.at(-1)?.arrivedUs;
+    return { kind: 'stall', machine: machine.id, fromUs, toUs, lastArrivalUs };
   }
 
   #delay({ from, to, fromUs }: Transit): Hindrance[] {
@@ -100,7 +128,7 @@ export class LockRecorder implements LockLog {
     const { nowUs } = this.#world;
     const stalledUs = changed(this.#stalledSinceUs, machine, machine.stalled, nowUs);
     if (stalledUs !== undefined) {
-      this.#ended.push(stall(machine, stalledUs, nowUs));
+      this.#ended.push(this.#stall(machine, stalledUs, nowUs));
       // Those who have sent something to it have had to wait as well.
       const waited = (this.#unread.get(machine) ?? []).flatMap((transit) => this.#delay(transit));
       this.#ended.push(...waited.filter(({ peer }) => peer === machine.id));
@@ -163,13 +191,6 @@ function changed(since: Map<Machine, number>, machine: Machine, isTrue: boolean,
   else if (sinceUs === undefined) since.set(machine, nowUs);
   return isTrue ? undefined : sinceUs;
 }
-
-const stall = ({ id }: Machine, fromUs: number, toUs: number): Hindrance => ({
-  kind: 'stall',
-  machine: id,
-  fromUs,
-  toUs,
-});
 
 /** The same hindrance for each of two machines. */
 const between = (kind: Hindrance['kind'], left: Machine, right: Machine, fromUs: number, toUs: number) => [

@@ -20,8 +20,8 @@ import type { Fault } from '../../world/spec.ts';
 const stopUsMin = 40_000_000;
 /** A run whose length is open has so many stops, and more as long as it has few events. The first ones are those that show most. */
 const [stopsMin, stopsMax, eventsMax] = [2, 8, 2500];
-/** How often clients ask for the lock during the longest hold. */
-const requestsPerHold = 10;
+/** How often clients ask for the lock during the longest hold, and in a second at most. */
+const [requestsPerHold, rateMax] = [10, 50];
 
 export const leases: Strategy = {
   name: 'leases',
@@ -41,7 +41,7 @@ export const leases: Strategy = {
     const holdUs = 1000 * Number(hold);
     const maxUs = 4 * holdUs + (2000 * Number(lease) || stopUsMin);
     const lasts = { dist: 'uniform', minUs: 0, maxUs } as const;
-    const rate = Math.ceil((requestsPerHold * 1_000_000) / holdUs);
+    const rate = Math.min(rateMax, Math.ceil((requestsPerHold * 1_000_000) / holdUs));
     const durationUs = stopsMin * maxUs;
     // With two clients, the lock is often free. It takes a third to find out that the successor has been robbed of it.
     const clients = choices.below(2, 'draw workload.clients') === 0 ? 2 : 4;
@@ -82,6 +82,8 @@ class HolderStops {
   #seen = 0;
   /** Whether a stop is planned, in force, or has only just ended. */
   #isBusy = false;
+  /** A lock that lasts as long as its connection does. */
+  #survivesPauses = false;
   /** What to do after the next turn of any machine, and before the next message or file operation. */
   #onTurn: (() => void) | undefined;
   #onEffect: ((machine: Machine) => void) | undefined;
@@ -140,7 +142,9 @@ class HolderStops {
     const targets = [machine.id];
     const isPause =
       !permissions.allows('partition', 'isolate') ||
-      (permissions.allows('pause') && (this.#count < stopsMin || this.#random.below(4) > 0));
+      (permissions.allows('pause') &&
+        !this.#survivesPauses &&
+        (this.#count < stopsMin || this.#random.below(4) > 0));
     const fault: Fault = isPause
       ? { kind: 'pause', targets }
       : { kind: 'partition', shape: 'isolate', targets };
@@ -155,7 +159,7 @@ class HolderStops {
     const { holds, terms } = this.#locks;
     const first = holds.length;
     this.#onTurn = () => {
-      const successor = holds.findLast((hold, at) => at >= first && hold.key === key);
+      const successor = holds.slice(first).findLast((hold) => hold.key === key);
       if (successor === undefined) return;
       if (waitsForRelease ? successor.release?.toUs === undefined : !isLong(successor, terms)) return;
       this.#onTurn = undefined;
@@ -167,8 +171,11 @@ class HolderStops {
     const { world, faults, phases, scenario } = this.#stage;
     if (started.endedUs !== undefined) return;
     faults.endNow(started);
-    // If nobody has taken over by now, the lock does not expire, and further stops would only take time.
-    const isInVain = this.#onTurn !== undefined;
+    // If nobody has taken over by now, the lock does not expire. A partition may still end it, but further stops would only take time.
+    const mayCutOff =
+      started.line.fault.kind === 'pause' && this.#nemesis.permissions.allows('partition', 'isolate');
+    const isInVain = this.#onTurn !== undefined && !mayCutOff;
+    this.#survivesPauses ||= this.#onTurn !== undefined && this.#count === 1;
     this.#onTurn = undefined;
     // The next stop must not excuse what the former holder does now.
     world.at(world.nowUs + this.#locks.terms.holdUs, () => {

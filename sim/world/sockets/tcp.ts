@@ -413,7 +413,7 @@ export abstract class Tcp implements SegmentSender, Waiter {
   }
 
   #report(stage: TransitStage, stream: object = this): void {
-    this.path.context.observers.transits(stage, stream, this.from, this.to);
+    this.path.context.observers.transits(stage, stream, this.from, this.to, this.peer);
   }
 
   /** Called when the program has closed this end, which still delivers what it has to send. */
