@@ -11,7 +11,7 @@ const cures: Partial<Record<NonNullable<Cause['kind']>, string>> = {
   'unnoticed loss':
     'Call lost when the lock expires or a renewal fails. Renew it only if it still has the value that this holder gave it, and never create it again. If the holder only needs more time, raise notice in the workload; if it cannot be told at all, remove the parameter lost.',
   'stale release':
-    'Give each holder a value of its own, and delete the lock only if it still has that value, in a single atomic step.',
+    'Give each holder a value of its own, and delete the lock only if it still has that value, in a single atomic step. If release does so already, look for a renewal that overwrites the value of the successor.',
   'stale token':
     'Draw the token in the same atomic step that grants the lock, from a counter that neither expires nor is lost in a crash.',
 };
@@ -45,7 +45,12 @@ export function leaseHint({ counterexample }: Pick<Finding, 'counterexample'>): 
 
 /** Empty unless the scenario has the check `lease`. */
 export function leaseLines({ sweep: { outcomes }, scenario, replay }: Result): string[] {
-  if (replay !== undefined || !scenario.checks.some(({ name }) => name === 'lease')) return [];
+  if (
+    replay !== undefined ||
+    scenario.regression !== undefined ||
+    !scenario.checks.some(({ name }) => name === 'lease')
+  )
+    return [];
   const total = (name: string) => outcomes.reduce((sum, { figures }) => sum + (figures?.[name] ?? 0), 0);
   const { workload } = scenario;
   const [lost, leaseMs] = [total('lost leases'), Number(workload.options.lease)];

@@ -26,9 +26,12 @@ export function identifiersOf(row: unknown, column = 'id'): Identifier[] {
   );
 }
 
+const wordsIn = (queries: readonly string[]): string[] =>
+  queries.flatMap((query) => query.toLowerCase().split(/\W+/));
+
 /** Whether a statement uses a table that the queries mention. */
 export function usingTablesOf(queries: readonly string[]): (statement: Statement) => boolean {
-  const words = new Set(queries.flatMap((query) => query.toLowerCase().split(/\W+/)));
+  const words = new Set(wordsIn(queries));
   return ({ reads, writes }) =>
     [...reads, ...writes].some((name) => words.has(name.toLowerCase().replace(/.*[/.]/, '')));
 }
@@ -50,19 +53,37 @@ export function statementsNaming(
       ),
     );
   }
-  const usesTables = usingTablesOf(queries);
+  const [usesTables, words] = [usingTablesOf(queries), wordsIn(queries)];
   return sent.filter((statement) => {
     const { host, reads, writes, values = [] } = statement;
     if ([...reads, ...writes].includes(`${host}/${identifier.value}`)) return true;
     return (
-      values.some(({ column, value }) => value === identifier.value && mayBeColumnOf(identifier, column)) &&
-      usesTables(statement)
+      values.some(
+        ({ column, value }) => value === identifier.value && mayBeColumnOf(identifier, column, words),
+      ) && usesTables(statement)
     );
   });
 }
 
-/** One table's `id` is another's `order_id`. */
-function mayBeColumnOf({ column, isKey }: Identifier, other: string | undefined): boolean {
+/** One table's `id` is another's `order_id`, if that table is `orders`. */
+function mayBeColumnOf(
+  { column, isKey }: Identifier,
+  other: string | undefined,
+  tables: readonly string[],
+): boolean {
   if (other === undefined) return isKey;
-  return column === other || (isKey && keyColumn.test(other) && [column, other].includes('id'));
+  if (column === other) return true;
+  const reference = [column, other].find((name) => name !== 'id')!;
+  const stem = (name: string) =>
+    name
+      .toLowerCase()
+      .replace(/_/g, '')
+      .replace(/(ies|e?s|e|y)$/, '');
+  const thing = stem(reference.replace(/_?(id|key|uuid)$/i, ''));
+  return (
+    isKey &&
+    keyColumn.test(other) &&
+    [column, other].includes('id') &&
+    tables.some((table) => stem(table).length > 2 && thing.endsWith(stem(table)))
+  );
 }

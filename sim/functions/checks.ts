@@ -59,7 +59,10 @@ export const grantsLocks: Check = {
     for (const attempts of refused) {
       const [first, last] = [attempts[0]!, attempts.at(-1)!];
       if (first.callUs! > lateUs || attempts.every(({ returnUs }) => (returnUs ?? to) < lateUs)) continue;
-      const message = `nobody has been granted the lock "${first.key}" since the faults were over at ${showUs(from)}, although clients asked for it until ${showUs(last.returnUs ?? to)}`;
+      const although = attempts.every(({ returnUs }) => returnUs === undefined)
+        ? `and the acquire that ${first.client} called at ${showUs(first.callUs!)} has never returned. If it waits for a reply, give that a timeout`
+        : `although clients asked for it until ${showUs(last.returnUs ?? to)}`;
+      const message = `nobody has been granted the lock "${first.key}" since the faults were over at ${showUs(from)}, ${although}`;
       const { about } = shownByOperations(first === last ? [first] : [first, last]);
       return failed({ check: 'lock-granted', message, about: { key: first.key, ...about }, atUs: to });
     }

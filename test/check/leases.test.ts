@@ -226,7 +226,7 @@ describe('a holder that has lost its lock', () => {
     const goingOn = { ...former, doneUs: 2_500_000 };
     expect(goOn(2500, former)).toEqual([false]);
     expect(goOn(2500, former, next)).toEqual([true, false]);
-    expect(goOn(2500, { ...former, workUs: 100_000 }, next)).toEqual([false, false]);
+    expect(goOn(2600, { ...former, workUs: 100_000 }, next)).toEqual([false, true]);
     expect(goOn(3100, goingOn, next)).toEqual([true, true]);
     expect(goOn(5500, goingOn, next)[0]).toBe(false);
   });

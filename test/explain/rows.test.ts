@@ -52,6 +52,7 @@ test('a small number names a row only as its key, in a table of the invariant', 
     '5 insert into shipments (weight, order_id) values (2, 1)',
     '6 delete from shipments where order_id in ($1, $2) | 3 1',
     '7 select * from orders o where o.id = any($1::int[]) | {4,1}',
+    '8 insert into orders (product_id) values (1)',
   ];
   expect(shown([{ id: 1, amount: 1 }], unshipped, lines)).toEqual([0, 4, 5, 6]);
 });

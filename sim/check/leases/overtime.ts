@@ -17,7 +17,10 @@ export function shouldGoOn(hold: LockHold, log: LockLog, nowUs: number): boolean
   const { terms } = log;
   const ofKey = log.holds.filter(({ key }) => key === hold.key);
   const at = ofKey.lastIndexOf(hold);
-  const [former, later] = [ofKey.slice(0, at).filter(isGoingOn), ofKey.slice(at + 1)];
+  const [former, later] = [
+    ofKey.slice(0, at).filter(({ untilUs }) => untilUs === undefined),
+    ofKey.slice(at + 1),
+  ];
   if (!hold.canBeTold || former.length + later.length === 0) return false;
   const excuses = new Excuses(log);
   const successor = later.find((other) => excuses.follows(other, hold));

@@ -175,7 +175,11 @@ export class LockRecorder implements LockLog {
     return hosts.flatMap((host) => {
       const users = fault.kind === 'dns' ? [] : this.#usersOf(this.#world.machine(host));
       const places = [{ machine: host }, ...users.map(({ id }) => ({ machine: id, peer: host }))];
-      return places.flatMap((place) => effects.map((effect) => ({ ...place, ...effect })));
+      return places.flatMap((place) =>
+        effects
+          .flatMap((effect) => ('peer' in place && 'offsetUs' in fault ? asSteps(effect) : effect))
+          .map((effect) => ({ ...place, ...effect })),
+      );
     });
   }
 
@@ -191,6 +195,12 @@ function changed(since: Map<Machine, number>, machine: Machine, isTrue: boolean,
   else if (sinceUs === undefined) since.set(machine, nowUs);
   return isTrue ? undefined : sinceUs;
 }
+
+/** A store whose clock is wrong by a constant only hinders its users when that clock jumps. */
+const asSteps = (offset: Omit<Hindrance, 'machine'>) =>
+  [offset.fromUs, offset.toUs].flatMap((atUs) =>
+    atUs === never ? [] : { ...offset, fromUs: atUs, toUs: atUs },
+  );
 
 /** The same hindrance for each of two machines. */
 const between = (kind: Hindrance['kind'], left: Machine, right: Machine, fromUs: number, toUs: number) => [

@@ -1,6 +1,8 @@
 /**
  * Stops the holder of a lock until another client has been granted it, however long the lease is, and lets it go on at the worst moments:
  * while its successor has the lock, or when the lock is free again. Nothing else goes wrong, so no other holder has an excuse.
+ *
+ * A holder that was stopped may notice its loss by its own clock, and never ask its store. So the lock is also taken from holders that keep running.
  */
 import { isLong, type LockHold, type LockLog } from '../../check/index.ts';
 import type { RandomStream } from '../../kernel/choices.ts';
@@ -22,6 +24,8 @@ const stopUsMin = 40_000_000;
 const [stopsMin, stopsMax, eventsMax] = [2, 8, 2500];
 /** How often clients ask for the lock during the longest hold, and in a second at most. */
 const [requestsPerHold, rateMax] = [10, 50];
+/** Long enough for a client to be granted the lock, and for Redis to look for expired keys. */
+const revocationUs = 200_000;
 
 export const leases: Strategy = {
   name: 'leases',
@@ -42,7 +46,7 @@ export const leases: Strategy = {
     const maxUs = 4 * holdUs + (2000 * Number(lease) || stopUsMin);
     const lasts = { dist: 'uniform', minUs: 0, maxUs } as const;
     const rate = Math.min(rateMax, Math.ceil((requestsPerHold * 1_000_000) / holdUs));
-    const durationUs = stopsMin * maxUs;
+    const durationUs = (stopsMin + 2) * maxUs;
     // With two clients, the lock is often free. It takes a third to find out that the successor has been robbed of it.
     const clients = choices.below(2, 'draw workload.clients') === 0 ? 2 : 4;
     return [
@@ -82,6 +86,8 @@ class HolderStops {
   #seen = 0;
   /** Whether a stop is planned, in force, or has only just ended. */
   #isBusy = false;
+  /** Those that are still to come. They follow the first stop. */
+  #revocations: Fault[] | undefined;
   /** A lock that lasts as long as its connection does. */
   #survivesPauses = false;
   /** What to do after the next turn of any machine, and before the next message or file operation. */
@@ -114,6 +120,11 @@ class HolderStops {
     const mayStrike = (target: Machine) => this.#nemesis.permissions.mayStrike(target);
     if (!mayStrike(machine) || (!isLong(hold, this.#locks.terms) && random.below(8) > 0)) return;
     this.#isBusy = true;
+    this.#revocations ??= this.#revocationsFor(hold);
+    if (this.#revocations.length > 0 && isLong(hold, this.#locks.terms) && this.#count > 0) {
+      this.#revoke(this.#revocations.shift()!);
+      return;
+    }
     const isPair = scenario.workload.clients === 2;
     const moment =
       isPair || this.#count === 0 ? 'work' : random.pick(['work', 'release', 'acquire'] as const);
@@ -133,6 +144,44 @@ class HolderStops {
       this.#onEffect = undefined;
       world.at(world.nowUs + 1, () => this.#begin({ machine: acting, key, waitsForRelease: false }));
     };
+  }
+
+  /** The clock of a store jumps past the lease, and the store restarts. A token may come from a clock, so one is also set back. */
+  #revocationsFor({ machine, token }: LockHold): Fault[] {
+    const { permissions, lastsUsMax } = this.#nemesis;
+    const stores = this.#stage.world.serverMachines.filter(
+      (each) => each.service && permissions.mayStrike(each),
+    );
+    const targets = stores.length === 0 ? [] : [this.#random.pick(stores).id];
+    const faults: Fault[] = [
+      { kind: 'clock', targets, offsetUs: lastsUsMax },
+      { kind: 'clock', targets: token === undefined ? [] : [machine], offsetUs: -lastsUsMax },
+      // Another client must happen to ask before the holder next renews the lock.
+      { kind: 'clock', targets, offsetUs: lastsUsMax },
+      { kind: 'kill', targets, storage: permissions.storage('keep') },
+    ];
+    return faults.filter(
+      (fault) =>
+        Object(fault).targets.length > 0 &&
+        permissions.allows(fault.kind, fault.kind === 'clock' ? 'offset' : undefined),
+    );
+  }
+
+  #revoke(fault: Fault): void {
+    const { world, faults, phases } = this.#stage;
+    const { downMax } = this.#nemesis.permissions;
+    const { holdUs } = this.#locks.terms;
+    // A clock that is set back must stay so until its machine has been granted the lock again.
+    const forUs = 'offsetUs' in fault && fault.offsetUs < 0 ? 2 * holdUs : revocationUs;
+    const label = `revocation ${this.#revocations!.length}`;
+    if (world.nowUs + forUs < this.#nemesis.untilUs - 1)
+      world.at(world.nowUs + 1, () =>
+        faults.start(fault, { label, forUs, ...(downMax !== undefined && { downMax }) }),
+      );
+    world.at(world.nowUs + forUs + holdUs, () => {
+      this.#isBusy = false;
+    });
+    phases.safetyEndUsMin = phases.safetyEndUs;
   }
 
   #begin({ machine, key, waitsForRelease }: Stop): void {

@@ -1,0 +1,65 @@
+/** What is recorded as a hindrance, for a worker and a database. Times are in milliseconds. */
+import { expect, test } from 'vitest';
+import { LockRecorder } from '../../sim/run/observing/locks.ts';
+import type { Subscriber } from '../../sim/world/observers.ts';
+
+function recording() {
+  const [worker, db] = [
+    { id: 'w1', up: true, stalled: false },
+    { id: 'db', up: true, stalled: false, service: {} },
+  ] as const;
+  let subscriber!: Required<Subscriber<object>>;
+  const subscribe = (given: typeof subscriber) => (subscriber = given);
+  const world = { nowUs: 0, machines: [worker, db], observers: { subscribe } };
+  const network = { latency: { dist: 'constant', valueUs: 1000 } };
+  const scenario = { machines: {}, workload: { options: {} }, network };
+  const recorder = new LockRecorder(
+    ...([scenario, world, { started: [] }] as unknown as ConstructorParameters<typeof LockRecorder>),
+  );
+  const at = (ms: number) => {
+    world.nowUs = 1000 * ms;
+    return subscriber;
+  };
+  const pass = (ms: number, from: number) => {
+    for (const stage of ['sent', 'received'] as const) at(ms).transit(stage, from, from, 1 - from, 1 - from);
+  };
+  return {
+    request: (ms: number) => pass(ms, 0),
+    reply: (ms: number) => pass(ms, 1),
+    reset: (ms: number) => at(ms).transit('broken', 0, 0, 1, 1),
+    change: (ms: number, id: string, state: object) =>
+      at(ms).turn(Object.assign(id === 'db' ? db : worker, state)),
+    ofWorker: () => recorder.hindrances().filter(({ machine }) => machine === 'w1'),
+  };
+}
+
+test('a database that answers late has kept its client waiting', () => {
+  const { request, reply, ofWorker } = recording();
+  request(0);
+  reply(5);
+  request(100);
+  reply(400);
+  expect(ofWorker()).toEqual([{ kind: 'wait', machine: 'w1', peer: 'db', fromUs: 100_000, toUs: 400_000 }]);
+});
+
+test('a stall has the time of the last message that arrived during it', () => {
+  const { reply, change, ofWorker } = recording();
+  change(100, 'w1', { stalled: true });
+  reply(700);
+  change(900, 'w1', { stalled: false });
+  expect(ofWorker()).toMatchObject([
+    { kind: 'stall', fromUs: 100_000, toUs: 900_000, lastArrivalUs: 700_000 },
+  ]);
+});
+
+test('the crash of a database lasts until its client sends it something again', () => {
+  const { request, reply, reset, change, ofWorker } = recording();
+  request(0);
+  reply(1);
+  change(100, 'db', { up: false });
+  change(200, 'db', { up: true });
+  expect(ofWorker()).toMatchObject([{ kind: 'crash', toUs: Number.POSITIVE_INFINITY }]);
+  request(500);
+  reset(501);
+  expect(ofWorker()).toMatchObject([{ kind: 'crash', fromUs: 100_000, toUs: 500_000 }, { kind: 'reset' }]);
+});
