@@ -24,6 +24,8 @@ const recoveryAdvice =
   'use up what it needs, such as a stock or a quota.';
 
 function adviceOn(reason: SweepReason): string | undefined {
+  if (reason.type === 'never-worked' && reason.writes.length === 0)
+    return `Add a request that writes. ${waiver}`;
   if (reason.type === 'never-changed') return varyingAdvice(reason.idleFields);
   return reason.type === 'never-succeeded' && reason.isAfterFaults
     ? recoveryAdvice

@@ -5,7 +5,7 @@
 import { CookieJar } from '../http/client/cookies.ts';
 import type { Received } from '../http/messages.ts';
 import type { FullStep } from '../http/requests/notation.ts';
-import { variablesIn } from '../http/template.ts';
+import { fillJson, variablesIn } from '../http/template.ts';
 import type { LearntRequest } from './knowledge.ts';
 import { forget } from './rehearsal.ts';
 import { complaintsIn } from './requests/complaints.ts';
@@ -63,6 +63,8 @@ function rankOf(route: ServiceRoute): number {
 export class Learner {
   readonly #session: TrialSession;
   readonly #written: readonly FullStep[];
+  /** The reads that seem to show no stored data, with their answers. */
+  readonly #mayBeCached = new Map<LearntRequest, string>();
   readonly #setbacks = new Map<string, Setback>();
 
   /** @param written the requests that the user has added or changed */
@@ -379,6 +381,23 @@ export class Learner {
       addMailSource(knowledge, mail.request.id, route.operation ?? route.path, mail.capture);
     }
     if (creates(route)) await this.#findInLists(request);
+    await this.#findCachedReads(request);
+  }
+
+  /** A read that has used no data may have been answered from memory. If so, some write makes it load again, or gives it a value that it has sent. */
+  async #findCachedReads({ step }: LearntRequest): Promise<void> {
+    const session = this.#session;
+    const sent = capturableValues(fillJson(step.json ?? step.form, session.values)).map(({ value }) =>
+      String(value),
+    );
+    for (const [request, before] of this.#mayBeCached) {
+      const seen = await session.send(request.step, true);
+      const isShown = (value: string) =>
+        value.length > 3 && seen.response!.text.includes(value) && !before.includes(value);
+      if (!hasWorked(seen) || (seen.read.length === 0 && !sent.some(isShown))) continue;
+      this.#mayBeCached.delete(request);
+      request.isAuxiliary = false;
+    }
   }
 
   async #noteRead(request: LearntRequest, response: Received): Promise<void> {
@@ -399,6 +418,8 @@ export class Learner {
     if (request.read.length === 0 || isMerePage)
       request.isAuxiliary =
         !mayShowMemory || (await session.send(request.step, true)).response?.text !== response.text;
+    if (request.isAuxiliary && request.read.length === 0 && isData)
+      this.#mayBeCached.set(request, response.text);
     for (const write of writes.filter(({ route }) => creates(route)))
       await this.#findInLists(write, [request]);
   }

@@ -139,7 +139,7 @@ export async function agendaOf(given: TestedSystem): Promise<Agenda> {
   const agreements = agreementsOf(replicas.writesAmong(meetings), profiler);
   const parts = partsOf(
     [
-      ...collisionsOf(acrossReplicas(tried, replicas), profiler, given.scenario),
+      ...collisionsOf(acrossReplicas(tried, replicas, lab), profiler, given.scenario),
       ...agreements,
       ...others,
     ].sort((left, right) => left.rank - right.rank),
@@ -273,11 +273,13 @@ function collisionsOf(meetings: readonly Meeting[], profiler: Profiler, scenario
 }
 
 /** Of the meetings of the same requests, only the first is tried on chosen replicas. */
-function acrossReplicas(meetings: readonly Meeting[], replicas: ReplicaPlan): Meeting[] {
+function acrossReplicas(meetings: readonly Meeting[], replicas: ReplicaPlan, lab: Lab): Meeting[] {
   const firsts = distinctBy(meetings, nameOf);
   return meetings.flatMap((meeting) => {
     const added = firsts.includes(meeting) ? replicas.collisionsFor(meeting) : [];
-    return added.length > 1 ? added : [meeting, ...added];
+    // Two writes also meet as usual, unless that would take as many fresh starts again.
+    const isReplaced = added.length > (lab.remedyFor(meeting.round) === freshStart ? 0 : 1);
+    return isReplaced ? added : [meeting, ...added];
   });
 }
 

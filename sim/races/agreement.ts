@@ -70,6 +70,13 @@ const pathOf = ({ calls: [{ operation }], mismatch }: Disagreement): string[] =>
 ];
 const keyOf = (disagreement: Disagreement): string => JSON.stringify(pathOf(disagreement));
 
+/** A number that differs anyway, such as the time until a deadline, is stale if it now differs this many times as much. */
+const farFactor = 1_000;
+
+/** NaN unless both sides are numbers. */
+const distanceOf = ({ mismatch: { serial, observed } = {} as Mismatch }: Disagreement): number =>
+  typeof serial === 'number' && typeof observed === 'number' ? Math.abs(serial - observed) : Number.NaN;
+
 /** The words that only one side has. A value that is no text is a single word. */
 function differingWords({ mismatch }: Disagreement): string[] {
   const [left, right] = [mismatch?.serial, mismatch?.observed].map(
@@ -144,6 +151,8 @@ export function judgeAgreement(
     if (mismatch === undefined) return isMissingOnOne(calls);
     const { field, serial, observed } = mismatch;
     const name = field.findLast((step) => step !== '*') ?? '';
+    if (distanceOf(disagreement) > farFactor * Math.max(...usual.get(keyOf(disagreement))!.map(distanceOf)))
+      return true;
     if ((wordsOf(serial)?.length ?? 0) < 2)
       return namedValuesIn([{ [name]: serial }, { [name]: observed }]).some(({ key }) => sent.includes(key));
     // A page may name its replica next to the data.
@@ -185,6 +194,13 @@ export function judgeAgreement(
   const judged = reads
     .flatMap((calls) => among(byReplica(calls).map(([first]) => first!)))
     .map((disagreement) => ({ disagreement, reason: reasonFor(disagreement) }));
+  const reordered = reads.flatMap((calls) => {
+    const [first, ...others] = byReplica(calls).map(([call]) => call!);
+    const strict = { ...declarations, consistency: 'strict' } as const;
+    return others.flatMap((other) =>
+      differences(first!, other, strict).slice(differences(first!, other, declarations).length),
+    );
+  });
   const unanswered = seen.probes.filter(
     (call) => replicaOf(call.operation) !== undefined && !isAnswered(call),
   );
@@ -194,6 +210,7 @@ export function judgeAgreement(
       ...judged.flatMap(({ disagreement, reason }) =>
         reason === undefined ? [] : { reason, path: pathOf(disagreement) },
       ),
+      ...reordered.map(({ calls }): Omission => ({ reason: 'order', path: [calls[0].operation.f] })),
       ...unanswered.map(({ operation }): Omission => ({ reason: 'refusal', path: [operation.f] })),
     ],
   };

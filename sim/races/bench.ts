@@ -28,10 +28,12 @@ import {
   longWaitUs,
   type Observed,
   type Round,
+  replicaOf,
   roundUs,
   unscheduled,
 } from './experiment.ts';
 import type { Order } from './judge.ts';
+import { distinctBy, duplicateOf, withValues } from './moves.ts';
 import { StartUps } from './start-up.ts';
 import type { TestedSystem } from './system.ts';
 
@@ -86,6 +88,8 @@ const queueUs = 5_000_000;
 const warmUpUs = { programs: 1_000_000, protocols: 3_000_000, workers: 5_000_000 };
 /** What each repetition adds to a request, and to each of its accesses. */
 const slownessUs = { request: 37_000, access: 700 };
+/** So many reads go to each replica while its answer may still be stale. */
+const readsWhileStale = 7;
 const sequenceShift = 1_000;
 /** A wait beyond `longWaitUs` is left out if the idle system would need more events for it. */
 const idleEventsMax = 40_000;
@@ -524,9 +528,19 @@ export class Bench {
     const dueUsOf = ({ f }: ClientMove) =>
       fromUs + (this.#system.support.requests.find(({ name }) => name === f)?.staleUs ?? 0);
     const calls = new Map<ClientMove, Call>();
-    for (const probe of probes.toSorted((left, right) => dueUsOf(left) - dueUsOf(right))) {
+    // An entry whose lifetime begins anew with each read only stays stale as long as there are reads.
+    const meanwhile = distinctBy(probes.filter(replicaOf), (probe) =>
+      withValues(probe, { label: '' }),
+    ).flatMap((probe) =>
+      Array.from({ length: dueUsOf(probe) > fromUs ? readsWhileStale : 0 }, (_, at) => ({
+        probe: duplicateOf(probe, `k${at}`),
+        dueUs: fromUs + Math.floor(((dueUsOf(probe) - fromUs) * (at + 1)) / (readsWhileStale + 1)),
+      })),
+    );
+    const all = [...probes.map((probe) => ({ probe, dueUs: dueUsOf(probe) })), ...meanwhile];
+    for (const { probe, dueUs } of all.sort((left, right) => left.dueUs - right.dueUs)) {
       // After a fault, a service may need a while before it answers again.
-      for (let atUs = dueUsOf(probe); ; atUs = world.nowUs + busyUsMax) {
+      for (let atUs = dueUs; ; atUs = world.nowUs + busyUsMax) {
         await this.#clients.sleep(atUs - world.nowUs);
         this.#credentials.saved();
         const call = await this.#send(probe);
@@ -536,7 +550,7 @@ export class Bench {
           call.operation.type === 'ok' ||
           call.isUnsent ||
           !wasDisturbed ||
-          world.nowUs > dueUsOf(probe) + 2 * patienceUs
+          world.nowUs > dueUs + 2 * patienceUs
         )
           break;
       }

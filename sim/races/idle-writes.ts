@@ -22,11 +22,13 @@ interface Reads {
   /** What they have returned before the write. */
   readonly answers: unknown;
   readonly footprint: Footprint;
+  /** Whether the write has changed the answer of any. */
+  readonly areChanged: boolean;
 }
 
 /**
  * The fields of a write's body that have been there with the same values. Undefined if it changes anything but times,
- * tables that no read looks at, and entries that reads fill, too.
+ * tables that no read looks at, and entries that reads fill, too; unless it replaces something, and no read shows a difference.
  * @param samples two runs of the write, at different times
  */
 export function idleFieldsOf(
@@ -37,6 +39,7 @@ export function idleFieldsOf(
   const changesIn = ({ changes }: Observed, place: string) => changes.filter((each) => each.place === place);
   /** A time that the request has sent is the same in both runs. */
   const isOnlyTouched = (place: string) =>
+    changesIn(samples[0]!, place).length === changesIn(samples[1]!, place).length &&
     changesIn(samples[0]!, place).every(({ before, after }, at) => {
       const now = parsed(after, false);
       const moving = mismatches(now, parsed(changesIn(samples[1]!, place)[at]?.after, false)).map(
@@ -47,16 +50,23 @@ export function idleFieldsOf(
       );
     });
   const tables = writtenBy(call.footprint.filter(isSql));
-  const updated = changedBy(call.footprint).filter((place) => !appended.includes(place));
+  const isAppended = (place: string) =>
+    appended.includes(place) && samples.some((seen) => changesIn(seen, place).length > 0);
+  const updated = changedBy(call.footprint).filter((place) => !isAppended(place));
   const isLog = (place: string) =>
     appended.includes(place) && tables.includes(place) && !intersect([place], readBy(reads.footprint));
   const isCache = (place: string) =>
     !tables.includes(place) && writtenBy(reads.footprint).map(kindOfData).includes(kindOfData(place));
-  if (!changed.every((place) => isLog(place) || isCache(place) || isOnlyTouched(place))) return undefined;
-  if (changed.length > 0 && updated.every(isCache)) return undefined;
+  const onlyTouches =
+    changed.every((place) => isLog(place) || isCache(place) || isOnlyTouched(place)) &&
+    (changed.length === 0 || !updated.every(isCache));
+  // It may have stored what was the default so far.
+  if (!onlyTouches && (call.idempotence !== 'replaces' || reads.areChanged)) return undefined;
 
   const { changes } = samples[0]!;
-  const present = namedValuesIn([changes.map(({ before }) => before), reads.answers]).map(({ key }) => key);
+  const present = namedValuesIn([onlyTouches && changes.map(({ before }) => before), reads.answers]).map(
+    ({ key }) => key,
+  );
   // A key says which row is meant, and is not stored.
   const keys = namedValuesIn(changes.map(({ key }) => key)).map(({ key }) => key);
   const sent = namedValuesIn(call.body).filter(({ key }) => !keys.includes(key));

@@ -3,18 +3,21 @@
 import type { Outcome } from '../run/outcome.ts';
 import { entriesOf } from '../scenario/machines/spec.ts';
 import { Bench, type InTurn, type Retried, WorldEnded } from './bench.ts';
+import { burstOf } from './burst.ts';
 import {
   type Call,
   type ClientMove,
   callsOf,
   type Experiment,
+  hasSucceeded,
   isStartUp,
   type Observed,
   type Round,
   replicaOf,
   unscheduled,
 } from './experiment.ts';
-import { withValues } from './moves.ts';
+import { loadsOf } from './loads.ts';
+import { duplicateOf, withValues } from './moves.ts';
 import type { TestedSystem } from './system.ts';
 
 /**
@@ -27,6 +30,8 @@ export const remedyAfter = (remedy: number): number => remedies.find((next) => n
 
 /** How much later each repetition begins. It changes the seconds and the milliseconds of all timestamps. */
 const repetitionUs = 1_234_567;
+
+const hitBurstSize = 6;
 
 /** An experiment that may violate a check which needs no comparison. */
 export interface Concern {
@@ -195,6 +200,18 @@ export class Lab {
     return this.#bench
       ?.sendAt(atUs, round, settleUs)
       .catch((error) => this.#abandon(error, (check) => this.concerns.push({ check, experiment })));
+  }
+
+  /**
+   * Sends a read that has just been sent a few more times at once, and returns the call that has loaded the most. A query with which a
+   * program sets up each new connection then shows, and is not taken for the load of a cache.
+   */
+  async hitInBurst(move: ClientMove): Promise<Call | undefined> {
+    const calls = await this.sendAt(
+      0,
+      burstOf(duplicateOf(move, 'h'), hitBurstSize, this.#system.support.requests),
+    );
+    return calls?.filter(hasSucceeded).sort((left, right) => loadsOf(right).length - loadsOf(left).length)[0];
   }
 
   /**

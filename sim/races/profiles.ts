@@ -23,7 +23,7 @@ import {
 } from './experiment.ts';
 import { idleFieldsOf } from './idle-writes.ts';
 import { freshStart, type Lab, remedyAfter, unlessAbandoned } from './lab.ts';
-import { commonLoads, isRemembered, kindOfLoad, loadsOf } from './loads.ts';
+import { commonLoads, isRemembered, kindOfLoad, loadsBeyond, loadsOf } from './loads.ts';
 import { duplicateOf, type MoveSequence, Moves, withValues } from './moves.ts';
 import { generalized, hasSteadyStep, leavesOf, type Mismatch, mismatches, scalarsIn } from './noise.ts';
 import { resultOf } from './result.ts';
@@ -291,7 +291,11 @@ export class Profiler {
     }
     const namesOf = (found: readonly Mismatch[]) => found.map(({ field }) => probes[Number(field[0])]!.f);
     const shownBy = [...namesOf(mismatches(generalized(usual, before), results[3]!.probes)), ...alsoShownBy];
-    const reads = { answers: before, footprint: this.reads.flatMap(({ calls }) => calls[0]!.footprint) };
+    const reads = {
+      answers: before,
+      footprint: this.reads.flatMap(({ calls }) => calls[0]!.footprint),
+      areChanged: shownBy.length > 0,
+    };
     const mayBeIdle = !call.isRead && (situation.changed.length > 0 || shownBy.length === 0);
     const idleFields = mayBeIdle ? idleFieldsOf(situation, [first, slow], reads) : undefined;
     const profile: RequestProfile = {
@@ -333,7 +337,10 @@ export class Profiler {
       const seen = await unlessAbandoned(this.lab.observe(experiment, { order: [...round.keys()] }));
       for (const [at, read] of group.entries()) {
         const repeated = seen?.calls[2 * at + 1];
-        if (repeated !== undefined && hasSucceeded(repeated)) read.repeated = repeated;
+        if (repeated === undefined || !hasSucceeded(repeated)) continue;
+        read.repeated = repeated;
+        if (loadsBeyond(read.situations[0]!.call, repeated).length > 0)
+          read.repeated = (await unlessAbandoned(this.lab.hitInBurst(round[2 * at]!))) ?? repeated;
       }
     }
     const all = [...this.profiles.values()].map(

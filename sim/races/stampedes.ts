@@ -149,8 +149,9 @@ class StampedeSearch {
   }
 
   async #hitOf(move: ClientMove): Promise<Call> {
-    const twice = this.#experimentOf([move, duplicateOf(move)]);
-    return (await this.#context.lab.observe(twice, { order: [0, 1] })).calls[1]!;
+    const { lab } = this.#context;
+    const { calls } = await lab.observe(this.#experimentOf([move]));
+    return (await lab.hitInBurst(move)) ?? calls[0]!;
   }
 
   #experimentOf(round: Round, fill: readonly Round[] = []): Experiment {
@@ -199,16 +200,17 @@ class StampedeSearch {
 /**
  * The violation for a burst of reads in which one machine has made a load more often than all machines do one at a time.
  * @param serial the same reads one at a time
+ * @param hit one that has found the entry
  */
 export function stampedeViolation(
   seen: Observed,
   serial: Observed,
   entries: Lab['entries'],
+  hit: Call = callsOf(serial).at(-1)!,
 ): Violation | undefined {
   const [calls, usual] = [callsOf(seen), callsOf(serial)];
   const countOf = (kind: string, among: readonly Call[]) =>
     among.flatMap(loadsOf).filter((load) => kindOfLoad(load) === kind).length;
-  const hit = usual.at(-1)!;
   const shared = hasSucceeded(hit) ? loadsBeyond(usual[0]!, hit).map(kindOfLoad) : [];
   const groups = repeatedLoads(calls, hit).filter(([load]) => {
     const kind = kindOfLoad(load!);
@@ -259,5 +261,6 @@ export async function stampedeIn(lab: Lab, experiment: Experiment, seen: Observe
   const settleUs = Math.max(0, ...lateUs) + marginUs;
   const order = [...calls.keys()];
   const serial = await lab.observe({ ...experiment, probes: [], settleUs }, { order, isPatient: true });
-  return stampedeViolation(seen, serial, lab.entries);
+  const found = (hit?: Call) => stampedeViolation(seen, serial, lab.entries, hit);
+  return found() && found(await lab.hitInBurst(experiment.round[0]!));
 }

@@ -168,6 +168,7 @@ export interface Omission {
    * Because of evidence:
    * - `varying`: a field differs between runs of the same serial order, or holds the ids of new things.
    * - `replica`: a field differs between replicas, and nothing shows that a write is the cause.
+   * - `order`: replicas have returned a list in different orders, and the consistency is `relaxed`.
    * - `unrelated`: a read has not gone to each replica after a write that does not seem to concern it.
    * - `ambient`: a table, key or file changes without any request.
    * - `dead`: a read has put an entry that expires into a cache, and no longer looks it up.
@@ -193,6 +194,7 @@ export interface Omission {
     | 'partial'
     | 'varying'
     | 'replica'
+    | 'order'
     | 'unrelated'
     | 'ambient'
     | 'dead'

@@ -90,6 +90,15 @@ const cases: Readonly<Record<string, [Service, report: RegExp]>> = {
     },
     /Stale replica: 1.1s after .* \(it may be stale for 1s\)/,
   ],
+  'an entry whose lifetime begins anew with each read': [
+    {
+      start: 'let until;',
+      read: `if (bug && until > Date.now()) until = Date.now() + 500; ${expiring(500, 'load()')}`,
+      write: 'await store(body);',
+      show: { stale: '1s' },
+    },
+    /Stale replica: 1.1s after /,
+  ],
   'a random value that each write replaces': [
     {
       start: 'await store({ token: "first" });',

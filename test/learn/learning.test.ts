@@ -258,6 +258,26 @@ describe.skipIf(!hasPackages)(`skerry init (${withoutPackages})`, { timeout: 240
     },
   );
 
+  test('keeps a read that is answered from memory, once a write clears its cache or changes its answer', async () => {
+    const { workload } = await service(
+      'cached',
+      `import { readFile, writeFile } from 'node:fs/promises';
+      const load = () => readFile('/motto', 'utf8').catch(() => '');
+      let motto = await load();
+      app.get('/health', (_, res) => res.json({ ok: true }));
+      app.get('/motto', async (_, res) => res.json({ text: (motto ??= await load()) }));
+      let tone = 'plain';
+      app.get('/tone', (_, res) => res.json({ tone }));
+      app.put('/tone', express.json(), (req, res) => res.json({ tone: (tone = req.body.tone) }));
+      app.put('/motto', express.json(), async (req, res) => {
+        await writeFile('/motto', String(req.body.text));
+        motto = undefined;
+        res.json({});
+      });`,
+    ).init();
+    expect(Object.keys(workload.requests).sort()).toEqual(['get-motto', 'get-tone', 'put-motto', 'put-tone']);
+  });
+
   test('stops when its time is up', async () => {
     const { code, out } = await service('hurry', `app.post('/likes', (_, res) => res.json({}));`).init(
       '--budget',

@@ -45,6 +45,10 @@ describe.runIf(hasPackages && hasServers)(`caches (${withoutPackages}; ${without
     expect(failure!.counterexample!.pattern).toBe(subject.page.replace('-', ' '));
   });
 
+  test('a query that sets up each connection is no stampede', async () => {
+    expect((await sweepOf('uncached', pages[1]!)).findings).toEqual([]);
+  });
+
   test('the fixes pass', async () => {
     expect(await sweepOf('fixed', pages[0]!)).toMatchObject({ verdict: 'passed', findings: [] });
   });

@@ -73,6 +73,13 @@ test.each<[string, Answer[], Answer[][], string]>([
   ],
   ['a follower that always refuses', twice(fresh, 409), [twice(old, 409)], 'replica (status)'],
   ['a replica that is throttled', twice(fresh, 429), [unchanged], 'refusal, refusal'],
+  ['a list in another order', twice([1, 2], [2, 1]), [twice([1, 2], [1, 2])], 'order, order'],
+  [
+    'a countdown that is a day off',
+    [{ ms: 9e7 }, { ms: 98 }, { ms: 9e7 }, { ms: 94 }],
+    [[{ ms: 99 }, { ms: 97 }, { ms: 95 }, { ms: 93 }]],
+    'stale ms',
+  ],
   ['a replica that fails', twice(fresh, 500), [unchanged], 'stale status'],
   ['a value that was stale before', twice(fresh, old), [twice({ price: 6 }, old)], 'stale price'],
   ['a thing that one replica has never found', twice(fresh, 404), [twice(old, 404)], 'stale status'],

@@ -50,6 +50,27 @@ test.each<[string, object, (run: number) => Change[], string[] | undefined]>([
   const reads = {
     answers: [before],
     footprint: footprintOf('r db/settings', 'r db/orders', 'w cache/settings'),
+    areChanged: false,
   };
   expect(idleFieldsOf(situation, [seen([], changes), seen([], changesIn(2))], reads)).toEqual(fields);
+});
+
+test.each([
+  ['a key that is set to its value', undefined, [], false, ['theme']],
+  ['a PUT that stores the default', 'replaces', [entry], false, ['theme']],
+  ['a PUT that a read shows', 'replaces', [entry], true, undefined],
+  ['a POST that adds a key', undefined, [entry], false, undefined],
+] as const)('%s', (_, idempotence, changes, areChanged, fields) => {
+  const footprint = footprintOf('w cache/settings');
+  const places = ['cache/settings'];
+  const situation = {
+    call: call(204, undefined, { body: { theme: 'dark' }, footprint, idempotence }),
+    changed: places,
+    appended: places,
+    walk: [],
+    background: [],
+    routine: [],
+  };
+  const samples = [seen([], [...changes]), seen([], [...changes])];
+  expect(idleFieldsOf(situation, samples, { answers: [before], footprint: [], areChanged })).toEqual(fields);
 });
