@@ -27,12 +27,12 @@ interface Reads {
 }
 
 /**
- * The fields of a write's body that have been there with the same values. Undefined if it changes anything but times,
- * tables that no read looks at, and entries that reads fill, too; unless it replaces something, and no read shows a difference.
+ * The fields of a write's body that have been there with the same values. That takes an update which changes nothing but times, tables
+ * that no read looks at, and entries that reads fill, too. Or it takes a request that replaces something, after which no read shows a difference.
  * @param samples two runs of the write, at different times
  */
 export function idleFieldsOf(
-  { call, changed, appended }: Situation,
+  { call, changed, appended, routine }: Situation,
   samples: readonly Observed[],
   reads: Reads,
 ): string[] | undefined {
@@ -52,15 +52,15 @@ export function idleFieldsOf(
   const tables = writtenBy(call.footprint.filter(isSql));
   const isAppended = (place: string) =>
     appended.includes(place) && samples.some((seen) => changesIn(seen, place).length > 0);
-  const updated = changedBy(call.footprint).filter((place) => !isAppended(place));
+  const updated = changedBy(call.footprint).filter((place) => !isAppended(place) && !routine.includes(place));
   const isLog = (place: string) =>
     appended.includes(place) && tables.includes(place) && !intersect([place], readBy(reads.footprint));
   const isCache = (place: string) =>
     !tables.includes(place) && writtenBy(reads.footprint).map(kindOfData).includes(kindOfData(place));
   const onlyTouches =
     changed.every((place) => isLog(place) || isCache(place) || isOnlyTouched(place)) &&
-    (changed.length === 0 || !updated.every(isCache));
-  // It may have stored what was the default so far.
+    !updated.every(isCache);
+  // It may have stored what was the default so far, or keep its data in memory.
   if (!onlyTouches && (call.idempotence !== 'replaces' || reads.areChanged)) return undefined;
 
   const { changes } = samples[0]!;
@@ -72,7 +72,7 @@ export function idleFieldsOf(
   const sent = namedValuesIn(call.body).filter(({ key }) => !keys.includes(key));
   const stored = sent.filter(({ key }) => present.includes(key));
   // An update that has found its row and left it as it was is evidence enough. Otherwise, a field that is new may be the point, as a password is.
-  const isNoOp = changed.length === 0 && updated.length > 0;
+  const isNoOp = changed.length === 0 && intersect(updated, tables);
   if (stored.length < sent.length && !isNoOp) return undefined;
   const fields = stored.length > 0 ? stored : sent;
   return fields.length === 0 ? undefined : [...new Set(fields.map(({ name }) => name))];
