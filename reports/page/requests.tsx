@@ -54,7 +54,11 @@ function Advice({ table: { advice } }: Props) {
 
 const hourUs = 3_600_000_000;
 
-function Timeline({ table: { columns, rows } }: Props) {
+function Timeline({ table: { columns, rows, advice } }: Props) {
+  const why =
+    advice?.pattern === 'stale replica'
+      ? 'Another replica gives a different answer.'
+      : 'This never happens when requests run one at a time.';
   const first = rows.findIndex(({ column }) => column !== undefined);
   const rowOf = (row: RequestRow, key: number) => (
     <tr key={key}>
@@ -63,10 +67,10 @@ function Timeline({ table: { columns, rows } }: Props) {
       </td>
       {row.column === undefined ? (
         <td colSpan={Math.max(1, columns.length)} class="across">
-          <Cell row={row} />
+          <Cell row={row} why={why} />
         </td>
       ) : (
-        columns.map(({ name }, at) => <td key={name}>{at === row.column && <Cell row={row} />}</td>)
+        columns.map(({ name }, at) => <td key={name}>{at === row.column && <Cell row={row} why={why} />}</td>)
       )}
     </tr>
   );
@@ -94,8 +98,11 @@ function Timeline({ table: { columns, rows } }: Props) {
 
 function Cell({
   row: { kind, text, outcome, effects = [], where, mark, isWrong, isFailure },
+  why,
 }: {
   readonly row: RequestRow;
+  /** Why its answer is wrong, if it is. */
+  readonly why: string;
 }) {
   return (
     <div class={`cell is-${kind}${mark ? ' is-marked' : ''}${isWrong || isFailure ? ' is-wrong' : ''}`}>
@@ -108,7 +115,7 @@ function Cell({
           ↳ {effect}
         </samp>
       ))}
-      {isWrong && <em> This never happens when requests run one at a time.</em>}
+      {isWrong && <em> {why}</em>}
     </div>
   );
 }

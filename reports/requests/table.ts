@@ -67,7 +67,7 @@ export interface RequestRow {
   readonly effects?: readonly string[];
   readonly where?: SourceLocation | undefined;
   readonly mark?: number;
-  /** Whether no serial order gives this answer. */
+  /** Whether no serial order gives this answer, or no other replica. */
   readonly isWrong?: boolean;
   /** Whether it is an error, a hang or a fault. */
   readonly isFailure?: boolean;

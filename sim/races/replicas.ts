@@ -207,12 +207,12 @@ function staleViolation({ calls: [fresh, stale], mismatch }: Disagreement, seen:
   // A read that has never loaded anything may describe its own process.
   const exception =
     filler?.footprint.length === 0 && field
-      ? `; if each replica has its own, write ignore: [${f}.${field}]`
+      ? `. If each replica has its own, write ignore: [${f}.${field}]`
       : '';
   const allowance =
     stale.staleUs === undefined
       ? `if it may lag behind, give ${f} a time such as stale: 30s${exception}`
-      : `it may be stale for ${roughly(stale.staleUs)}`;
+      : `it may only be stale for ${roughly(stale.staleUs)}`;
   const occasion =
     round.length > 1
       ? `${namesOf(round)} ran at the same time`
@@ -229,7 +229,7 @@ function staleViolation({ calls: [fresh, stale], mismatch }: Disagreement, seen:
   ]);
   return {
     check: serialEquivalenceCheck,
-    message: `${roughly(lateUs)} after ${occasion}, ${nameOf(stale)} returned ${got} on ${staleOn}, but ${gets} on ${freshOn} (${allowance})`,
+    message: `${roughly(lateUs)} after ${occasion}, ${nameOf(stale)} returned ${got} on ${staleOn}, but ${gets} on ${freshOn}; ${allowance}`,
     ...shownByOperations([...round, fresh, stale].map(({ operation }) => operation)),
     evidence: {
       type: 'serial',

@@ -72,7 +72,7 @@ const onlyReads = { count: 1, start: 'let until;' };
 const cases: Readonly<Record<string, [Service, report: RegExp]>> = {
   'an invalidation that stays on its replica': [
     { read: 'return { ...(await (cached ??= load())), by: hostname(), at: Date.now() };', write: forgetting },
-    /Stale replica: \d+ms after PUT \/price \S+ on api1, GET \/price returned price: 0 on api2, but price: 1 on api1 \(if it may lag behind, give show a time such as stale: 30s\).*<1> A reads data that its replica then keeps/s,
+    /Stale replica: \d+ms after PUT \/price \S+ on api1, GET \/price returned price: 0 on api2, but price: 1 on api1; if it may lag behind, give show a time such as stale: 30s.*<1> A reads data that its replica then keeps/s,
   ],
   'a page that names its replica next to the data': [
     {
@@ -88,7 +88,7 @@ const cases: Readonly<Record<string, [Service, report: RegExp]>> = {
       write: 'await store(body);',
       show: { stale: '1s' },
     },
-    /Stale replica: 1.1s after .* \(it may be stale for 1s\)/,
+    /Stale replica: 1.1s after .*; it may only be stale for 1s/,
   ],
   'an entry whose lifetime begins anew with each read': [
     {

@@ -77,7 +77,14 @@ test.each([
 
 test('a search stores nothing, even if it renews its session and a read shows its terms', () => {
   const search = call(200, undefined, { body: { theme: 'dark' }, footprint: footprintOf('w db/session') });
-  const situation = { call: search, changed: [], appended: [], walk: [], background: [], routine: ['db/session'] };
+  const situation = {
+    call: search,
+    changed: [],
+    appended: [],
+    walk: [],
+    background: [],
+    routine: ['db/session'],
+  };
   const reads = { answers: [before], footprint: [], areChanged: false };
   expect(idleFieldsOf(situation, [seen([]), seen([])], reads)).toBeUndefined();
 });
