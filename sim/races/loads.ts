@@ -3,6 +3,7 @@ import { groupBy } from '../check/collections.ts';
 import type { Access } from '../world/programs/accesses.ts';
 import { intersect, isSql, kindOfData, readBy, writtenBy } from '../world/programs/footprints.ts';
 import type { Call } from './experiment.ts';
+import { patternOf } from './routine.ts';
 
 /** Drivers read these tables once for each connection. */
 const isCatalogue = (place: string): boolean => /\/(pg|sqlite)_/.test(place);
@@ -47,6 +48,8 @@ export function isRemembered(first: Call, repeated: Call): boolean {
   const [before, after] = [first, repeated].map(({ footprint }) =>
     footprint.filter(({ reads, writes }) => ![...reads, ...writes].every(isCatalogue)),
   ) as [Access[], Access[]];
-  const filled = writtenBy(before).filter((place) => !writtenBy(after).includes(place));
-  return after.length < Math.max(1, before.length) && !intersect(readBy(after), filled);
+  // The two may have run in different worlds, where the same thing has different ids.
+  const [written, rewritten] = [before, after].map((footprint) => writtenBy(footprint).map(patternOf));
+  const filled = written!.filter((pattern) => !rewritten!.includes(pattern));
+  return after.length < Math.max(1, before.length) && !intersect(readBy(after).map(patternOf), filled);
 }

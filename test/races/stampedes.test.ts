@@ -64,6 +64,12 @@ test.each<[string, string[], string[], boolean]>([
     true,
   ],
   ['a cache in Redis', viaRedis, ['r cache/price'], false],
+  [
+    'a cache in Redis whose keys have random ids',
+    ['r cache/lot:a1', ...load, 'w cache/lot:a1'],
+    ['r cache/lot:b2'],
+    false,
+  ],
   ['a new connection', ['r db/pg_type', ...load], load, false],
 ])('%s: its answer is remembered, or it is not', (_, first, repeated, expected) => {
   expect(isRemembered(...(readsOf(first, repeated).calls as [Call, Call]))).toBe(expected);
