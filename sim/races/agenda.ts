@@ -5,7 +5,14 @@ import type { Outcome } from '../run/outcome.ts';
 import { entriesOf } from '../scenario/machines/spec.ts';
 import type { Scenario } from '../scenario/scenario.ts';
 import { isSql, kindOfData, readBy, writtenBy } from '../world/programs/footprints.ts';
-import { behaviourOf, type ClientMove, durationUsOf, type Experiment, readsReplicas } from './experiment.ts';
+import {
+  behaviourOf,
+  type Call,
+  type ClientMove,
+  durationUsOf,
+  type Experiment,
+  readsReplicas,
+} from './experiment.ts';
 import type { OtherRequests } from './judge.ts';
 import { type Concern, freshStart, Lab } from './lab.ts';
 import { loadsBeyond } from './loads.ts';
@@ -15,10 +22,17 @@ import { affects, dataOf, Profiler, type Situation, stateOf } from './profiles.t
 import { ReplicaPlan } from './replicas.ts';
 import { Routine } from './routine.ts';
 import { allowedIn, disturbances, type HoldOptions } from './schedules.ts';
-import type { CachedRead } from './stampedes.ts';
 import { RequestSurvey } from './survey.ts';
 import { steadyScenario, type TestedSystem } from './system.ts';
 import { watchClients, watchedMeetings } from './watched.ts';
+
+/** A read that may come from a cache. */
+export interface CachedRead {
+  /** It names the machine to which it is sent. */
+  readonly move: ClientMove;
+  /** What it does when it finds the entry. Absent if that is not known. */
+  readonly hit?: Call;
+}
 
 /** An experiment without its schedule. */
 export interface AgendaItem extends Experiment, Pick<HoldOptions, 'share'> {

@@ -11,11 +11,15 @@ import {
   readBy,
   writtenBy,
 } from '../world/programs/footprints.ts';
-import type { Observed } from './experiment.ts';
+import type { Call, Observed } from './experiment.ts';
 import { mismatches } from './noise.ts';
-import type { Situation } from './profiles.ts';
 import { namedValuesIn, parsed } from './result.ts';
 import { isTime } from './times.ts';
+
+/** A write, with the places that it has changed, only added to, and changed as every request does. */
+interface Write extends Readonly<Record<'changed' | 'appended' | 'routine', readonly string[]>> {
+  readonly call: Call;
+}
 
 /** What is known about the reads. */
 interface Reads {
@@ -32,7 +36,7 @@ interface Reads {
  * @param samples two runs of the write, at different times
  */
 export function idleFieldsOf(
-  { call, changed, appended, routine }: Situation,
+  { call, changed, appended, routine }: Write,
   samples: readonly Observed[],
   reads: Reads,
 ): string[] | undefined {

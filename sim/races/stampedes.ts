@@ -6,7 +6,7 @@ import { groupBy } from '../check/collections.ts';
 import { type Cause, serialEquivalenceCheck, shownByOperations, type Violation } from '../check/index.ts';
 import type { Access } from '../world/programs/accesses.ts';
 import { kindOfData } from '../world/programs/footprints.ts';
-import type { AgendaItem } from './agenda.ts';
+import type { AgendaItem, CachedRead } from './agenda.ts';
 import { burstOf, isBurst } from './burst.ts';
 import { dataNames, marked } from './diagnosis.ts';
 import {
@@ -26,14 +26,6 @@ import { distinctBy, duplicateOf } from './moves.ts';
 import type { SearchContext, TriedItem } from './search.ts';
 import type { TestedSystem } from './system.ts';
 import { namesOf, roughly } from './violation.ts';
-
-/** A read that may come from a cache. */
-export interface CachedRead {
-  /** It names the machine to which it is sent. */
-  readonly move: ClientMove;
-  /** What it does when it finds the entry. Absent if that is not known. */
-  readonly hit?: Call;
-}
 
 /** The usual lifetimes of entries, in seconds. A burst comes just after each, since a cache may treat an entry that has only just expired in another way. */
 const lifetimes = [

@@ -176,7 +176,7 @@ test('a pass lists its bursts, its start-ups and the limits that it has not reac
   const scenario = { machines: {}, faults: [], workload: {} };
   expect(coveredLines({ sweep: { outcomes }, scenario, findings: [] } as never).slice(1, 3)).toEqual([
     'also tried: bursts of 20 for 1 request, and the recovery from them; the start-up of api (it writes nothing)',
-    expect.stringContaining('not covered: limits that 110 requests did not reach (send);'),
+    expect.stringContaining('after a write; limits that 110 requests did not reach (send);'),
   ]);
 });
 

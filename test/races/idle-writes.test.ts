@@ -43,8 +43,6 @@ test.each<[string, object, (run: number) => Change[], string[] | undefined]>([
     call: call(204, undefined, { body, footprint }),
     changed,
     appended,
-    walk: [],
-    background: [],
     routine: [],
   };
   const reads = {
@@ -67,8 +65,6 @@ test.each([
     call: call(204, undefined, { body: { theme: 'dark' }, footprint, idempotence }),
     changed: places,
     appended: places,
-    walk: [],
-    background: [],
     routine: [],
   };
   const samples = [seen([], [...changes]), seen([], [...changes])];
@@ -81,8 +77,6 @@ test('a search stores nothing, even if it renews its session and a read shows it
     call: search,
     changed: [],
     appended: [],
-    walk: [],
-    background: [],
     routine: ['db/session'],
   };
   const reads = { answers: [before], footprint: [], areChanged: false };
