@@ -44,7 +44,6 @@ const interfaces = [
   'protocols/protocol.ts',
 ];
 
-const openApiPackages = ['@apidevtools/swagger-parser', 'fast-check'];
 const topLayers = [
   'harness',
   'project',
@@ -211,11 +210,7 @@ const layers: readonly Layer[] = [
   },
   {
     name: 'sim/http on Node',
-    at: [
-      'sim/http/openapi/',
-      /^sim\/http\/client\/(connections|fetch|on-machine)\.ts$/,
-      /^sim\/http\/servers\/(?!notation)/,
-    ],
+    at: [/^sim\/http\/client\/(connections|fetch|on-machine)\.ts$/, /^sim\/http\/servers\/(?!notation)/],
     mayImport: [
       'letterparser',
       'sim/world/programs/path-ids.ts',
@@ -226,8 +221,6 @@ const layers: readonly Layer[] = [
       'sim/modules',
       'sim/process',
       'node:',
-      'yaml',
-      ...openApiPackages,
     ],
     mayImportTypes: ['sim/world', 'protocols/host.ts'],
     isPortable: false,

@@ -61,7 +61,9 @@ export function coveredLines({ sweep: { outcomes }, scenario, findings, replay }
     `${collided} of ${counted(pairs, 'conflicting pair')} collided (${counted(sum('collisions'), 'collision')} in all)`,
     sum('faults') > 0 && `${counted(sum('faults'), 'fault')} during a request`,
   ];
-  const leftOut = Object.entries((scenario.workload.settings?.leftOut ?? {}) as Record<string, string[]>);
+  const [leftOut = [], unsent = []] = ['leftOut', 'unsent'].map((key) =>
+    Object.entries((scenario.workload.settings?.[key] ?? {}) as Record<string, string[]>),
+  );
   const left = [
     distinct.length < parts && `${parts - distinct.length} of the ${parts} parts of the agenda`,
     collided < pairs && counted(pairs - collided, 'pair'),
@@ -102,7 +104,18 @@ export function coveredLines({ sweep: { outcomes }, scenario, findings, replay }
         ]
       : []),
     ...leftOut.map(([reason, routes]) => `left out because ${reason}: ${listed(routes, routesMax)}`),
+    ...unsentLines(unsent),
   ];
+}
+
+/** A line about the fields that the handlers of routes read and no request sends, if there are any. */
+export function unsentLines(
+  unsent: readonly (readonly [route: string, fields: readonly string[]])[],
+): string[] {
+  const shown = unsent.slice(0, routesMax).map(([route, fields]) => `${listed(fields)} in ${route}`);
+  if (unsent.length > routesMax)
+    shown.push(`more in ${counted(unsent.length - routesMax, 'other route')}, listed under "unsent"`);
+  return shown.length === 0 ? [] : [`read by a handler, but never sent: ${shown.join('; ')}`];
 }
 
 /** Lines about the writes that have succeeded without a visible effect, if there are any. */

@@ -28,6 +28,8 @@ export interface RouteCoverage {
     readonly reason: string;
     readonly routes: readonly ServiceRoute[];
   }[];
+  /** By the title of a route: the fields that its handler has read, and that no request sends. Routes that write come first. */
+  readonly unsent: readonly (readonly [route: string, fields: readonly string[]])[];
 }
 
 /** @param written the user's own requests, whose routes are never left out */
@@ -51,6 +53,7 @@ export function coverageOf(knowledge: ServiceKnowledge, written: readonly FullSt
   }));
   return {
     working,
+    unsent: [],
     leftOut: leftOut
       .filter((group) => group.routes.length > 0)
       .sort((left, right) => right.routes.length - left.routes.length),

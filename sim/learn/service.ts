@@ -1,35 +1,36 @@
-/** Learns the service in the working directory: starts it, finds a request that works for each route, and writes its scenario. */
-import { existsSync } from 'node:fs';
-import { readFile, writeFile } from 'node:fs/promises';
-import { parse } from 'yaml';
+/** Learns the service in the working directory: starts it, finds out what each route can do, and writes that down for its scenario. */
 import { performWatched } from '../harness/watched.ts';
+import type { RequestSettings } from '../http/requests/notation.ts';
 import { type Loaded, loadScenario } from '../load/load.ts';
-import { defaultScenario } from '../load/scenario-files.ts';
 import { chooseMigrations } from '../project/draft/choose-migrations.ts';
 import { withEngines } from '../project/draft/engines.ts';
-import { tryWithMocks } from '../project/draft/mocks.ts';
+import { mocksIn, mocksText, tryWithMocks } from '../project/draft/mocks.ts';
 import { tryWithRepairs } from '../project/draft/repairs.ts';
 import type { TriedDraft } from '../project/draft/tried.ts';
-import { programName, readProject, type ServiceProject } from '../project/reading/project.ts';
+import { readProject, type ServiceProject } from '../project/reading/project.ts';
 import type { NodeCommand } from '../project/reading/scripts.ts';
+import { type DataMap, isMap } from '../scenario/notation/source.ts';
 import type { Problem } from '../scenario/problem.ts';
-import { badScenarios, fileTrouble, UsageError } from '../usage-error.ts';
+import { badScenarios, UsageError } from '../usage-error.ts';
 import { coverageOf, type RouteCoverage, testsWrite } from './coverage.ts';
 import { noKnowledge } from './knowledge.ts';
 import type { Say } from './recording/command.ts';
 import { record } from './recording/record.ts';
-import { UserEdits } from './scenario/edits.ts';
-import { scenarioText } from './scenario/text.ts';
+import { ScenarioFiles } from './scenario/files.ts';
+import { machinesText, workloadText } from './scenario/text.ts';
 import { workloadOf } from './scenario/workload.ts';
-import { writtenFlows, writtenSignIn } from './scenario/written.ts';
+import { flowsIn, settingsOf, writtenSignIn } from './scenario/written.ts';
 import { passwordsInProject } from './sign-in/seeded-accounts.ts';
 import type { TrialResult } from './trial.ts';
 import type { TrialJob } from './trial-job.ts';
 
-/** What the project's files say about a service, and what the user has changed in its scenario. */
 export interface ServiceDraft {
-  readonly project: ServiceProject;
-  readonly edits: UserEdits;
+  readonly files: ScenarioFiles;
+  /** What the project's files say about the service. Absent if the scenario has its machines already. */
+  readonly project: ServiceProject | undefined;
+  /** The keys of the workload that the owner has written, and those that were learnt before. */
+  readonly written: RequestSettings;
+  readonly earlier: RequestSettings;
 }
 
 export interface LearningOptions {
@@ -46,190 +47,200 @@ export interface LearningListener {
 }
 
 export interface LearntService {
-  readonly project: ServiceProject;
+  /** The draft that was chosen. Absent if the scenario had its machines already. */
+  readonly project: ServiceProject | undefined;
   readonly trial: TrialResult;
   readonly coverage: RouteCoverage;
   /** Why a likelier way to start the service was given up. */
   readonly notes: readonly string[];
-  /** The section `machines` as it was written. */
+  /** The section `machines` of the scenario itself. */
   readonly machines: Readonly<
     Record<
       string,
       { readonly run?: string; readonly service?: string; readonly init?: unknown; readonly env?: object }
     >
   >;
-  /** How many of the user's edits were kept. */
-  readonly edits: number;
   /** `ready` if the scenario tests a write, and `unchanged` if its earlier requests were better than the new ones. */
   readonly workload: 'ready' | 'unchanged' | 'no write';
   /** Whether the time ran out before all routes were tried. */
   readonly isLate: boolean;
 }
 
-/** Settings that keep a trial going when a request with a wrong guess crashes the program. */
-const forTrial = [
-  `machines.${programName}.mayCrash=true`,
-  `machines.${programName}.restart=100ms`,
-  'limits.events=1000000000',
-];
+type SharedJob = Pick<TrialJob, 'recorded' | 'deadlineMs' | 'channel'>;
 
 /**
- * @param file the scenario, as the user would name it
- * @throws UsageError the project cannot be read, or its scenario must not be replaced
+ * @param file the scenario in the working directory, which need not exist
+ * @param findStart is only called if the scenario needs machines
+ * @throws UsageError the project or the scenario cannot be read, or the scenario cannot take learnt requests
  */
-export async function readService(
-  start: NodeCommand,
-  file: string,
-  options: LearningOptions,
-): Promise<ServiceDraft> {
-  const edits = await readEdits(file);
-  if (edits.isRecorded && options.record === undefined)
+export async function readService(file: string, findStart: () => NodeCommand): Promise<ServiceDraft> {
+  const files = await ScenarioFiles.read(file);
+  const { model = 'self', run, type = 'http' } = Object(files.written.workload);
+  const hasProgram = Object.values(machinesIn(files)).some((entry) => 'run' in entry);
+  if (
+    model !== 'self' ||
+    type !== 'http' ||
+    run !== undefined ||
+    files.written.protocol ||
+    (files.hasMachines && !hasProgram)
+  )
     throw new UsageError(
-      `${file} has requests from a recording, which would be lost`,
-      'Pass --record again, or delete the file to start without them.',
+      `${file} does not send a list of requests to a program under "model: self", so learnt requests cannot be added to it`,
+      'Copy its machines to a new file, and name that: skerry init api.yaml',
     );
-  return { project: withEngines(withEdits(readProject(start), edits), edits.document), edits };
+  const written = settingsOf(files.written);
+  if (written === undefined) {
+    await files.writeLearnt(mocksText(mocksIn(files.earlier.machines)));
+    const loading = await loadScenario(file);
+    if (!loading.ok) throw badScenarios(loading.problems);
+  }
+  const project = files.hasMachines ? undefined : withEngines(readProject(findStart()), machinesIn(files));
+  return { files, project, written: written ?? {}, earlier: settingsOf(files.earlier) ?? {} };
 }
 
-/** Writes the scenario without learning any requests. */
-export const writeDraft = ({ project, edits }: ServiceDraft): Promise<void> =>
-  write(edits.applyTo(scenarioText(project), true));
+/** Each entry in its long form. */
+const machinesIn = ({ written: { machines } }: ScenarioFiles): Record<string, DataMap> =>
+  Object.fromEntries(
+    Object.entries(isMap(machines) ? machines : {}).flatMap(([name, entry]) =>
+      entry === null ? [] : [[name, isMap(entry) ? entry : { run: entry }]],
+    ),
+  );
+
+/** Writes the machines that the project's files suggest, without learning any requests. */
+export const writeDraft = async ({ files, project }: ServiceDraft): Promise<void> =>
+  project && files.writeMachines(machinesText(project));
 
 /**
- * Tries the service, and writes a scenario with what works. If no draft can be loaded, it writes the last one and returns its problems.
- * @throws UsageError the recording has failed, or the scenario cannot be written
+ * Tries the service, and writes down what works. If no draft can be loaded, it writes the last one and returns its problems.
+ * @throws UsageError the recording has failed, or a file cannot be written
  */
 export async function learnService(
-  { project: first, edits }: ServiceDraft,
+  draft: ServiceDraft,
   { record: source, budgetMs }: LearningOptions,
   listener: LearningListener,
 ): Promise<LearntService | { readonly problems: readonly Problem[] }> {
+  const { files, written, earlier } = draft;
   const recorded =
-    source === undefined
-      ? undefined
-      : await record(source, () => loadDraft(first, edits, listener), listener.say);
-  const deadlineMs = Date.now() + budgetMs;
-  const { project, trial, problems, notes } = await withProgress(listener, (channel) =>
-    chooseMigrations(first, (prepared) =>
-      tryWithRepairs(prepared, deadlineMs, (draft) =>
-        tryDraft(draft, edits, { recorded, deadlineMs, channel }),
-      ),
-    ),
-  );
-  if (trial === undefined) {
-    await writeDraft({ project, edits });
-    return { problems };
-  }
+    source === undefined ? undefined : await record(source, () => loadDraft(draft, listener), listener.say);
+  const { project, trial, problems, notes } = await tryDrafts(draft, listener, {
+    recorded,
+    deadlineMs: Date.now() + budgetMs,
+  });
+  if (trial === undefined) return { problems };
   const { knowledge = noKnowledge() } = trial;
-  edits.isRecorded = source !== undefined;
-  const flows = writtenFlows(edits);
-  const written = Object.values(flows).flat();
-  const coverage = coverageOf(knowledge, written);
-  const workload = workloadOf(knowledge, flows, (name) => edits.isDeleted('workload', 'requests', name));
+  const flows = flowsIn(written);
+  const coverage = coverageOf(knowledge, Object.values(flows).flat());
+  const isDeleted = (name: string) => Object(files.written.workload).requests?.[name] === null;
+  const workload = workloadOf(knowledge, flows, isDeleted);
   // A trial that was cut short must not replace the result of one that was not.
   const isLate = coverage.leftOut.some(({ kind }) => kind === 'time');
-  const earlier = Object.keys(edits.document.toJS()?.workload?.requests ?? {}).filter(
-    (name) => name !== 'home',
-  ).length;
+  const [before, now] = [earlier, workload].map(({ requests = {} }) => Object.keys(requests).length) as [
+    number,
+    number,
+  ];
   const keepsWorkload =
-    earlier > 0 &&
-    (knowledge.signIn === undefined ||
-      knowledge.signIn.isUnrepeatable ||
-      (isLate && earlier > Object.keys({ ...workload.requests, ...flows }).length));
-  const text = edits.applyTo(
-    scenarioText(project, { ...trial, workload, coverage }),
-    keepsWorkload || trial.port === undefined,
+    before > 0 &&
+    (knowledge.signIn === undefined || knowledge.signIn.isUnrepeatable || (isLate && before > now));
+  await files.writeLearnt(
+    mocksText(keepsWorkload ? mocksIn(files.earlier.machines) : (trial.mocks ?? [])),
+    keepsWorkload || trial.port === undefined
+      ? undefined
+      : workloadText(`http://${trial.entry}:${trial.port}`, workload, coverage, written),
   );
-  await write(text);
   const isReady = testsWrite(knowledge, coverage) && !knowledge.signIn?.isUnrepeatable;
+  if (isReady) files.acceptMachines();
   return {
-    project,
-    trial,
-    coverage,
-    notes,
-    machines: parse(text).machines,
-    edits: edits.at().length,
+    ...{ project, trial, coverage, notes, isLate },
+    machines: machinesIn(files),
     workload: keepsWorkload ? 'unchanged' : isReady ? 'ready' : 'no write',
-    isLate,
   };
 }
 
-/** A scenario that `skerry init` has not written belongs to the user. */
-async function readEdits(file: string): Promise<UserEdits> {
-  if (!existsSync(defaultScenario)) return new UserEdits('');
-  const text = await readFile(defaultScenario, 'utf8').catch(() => '');
-  if (!UserEdits.recognises(text))
-    throw new UsageError(`${file} already exists and was not changed`, 'Delete it to start again.');
-  const edits = new UserEdits(text);
-  const loading = edits.document.errors.length > 0 ? await loadScenario(defaultScenario) : undefined;
-  if (loading?.ok === false) throw badScenarios(loading.problems);
-  if (edits.document.hasIn(['machines', programName, 'run'])) return edits;
-  throw new UsageError(
-    `${file} has no machine "${programName}" with "run", so it was not changed`,
-    'Give the service that name, or delete the file to start again.',
-  );
-}
-
-/** Marks the databases whose `init` the user has edited, so that no other migrations are tried for them. */
-function withEdits(project: ServiceProject, edits: UserEdits): ServiceProject {
-  const isChosen = (name: string) =>
-    edits.at('machines', name, 'init').length > 0 || edits.isDeleted('machines', name, 'init');
-  return {
-    ...project,
-    databases: project.databases.map((database) => ({ ...database, isChosen: isChosen(database.name) })),
-  };
-}
-
-/** Finds migrations with which the service starts, and loads that draft. Learns no requests, and restores an earlier scenario. */
-async function loadDraft(
-  first: ServiceProject,
-  edits: UserEdits,
+/** Tries the scenario's own machines once, or else changes the draft until the service starts, and leaves the best one in the file. */
+async function tryDrafts(
+  draft: ServiceDraft,
   listener: LearningListener,
-): Promise<Loaded> {
-  const earlier = await readFile(defaultScenario, 'utf8').catch(() => undefined);
-  const { project } = first.databases.some(({ init }) => init.length > 0)
-    ? await withProgress(listener, (channel) =>
-        chooseMigrations(first, (draft) =>
-          tryDraft(draft, edits, { recorded: undefined, deadlineMs: 0, channel }),
-        ),
-      )
-    : { project: first };
-  await writeDraft({ project, edits });
-  const loading = await loadScenario(defaultScenario);
+  job: Omit<SharedJob, 'channel'>,
+): Promise<Omit<TriedDraft<TrialResult>, 'project'> & Pick<LearntService, 'project' | 'notes'>> {
+  const channel = new BroadcastChannel('skerry init');
+  const progress = listener.trying();
+  channel.onmessage = (event) => progress.show((event as MessageEvent).data.line);
+  const attempt = async <Project extends ServiceProject | undefined>(project: Project) => {
+    progress.show('preparing the databases');
+    return { project, ...(await tryDraft({ ...draft, project }, { ...job, channel: channel.name })) };
+  };
+  try {
+    if (draft.project === undefined) return { ...(await attempt(undefined)), notes: [] };
+    const chosen = await chooseMigrations(draft.project, (prepared) =>
+      tryWithRepairs(prepared, job.deadlineMs, attempt),
+    );
+    await writeDraft({ ...draft, project: chosen.project });
+    return chosen;
+  } finally {
+    channel.close();
+    progress.stop();
+  }
+}
+
+/** Finds migrations with which the service starts, and loads that draft. Learns no requests. */
+async function loadDraft(draft: ServiceDraft, listener: LearningListener): Promise<Loaded> {
+  if (draft.project?.databases.some(({ init }) => init.length > 0))
+    await tryDrafts(draft, listener, { recorded: undefined, deadlineMs: 0 });
+  else await writeDraft(draft);
+  await draft.files.writeLearnt(mocksText(mocksIn(draft.files.earlier.machines)));
+  const loading = await loadScenario(draft.files.file, { set: settingsForTrial(draft.files) });
   if (!loading.ok) throw badScenarios(loading.problems);
-  if (earlier !== undefined) await write(earlier);
   return loading.loaded;
+}
+
+/** Values for `--set` that replace the workload, and keep a trial going when a request with a wrong guess crashes a program. */
+function settingsForTrial(files: ScenarioFiles): string[] {
+  const programs = Object.entries(machinesIn(files)).filter(([, entry]) => 'run' in entry);
+  return [
+    ...programs.flatMap(([name, { run, restart }]) => [
+      ...(isMap(Object(files.written.machines)[name]) ? [] : [`machines.${name}=${JSON.stringify({ run })}`]),
+      `machines.${name}.mayCrash=true`,
+      ...(restart === undefined ? [] : [`machines.${name}.restart=100ms`]),
+    ]),
+    `workload={ model: self, requests: { home: 'GET http://${programs[0]![0]}/' } }`,
+    'limits.events=1000000000',
+  ];
 }
 
 /** @throws WorkerError */
 async function tryDraft(
-  project: ServiceProject,
-  edits: UserEdits,
-  shared: Pick<TrialJob, 'recorded' | 'deadlineMs' | 'channel'>,
-): Promise<TriedDraft<TrialResult>> {
-  await writeDraft({ project, edits });
-  const loading = await loadScenario(defaultScenario, { set: forTrial });
-  if (!loading.ok) return { project, problems: loading.problems };
+  draft: ServiceDraft,
+  shared: SharedJob,
+): Promise<Omit<TriedDraft<TrialResult>, 'project'>> {
+  const { files, written, earlier } = draft;
+  await writeDraft(draft);
+  // The owner may have changed a part of a learnt mock, which then needs the rest.
+  const adopted = mocksIn(files.earlier.machines).filter(
+    ({ name }) => name in Object(files.written.machines),
+  );
+  await files.writeLearnt(mocksText(adopted));
+  const set = settingsForTrial(files);
+  const loading = await loadScenario(files.file, { set });
+  if (!loading.ok) return { problems: loading.problems };
   const given = {
-    ...shared,
-    file: defaultScenario,
-    set: forTrial,
-    signIn: writtenSignIn(edits),
-    written: Object.values(writtenFlows(edits)).flat(),
+    ...{ ...shared, set, file: files.file, target: written.target },
+    signIn: writtenSignIn(written, earlier),
+    written: Object.values(flowsIn(written)).flat(),
+    earlier: { steps: Object.values(flowsIn(earlier)).flat(), pools: earlier.variables ?? {} },
     passwords: passwordsInProject(),
   };
   let knowledge = noKnowledge();
   const trial = await tryWithMocks(
     Object.keys(loading.loaded.scenario.machines),
-    async (mocks, knownHosts): Promise<TrialResult> => {
-      await write(edits.applyTo(scenarioText(project, { mocks }), true));
-      const job: TrialJob = { ...given, knowledge, knownHosts };
-      const result = await tryInWorker(job);
+    adopted,
+    async (mocks, knownHosts) => {
+      await files.writeLearnt(mocksText(mocks));
+      const result = await tryInWorker({ ...given, knowledge, knownHosts });
       knowledge = result.knowledge ?? knowledge;
       return result;
     },
   );
-  return { project, problems: [], trial };
+  return { problems: [], trial };
 }
 
 /** If a request makes the service hang, its worker is lost, and another one begins without that route. */
@@ -246,25 +257,3 @@ async function tryInWorker(job: TrialJob): Promise<TrialResult> {
   obstacles.set(route, { kind: 'error', detail: watched.reason });
   return tryInWorker(job);
 }
-
-/** @param work gets the name of a `BroadcastChannel` for lines of progress */
-async function withProgress<T>(
-  listener: LearningListener,
-  work: (channel: string) => Promise<T>,
-): Promise<T> {
-  const channel = new BroadcastChannel('skerry init');
-  const progress = listener.trying();
-  channel.onmessage = (event) => progress.show((event as MessageEvent).data.line);
-  progress.show('preparing the databases');
-  try {
-    return await work(channel.name);
-  } finally {
-    channel.close();
-    progress.stop();
-  }
-}
-
-const write = (text: string): Promise<void> =>
-  writeFile(defaultScenario, text).catch((error) => {
-    throw new UsageError(`${defaultScenario} could not be written: ${fileTrouble(error)}`);
-  });

@@ -2,19 +2,19 @@
 
 import { unguarded } from '../guards/guards.ts';
 import { runGuarded } from '../harness/guarded.ts';
-import type { FullStep } from '../http/requests/notation.ts';
+import type { FullStep, RequestSettings } from '../http/requests/notation.ts';
 import type { Heartbeat } from '../kernel/heartbeat.ts';
 import type { Loaded } from '../load/load.ts';
 import { type DraftMock, needsMock, type OutsideCalls, watchOutsideCalls } from '../project/draft/mocks.ts';
 import type { StartResult } from '../project/draft/tried.ts';
-import { programName } from '../project/reading/project.ts';
 import type { Driver } from '../run/driver.ts';
 import { bodyDriver } from '../run/drivers/test-body/body-driver.ts';
 import type { TestWorld } from '../run/drivers/test-body/test-world.ts';
 import { healthOf } from '../run/judging/unhealthy.ts';
 import { faultFreeScenario } from '../scenario/fault-free.ts';
+import { entryNamedBy } from '../scenario/hosts.ts';
 import { postgresPrimaries } from '../scenario/invariants.ts';
-import { entriesOf, type ProgramSpec } from '../scenario/machines/spec.ts';
+import { entriesOf, type Machines, type ProgramSpec } from '../scenario/machines/spec.ts';
 import type { Machine } from '../world/machines/machine.ts';
 import type { ServiceKnowledge, SignIn } from './knowledge.ts';
 import { Learner } from './learner.ts';
@@ -29,7 +29,10 @@ import { RequestSender } from './sender.ts';
 import { SessionGate } from './sign-in/gate.ts';
 import type { ProjectPasswords } from './sign-in/seeded-accounts.ts';
 import { SignInSearch } from './sign-in/sign-in.ts';
+
 export interface TrialPlan {
+  /** The URL to which the owner's scenario sends its requests. */
+  readonly target: string | undefined;
   /** What earlier trials of the same draft have learnt. */
   readonly knowledge: ServiceKnowledge;
   readonly recorded: ServiceRecording | undefined;
@@ -37,6 +40,11 @@ export interface TrialPlan {
   readonly signIn: SignIn;
   /** The requests that the user has added or changed. */
   readonly written: readonly FullStep[];
+  /** The requests that were learnt before, and their variables. They are tried if the search finds nothing. */
+  readonly earlier: {
+    readonly steps: readonly FullStep[];
+    readonly pools: NonNullable<RequestSettings['variables']>;
+  };
   readonly passwords: ProjectPasswords;
   /** A call to an outside host that is not among these ends the trial, so that it can get a mock. */
   readonly knownHosts: readonly string[] | undefined;
@@ -135,15 +143,21 @@ export class ServiceTrial {
 
   async #runOnce(stage: keyof typeof keysOf): Promise<TrialResult> {
     const { scenario, catalogue } = this.#loaded;
-    const { knowledge } = this.#plan;
-    const { env } = scenario.machines[programName] as ProgramSpec;
+    const { knowledge, target = '' } = this.#plan;
+    const envOf = ({ entry }: Machine) => (scenario.machines[entry] as ProgramSpec).env;
     // A run may start again, so these variables belong to its last attempt.
-    let current: { machine: Machine; watcher: ReadWatcher; finder: RouteFinder } | undefined;
+    let current:
+      | { machine: Machine; candidates: Machine[]; watcher: ReadWatcher; finder: RouteFinder }
+      | undefined;
     let found: { port?: number; tables?: number; isThrottled?: boolean } = {};
     const body = async (world: TestWorld) => {
-      const { machine, watcher, finder } = current!;
-      const port = await awaitPort(world, machine, Number(env.PORT));
-      if (port === undefined) return;
+      const { candidates, watcher, finder } = current!;
+      const machine = await awaitListener(world, candidates);
+      if (machine === undefined) return;
+      current!.machine = machine;
+      const [env, ports] = [envOf(machine), portsOf(machine)];
+      const named = [URL.canParse(target) && new URL(target).port, env.PORT].map(Number);
+      const port = named.find((wanted) => ports.includes(wanted)) ?? ports[0]!;
       found.port = port;
       const [postgres] = postgresPrimaries(scenario.machines);
       const columns =
@@ -186,10 +200,11 @@ export class ServiceTrial {
     const driver: Driver = {
       ...usual,
       start: (run) => {
-        const machine = run.world.serverMachines.find(({ id }) =>
-          [programName, `${programName}1`].includes(id),
-        )!;
-        current = { machine, watcher: new ReadWatcher(machine.id), finder: new RouteFinder() };
+        const candidates = programsBehind(target, scenario.machines).map(
+          (name) => run.world.serverMachines.find(({ entry }) => entry === name)!,
+        );
+        const watcher = new ReadWatcher(candidates.map(({ id }) => id));
+        current = { machine: candidates[0]!, candidates, watcher, finder: new RouteFinder() };
         [found, this.#route, this.#interruption] = [{}, undefined, undefined];
         if (stage === 'learning')
           run.world.programs.inspectors.push(current.watcher, current.finder, {
@@ -218,6 +233,7 @@ export class ServiceTrial {
     return {
       ...found,
       ...(current && {
+        entry: current.machine.entry,
         health: healthOf(current.machine, violations),
         unset: [...current.machine.unsetVariables.keys()],
       }),
@@ -278,13 +294,25 @@ export class ServiceTrial {
   }
 }
 
-async function awaitPort(world: TestWorld, machine: Machine, preferred: number) {
-  const isSettled = () => machine.listened.length > 0 || machine.output.exitStatus !== undefined;
+/** The entries that may be the service: the program that the target names, also through a balancer, or else all programs. */
+function programsBehind(target: string, machines: Machines): string[] {
+  const name = URL.canParse(target) ? entryNamedBy(new URL(target).hostname) : '';
+  const spec = machines[name];
+  if (spec?.kind === 'balancer') return programsBehind(String(spec.balancer), machines);
+  return spec?.kind === 'program' ? [name] : entriesOf(machines, 'program').map(([other]) => other);
+}
+
+const portsOf = ({ listened }: Machine): number[] =>
+  listened.flatMap(({ port, address }) => (address === undefined ? [port] : []));
+
+/** The first of these machines that others can reach, and that does not keep restarting. */
+async function awaitListener(world: TestWorld, candidates: readonly Machine[]): Promise<Machine | undefined> {
+  const isSettled = () =>
+    candidates.some(({ listened }) => listened.length > 0) ||
+    candidates.every(({ output }) => output.exitStatus !== undefined);
   await world.until(isSettled, { within: startMs }).catch(() => {});
-  if (machine.listened.length === 0) return undefined;
-  const { boots } = machine;
+  if (candidates.every(({ listened }) => listened.length === 0)) return undefined;
+  const boots = candidates.map((machine) => machine.boots);
   await world.sleep(settleMs);
-  if (machine.boots > boots + 1) return undefined;
-  const ports = machine.listened.flatMap(({ port, address }) => (address === undefined ? [port] : []));
-  return ports.find((port) => port === preferred) ?? ports[0];
+  return candidates.find((machine, at) => portsOf(machine).length > 0 && machine.boots <= boots[at]! + 1);
 }

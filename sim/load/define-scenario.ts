@@ -19,7 +19,7 @@ type Patch<T> = T extends readonly unknown[]
     : T;
 
 /** A scenario that uses `extends` to inherit from another scenario and lists only its changes. */
-export type ScenarioExtension = Patch<Omit<ScenarioFile, 'extends'>> & { extends: string };
+export type ScenarioExtension = Patch<Omit<ScenarioFile, 'extends'>> & { extends: string | string[] };
 
 /**
  * Provides type checking for a scenario in a `*.scenario.ts` module. It returns the scenario unchanged, and skerry validates the

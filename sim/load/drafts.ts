@@ -6,7 +6,7 @@ import { fileProblem, near } from '../modules/module-error.ts';
 import { loadModule } from '../modules/modules.ts';
 import { relativePath } from '../paths.ts';
 import { nearest } from '../scenario/nearest.ts';
-import { baseOf, extend } from '../scenario/notation/extends.ts';
+import { basesOf, extend } from '../scenario/notation/extends.ts';
 import { type Draft, isMap, readValue, Source } from '../scenario/notation/source.ts';
 import { readYaml } from '../scenario/notation/yaml.ts';
 import type { ProblemDetails } from '../scenario/problem.ts';
@@ -34,8 +34,18 @@ export async function readDraft(file: string, extending: readonly string[] = [])
  * @param chain the real paths of its file and of those that extend it
  */
 export async function withBases(draft: Draft, folder: string, chain: readonly string[] = []): Promise<Draft> {
-  const name = baseOf(draft);
-  if (name === undefined) return draft;
+  let result = draft;
+  for (const name of basesOf(draft).reverse()) result = await withBase(result, name, folder, chain);
+  return result;
+}
+
+/** Puts one base below a draft. */
+export async function withBase(
+  draft: Draft,
+  name: string,
+  folder: string,
+  chain: readonly string[] = [],
+): Promise<Draft> {
   const failed = (problems: Draft['problems']): Draft => ({
     source: new Source(draft.source.file),
     problems: [...draft.problems, ...problems],

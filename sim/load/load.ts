@@ -3,7 +3,6 @@
 import { existsSync } from 'node:fs';
 import { basename, dirname, isAbsolute, join, resolve } from 'node:path';
 import { type Failure, FailureFileError, readFailure } from '../findings/failure-file.ts';
-import { expandOpenApi } from '../http/openapi/expand.ts';
 import {
   asRegression,
   type Catalogue,
@@ -14,7 +13,7 @@ import {
   programsOf,
   type Scenario,
 } from '../index.ts';
-import { EntryError, fileProblem, ModuleError } from '../modules/module-error.ts';
+import { EntryError, ModuleError } from '../modules/module-error.ts';
 import { relativePath } from '../paths.ts';
 import { ownProgramHash, sha256 } from '../program-hash.ts';
 import { choosesEngine, withEngineOverride } from '../project/engine-override.ts';
@@ -96,7 +95,6 @@ export async function loadScenario(
   try {
     if (/\.json$/i.test(file)) return await loadFailureAsScenario(file, given);
     const draft = await readDraft(file);
-    await expandOpenApi(draft, dirname(file), fileProblem);
     const { catalogue } = await loadCatalogue({});
     const set = withEngineOverride(given, programsOf(draft, catalogue, given).machines);
     const resolved = await loadCatalogue(programsOf(draft, catalogue, set), {

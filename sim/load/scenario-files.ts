@@ -21,6 +21,13 @@ export interface FoundScenarios {
 /** What `skerry init` writes for a service, and what is meant if no scenario is named. */
 export const defaultScenario = 'skerry.yaml';
 
+/** The file in which `skerry init` keeps what it has learnt for a scenario: `skerry.learnt.yaml`. */
+export const learntFileOf = (scenario: string): string => scenario.replace(/(\.ya?ml)?$/, '.learnt.yaml');
+
+/** These YAML files accompany scenarios. */
+const isCompanion = (path: string): boolean =>
+  basename(path) === baselineName || path.endsWith(learntFileOf(''));
+
 const inFolder = /(\.ya?ml|\.scenario\.[cm]?[jt]s)$/;
 const byName = /\.(ya?ml|[cm]?[jt]s|json)$/;
 const kinds = 'scenarios end in .yaml, .yml or .scenario.ts, failure files in .json';
@@ -33,8 +40,8 @@ export async function findScenarios(paths: readonly string[]): Promise<FoundScen
   const files = new Set<string>();
   const problems: Problem[] = [];
   const missing: string[] = [];
-  // A pattern such as *.yaml also matches the baseline.
-  for (const path of paths.filter((given) => basename(given) !== baselineName)) {
+  // A pattern such as *.yaml also matches the baseline and the learnt requests.
+  for (const path of paths.filter((given) => !isCompanion(given))) {
     const name = withSlashes(normalize(path)).replace(/(.)[/\\]$/, '$1');
     const found = await stat(path).catch((error: NodeJS.ErrnoException) => error);
     if (found instanceof Error) {
@@ -66,7 +73,7 @@ async function walk(folder: string, problems: Problem[]): Promise<string[]> {
   });
   entries.sort((a, b) => (a.name < b.name ? -1 : 1));
   const files: string[] = [];
-  for (const entry of entries.filter(({ name }) => name !== baselineName)) {
+  for (const entry of entries.filter(({ name }) => !isCompanion(name))) {
     const path = joinPath(folder, entry.name);
     if (entry.isDirectory()) {
       const isLeftOut = entry.name === 'node_modules' || entry.name.startsWith('.');

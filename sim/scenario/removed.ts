@@ -13,6 +13,7 @@ const replacements: ReadonlyMap<string, string> = new Map([
   ['--reporter mermaid', '--reporter markdown, which includes the diagram'],
   ['--reporter shiviz', '--reporter html, whose page has the same diagram'],
   ['restart.rounds', '"cycles"'],
+  ['workload.openapi', 'skerry init, which reads the document and tries each request'],
 ]);
 
 /** A hint for someone who has written something that was removed. Undefined for anything else. */

@@ -3,7 +3,6 @@
 import { resolve } from 'node:path';
 import type { HostId } from '../../protocols/host.ts';
 import { printableLines } from '../../reports/index.ts';
-import { expandOpenApi } from '../http/openapi/expand.ts';
 import {
   type Check,
   type Model,
@@ -20,7 +19,7 @@ import { loadCatalogue, type Resolved } from '../load/catalogue.ts';
 import type { ScenarioExtension } from '../load/define-scenario.ts';
 import { withBases } from '../load/drafts.ts';
 import { createLoaded, type Loaded, loadScenario } from '../load/load.ts';
-import { fileProblem, ModuleError } from '../modules/module-error.ts';
+import { ModuleError } from '../modules/module-error.ts';
 import { withEngineOverride } from '../project/engine-override.ts';
 import { withEntries } from '../scenario/catalogue/catalogue.ts';
 import { readValue } from '../scenario/notation/source.ts';
@@ -122,7 +121,7 @@ export async function loadInput(given: string | ScenarioValue, options: InputOpt
   }
   const { protocol, ...rest } = given;
   const called = typeof protocol === 'object' ? protocol.name : protocol;
-  const subject = called ?? given.extends ?? Object.keys(given.machines ?? {}).join(' and ');
+  const subject = called ?? given.extends?.toString() ?? Object.keys(given.machines ?? {}).join(' and ');
   const values = Array.isArray(given.checks) ? given.checks.filter(isCheck) : [];
   const value = {
     name: `a test of ${subject}`,
@@ -136,9 +135,6 @@ export async function loadInput(given: string | ScenarioValue, options: InputOpt
   const checks = [...new Set([...(options.checks ?? []), ...values])];
   const isOwn = typeof protocol === 'object' || workloads.length + checks.length + models.length > 0;
   const draft = await withBases(readValue(value, name), '.');
-  await expandOpenApi(draft, '.', fileProblem).catch((error) => {
-    throw error instanceof ModuleError ? new ScenarioError(error.problems) : error;
-  });
   const isolated = typeof protocol === 'object' ? await withOwnVariables(protocol) : undefined;
   const sharing = typeof protocol === 'object' && isolated === undefined && { sharesVariables: protocol };
   const { catalogue } = await loadCatalogue({});

@@ -81,11 +81,11 @@ describe('skerry init', slow, () => {
     expect(parse(scenario()).machines.app.env).toMatchObject({ BASE: '4000', MODE: 'x' });
     expect(parse(scenario()).machines.app.args).toEqual(['--fast']);
     expect(await skerry('run', '--dry-run')).toMatchObject({ code: 0, error: '' });
-    write('plain/skerry.yaml', 'schema: 1');
-    expect(await skerry('init')).toMatchObject({
-      code: 64,
-      error: expect.stringContaining('already exists'),
-    });
+    // These machines have worked, so they stay.
+    const before = scenario();
+    write('plain/.env.example', 'BASE=6000');
+    expect(await skerry('init')).toMatchObject({ code: 0 });
+    expect(scenario()).toBe(before);
   });
 
   if (isRelease)
@@ -113,7 +113,9 @@ describe('skerry init', slow, () => {
         const { out, error } = await skerry('init');
         expect(out, error).toContain('? store: Postgres has no tables after knex migrate:latest');
         expect(out).toContain('POST /thumbnails → it needs the command convert');
-        expect(readFileSync(path('api/skerry.yaml'), 'utf8')).toContain("authorization: 'JWT {token}'");
+        expect(readFileSync(path('api/skerry.learnt.yaml'), 'utf8')).toContain(
+          "authorization: 'JWT {token}'",
+        );
         expect(out).toContain('Next: skerry run api/skerry.yaml --bail');
         expect(readFileSync(path('api/skerry.yaml'), 'utf8')).toContain('- knex migrate:latest');
       },

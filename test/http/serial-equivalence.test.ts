@@ -8,9 +8,7 @@ import { projectOf } from '../process/projects.ts';
 import { releaseTest, sample } from '../release.ts';
 
 const path = (name: string) => fileURLToPath(new URL(name, import.meta.url));
-const [shop, visitor, generated] = ['shop', 'visitor', 'generated'].map((name) =>
-  path(`fixtures/${name}.yaml`),
-) as [string, string, string];
+const [shop, visitor] = ['shop', 'visitor'].map((name) => path(`fixtures/${name}.yaml`)) as [string, string];
 
 const withBugs = (base: string, bugs: string, workload: object = {}) =>
   ({ extends: base, machines: { shop: { env: { BUGS: bugs } } }, workload }) as ScenarioValue;
@@ -126,16 +124,9 @@ describe('a service with logins, sequences that skip, tokens and reads of two st
   });
 });
 
-describe.each(
-  sample([
-    ['a function', visitor],
-    ['an OpenAPI document', generated],
-  ]),
-)('the requests of %s', (_, base) => {
-  test('pass if the service is correct, and find its race otherwise', async () => {
-    expect(await verdictOf(withBugs(base, ''), 3)).toBe('passed');
-    expect((await found(withBugs(base, 'unlocked'))).rows).not.toEqual([]);
-  });
+test('the requests of a function pass if the service is correct, and find its race otherwise', async () => {
+  expect(await verdictOf(withBugs(visitor, ''), 3)).toBe('passed');
+  expect((await found(withBugs(visitor, 'unlocked'))).rows).not.toEqual([]);
 });
 
 describe('a transfer between two accounts in a store', () => {

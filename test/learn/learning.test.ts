@@ -4,7 +4,6 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import type { ServiceProbe } from '../../sim/learn/requests/reaction.ts';
-import { UserEdits } from '../../sim/learn/scenario/edits.ts';
 import { seededAccounts } from '../../sim/learn/sign-in/seeded-accounts.ts';
 import { workplace } from '../cli/skerry.ts';
 import { hasPackages, inPackages, withoutPackages } from '../packages/installed.ts';
@@ -22,12 +21,12 @@ function service(name: string, routes: string, files: Readonly<Record<string, st
   const all = { 'package.json': '{ "type": "module" }', 'server.js': serverOf(routes), ...files };
   for (const [file, text] of Object.entries(all)) write(join(name, file), text);
   symlinkSync(inPackages('node_modules'), join(folder, name, 'node_modules'), 'dir');
-  const text = () => readFileSync(join(folder, name, 'skerry.yaml'), 'utf8');
+  const text = (file = 'skerry.yaml') => readFileSync(join(folder, name, file), 'utf8');
   return {
     text,
     async init(...words: string[]) {
       const ended = await start(['init', ...words], { NODE_DEBUG: 'skerry' }, name).ended;
-      return { ...ended, workload: parse(text()).workload };
+      return { ...ended, workload: parse(text('skerry.learnt.yaml')).workload };
     },
     run: () => start(['run', '--seeds', '1', '--set', 'workload.rounds=1', '--jobs', '1'], {}, name).ended,
   };
@@ -229,7 +228,7 @@ describe.skipIf(!hasPackages)(`skerry init (${withoutPackages})`, { timeout: 240
       const { init, run, text } = service('door', routes);
       expect(await init()).toMatchObject({ code: 2, out: expect.stringMatching(/^✗ could not sign in/) });
       const login = `  setup: [{ request: POST /door, json: { word: friend }, capture: { pass: $.pass } }] # mine\n  headers: { authorization: '{pass}' }\n`;
-      write('door/skerry.yaml', text().replace('  requests:', `${login}$&`));
+      write('door/skerry.yaml', `${text()}workload:\n${login}`);
       write('door/server.js', serverOf(`${routes} app.post('/new', (_, res) => res.sendStatus(500));`));
       const { code, out, workload } = await init();
       expect(code, out).toBe(0);
@@ -298,35 +297,4 @@ test('a password from .env is not used, even if the service prints it', () => {
     seededAccounts(probe, { mentioned: [], secrets }).map(({ password }) => password);
   expect(tried([])).toContain('hunter22');
   expect(tried(['hunter22'])).not.toContain('hunter22');
-});
-
-test('only what the user has added, changed or deleted survives another skerry init', () => {
-  const generated = (env: string, requests: string) =>
-    `machines:\n  app:\n    env: { ${env} }\nworkload:\n  requests: { ${requests} }\n`;
-  const first = new UserEdits('').applyTo(generated('A: 1, B: 1', 'old: 1, unwanted: 1, kept: 1'), false);
-  let text = `${first.replace('A: 1', 'A: mine').replace('unwanted: 1', 'added: 1')}nemesis: {} # why not\n`;
-  for (const isDraft of [true, false, true, false])
-    text = new UserEdits(text).applyTo(
-      generated('A: 2, B: 2', isDraft ? 'home: 1' : 'unwanted: 2, kept: 2, new: 2'),
-      isDraft,
-    );
-  expect(parse(text)).toEqual({
-    machines: { app: { env: { A: 'mine', B: 2 } } },
-    workload: { requests: { kept: 2, new: 2, added: 1 } },
-    nemesis: {},
-  });
-  expect(text).toContain('# why not');
-});
-
-test('a request that the user has changed keeps the variable that skerry init has made for it', () => {
-  const generated = (workload: string) => `workload:\n${workload}`;
-  const first = new UserEdits('').applyTo(
-    generated("  variables: { theme: [a, b], size: [1, 2] }\n  requests: { set: 'PUT /{theme}' }\n"),
-    false,
-  );
-  const text = new UserEdits(first.replace('PUT', 'PATCH')).applyTo(
-    generated('  requests: { show: GET / }\n'),
-    false,
-  );
-  expect(parse(text).workload.variables).toEqual({ theme: ['a', 'b'] });
 });

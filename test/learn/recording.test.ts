@@ -104,8 +104,8 @@ test('the requests of a HAR file become a workload', async () => {
   ];
   write('har/session.har', JSON.stringify({ log: { entries } }));
   expect(await project('har')('session.har').ended).toMatchObject({ code: 0 });
-  expect(read('har/skerry.yaml')).toMatch(/PUT \/notes\/\{\w+\}/);
-  expect(read('har/skerry.yaml')).not.toMatch(/Grace|4711/);
+  expect(read('har/skerry.learnt.yaml')).toMatch(/PUT \/notes\/\{\w+\}/);
+  expect(read('har/skerry.learnt.yaml')).not.toMatch(/Grace|4711/);
 });
 
 test('a command that cannot be isolated is not run', async () => {
@@ -151,7 +151,7 @@ describe.skipIf(!canIsolate || !hasServers || !hasPackages)(
       const ended = await record(`${attacks} && redis-cli -h cache ping && node --test`).ended;
       expect([redis('get', 'precious'), ...files.map(read)]).toEqual(['data', 'data', 'data']);
       expect(ended.code, ended.error + ended.out).toBe(0);
-      expect(read('tests/skerry.yaml')).toContain('POST /notes');
+      expect(read('tests/skerry.learnt.yaml')).toContain('POST /notes');
     });
 
     test('serves a browser until Ctrl-C', async () => {
@@ -167,7 +167,7 @@ describe.skipIf(!canIsolate || !hasServers || !hasPackages)(
       await fetch(`${url}/notes`);
       child.kill('SIGINT');
       expect(await ended).toMatchObject({ code: 0 });
-      expect(read('development/skerry.yaml')).toContain('POST /notes');
+      expect(read('development/skerry.learnt.yaml')).toContain('POST /notes');
     });
   },
 );

@@ -2,7 +2,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { posix, win32 } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { UserEdits } from '../../sim/learn/scenario/edits.ts';
 import { isInPackage, relativePath, withSlashes } from '../../sim/paths.ts';
 import { derive, NodeLibrary } from '../../sim/process/node-library.ts';
 import { linuxPart } from '../../sim/process/system/linux.ts';
@@ -61,11 +60,4 @@ test("the copies of Node's modules see Linux", () => {
     .add(linuxPart({ cwd: () => '/app' }));
   expect(library.require('internal/util').isWindows).toBe(false);
   expect(library.require('internal/url').pathToFileURL('a').href).toBe('file:///app/a');
-});
-
-test('line endings that git has changed are not edits', () => {
-  const text = new UserEdits('').applyTo('# first\n# second\nname: a # why\nschema: 1\n', false);
-  const edits = new UserEdits(text.replaceAll('\n', '\r\n'));
-  expect(edits.at()).toEqual([]);
-  expect(edits.applyTo('# first\n# second\nname: a # why\nschema: 1\n', false)).toBe(text);
 });

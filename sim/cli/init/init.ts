@@ -1,5 +1,5 @@
 /** `skerry init`: writes a scenario for an existing service, or the files to start a new protocol with. */
-import { realpathSync } from 'node:fs';
+import { existsSync, realpathSync } from 'node:fs';
 import { mkdir, stat, writeFile } from 'node:fs/promises';
 import { basename, dirname, resolve, sep } from 'node:path';
 import { defaultScenario } from '../../load/scenario-files.ts';
@@ -26,7 +26,7 @@ const budgetDefault = '3m';
 
 export const init: Command = {
   name: 'init',
-  takes: '[program|name]',
+  takes: '[scenario|program|name]',
   options: {
     budget: {
       value: 'TIME',
@@ -41,12 +41,14 @@ export const init: Command = {
   },
   examples: [
     ['skerry init', `${defaultScenario} for the service that npm start runs; without one, a new protocol`],
+    ['skerry init api.yaml', 'learns the requests for the machines in this scenario'],
     ['skerry init src/server.ts', `${defaultScenario} for the service in this file`],
     ['skerry init "npm run api"', `${defaultScenario} for the service that this command starts`],
     ['skerry init stores/ledger', 'a new protocol: ledger.yaml, ledger.ts and ledger.test.ts in stores'],
   ],
   details: `For a service, it reads package.json, the code, the Compose file, .env.example and migrations, but copies nothing from .env. \
-It then runs the service in a simulation, signs in, and finds a request that works for each route. Run it again to add new routes: your edits are kept.`,
+It then runs the service in a simulation, signs in, and finds out what each route can do. The requests go into a file of their own, which the scenario extends. \
+Run it again whenever the service changes: it never changes machines that you have written or that have worked.`,
   run: initCommand,
 };
 
@@ -56,6 +58,27 @@ async function initCommand(given: ParsedArgs, { terminal }: CommandContext): Pro
   const source = given.text('record');
   // Finding the service may change the working directory.
   const record = source?.endsWith('.har') ? resolve(source) : source;
+  const budgetMs = milliseconds('budget', given.text('budget') ?? budgetDefault)!;
+  const learn = async (folder: string, file: string, findStart: () => NodeCommand) => {
+    const { initService } = await import('./service.ts');
+    return initService({ folder, file, findStart }, terminal, { budgetMs, record });
+  };
+  if (path === undefined ? existsSync(defaultScenario) : /\.ya?ml$/.test(path)) {
+    const [folder, file] = [dirname(path ?? '.'), basename(path ?? defaultScenario)];
+    if (!existsSync(folder)) throw new UsageError(`the folder ${folder} does not exist`);
+    if (folder !== '.') process.chdir(folder);
+    return learn(folder, file, () => {
+      const start = startProgram();
+      if (start !== undefined && !(start instanceof UsageError)) return start;
+      throw (
+        start ??
+        new UsageError(
+          `${file} has no machines, and no service was found`,
+          'Specify its entry file: skerry init src/main.ts',
+        )
+      );
+    });
+  }
   const service = path === undefined ? findService() : { program: programAt(path), folder: '.' };
   if (service.program === undefined && record !== undefined)
     throw new UsageError(
@@ -63,9 +86,7 @@ async function initCommand(given: ParsedArgs, { terminal }: CommandContext): Pro
       'Specify its entry file: skerry init src/main.ts',
     );
   if (service.program === undefined) return initProtocol(path ?? nameDefault, terminal);
-  const { initService } = await import('./service.ts');
-  const budgetMs = milliseconds('budget', given.text('budget') ?? budgetDefault)!;
-  return initService(service.program, service.folder, terminal, { budgetMs, record });
+  return learn(service.folder, defaultScenario, () => service.program!);
 }
 
 /**

@@ -1,5 +1,4 @@
 /** `skerry init` for an existing service: shows how learning goes, and says what to do next. */
-import { existsSync } from 'node:fs';
 import { engineLimit } from '../../../reports/words/engines.ts';
 import { shippedPath } from '../../installation.ts';
 import { isWrite } from '../../learn/requests/names.ts';
@@ -28,30 +27,28 @@ import { summaryOf } from './summary.ts';
 const progressMs = 20_000;
 
 /**
- * @param folder the working directory, as the user would name it
- * @throws UsageError the project cannot be read, it has a scenario of its own, or the draft of its scenario cannot be loaded
+ * @param place `folder` is the working directory, as the user would name it, and `file` the scenario in it
+ * @throws UsageError the project cannot be read, or its scenario cannot be loaded
  */
 export async function initService(
-  start: NodeCommand,
-  folder: string,
+  place: { readonly folder: string; readonly file: string; readonly findStart: () => NodeCommand },
   terminal: Terminal,
   options: LearningOptions,
 ): Promise<ExitCode> {
   const { palette, print } = terminal;
-  const file = joinPath(folder, defaultScenario);
-  const run = folder === '.' ? 'skerry run' : `skerry run ${shellWord(file)}`;
-  const draft = await readService(start, file, options);
-  const embedded = embeddedIn(draft.project);
+  const { folder } = place;
+  const draft = await readService(place.file, place.findStart);
+  const [file, learntFile] = [joinPath(folder, place.file), joinPath(folder, draft.files.learntFile)];
+  const argument = file === defaultScenario ? '' : ` ${shellWord(file)}`;
+  const embedded = draft.project ? embeddedIn(draft.project) : [];
   explainEngines(embedded, terminal);
   const commands = commandsToInstall(
     embedded.map(({ service }) => service),
     process.cwd(),
   );
   if (commands.length > 0) {
-    if (!existsSync(defaultScenario)) {
-      await writeDraft(draft);
-      print(`Wrote a draft of ${file}, without requests.`);
-    }
+    await writeDraft(draft);
+    print(`Wrote a draft of ${file}, without requests.`);
     print(
       `Install the embedded engines${folder === '.' ? '' : ` in ${folder}`}, and then run skerry init again:`,
     );
@@ -66,20 +63,25 @@ export async function initService(
   const { trial, coverage, workload, isLate } = learnt;
   for (const line of summaryOf(learnt, terminal)) print(line);
   print('');
-  const loading = await loadScenario(defaultScenario);
-  if (!loading.ok) throw badScenarios(loading.problems);
   if (workload === 'unchanged') {
-    print(`The requests in ${file} were not changed.`);
+    print(`The requests in ${learntFile} were not changed.`);
     return exitCodes.inconclusive;
   }
+  const wrote = `Wrote ${draft.project ? `${file} and ` : ''}${learntFile}`;
   if (workload === 'ready') {
-    print(`Wrote ${file}. Next: ${palette.command(`${run} --bail`)}`);
+    const loading = await loadScenario(place.file);
+    if (!loading.ok) throw badScenarios(loading.problems);
+    print(`${wrote}. Next: ${palette.command(`skerry run${argument} --bail`)}`);
     return exitCodes.ok;
   }
   const next =
-    trial.port === undefined ? 'Correct its machines' : isLate ? 'Raise --budget' : 'Add what is missing';
+    trial.port === undefined
+      ? `Correct the machines in ${file}`
+      : isLate
+        ? 'Raise --budget'
+        : `Add what is missing to ${file}`;
   print(
-    `Wrote ${file}, but no write works yet${coverage.working.some(isWrite) ? ' that is worth testing' : ''}. ${next}, then: ${palette.command('skerry init')}`,
+    `${wrote}, but no write works yet${coverage.working.some(isWrite) ? ' that is worth testing' : ''}. ${next}, then: ${palette.command(`skerry init${argument}`)}`,
   );
   return trial.unsupported ? exitCodes.unsupported : exitCodes.inconclusive;
 }

@@ -11,7 +11,6 @@ import { titleOf } from '../../learn/routes/route.ts';
 import type { LearntService } from '../../learn/service.ts';
 import type { TrialResult } from '../../learn/trial.ts';
 import { mockText } from '../../project/draft/mocks.ts';
-import { programName } from '../../project/reading/project.ts';
 import { isFile, workerScript } from '../../project/reading/scripts.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 
@@ -20,14 +19,16 @@ const examplesMax = 8;
 const columnsDefault = 200;
 
 export function summaryOf(summary: LearntService, { palette, columns = columnsDefault }: Terminal): string[] {
-  const { project, trial, coverage, notes, machines, edits } = summary;
-  const { knowledge } = trial;
+  const { project, trial, coverage, notes, machines } = summary;
+  const { knowledge, entry = Object.keys(machines).find((name) => machines[name]!.run)! } = trial;
   const [good, doubt] = [palette.good('✓'), palette.doubt('?')];
   const cut = (line: string) => (line.length > columns ? `${line.slice(0, columns - 1)}…` : line);
   const trouble = troubleOf(trial);
   const hasFailed = coverage.leftOut.some(({ kind }) => kind === 'error');
   const unset =
-    trouble || hasFailed ? project.unset.filter((name) => !(name in (machines[programName]!.env ?? {}))) : [];
+    trouble || hasFailed
+      ? (project?.unset ?? []).filter((name) => !(name in (machines[entry]!.env ?? {})))
+      : [];
   const worker =
     Object.values(machines).filter(({ run }) => run !== undefined).length === 1 && workerScript();
   const gaps = [
@@ -42,7 +43,7 @@ export function summaryOf(summary: LearntService, { palette, columns = columnsDe
           'without migrations, Prisma can generate the schema as SQL: npx prisma migrate diff --from-empty --to-schema prisma/schema.prisma --script --output schema.sql',
         ]
       : []),
-    ...project.otherImages.map((image) => `${image} from the Compose file is not simulated`),
+    ...(project?.otherImages ?? []).map((image) => `${image} from the Compose file is not simulated`),
     ...(trial.isThrottled
       ? ['the service\'s rate limit will reject many requests: raise it under "env"']
       : []),
@@ -53,11 +54,13 @@ export function summaryOf(summary: LearntService, { palette, columns = columnsDe
       at === 0 ? `${palette.bad('✗')} ${line}` : cut(line),
     ),
     ...notes.map((line) => (line.startsWith(' ') ? line : `${doubt} ${line}`)),
-    ...(edits > 0 ? [`${good} kept ${counted(edits, 'manual edit')}`] : []),
+    ...(project
+      ? []
+      : [palette.faint('- The machines are those of your scenario. For a new draft, delete that section.')]),
     ...Object.entries(machines).flatMap(
       ([name, machine]) => databaseLine(name, machine, trial, palette) ?? [],
     ),
-    `${trouble ? doubt : good} ${programName}: ${machines[programName]!.run} ${trouble ?? `listens on port ${trial.port}`}`,
+    `${trouble ? doubt : good} ${entry}: ${machines[entry]!.run} ${trouble ?? `listens on port ${trial.port}`}`,
     ...(trial.mocks ?? []).map((mock) => `${good} ${mockText(mock)}`),
     ...accountLines(knowledge?.signIn).map((line) => `${good} ${line}`),
     ...(knowledge ? routeLines(knowledge, coverage, palette, cut) : []),

@@ -61,7 +61,7 @@ function designIssues({ accepted = {}, isRead, path }: RequestTemplate, spec: Wo
 
 /** Keys that are missing, or that do not fit together. */
 function keyIssues(settings: RequestSettings, spec: WorkloadSpec): Issue[] {
-  const { requests = {}, run, observe, openapi } = settings;
+  const { requests = {}, run, observe } = settings;
   if (!isComparedSerially(spec)) {
     if (observe !== undefined) return [needsSelfModel('observe')];
     if (run !== undefined && spec.model !== undefined) return [needsSelfModel('run')];
@@ -77,10 +77,6 @@ function keyIssues(settings: RequestSettings, spec: WorkloadSpec): Issue[] {
         hint: 'write model: kv, or remove it',
       },
     ];
-  }
-  if (openapi !== undefined) {
-    const message = 'openapi can only be used in a scenario file or a test';
-    return [{ path: ['workload', 'openapi'], code: 'unsupported', message }];
   }
   const path = ['workload', 'requests'];
   const hasRequests = Object.keys(requests).length > 0;

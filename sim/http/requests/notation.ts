@@ -127,13 +127,6 @@ export const requestKeys = {
     .describe(
       'A module to use instead of `requests`, such as `./shopper.ts`. Its default export sends the requests with `fetch`.',
     ),
-  openapi: text(1_000)
-    .optional()
-    .describe(
-      'An OpenAPI document from which requests are generated. To override a generated request, add its `operationId` ' +
-        'to `requests`; to remove it, set that entry to `null`. Requires the packages @apidevtools/swagger-parser and ' +
-        'fast-check.',
-    ),
   target: z
     .url({ protocol: /^https?$/ })
     .optional()
@@ -171,6 +164,12 @@ export const requestKeys = {
     .record(z.string(), z.array(z.string()))
     .optional()
     .describe('Untested routes, grouped by reason. `skerry init` writes this list, and reports include it.'),
+  unsent: z
+    .record(z.string(), z.array(z.string()))
+    .optional()
+    .describe(
+      'For each route, the fields and headers that its handler reads but no request sends. `skerry init` writes this list, and reports include it.',
+    ),
 };
 
 type Fields = Readonly<Record<string, string | number | boolean>>;
@@ -205,8 +204,6 @@ export interface WrittenFlow extends StepOptions {
 export interface RequestSettings {
   readonly requests?: Readonly<Record<string, string | WrittenStep[] | WrittenFlow>>;
   readonly run?: string;
-  /** Loading a file replaces it by requests. */
-  readonly openapi?: string;
   readonly target?: string;
   readonly headers?: Fields;
   readonly variables?: Readonly<Record<string, unknown[] | { readonly min: number; readonly max: number }>>;
@@ -215,4 +212,5 @@ export interface RequestSettings {
   readonly refusals?: readonly number[];
   readonly observe?: readonly WrittenStep[];
   readonly leftOut?: Readonly<Record<string, readonly string[]>>;
+  readonly unsent?: Readonly<Record<string, readonly string[]>>;
 }

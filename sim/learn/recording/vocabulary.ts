@@ -1,9 +1,9 @@
 /** Decides which parts of a recording may be copied into a scenario: only words that already occur in the program's own code. */
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { flattened, type Schema } from '../../http/openapi/document.ts';
 import { relativePath } from '../../paths.ts';
 import { foldersBelow, textIn } from '../../project/commands/files.ts';
+import { flattened, type Schema } from '../routes/json-schema.ts';
 import { objectSchema } from '../routes/schemas.ts';
 
 const codeFile = /\.([cm]?[jt]sx?|prisma|graphql|gql)$/;

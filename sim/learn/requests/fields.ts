@@ -1,7 +1,8 @@
 /** The fields of a request that is being worked out, with the values that each has had. */
-import { flattened, type Schema } from '../../http/openapi/document.ts';
+
 import type { FullStep } from '../../http/requests/notation.ts';
 import { asText, escapeTemplate, variablesIn } from '../../http/template.ts';
+import { flattened, type Schema } from '../routes/json-schema.ts';
 import { shapeOf } from '../routes/paths.ts';
 import type { ServiceRoute } from '../routes/route.ts';
 import { isPassword, isRemoval, nounOf, routeSubject, routeWords, subjectOf } from './names.ts';

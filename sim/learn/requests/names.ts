@@ -1,6 +1,4 @@
 /** Guesses from the names of routes and fields. They only decide what is tried; the service decides what works. */
-import { resourceOf } from '../../http/openapi/sources.ts';
-
 import type { ServiceRoute } from '../routes/route.ts';
 
 /** `from account id` for `fromAccountId`. */
@@ -16,7 +14,13 @@ const nouns = new Map<string, string>();
 
 /** In the singular, in lower case and without separators: `lineitem` for `line_items`. */
 export function nounOf(name: string): string {
-  const noun = nouns.get(name) ?? resourceOf(wordsOf(name));
+  const noun =
+    nouns.get(name) ??
+    wordsOf(name)
+      .replaceAll(' ', '')
+      .replace(/ies$/, 'y')
+      .replace(/(ss|x|ch|sh)es$/, '$1')
+      .replace(/(?<!s)s$/, '');
   nouns.set(name, noun);
   return noun;
 }

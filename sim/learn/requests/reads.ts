@@ -28,7 +28,7 @@ const typeProbe =
 const optionsMax = 300;
 
 export class ReadWatcher implements ProgramInspector {
-  readonly #host: string;
+  readonly #hosts: readonly string[];
   readonly #originals = new WeakMap<object, object>();
   readonly #issues = new Set<Untyped>();
   #body: string | undefined;
@@ -39,13 +39,13 @@ export class ReadWatcher implements ProgramInspector {
   /** The errors that would have ended the program. Wrong guesses cause many, and starting again is slow. */
   readonly uncaught: string[] = [];
 
-  /** @param host the machine of the service */
-  constructor(host: string) {
-    this.#host = host;
+  /** @param hosts the machines that may run the service */
+  constructor(hosts: readonly string[]) {
+    this.#hosts = hosts;
   }
 
   started(thread: InspectedThread): void {
-    if (thread.host !== this.#host) return;
+    if (!this.#hosts.includes(thread.host)) return;
     let isAdapted = false;
     (thread.builtin('diagnostics_channel') as Untyped).subscribe(
       'http.server.request.start',

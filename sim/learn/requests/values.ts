@@ -1,7 +1,7 @@
 /** Values to try for a field that is not a reference. Strings vary with `{key}`; numbers are small, so that stock runs out. */
 import { sample, stringMatching } from 'fast-check';
-import type { Schema } from '../../http/openapi/document.ts';
 import { escapeTemplate } from '../../http/template.ts';
+import type { Schema } from '../routes/json-schema.ts';
 import { isPassword, wordsOf } from './names.ts';
 import type { Column } from './tables.ts';
 

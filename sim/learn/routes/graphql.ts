@@ -1,5 +1,5 @@
 /** A route for each query and mutation that introspection shows (GraphQL specification, section 4). */
-import type { Schema } from '../../http/openapi/document.ts';
+import type { Schema } from './json-schema.ts';
 import { bodyOf, mountPoints, type RouteReader } from './reader.ts';
 import type { ServiceRoute } from './route.ts';
 import { objectSchema } from './schemas.ts';

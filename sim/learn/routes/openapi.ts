@@ -2,7 +2,6 @@
 import { readFileSync } from 'node:fs';
 import { parse } from 'yaml';
 import { unguarded } from '../../guards/guards.ts';
-import { type ApiOperation, operationsOf, type Schema } from '../../http/openapi/document.ts';
 import { shapeOf } from './paths.ts';
 import { bodyOf, type RouteReader, type RunningService, readEach, type Untyped } from './reader.ts';
 import type { ServiceRoute } from './route.ts';
@@ -20,14 +19,11 @@ export const openApi: RouteReader = {
   name: 'its OpenAPI document',
   async read(service) {
     const { paths = {}, servers, basePath } = dereferenced((await documentOf(service)) ?? {});
-    const routes = readEach(Object.entries<Untyped>(paths), ([path, item]) => [
-      ...operationsOf({ paths: { [path]: item } }).map(routeOf),
-      ...Object.keys(item)
-        .filter(
-          (verb) => Object.keys(item[verb]?.requestBody?.content ?? {}).join() === 'multipart/form-data',
-        )
-        .map((verb): ServiceRoute => ({ method: verb.toUpperCase(), path, encoding: { kind: 'multipart' } })),
-    ]);
+    const routes = readEach(Object.entries<Untyped>(paths), ([path, item]) =>
+      ['get', 'post', 'put', 'patch', 'delete'].flatMap((verb) =>
+        item[verb] ? routeOf(path, verb, item) : [],
+      ),
+    );
     const stated = String(basePath ?? servers?.[0]?.url ?? '').replace(/^[^/]*(\/\/[^/]*)?|\/$/g, '');
     const base = await baseOf(routes, stated, service);
     return routes
@@ -72,22 +68,28 @@ async function documentOf({ ask, routes, objectsWith }: RunningService): Promise
   );
 }
 
-function routeOf({ method, path, parameters, body }: ApiOperation): ServiceRoute {
+/** Reads OpenAPI 3, and Swagger 2.0, in which bodies are parameters and most parameters are their own schema. */
+function routeOf(path: string, verb: string, item: Untyped): ServiceRoute {
+  const parameters: Untyped[] = [...(item.parameters ?? []), ...(item[verb].parameters ?? [])];
   const schemaIn = (place: string) => {
     const fields = parameters
       .filter((parameter) => parameter.in === place)
       .map(
         ({ name, required = false, schema, in: _, ...rest }) =>
-          [name, { ...rest, ...schema } as Schema, required] as const,
+          [name, { ...rest, ...schema }, required] as const,
       );
     return fields.length === 0 ? undefined : objectSchema(fields);
   };
-  const form = body?.key === 'form' ? body.schema : schemaIn('formData');
+  const content = Object.entries<Untyped>(item[verb].requestBody?.content ?? {});
+  const contentOf = (type: string) => content.find(([name]) => name.includes(type))?.[1];
+  const json = (contentOf('json') ?? parameters.find((parameter) => parameter.in === 'body'))?.schema;
+  const form = contentOf('urlencoded')?.schema ?? schemaIn('formData');
+  const kind = json ? undefined : form ? 'form' : contentOf('multipart') && 'multipart';
   return {
-    method,
+    method: verb.toUpperCase(),
     path: path.replace(/\/:(\w+)/g, '/{$1}'),
     ...defined({ parameters: schemaIn('path'), query: schemaIn('query'), headers: schemaIn('header') }),
-    ...(form ? { body: form, encoding: { kind: 'form' } } : body && { body: body.schema }),
+    ...(verb !== 'get' && defined({ body: json ?? form, encoding: kind && { kind } })),
   };
 }
 

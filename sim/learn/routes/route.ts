@@ -1,5 +1,5 @@
 /** What is known about a route before it is tried. */
-import type { Schema } from '../../http/openapi/document.ts';
+import type { Schema } from './json-schema.ts';
 
 export interface ServiceRoute {
   readonly method: string;

@@ -1,7 +1,14 @@
 /** Turns the schemas that a program holds into plain JSON Schemas. */
 import { toJSONSchema } from 'zod';
-import { type Schema, stepsOf } from '../../http/openapi/document.ts';
+import type { Schema } from './json-schema.ts';
 import { readEach, type Untyped } from './reader.ts';
+
+/** The steps of a JSON Pointer (RFC 6901). */
+const stepsOf = (pointer: string): string[] =>
+  pointer
+    .split('/')
+    .slice(1)
+    .map((step) => decodeURIComponent(step).replaceAll('~1', '/').replaceAll('~0', '~'));
 
 /** A copy without functions, in which references are replaced by their targets. Broken ones become `{}`. */
 export function dereferenced(root: Untyped, named: Readonly<Record<string, unknown>> = {}): Untyped {

@@ -1,69 +1,67 @@
-/** The text of the scenario for a service. */
-
+/** The text of a service's scenario, and of the file with what was learnt. */
 import { stringify } from 'yaml';
-import type { FullStep } from '../../http/requests/notation.ts';
-import { mockLines } from '../../project/draft/mocks.ts';
+import type { FullStep, RequestSettings } from '../../http/requests/notation.ts';
 import type { Database } from '../../project/reading/environment.ts';
 import { programName, type ServiceProject } from '../../project/reading/project.ts';
 import { schemaLine } from '../../project/reading/scripts.ts';
 import type { RouteCoverage } from '../coverage.ts';
 import { titleOf } from '../routes/route.ts';
-import type { TrialResult } from '../trial.ts';
 import type { LearntWorkload } from './workload.ts';
 
-interface Findings extends Pick<TrialResult, 'port' | 'mocks'> {
-  readonly workload?: LearntWorkload;
-  readonly coverage?: RouteCoverage;
-}
-
-const portDefault = 3000;
 /** A step that would be longer gets a line for each of its keys. */
 const lineMax = 110;
 
-/** The text of the scenario. Without the findings of a trial, it is a draft that can be loaded to run one. */
-export function scenarioText(
-  project: ServiceProject,
-  { port = portDefault, mocks = [], workload, coverage }: Findings = {},
+/** A scenario that lacks only its machines. */
+export const newScenarioText = (learntFile: string): string => `${schemaLine('.')}
+# Run it: skerry run --bail
+# This file is yours. The requests are in ${learntFile}, and what you write under "workload" here overrides them.
+
+schema: 1
+name: concurrent requests behave as if they came one at a time
+extends: ./${learntFile}
+
+# Once this passes, enable the next line to find partial or lost writes after a crash:
+# nemesis: { faults: [kill, restart, pause] }
+
+`;
+
+export const machinesText = (project: ServiceProject): string =>
+  textOf(section('machines:', [...programLines(project), ...project.databases.flatMap(databaseLines)]));
+
+/** @param written the owner's keys, which are not repeated */
+export function workloadText(
+  target: string,
+  { requests, setup, login, headers, variables }: LearntWorkload,
+  { leftOut, unsent }: RouteCoverage,
+  written: RequestSettings,
 ): string {
-  const { requests = {}, setup = [], login = [], headers = {}, variables = {} } = workload ?? {};
   const flows = Object.entries(requests).flatMap(([name, steps]) => {
     const lines = steps.length > 1 ? listOf(steps) : stepLines(steps[0]!);
     return lines.length > 1 ? section(`${inLine(name)}:`, lines) : `${inLine(name)}: ${lines[0]}`;
   });
   // A workload that creates resources needs many keys, or it would run out of unused names during a run.
-  const keys = Object.values(requests)
-    .flat()
-    .some(({ capture }) => capture)
-    ? 200
-    : 8;
-  return [
-    schemaLine('.'),
-    '# Run it: skerry run --bail',
-    '',
-    'schema: 1',
-    'name: concurrent requests behave as if they came one at a time',
-    ...section('machines:', [...programLines(project), ...project.databases.flatMap(databaseLines)]),
-    ...mockLines(mocks),
-    ...section('workload:', [
+  const keys = Object.values(requests).some((steps) => steps.some(({ capture }) => capture)) ? 200 : 8;
+  const ofLearner = Object.entries(headers).filter(([name]) => written.headers?.[name] === undefined);
+  return textOf(
+    section('workload:', [
       'model: self',
       `keys: ${keys} # the number of different values for {key}`,
-      `target: http://${programName}:${port}`,
-      ...section('headers:', entries(headers)),
+      `target: ${target}`,
+      ...section('headers:', entries(Object.fromEntries(ofLearner))),
       ...section('variables: # so that an update can change what it stores', entries(variables)),
-      ...section('setup: # once, before the clients begin', listOf(setup)),
-      ...section('login: # once for each client', listOf(login)),
-      ...section('requests:', flows.length > 0 ? flows : ['home: GET / # TODO: list your requests']),
+      ...section('setup: # once, before the clients begin', written.setup ? [] : listOf(setup)),
+      ...section('login: # once for each client', written.login ? [] : listOf(login)),
+      ...section('requests:', flows),
       ...section(
         'leftOut: # the routes that are not tested, and why',
-        (coverage?.leftOut ?? []).map(({ reason, routes }) => entry(reason, routes.map(titleOf))),
+        leftOut.map(({ reason, routes }) => entry(reason, routes.map(titleOf))),
       ),
+      ...section('unsent: # what handlers read, but no request sends', entries(Object.fromEntries(unsent))),
     ]),
-    '',
-    '# Once this passes, enable the next line to find partial or lost writes after a crash:',
-    '# nemesis: { faults: [kill, restart, pause] }',
-    '',
-  ].join('\n');
+  );
 }
+
+const textOf = (lines: readonly string[]): string => `${lines.join('\n')}\n`;
 
 function programLines({ program: { run, args, env }, isLocal }: ServiceProject): string[] {
   const lines = [entry('run', run), ...(args.length > 0 ? [entry('args', args)] : [])];

@@ -138,20 +138,21 @@ export function workloadOf(
     if (!standsAlone || capture !== undefined)
       add(chain.slice(-2).map(requestName).join('-then-'), chain.map(stepOf));
   }
-  // Also drop the flows that depend on a request that the user has deleted.
+  // The owner removes a request with `null`, which needs it to be there. Drop the flows that depend on it instead.
   const capturedBy = (steps: readonly FullStep[]) =>
     steps.flatMap(({ capture = {} }) => Object.keys(capture));
-  for (let doomed = Object.keys(flows).filter(isDeleted); doomed.length > 0; ) {
-    const lost = doomed.flatMap((name) => capturedBy(flows[name]!));
-    for (const name of doomed) delete flows[name];
+  const captured = capturedBy(Object.values(flows).flat());
+  for (let doomed = ['']; doomed.length > 0; ) {
+    const sent = Object.keys(flows).filter((name) => !isDeleted(name));
     const kept = capturedBy([
       ...[...setup, ...login].map(stepOf),
       ...writtenSteps,
-      ...Object.values(flows).flat(),
+      ...sent.flatMap((name) => flows[name]!),
     ]);
-    doomed = Object.keys(flows).filter((name) =>
-      variablesIn(flows[name]).some((variable) => lost.includes(variable) && !kept.includes(variable)),
+    doomed = sent.filter((name) =>
+      variablesIn(flows[name]).some((variable) => captured.includes(variable) && !kept.includes(variable)),
     );
+    for (const name of doomed) delete flows[name];
   }
   const hasGuest = JSON.stringify([flows, written]).includes('guest');
   return {

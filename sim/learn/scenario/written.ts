@@ -1,52 +1,60 @@
-/** What the user's edits of a scenario mean for learning. */
-import type { FullStep, RequestSettings, WrittenStep } from '../../http/requests/notation.ts';
-
+/** What the owner's part of a scenario means for learning. */
+import { z } from 'zod';
+import {
+  type FullStep,
+  type RequestSettings,
+  requestKeys,
+  type WrittenStep,
+} from '../../http/requests/notation.ts';
+import { type DataMap, isMap } from '../../scenario/notation/source.ts';
 import type { LearntRequest, SignIn } from '../knowledge.ts';
-import type { UserEdits } from './edits.ts';
 
-const settingsOf = (edits: UserEdits): RequestSettings =>
-  Object.fromEntries(
-    Object.entries(edits.document.toJS()?.workload ?? {}).filter(([, value]) => value !== null),
-  );
+const withoutNulls = (map: unknown): DataMap =>
+  Object.fromEntries(Object.entries(isMap(map) ? map : {}).filter(([, value]) => value !== null));
 
-const editedIn = <T>(
-  edits: UserEdits,
-  section: string,
-  values: Readonly<Record<string, T>> = {},
-): Record<string, T> =>
-  Object.fromEntries(
-    Object.entries(values).filter(([name]) => edits.at('workload', section, name).length > 0),
-  );
-
-/** The requests that the user has added or changed. The scenario must be valid. */
-export function writtenFlows(edits: UserEdits): Record<string, FullStep[]> {
-  const flows = Object.entries(editedIn(edits, 'requests', settingsOf(edits).requests));
-  return Object.fromEntries(
-    flows.map(([name, written]) => [name, [Object(written).flow ?? written].flat().map(fullStep)]),
-  );
+/** The keys of a scenario's workload, without those that `null` removes. Undefined if one of them is invalid. */
+export function settingsOf({ workload }: DataMap): RequestSettings | undefined {
+  const settings = withoutNulls(workload);
+  for (const key of ['requests', 'headers', 'variables', 'leftOut', 'unsent'])
+    if (isMap(settings[key])) settings[key] = withoutNulls(settings[key]);
+  // An entry without `request` or `flow` changes a learnt one, and is only complete together with that.
+  for (const [name, entry] of Object.entries(settings.requests ?? {}))
+    if (isMap(entry) && !('request' in entry || 'flow' in entry)) delete (settings.requests as DataMap)[name];
+  return z.object(requestKeys).safeParse(settings).success ? settings : undefined;
 }
+
+/** The steps of each entry of `requests`. */
+export const flowsIn = ({ requests = {} }: RequestSettings): Record<string, FullStep[]> =>
+  Object.fromEntries(
+    Object.entries(requests).map(([name, written]) => [
+      name,
+      [Object(written).flow ?? written].flat().map(fullStep),
+    ]),
+  );
 
 const fullStep = (written: WrittenStep): FullStep =>
   typeof written === 'string' ? { request: written } : written;
 
-/** If the user has touched `setup` or `login`, clients sign in as those say. Otherwise only the user's headers are kept. */
-export function writtenSignIn(edits: UserEdits): SignIn {
-  const { setup = [], login = [], headers, variables = {} } = settingsOf(edits);
-  const isWritten = ['setup', 'login'].some((key) => edits.at('workload', key).length > 0);
+/** If the owner has written `setup` or `login`, clients sign in as the whole scenario says. Otherwise only the owner's headers are kept. */
+export function writtenSignIn(written: RequestSettings, earlier: RequestSettings): SignIn {
+  const isWritten = written.setup !== undefined || written.login !== undefined;
+  const { setup = [], login = [] } = isWritten ? { ...earlier, ...written } : {};
   const requestsOf = (stage: string, steps: readonly WrittenStep[]): LearntRequest[] =>
-    (isWritten ? steps : []).map((written, at) => {
-      const step = fullStep(written);
+    steps.map(fullStep).map((step, at) => {
       const [method = '', path = ''] = step.request.split(/[ ?]/);
       return { id: `${method} ${path} #${stage}${at}`, route: { method, path }, step, read: [], changed: [] };
     });
-  const kept = Object.entries((isWritten ? headers : editedIn(edits, 'headers', headers)) ?? {});
+  const headers = Object.entries({ ...(isWritten && earlier.headers), ...written.headers });
   return {
     account: isWritten ? 'written' : 'missing',
     setup: requestsOf('setup', setup),
     login: requestsOf('login', login),
-    headers: Object.fromEntries(kept.map(([name, value]) => [name, String(value)])),
+    headers: Object.fromEntries(headers.map(([name, value]) => [name, String(value)])),
     variables: Object.fromEntries(
-      Object.entries(variables).map(([name, pool]) => [name, Array.isArray(pool) ? pool[0] : pool.min]),
+      Object.entries(written.variables ?? {}).map(([name, pool]) => [
+        name,
+        Array.isArray(pool) ? pool[0] : pool.min,
+      ]),
     ),
     ...{ renewal: [], identity: {}, refusals: [] },
   };

@@ -16,7 +16,7 @@ export async function chooseMigrations<Result extends StartResult>(
 ): Promise<TriedDraft<Result> & { readonly notes: readonly string[] }> {
   const first = await tryDraft(project);
   const postgres = project.databases.find(({ init }) => init.length > 0);
-  if (postgres === undefined || postgres.isChosen) return { ...first, notes: [] };
+  if (postgres === undefined) return { ...first, notes: [] };
   let last = first;
   let loaded = first.trial && first;
   // A service that migrates itself needs an empty database.

@@ -1,5 +1,5 @@
 /** Gives a database the embedded engine if its real server cannot run on this computer. */
-import type { Document } from 'yaml';
+import type { DataMap } from '../../scenario/notation/source.ts';
 import { ServiceError } from '../../services/engine.ts';
 import { kinds } from '../../services/kinds.ts';
 import { engineOverride } from '../engine-override.ts';
@@ -7,10 +7,13 @@ import type { Database } from '../reading/environment.ts';
 import type { ServiceProject } from '../reading/project.ts';
 
 /** A scenario may be shared, so its existing databases never switch to the embedded engine, and `SKERRY_ENGINE` is not saved in it. */
-export function withEngines(project: ServiceProject, document: Document): ServiceProject {
+export function withEngines(
+  project: ServiceProject,
+  machines: Readonly<Record<string, DataMap>>,
+): ServiceProject {
   const databases = project.databases.map((database) => {
-    const wasEmbedded = document.getIn(['machines', database.name, 'engine']) === 'embedded';
-    const isNew = !document.hasIn(['machines', database.name]);
+    const wasEmbedded = machines[database.name]?.engine === 'embedded';
+    const isNew = !(database.name in machines);
     const isEmbedded = engineOverride()
       ? wasEmbedded
       : (isNew || wasEmbedded) && obstacleTo(database) !== undefined;

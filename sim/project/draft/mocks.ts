@@ -14,7 +14,7 @@ export interface OutsideCalls {
 
 export interface DraftMock {
   readonly name: string;
-  readonly absence: Absence;
+  readonly absence: Pick<Absence, 'kind' | 'name'>;
   readonly routes: readonly string[];
 }
 
@@ -40,14 +40,16 @@ export const needsMock = ({ kind, name }: Absence, knownHosts: readonly string[]
 /**
  * Repeats a trial until it shows no further hosts. A mock that is never reached is dropped again: its host speaks another protocol.
  * @param taken the names of the other machines
+ * @param kept mocks that stay in any case
  * @param attempt gets the hosts that have been dealt with, or undefined on the last attempt
  */
 export async function tryWithMocks<Trial extends { readonly outside?: OutsideCalls }>(
   taken: readonly string[],
+  kept: readonly DraftMock[],
   attempt: (mocks: readonly DraftMock[], knownHosts: readonly string[] | undefined) => Promise<Trial>,
 ): Promise<Trial & { readonly mocks: readonly DraftMock[] }> {
-  const [known, active]: [string[], string[]] = [[], []];
-  let mocks: DraftMock[] = [];
+  const [known, active] = [kept.map(({ absence }) => absence.name), kept.map(({ name }) => name)];
+  let mocks = [...kept];
   for (let retries = 0; ; retries += 1) {
     const trial = await attempt(mocks, retries < retriesMax ? known : undefined);
     const { outside } = trial;
@@ -86,17 +88,32 @@ function nameFor({ kind, name: host }: Absence, taken: readonly string[]): strin
   return name;
 }
 
-/** Entries for the section `machines`, indented. */
-export const mockLines = (mocks: readonly DraftMock[]): string[] =>
-  mocks.flatMap(({ name, absence, routes }) => [
-    `  ${name}:`,
-    `    ${absence.kind === 'mail' ? 'smtp' : 'host'}: ${absence.name}`,
-    '    faults: {} # without this line, some calls fail',
-    ...(routes.length > 0
-      ? ['    routes: # TODO: add the json response that the service expects from each route']
-      : []),
-    ...routes.map((route) => `      ${/^[\w /{}.-]+$/.test(route) ? route : JSON.stringify(route)}: {}`),
-  ]);
+/** The section `machines` of the learnt file. Empty without mocks. */
+export const mocksText = (mocks: readonly DraftMock[]): string =>
+  mocks
+    .flatMap(({ name, absence, routes }, at) => [
+      ...(at === 0 ? ['machines:'] : []),
+      `  ${name}:`,
+      `    ${absence.kind === 'mail' ? 'smtp' : 'host'}: ${absence.name}`,
+      '    faults: {} # without this line, some calls fail',
+      ...(routes.length > 0
+        ? ['    routes: # in your scenario, add the json response that the service expects from each']
+        : []),
+      ...routes.map((route) => `      ${/^[\w /{}.-]+$/.test(route) ? route : JSON.stringify(route)}: {}`),
+    ])
+    .map((line) => `${line}\n`)
+    .join('');
+
+/** Reads the mocks back from that section. */
+export const mocksIn = (machines: unknown): DraftMock[] =>
+  Object.entries(Object(machines)).map(([name, entry]) => {
+    const { host, smtp, routes = {} } = Object(entry);
+    return {
+      name,
+      absence: { kind: host ? 'host' : 'mail', name: String(host ?? smtp) },
+      routes: Object.keys(routes),
+    };
+  });
 
 export const mockText = ({ name, absence }: DraftMock): string =>
   `${name}: a mock of ${absence.kind === 'mail' ? 'the mail server at localhost:' : ''}${absence.name}`;

@@ -5,6 +5,8 @@ import type { ServiceProject } from '../reading/project.ts';
 
 /** How far a service has got in starting. */
 export interface StartResult {
+  /** The entry of `machines` that was taken for the service. */
+  readonly entry?: string;
   /** The port of the service; absent if it has not listened where other machines can reach it. */
   readonly port?: number;
   readonly health?: UnhealthyProgram;

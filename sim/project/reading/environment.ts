@@ -13,8 +13,6 @@ export interface Database {
   readonly alternatives?: readonly (readonly string[])[];
   /** The first guess for `init`, if it did not work. */
   readonly rejected?: readonly string[];
-  /** Whether the user has replaced `init` in the scenario. */
-  readonly isChosen?: boolean;
   /** Whether the scenario gives it `engine: embedded`. */
   readonly isEmbedded?: boolean;
 }

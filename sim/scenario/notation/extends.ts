@@ -11,12 +11,10 @@ import { type DataMap, type Draft, isMap, type SourceData } from './source.ts';
 /** These keys describe the results of one particular scenario, and would be wrong for any other. */
 const notInherited = ['seeds', 'expect', 'regression'];
 
-/** The keys of `workload` whose values are paths of files. */
-const workloadPaths = ['run', 'openapi'];
-
-/** What a draft names as its base, if anything. A value that is not text is reported when the draft is parsed. */
-export function baseOf({ source: { root } }: Draft): string | undefined {
-  return isMap(root) && typeof root.extends === 'string' && root.extends !== '' ? root.extends : undefined;
+/** What a draft names as its bases, in the order in which they apply. Any other value is reported when the draft is parsed. */
+export function basesOf({ source: { root } }: Draft): string[] {
+  const names = isMap(root) ? [root.extends].flat() : [];
+  return names.every((name) => typeof name === 'string' && name !== '') ? (names as string[]) : [];
 }
 
 /**
@@ -52,9 +50,7 @@ export function mergePatch(inherited: SourceData | undefined, changes: SourceDat
 export function relocatePrograms(scenario: DataMap, relocate: (path: string) => string): void {
   const { protocol, machines, workload, invariants } = scenario;
   if (typeof protocol === 'string') scenario.protocol = withModulePath(protocol, relocate);
-  for (const key of workloadPaths) {
-    if (isMap(workload) && typeof workload[key] === 'string') workload[key] = relocate(workload[key]);
-  }
+  if (isMap(workload) && typeof workload.run === 'string') workload.run = relocate(workload.run);
   for (const [name, written] of Object.entries(isMap(invariants) ? invariants : {})) {
     const short = typeof written === 'string' && isFunctionPath(written) ? 'run' : 'sql';
     const invariant = typeof written === 'string' ? { [short]: written } : written;

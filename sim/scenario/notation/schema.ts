@@ -309,11 +309,12 @@ const hostCount = whole(1, 1_000);
 /** The sections that do not depend on a catalogue. `sectionsOf` completes `machines`, and each workload checks its other keys. */
 export const scenarioFile = map({
   schema: z.literal(1).describe('The version of the file format.'),
-  extends: text(1_000)
+  extends: z
+    .union([text(1_000), z.array(text(1_000)).min(1)])
     .optional()
     .describe(
       'The scenario to inherit from: a path such as `./base.yaml`, or the name of a built-in scenario such as ' +
-        '`raft/partition`. Maps are merged key by key, and `null` removes an inherited key. Lists, single values and ' +
+        '`raft/partition`. In a list of them, later ones override earlier ones. Maps are merged key by key, and `null` removes an inherited key. Lists, single values and ' +
         'distributions with `dist` replace the inherited value. Everything is inherited except `seeds`, `expect` and ' +
         '`regression`. Paths are relative to the file that contains them.',
     ),

@@ -49,8 +49,7 @@ test('init writes mocks for the hosts that a service calls', { timeout: 120_000 
   );
   const { out, code } = await start(['init', 'main.cjs']).ended;
   expect(code, out).toBe(0);
-  expect(parse(readFileSync(join(folder, 'skerry.yaml'), 'utf8')).machines).toEqual({
-    app: expect.anything(),
+  expect(parse(readFileSync(join(folder, 'skerry.learnt.yaml'), 'utf8')).machines).toEqual({
     metrics: { host: 'in.metrics.io', faults: {} },
     mail: { smtp: 1025, faults: {} },
     pay: { host: 'api.pay.com', faults: {}, routes: { 'POST /v1/users/{id3}/charges': {} } },

@@ -1,5 +1,5 @@
 /** NestJS has its routes in Express or Fastify. This adds the bodies that its controllers declare with class-validator or zod. */
-import type { Schema } from '../../../http/openapi/document.ts';
+import type { Schema } from '../json-schema.ts';
 import { pathOf, shapeOf } from '../paths.ts';
 import { type RouteReader, readEach, type Untyped } from '../reader.ts';
 import { objectSchema, schemaOf } from '../schemas.ts';
@@ -22,7 +22,6 @@ const constraints: Record<string, (...values: Untyped[]) => Schema> = {
   minLength: (minLength) => ({ minLength }),
   maxLength: (maxLength) => ({ maxLength }),
   min: (minimum) => ({ minimum }),
-  max: (maximum) => ({ maximum }),
   matches: (pattern) => ({ pattern: pattern.source ?? pattern }),
 };
 

@@ -1,0 +1,117 @@
+/**
+ * The two files of a service's scenario. The scenario itself belongs to its owner: `skerry init` only makes it extend the file with what
+ * was learnt, and gives it `machines` if it has none. The learnt file is written afresh each time.
+ */
+import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
+import { isDeepStrictEqual } from 'node:util';
+import { type Document, type Node, parse, parseDocument, type YAMLMap } from 'yaml';
+import { withBase } from '../../load/drafts.ts';
+import { learntFileOf } from '../../load/scenario-files.ts';
+import { writeWhole } from '../../modules/whole-file.ts';
+import { basesOf } from '../../scenario/notation/extends.ts';
+import { type DataMap, isMap } from '../../scenario/notation/source.ts';
+import { readYaml } from '../../scenario/notation/yaml.ts';
+import { badScenarios, fileTrouble, UsageError } from '../../usage-error.ts';
+import { newScenarioText } from './text.ts';
+
+const textOf = (file: string): string => (existsSync(file) ? readFileSync(file, 'utf8') : '');
+
+export class ScenarioFiles {
+  /** Both are in the working directory. */
+  readonly file: string;
+  readonly learntFile: string;
+  /** What the owner has written, with all that it extends except the learnt file. It has not been checked. */
+  written: DataMap = {};
+  /** What the learnt file had before. Empty if it cannot be read, as after a merge conflict. */
+  readonly earlier: DataMap;
+  #text: string;
+  #learntWorkload: string;
+  /** A copy of the section `machines` is kept here for as long as it is a draft with which no write has worked. */
+  readonly #draftFile: string;
+
+  private constructor(file: string) {
+    [this.file, this.learntFile, this.#draftFile] = [file, learntFileOf(file), `.skerry/${file}.draft`];
+    this.#text = textOf(file).trim() === '' ? newScenarioText(this.learntFile) : textOf(file);
+    const { source, problems } = readYaml(textOf(this.learntFile), this.learntFile);
+    this.earlier = problems.length === 0 && isMap(source.root) ? source.root : {};
+    this.#learntWorkload =
+      (this.earlier.workload && /^workload:.*/ms.exec(textOf(this.learntFile))?.[0]) || '';
+  }
+
+  /** @throws UsageError the scenario is not valid YAML, or something that it extends is missing */
+  static async read(file: string): Promise<ScenarioFiles> {
+    const files = new ScenarioFiles(file);
+    let draft = readYaml(files.#text, file);
+    if (draft.problems.length === 0 && !isMap(draft.source.root))
+      throw new UsageError(
+        `${file} is not a scenario`,
+        'Delete it, or name another file: skerry init api.yaml',
+      );
+    const bases = basesOf(draft);
+    const others = bases.filter((name) => name.replace(/^\.\//, '') !== files.learntFile);
+    for (const name of others.toReversed()) draft = await withBase(draft, name, '.');
+    if (draft.problems.length > 0) throw badScenarios(draft.problems);
+    files.written = draft.source.root as DataMap;
+    if (others.length === bases.length)
+      files.#text = extending(files.#text, [`./${files.learntFile}`, ...others]);
+    return files;
+  }
+
+  /** Whether the scenario has `machines` that must stay as they are, because a person has written them or they have worked. */
+  get hasMachines(): boolean {
+    return this.written.machines !== undefined && this.#draft === undefined;
+  }
+
+  get #draft(): string | undefined {
+    const draft = textOf(this.#draftFile);
+    const isUnchanged = draft !== '' && this.#text.includes(draft);
+    return isUnchanged && isDeepStrictEqual(parse(draft).machines, parse(this.#text).machines)
+      ? draft
+      : undefined;
+  }
+
+  /** Writes the section `machines`, as a draft that a later call may replace. */
+  async writeMachines(section: string): Promise<void> {
+    const draft = this.#draft;
+    const rest = this.#text.replace(/(?<!\n)$/, '\n');
+    this.#text = draft === undefined ? rest + section : this.#text.replace(draft, () => section);
+    this.written = { ...this.written, ...parse(section) };
+    await write(this.#draftFile, section);
+    await this.writeLearnt('');
+  }
+
+  /** From now on, the machines are the owner's. */
+  acceptMachines(): void {
+    rmSync(this.#draftFile, { force: true });
+  }
+
+  /** Takes the text of two sections. By default the workload stays, so that an interruption loses nothing. */
+  async writeLearnt(mocks: string, workload = this.#learntWorkload): Promise<void> {
+    const head = `# What skerry init has learnt for ${this.file}. It writes this file afresh each time, so make your changes there.\n`;
+    this.#learntWorkload = workload;
+    await write(this.learntFile, `${head}schema: 1\n${mocks}${workload}`);
+    if (this.#text !== textOf(this.file)) await write(this.file, this.#text);
+  }
+}
+
+/** Sets `extends`, and leaves the rest of the text as it is. */
+function extending(text: string, bases: readonly string[]): string {
+  const document: Document = parseDocument(text);
+  const { items, flow } = document.contents as YAMLMap<Node>;
+  const value = bases.length === 1 ? bases[0] : `[${bases.map((name) => JSON.stringify(name)).join(', ')}]`;
+  const [from, to] = (document.get('extends', true) as Node | undefined)?.range ?? [];
+  if (from !== undefined)
+    return text.slice(0, from) + text.slice(from, to).replace(/.*\S/s, value!) + text.slice(to);
+  const at = items[0]?.key.range?.[0] ?? text.indexOf('{') + 1;
+  const separator = flow ? ', ' : (/\r?\n/.exec(text)?.[0] ?? '\n');
+  return `${text.slice(0, at)}extends: ${value}${separator}${text.slice(at)}`;
+}
+
+async function write(file: string, text: string): Promise<void> {
+  try {
+    if (file.startsWith('.skerry/')) mkdirSync('.skerry', { recursive: true });
+    await writeWhole(file, text);
+  } catch (error) {
+    throw new UsageError(`${file} could not be written: ${fileTrouble(error)}`);
+  }
+}

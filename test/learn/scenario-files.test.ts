@@ -1,0 +1,99 @@
+/** What `skerry init` may change in a scenario, and what belongs to its owner. */
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { beforeEach, expect, test } from 'vitest';
+import { ScenarioFiles } from '../../sim/learn/scenario/files.ts';
+import { readService } from '../../sim/learn/service.ts';
+import { readDraft } from '../../sim/load/drafts.ts';
+import { findScenarios } from '../../sim/load/scenario-files.ts';
+
+beforeEach(() => {
+  const [before, folder] = [process.cwd(), mkdtempSync(join(tmpdir(), 'skerry-test-'))];
+  process.chdir(folder);
+  return () => {
+    process.chdir(before);
+    rmSync(folder, { recursive: true });
+  };
+});
+
+const text = () => readFileSync('skerry.yaml', 'utf8');
+const read = () => ScenarioFiles.read('skerry.yaml');
+const machines = (run: string) => `machines:\n  app:\n    run: ${run}\n`;
+
+test.each([
+  [
+    '# mine\nschema:   1 # odd\nmachines: {api: ./a.js}\n',
+    '# mine\nextends: ./skerry.learnt.yaml\nschema:   1 # odd\nmachines: {api: ./a.js}\n',
+  ],
+  ['schema: 1\r\nname: a\r\n', 'extends: ./skerry.learnt.yaml\r\nschema: 1\r\nname: a\r\n'],
+  ['{ schema: 1 }', '{ extends: ./skerry.learnt.yaml, schema: 1 }'],
+  ['extends: ./base.yaml # why\n', 'extends: ["./skerry.learnt.yaml", "./base.yaml"] # why\n'],
+  ['extends:\n  - ./base.yaml\nname: a\n', 'extends:\n  ["./skerry.learnt.yaml", "./base.yaml"]\nname: a\n'],
+  ['extends: skerry.learnt.yaml\n', 'extends: skerry.learnt.yaml\n'],
+])('the only change to %j is what it extends', async (before, after) => {
+  writeFileSync('base.yaml', 'name: base');
+  writeFileSync('skerry.yaml', before);
+  for (const _ of ['first', 'again']) {
+    await (await read()).writeLearnt('');
+    expect(text()).toBe(after);
+  }
+});
+
+test('the scenario and its own base override what was learnt, which is no scenario itself', async () => {
+  writeFileSync('base.yaml', `${machines('./a.js')}workload: { keys: 2 }`);
+  writeFileSync(
+    'skerry.yaml',
+    'extends: ./base.yaml\nworkload: { requests: { a: null, b: { json: { n: 2 } } } }',
+  );
+  const files = await read();
+  expect(files.hasMachines).toBe(true);
+  await files.writeLearnt(
+    '',
+    'workload: { keys: 8, requests: { a: GET /, b: { request: PUT /, json: { n: 1, m: 1 } } } }',
+  );
+  expect(Object((await readDraft('skerry.yaml')).source.root).workload).toEqual({
+    keys: 2,
+    requests: { b: { request: 'PUT /', json: { n: 2, m: 1 } } },
+  });
+  expect((await findScenarios(['.'])).files).toEqual(['base.yaml', 'skerry.yaml']);
+});
+
+test('a draft is made afresh, even if the owner has added other keys', async () => {
+  await (await read()).writeMachines(machines('./first.js'));
+  writeFileSync('skerry.yaml', `${text()}workload: { keys: 3 } # mine\n`);
+  const files = await read();
+  expect(files.hasMachines).toBe(false);
+  await files.writeMachines(machines('./second.js'));
+  expect(text()).toContain(`\n\n${machines('./second.js')}workload: { keys: 3 } # mine\n`);
+});
+
+test.each([
+  ['has worked', (files: ScenarioFiles) => files.acceptMachines()],
+  ['was changed', () => writeFileSync('skerry.yaml', text().replace('first', 'mine'))],
+  ['has got another key', () => writeFileSync('skerry.yaml', `${text()}    count: 2\n`)],
+])('a draft that %s belongs to the owner', async (_, change) => {
+  const files = await read();
+  await files.writeMachines(machines('./first.js'));
+  change(files);
+  expect((await read()).hasMachines).toBe(true);
+});
+
+test('the earlier requests survive a draft, and a learnt file with a merge conflict is no obstacle', async () => {
+  await (await read()).writeLearnt('', 'workload:\n  requests: { a: GET / }\n');
+  await (await read()).writeMachines(machines('./a.js'));
+  expect((await read()).earlier.workload).toEqual({ requests: { a: 'GET /' } });
+  writeFileSync('skerry.learnt.yaml', '<<<<<<< HEAD\nworkload: {\n=======\n');
+  expect((await read()).earlier).toEqual({});
+});
+
+test.each(['{ model: kv }', '{ run: ./visitor.js }'])(
+  'a scenario with the workload %s is left alone',
+  async (workload) => {
+    writeFileSync('skerry.yaml', `${machines('./a.js')}workload: ${workload}`);
+    await expect(readService('skerry.yaml', () => expect.unreachable())).rejects.toThrow(
+      'learnt requests cannot be added',
+    );
+    expect(text()).not.toContain('extends');
+  },
+);
