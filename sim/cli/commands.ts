@@ -30,6 +30,10 @@ export const commands: CommandTable = {
     about: 'Write a scenario for your service, or a new protocol',
     load: async () => (await import('./init/init.ts')).init,
   },
+  try: {
+    about: 'Send requests to your service once, and see what they do',
+    load: async () => (await import('./try.ts')).tryCommand,
+  },
   list: {
     about: 'Browse the built-in protocols, scenarios and checks',
     load: async () => (await import('./list/list.ts')).list,

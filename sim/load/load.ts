@@ -20,6 +20,7 @@ import { choosesEngine, withEngineOverride } from '../project/engine-override.ts
 import type { Driver } from '../run/driver.ts';
 import { missingFrom } from '../scenario/catalogue/catalogue.ts';
 import { pathsOf } from '../scenario/machines/section.ts';
+import type { Draft } from '../scenario/notation/source.ts';
 import type { Issue } from '../scenario/problem.ts';
 import { nothingRequired } from '../scenario/regression.ts';
 import type { Servers } from '../services/server-facts.ts';
@@ -80,6 +81,8 @@ export type Loading =
 export interface LoadOptions {
   /** Replaces values of the file: `network.loss=5%`. */
   readonly set?: readonly string[];
+  /** Takes the place of the file's content. */
+  readonly draft?: Draft;
 }
 
 /**
@@ -89,12 +92,12 @@ export interface LoadOptions {
  */
 export async function loadScenario(
   file: string,
-  { set: given = [] }: LoadOptions = {},
+  { set: given = [], draft: content }: LoadOptions = {},
   recorded?: Servers,
 ): Promise<Loading> {
   try {
     if (/\.json$/i.test(file)) return await loadFailureAsScenario(file, given);
-    const draft = await readDraft(file);
+    const draft = content ?? (await readDraft(file));
     const { catalogue } = await loadCatalogue({});
     const set = withEngineOverride(given, programsOf(draft, catalogue, given).machines);
     const resolved = await loadCatalogue(programsOf(draft, catalogue, set), {

@@ -1,0 +1,95 @@
+/** Turns a scenario and the arguments of `skerry try` into a workload. The scenario needs nothing but its machines. */
+import { existsSync, readFileSync } from 'node:fs';
+import { basename, dirname } from 'node:path';
+import { requestIssues } from '../../http/requests/issues.ts';
+import { type RequestSettings, requestKeys } from '../../http/requests/notation.ts';
+import { readDraft, withBase } from '../../load/drafts.ts';
+import { type Loaded, loadScenario } from '../../load/load.ts';
+import { learntFileOf } from '../../load/scenario-files.ts';
+import { hintFor } from '../../scenario/nearest.ts';
+import { basesOf } from '../../scenario/notation/extends.ts';
+import { check } from '../../scenario/notation/issues.ts';
+import { type DataMap, type Draft, isMap } from '../../scenario/notation/source.ts';
+import { readYaml } from '../../scenario/notation/yaml.ts';
+import type { Issue } from '../../scenario/problem.ts';
+import { badScenarios, UsageError } from '../../usage-error.ts';
+
+export interface TryPlan {
+  readonly loaded: Loaded;
+  /** The scenario's own settings, with a further entry under `requests` for each request that was written out. It may lack a target. */
+  readonly settings: RequestSettings;
+  /** The entries to send, in order. */
+  readonly names: readonly string[];
+  /** Those that the scenario itself has. */
+  readonly listed: readonly string[];
+}
+
+/** Faults, checks and models have no say in a single try, so mistakes in them do not stand in its way. */
+const kept = {
+  scenario: ['machines', 'date', 'limits'],
+  workload: ['target', 'headers', 'variables', 'setup', 'login', 'requests', 'run', 'clients', 'keys', 'timeout'],
+};
+
+const only = (map: unknown, keys: readonly string[]): DataMap =>
+  Object.fromEntries(Object.entries(isMap(map) ? map : {}).filter(([key]) => keys.includes(key)));
+
+/**
+ * @param requests each is a line, a map or a list in YAML, or the name of an entry under `requests`
+ * @throws UsageError the scenario or a request is invalid
+ */
+export async function planTry(file: string, requests: readonly string[]): Promise<TryPlan> {
+  const draft = await draftOf(file);
+  if (draft.problems.length > 0) throw badScenarios(draft.problems);
+  const root = only(draft.source.root, kept.scenario);
+  const machines = Object.keys(Object(root.machines));
+  if (machines.length === 0)
+    throw new UsageError(`${file} has no machines to send requests to`, 'skerry init writes them.');
+  const workload = only(Object(draft.source.root).workload, kept.workload);
+  const listed = Object.keys(Object(workload.requests));
+  const names = requests.map((text, at) => (listed.includes(text) ? text : `request ${at + 1}`));
+  const added = Object.fromEntries(
+    names.flatMap((name, at) => (listed.includes(name) ? [] : [[name, entryOf(requests[at]!, listed)]])),
+  );
+  // The port is found in the run. Until then, these stand in for what is missing.
+  const standIns = {
+    target: `http://${machines[0]}`,
+    ...(workload.run === undefined && { requests: { home: 'GET /' } }),
+  };
+  if (listed.length === 0) delete workload.requests;
+  draft.source.root = { schema: 1, name: 'try', ...root, workload: { ...standIns, ...workload, model: 'self' } };
+  const loading = await loadScenario(file, { draft });
+  if (!loading.ok) throw badScenarios(loading.problems);
+  const spec = loading.loaded.scenario.workload;
+  const { target, run: _, ...given }: RequestSettings = spec.settings ?? {};
+  const settings = { ...given, requests: { ...(listed.length > 0 && given.requests), ...added } };
+  const [issue] = requests.length === 0 ? [] : requestIssues({ ...spec, settings: { ...settings, target } }, machines);
+  if (issue !== undefined) throw invalid(requests[names.indexOf(String(issue.path[2]))] ?? '', issue);
+  return { loaded: loading.loaded, names, listed, settings: { ...settings, ...(workload.target !== undefined && { target }) } };
+}
+
+/** The scenario with all that it extends, except a learnt file that has not been written yet. */
+async function draftOf(file: string): Promise<Draft> {
+  if (!/\.ya?ml$/.test(file)) return readDraft(file);
+  let draft = readYaml(readFileSync(file, 'utf8'), file);
+  const unwritten = existsSync(learntFileOf(file)) ? undefined : basename(learntFileOf(file));
+  for (const name of basesOf(draft).toReversed())
+    if (basename(name) !== unwritten) draft = await withBase(draft, name, dirname(file));
+  return draft;
+}
+
+function entryOf(text: string, listed: readonly string[]): NonNullable<RequestSettings['requests']>[string] {
+  if (/^[\w-]*$/.test(text))
+    throw new UsageError(
+      `the scenario has no request called "${text}"`,
+      listed.length === 0 ? undefined : hintFor(text, listed)?.replace(/^./, (letter) => letter.toUpperCase()),
+      `To write a request out: skerry try 'POST /orders {"item":1}'`,
+    );
+  const yaml = /^\s*[{[-]|^\w+:\s/.test(text) ? readYaml(text, '') : undefined;
+  const { data, issues } = check(requestKeys.requests, { request: yaml ? yaml.source.root : text }, []);
+  const [problem] = [...(yaml?.problems ?? []), ...issues];
+  if (problem !== undefined) throw invalid(text, problem);
+  return (data as NonNullable<RequestSettings['requests']>).request!;
+}
+
+const invalid = (text: string, { message, hint }: Pick<Issue, 'message' | 'hint'>): UsageError =>
+  new UsageError(`'${text}' cannot be sent: ${message}`, hint?.replace(/^./, (letter) => letter.toUpperCase()));
