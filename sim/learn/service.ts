@@ -7,15 +7,18 @@ import { withEngines } from '../project/draft/engines.ts';
 import { mocksIn, mocksText, tryWithMocks } from '../project/draft/mocks.ts';
 import { tryWithRepairs } from '../project/draft/repairs.ts';
 import type { TriedDraft } from '../project/draft/tried.ts';
+import { type RouteFates, troubleOf } from '../project/draft/trouble.ts';
+import { preparations } from '../project/reading/databases.ts';
 import { readProject, type ServiceProject } from '../project/reading/project.ts';
-import type { NodeCommand } from '../project/reading/scripts.ts';
+import { migrationCommands, type NodeCommand } from '../project/reading/scripts.ts';
 import { type DataMap, isMap } from '../scenario/notation/source.ts';
 import type { Problem } from '../scenario/problem.ts';
 import { badScenarios, UsageError } from '../usage-error.ts';
 import { coverageOf, type RouteCoverage, testsWrite } from './coverage.ts';
-import { noKnowledge } from './knowledge.ts';
+import { noKnowledge, type ServiceKnowledge } from './knowledge.ts';
 import type { Say } from './recording/command.ts';
 import { record } from './recording/record.ts';
+import { titleOf } from './routes/route.ts';
 import { ScenarioFiles } from './scenario/files.ts';
 import { machinesText, workloadText } from './scenario/text.ts';
 import { workloadOf } from './scenario/workload.ts';
@@ -240,7 +243,20 @@ async function tryDraft(
       return result;
     },
   );
-  return { problems: [], trial };
+  const trouble = troubleOf(trial, fatesOf(trial.knowledge ?? noKnowledge()), machinesIn(files), (store) =>
+    store === 'sqlite' ? migrationCommands() : preparations(undefined).flat(),
+  );
+  return { problems: [], trial: { ...trial, trouble } };
+}
+
+function fatesOf(knowledge: ServiceKnowledge): RouteFates {
+  const { working, leftOut } = coverageOf(knowledge, []);
+  const routesOf = (...kinds: string[]) => leftOut.flatMap(({ kind, routes }) => (kinds.includes(kind) ? routes : []));
+  return {
+    working: working.length - routesOf('no-data').length,
+    rejected: routesOf('refused', 'invalid').length,
+    failures: routesOf('error', 'unsupported').map((route) => knowledge.obstacles.get(titleOf(route))?.detail ?? ''),
+  };
 }
 
 /** If a request makes the service hang, its worker is lost, and another one begins without that route. */

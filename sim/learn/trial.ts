@@ -6,6 +6,7 @@ import type { FullStep, RequestSettings } from '../http/requests/notation.ts';
 import type { Heartbeat } from '../kernel/heartbeat.ts';
 import type { Loaded } from '../load/load.ts';
 import { type DraftMock, needsMock, type OutsideCalls, watchOutsideCalls } from '../project/draft/mocks.ts';
+import { type Symptoms, watchSymptoms } from '../project/draft/symptoms.ts';
 import type { StartResult } from '../project/draft/tried.ts';
 import type { Driver } from '../run/driver.ts';
 import { bodyDriver } from '../run/drivers/test-body/body-driver.ts';
@@ -91,7 +92,7 @@ export class ServiceTrial {
   /** Why the last run was abandoned. */
   #interruption: Interrupted['reason'] | undefined;
   #isSigningIn = false;
-  readonly #refusedPorts = new Set<number>();
+  readonly #symptoms: Symptoms = { unreached: [] };
 
   constructor(
     loaded: Loaded,
@@ -114,7 +115,7 @@ export class ServiceTrial {
     return {
       ...result,
       outside: this.#outside,
-      refusedPorts: [...this.#refusedPorts],
+      symptoms: this.#symptoms,
       ...(result.port !== undefined && { knowledge }),
     };
   }
@@ -206,10 +207,8 @@ export class ServiceTrial {
         const watcher = new ReadWatcher(candidates.map(({ id }) => id));
         current = { machine: candidates[0]!, candidates, watcher, finder: new RouteFinder() };
         [found, this.#route, this.#interruption] = [{}, undefined, undefined];
-        if (stage === 'learning')
-          run.world.programs.inspectors.push(current.watcher, current.finder, {
-            refused: (port) => this.#refusedPorts.add(port),
-          });
+        if (stage === 'learning') run.world.programs.inspectors.push(current.watcher, current.finder);
+        if (stage === 'learning') watchSymptoms(run.world, this.#symptoms);
         watchOutsideCalls(run.world, this.#outside);
         return usual.start(run);
       },

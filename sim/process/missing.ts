@@ -32,6 +32,7 @@ export function noteMissingCommand({ host, loop }: Asker, name: string): void {
 /** A name without a domain was meant for a machine, so it is a mistake in the scenario or the program. */
 export function noteUnknownName({ host, loop }: Asker, given: string): void {
   const name = given.toLowerCase().replace(/\.$/, '');
+  for (const inspector of host.run.inspectors) inspector.unreached?.(host.id, { host: name });
   if (!/^([\w-]+\.)+[a-z][\w-]*$/.test(name)) return;
   const refusal = {
     capability: `the outside host ${name}`,
@@ -42,7 +43,7 @@ export function noteUnknownName({ host, loop }: Asker, given: string): void {
 }
 
 export function noteRefusedConnection({ host, loop }: Asker, { address, port }: Endpoint): void {
-  for (const inspector of host.run.inspectors) inspector.refused?.(port);
+  for (const inspector of host.run.inspectors) inspector.unreached?.(host.id, { port });
   if (address !== '127.0.0.1' || !mailPorts.includes(port)) return;
   const refusal = {
     capability: `a mail server at localhost:${port}`,

@@ -61,7 +61,7 @@ export async function initService(
     throw badScenarios(learnt.problems);
   }
   const { trial, coverage, workload, isLate } = learnt;
-  for (const line of summaryOf(learnt, terminal)) print(line);
+  for (const line of summaryOf(learnt, file, terminal)) print(line);
   print('');
   if (workload === 'unchanged') {
     print(`The requests in ${learntFile} were not changed.`);
@@ -75,7 +75,7 @@ export async function initService(
     return exitCodes.ok;
   }
   const next =
-    trial.port === undefined
+    trial.port === undefined || trial.trouble
       ? `Correct the machines in ${file}`
       : isLate
         ? 'Raise --budget'

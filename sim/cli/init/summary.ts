@@ -4,10 +4,12 @@ import { counted } from '../../../reports/numbers.ts';
 import type { Palette } from '../../../reports/palette.ts';
 import { startUpLines } from '../../../reports/terminal/unhealthy.ts';
 import { absenceLines } from '../../../reports/words/absences.ts';
+import { troubleLines } from '../../../reports/words/trouble.ts';
 import type { RouteCoverage } from '../../learn/coverage.ts';
 import type { LearntRequest, ServiceKnowledge, SignIn } from '../../learn/knowledge.ts';
 import { isWrite } from '../../learn/requests/names.ts';
 import { titleOf } from '../../learn/routes/route.ts';
+import { cureLines } from '../../learn/scenario/text.ts';
 import type { LearntService } from '../../learn/service.ts';
 import type { TrialResult } from '../../learn/trial.ts';
 import { mockText } from '../../project/draft/mocks.ts';
@@ -18,15 +20,16 @@ import type { Terminal } from '../terminal/terminal.ts';
 const examplesMax = 8;
 const columnsDefault = 200;
 
-export function summaryOf(summary: LearntService, { palette, columns = columnsDefault }: Terminal): string[] {
+/** @param file the scenario, as the user would name it */
+export function summaryOf(summary: LearntService, file: string, { palette, columns = columnsDefault }: Terminal): string[] {
   const { project, trial, coverage, notes, machines } = summary;
   const { knowledge, entry = Object.keys(machines).find((name) => machines[name]!.run)! } = trial;
   const [good, doubt] = [palette.good('✓'), palette.doubt('?')];
   const cut = (line: string) => (line.length > columns ? `${line.slice(0, columns - 1)}…` : line);
-  const trouble = troubleOf(trial);
+  const trouble = startFailureOf(trial);
   const hasFailed = coverage.leftOut.some(({ kind }) => kind === 'error');
   const unset =
-    trouble || hasFailed
+    (trouble || hasFailed) && !trial.trouble
       ? (project?.unset ?? []).filter((name) => !(name in (machines[entry]!.env ?? {})))
       : [];
   const worker =
@@ -43,16 +46,16 @@ export function summaryOf(summary: LearntService, { palette, columns = columnsDe
           'without migrations, Prisma can generate the schema as SQL: npx prisma migrate diff --from-empty --to-schema prisma/schema.prisma --script --output schema.sql',
         ]
       : []),
-    ...(project?.otherImages ?? []).map((image) => `${image} from the Compose file is not simulated`),
     ...(trial.isThrottled
       ? ['the service\'s rate limit will reject many requests: raise it under "env"']
       : []),
   ];
 
   return [
-    ...signInTrouble(trial, coverage).map((line, at) =>
+    ...(trial.trouble ? troubleLines(trial.trouble, file) : signInTrouble(trial, coverage)).map((line, at) =>
       at === 0 ? `${palette.bad('✗')} ${line}` : cut(line),
     ),
+    ...(trial.trouble?.cure ? [...cureLines(trial.trouble.cure).map((line) => palette.command(`    ${line}`)), ''] : []),
     ...notes.map((line) => (line.startsWith(' ') ? line : `${doubt} ${line}`)),
     ...(project
       ? []
@@ -153,7 +156,7 @@ function databaseLine(
   return `${palette.doubt('?')} ${line} has no tables${steps && ` after ${steps}`}: put your migrations under "init"`;
 }
 
-function troubleOf({ port, unsupported, failure }: TrialResult): string | undefined {
+function startFailureOf({ port, unsupported, failure }: TrialResult): string | undefined {
   if (unsupported !== undefined) {
     const { capability, instead, package: asker } = unsupported;
     return `needs ${capability}${asker ? ` for ${asker}` : ''}, which is not simulated; ${instead}`;

@@ -28,6 +28,15 @@ extends: ./${learntFile}
 export const machinesText = (project: ServiceProject): string =>
   textOf(section('machines:', [...programLines(project), ...project.databases.flatMap(databaseLines)]));
 
+/** Some keys of some machines, as they are to be written. */
+export const cureLines = (machines: Readonly<Record<string, object>>): string[] =>
+  section(
+    'machines:',
+    Object.entries(machines).flatMap(([name, { env = {}, ...keys }]: [string, { env?: object }]) =>
+      section(`${name}:`, [...entries(keys), ...section('env:', entries(env))]),
+    ),
+  );
+
 /** @param written the owner's keys, which are not repeated */
 export function workloadText(
   target: string,

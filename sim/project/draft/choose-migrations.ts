@@ -6,6 +6,8 @@ import type { StartResult, TriedDraft } from './tried.ts';
 const createsTablesAgain = (draft: TriedDraft | undefined): boolean =>
   JSON.stringify(draft?.trial?.health ?? {}).includes('already exists');
 
+const hasTables = ({ trial }: TriedDraft): boolean => Boolean(trial?.tables) && trial?.trouble?.cause.kind !== 'tables';
+
 /**
  * Returns the first draft with which the service starts and has tables, or else the one that says most about what is wrong.
  * `notes` explains why a likelier one was given up.
@@ -22,9 +24,9 @@ export async function chooseMigrations<Result extends StartResult>(
   // A service that migrates itself needs an empty database.
   for (const init of [...(postgres.alternatives ?? []), []]) {
     const { trial } = last;
-    if (trial?.tables || trial?.unsupported || trial?.failure) break;
+    if (hasTables(last) || trial?.unsupported || trial?.failure) break;
     // If the service does not start, other migrations are unlikely to help, so only try an empty database.
-    if (trial !== undefined && trial.port === undefined && init.length > 0) continue;
+    if (trial !== undefined && trial.port === undefined && trial.trouble?.cause.kind !== 'tables' && init.length > 0) continue;
     // If every migration failed, do not try an empty database: the tables of a session store or queue would be mistaken for the schema.
     if (init.length === 0 && loaded === undefined) break;
     const databases = last.project.databases.map((found) =>
@@ -37,7 +39,7 @@ export async function chooseMigrations<Result extends StartResult>(
   }
   // If the service failed because its tables already existed, the later draft shows the real problem, even if it fails too.
   const isBetter =
-    last.trial?.tables || (last.trial && createsTablesAgain(loaded) && !createsTablesAgain(last));
+    hasTables(last) || (last.trial && createsTablesAgain(loaded) && !createsTablesAgain(last));
   const chosen = isBetter ? last : (loaded ?? first);
   if (chosen === first) return { ...first, notes: [] };
   const fate =
@@ -45,7 +47,7 @@ export async function chooseMigrations<Result extends StartResult>(
       ? 'has failed'
       : first.trial.port === undefined
         ? 'keeps the service from starting'
-        : 'creates no tables';
+        : 'does not create all tables';
   const details = first.problems.flatMap(problemLines).map((line) => `  ${line}`);
   return {
     ...chosen,

@@ -1,10 +1,11 @@
-/** Gives a program that fails to start what it complains about: environment variables, a database, or a different database name or user. */
+/** Gives a program what it lacks to start or to answer at all: variables, tables, a database, or another address, name or user for one. */
 import { problemLines } from '../../scenario/problem.ts';
 import { preparations } from '../reading/databases.ts';
-import { type Database, plausibleValue, settingOf, settingsOf } from '../reading/environment.ts';
+import { type Database, plausibleValue, settingFor, settingOf, usualDatabases, usualPorts } from '../reading/environment.ts';
 import type { ServiceProject } from '../reading/project.ts';
-import { installed } from '../reading/scripts.ts';
+import { migrationCommands } from '../reading/scripts.ts';
 import type { StartResult, TriedDraft } from './tried.ts';
+import { afterMigration } from './trouble.ts';
 
 /** Many programs report only the first thing that is missing, so several repairs may be needed. */
 const repairsMax = 6;
@@ -19,59 +20,68 @@ export async function tryWithRepairs<Result extends StartResult>(
   let repairs = repairsOf(last);
   for (let tried = 0; tried < repairsMax && repairs.length > 0 && Date.now() < deadlineMs; tried += 1) {
     const next = await tryDraft(repairs.shift()!);
-    if (next.trial?.port !== undefined || complaintIn(next) !== complaintIn(last))
-      [last, repairs] = [next, repairsOf(next)];
+    if (isProgress(last, next)) [last, repairs] = [next, repairsOf(next)];
   }
   return last;
+}
+
+/** A service that has started must still start, unless it now has another database to complain about. */
+function isProgress(last: TriedDraft, next: TriedDraft): boolean {
+  const [before, after] = [last.trial, next.trial];
+  if (after?.port !== undefined)
+    return before?.port === undefined || !after.trouble || JSON.stringify(after.trouble) !== JSON.stringify(before.trouble);
+  return before?.port === undefined
+    ? complaintIn(next) !== complaintIn(last)
+    : next.project.databases !== last.project.databases;
 }
 
 /** The repaired projects to try, the likeliest first. */
 function repairsOf(draft: TriedDraft): ServiceProject[] {
   const database = wantedDatabase(draft);
   if (database !== undefined) return [withDatabase(draft, database)];
-  if (draft.trial?.port !== undefined) return [];
-  const isLocal = draft.trial?.health?.listened?.some(({ address }) => address === '127.0.0.1');
+  const { project, trial: { port, trouble, health } = {} } = draft;
+  if (port !== undefined && trouble === undefined) return [];
+  const { cause, cure } = trouble ?? {};
+  const { program } = project;
+  if (cause?.kind === 'tables')
+    return (cause.store === 'sqlite' ? migrationCommands() : [])
+      .filter((command) => !program.run.includes(command))
+      .map((command) => ({ ...project, program: { ...program, run: afterMigration(command, program.run) } }));
+  const address = cause?.kind === 'address' && Object.values(cure ?? {}).find(({ env }) => env)?.env;
+  const isLocal = port === undefined && health?.listened.some(({ address }) => address === '127.0.0.1');
   return [
-    ...(isLocal && !draft.project.isLocal ? [{ ...draft.project, isLocal }] : []),
+    ...(address ? [withEnv(project, address)] : []),
+    ...(isLocal && !project.isLocal ? [{ ...project, isLocal }] : []),
     ...withVariables(draft),
   ];
 }
 
+const withEnv = (project: ServiceProject, changes: object): ServiceProject => ({
+  ...project,
+  program: { ...project.program, env: { ...project.program.env, ...changes } },
+});
+
 function complaintIn({ trial, problems }: TriedDraft): string {
   const { stdout = [], stderr = [], crash = [] } = trial?.health ?? {};
   const ofMigrations = problems.flatMap(problemLines).filter((line) => !line.includes('found no value'));
-  return [...stdout, ...stderr, ...crash, ...ofMigrations].join('\n');
+  return [...stdout, ...stderr, ...crash, ...ofMigrations, trial?.trouble?.detail].join('\n');
 }
-
-/** A variable with which a program chooses among the kinds of databases that it supports. */
-const kindVariable = /^(DB|DATABASE)_(CONNECTION|TYPE|DIALECT|CLIENT)$/;
 
 function wantedDatabase(draft: TriedDraft): Database | undefined {
   const [{ project, trial }, complaint] = [draft, complaintIn(draft)];
-  const [postgres, redis] = ['postgres', 'redis'].map((wanted) =>
-    project.databases.find(({ service }) => service === wanted),
+  const having = (wanted: string) => project.databases.find(({ service }) => service === wanted);
+  const absent = (['redis', 'postgres'] as const).find(
+    (service) =>
+      !having(service) &&
+      (trial?.symptoms?.unreached.some(({ port }) => port === usualPorts[service]) ||
+        Object.values(trial?.trouble?.cure ?? {}).some((entry) => entry.service === service)),
   );
-  if (redis === undefined && trial?.refusedPorts?.includes(6379))
-    return { name: 'cache', service: 'redis', init: [] };
-  if (postgres === undefined) {
-    const canSwitch =
-      /sqlite/.test(trial?.unsupported?.capability ?? '') &&
-      trial?.unset?.some((name) => kindVariable.test(name)) &&
-      installed('pg/package.json');
-    const isWanted = canSwitch || trial?.refusedPorts?.includes(5432);
-    return isWanted
-      ? {
-          name: 'db',
-          service: 'postgres',
-          user: 'postgres',
-          database: 'postgres',
-          init: preparations(undefined)[0] ?? [],
-        }
-      : undefined;
-  }
+  if (absent !== undefined)
+    return { ...usualDatabases[absent], init: (absent === 'postgres' && preparations(undefined)[0]) || [] };
+  const postgres = having('postgres');
   const [, kind, name] = /\b(database|role) \\?"([\w-]+)\\?" does not exist/.exec(complaint) ?? [];
   const key = kind === 'role' ? 'user' : 'database';
-  return name === undefined || postgres[key] === name ? undefined : { ...postgres, [key]: name };
+  return name === undefined || postgres === undefined || postgres[key] === name ? undefined : { ...postgres, [key]: name };
 }
 
 function withDatabase({ project, trial }: TriedDraft, database: Database): ServiceProject {
@@ -79,10 +89,7 @@ function withDatabase({ project, trial }: TriedDraft, database: Database): Servi
   const env = { ...program.env };
   const isNew = databases.every(({ service }) => service !== database.service);
   for (const name of [...Object.keys(env), ...(isNew ? (trial?.unset ?? []) : [])]) {
-    const value =
-      name === 'DB_CONNECTION' && isNew && database.service === 'postgres'
-        ? 'postgres'
-        : settingsOf(database)[settingOf(name, env[name]) ?? ''];
+    const value = settingFor(database, name, env[name]);
     if (value) env[name] = value;
   }
   return {
@@ -108,11 +115,8 @@ function withVariables(draft: TriedDraft): ServiceProject[] {
   const withoutTls = /not support SSL/.test(complaintIn(draft))
     ? read.filter((name) => settingOf(name) === 'postgres ssl').map((name) => [name, 'false'] as const)
     : [];
-  const mode = read.includes('NODE_ENV') ? [['NODE_ENV', 'production'] as const] : [];
+  const mode = draft.trial?.port === undefined && read.includes('NODE_ENV') ? [['NODE_ENV', 'production'] as const] : [];
   return [withoutTls, ...[named, suspects].map(changesTo), mode]
     .filter(({ length }) => length > 0)
-    .map((changes) => ({
-      ...draft.project,
-      program: { ...program, env: { ...program.env, ...Object.fromEntries(changes) } },
-    }));
+    .map((changes) => withEnv(draft.project, Object.fromEntries(changes)));
 }

@@ -1,7 +1,9 @@
 /** What has happened when a draft of a scenario was tried. */
+import type { Trouble } from '../../../reports/words/trouble.ts';
 import type { UnhealthyProgram, Unsupported } from '../../run/outcome.ts';
 import type { Problem } from '../../scenario/problem.ts';
 import type { ServiceProject } from '../reading/project.ts';
+import type { Symptoms } from './symptoms.ts';
 
 /** How far a service has got in starting. */
 export interface StartResult {
@@ -12,8 +14,9 @@ export interface StartResult {
   readonly health?: UnhealthyProgram;
   /** All environment variables that the program has read and not found. */
   readonly unset?: readonly string[];
-  /** The ports to which it has tried to connect in vain. */
-  readonly refusedPorts?: readonly number[];
+  readonly symptoms?: Symptoms;
+  /** The one reason for which it does not start, or for which nearly all its routes fail. */
+  readonly trouble?: Trouble | undefined;
   /** How many tables Postgres had once the service listened, without those in which tools record their migrations. */
   readonly tables?: number;
   readonly unsupported?: Pick<Unsupported, 'capability' | 'instead' | 'package'>;

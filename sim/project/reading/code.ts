@@ -53,21 +53,8 @@ function treeOf(file: string, sources: SourceFiles): AnyNode {
 
 function specifierOf(node: AnyNode): string | undefined {
   if (node.type === 'CallExpression')
-    return nameOf(node.callee) === 'require' ? pathOf(node.arguments[0]) : undefined;
+    return node.callee.type === 'Identifier' && node.callee.name === 'require' ? literalText(node.arguments[0]) : undefined;
   return 'source' in node ? literalText(node.source) : undefined;
-}
-
-/** A specifier, which may be written as `__dirname + '/config.json'` or with `join`. */
-function pathOf(node: AnyNode | undefined): string | undefined {
-  const [first, ...rest] =
-    node?.type === 'BinaryExpression'
-      ? [node.left, node.right]
-      : node?.type === 'CallExpression'
-        ? node.arguments
-        : [];
-  if (first === undefined || nameOf(first) !== '__dirname') return literalText(node);
-  const parts = rest.map(literalText);
-  return parts.includes(undefined) ? undefined : ['.', ...parts].join('/');
 }
 
 /** The text of a string literal, or of a template without expressions. */
@@ -76,5 +63,3 @@ function literalText(node: AnyNode | null | undefined): string | undefined {
     return node.expressions.length === 0 ? node.quasis[0]!.value.raw : undefined;
   return node?.type === 'Literal' && typeof node.value === 'string' ? node.value : undefined;
 }
-
-const nameOf = (node: AnyNode): string | undefined => (node.type === 'Identifier' ? node.name : undefined);

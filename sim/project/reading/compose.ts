@@ -36,12 +36,7 @@ export function exampleVariables(): EnvironmentVariables {
         .flatMap((name) => (exampleFile.test(name) ? joinPath(folder, name) : [])),
     )
     .find(isFile);
-  // Example files often have the settings for the first admin account commented out, so uncomment them.
-  const text =
-    file === undefined
-      ? ''
-      : readFileSync(file, 'utf8').replace(/^# ?(?=\w*ADMIN_(EMAIL|PASSWORD|NAME|USERNAME)=\S)/gm, '');
-  const written = parseEnv(text) as EnvironmentVariables;
+  const written = parseEnv(file === undefined ? '' : readFileSync(file, 'utf8')) as EnvironmentVariables;
   return interpolated(Object.entries(written), written);
 }
 

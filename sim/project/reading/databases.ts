@@ -4,7 +4,7 @@ import { existsSync, readdirSync, statSync } from 'node:fs';
 import { foldersBelow, manifestIn } from '../commands/files.ts';
 import type { Code } from './code.ts';
 import type { Container } from './compose.ts';
-import { type Database, settingOf } from './environment.ts';
+import { type Database, settingOf, usualDatabases } from './environment.ts';
 import {
   asRelative,
   type EnvironmentVariables,
@@ -66,10 +66,10 @@ export function findDatabases(
     if (container === undefined && !isImported && !(service === 'postgres' && mapsToPostgres)) return [];
     // Keep the container's name, since the program may have it hard-coded as the host.
     const name = /^[a-z][a-z\d-]*[a-z]$/.exec(container?.name ?? '')?.[0];
-    if (service === 'redis') return [{ name: name ?? 'cache', service, init: [] }];
+    if (service === 'redis') return [{ ...usualDatabases.redis, ...(name && { name }) }];
     const login = loginOf({ ...env, ...container?.env }, code);
     const [init = [], ...alternatives] = preparations(container);
-    return [{ name: name ?? 'db', service, ...login, init, alternatives }];
+    return [{ name: name ?? usualDatabases.postgres.name, service, ...login, init, alternatives }];
   });
 }
 
@@ -77,17 +77,11 @@ export function findDatabases(
 function loginOf(env: EnvironmentVariables, code: Code): Pick<Database, 'user' | 'database'> {
   const url = /postgres(?:ql)?:\/\/(?:(\w+)(?::[^@\s]*)?@)?[\w.:-]*\/([\w-]+)/;
   const [, user, database] = url.exec([...Object.values(env), code.source].join('\n')) ?? [];
-  const choose = (part: string, inUrl: string | undefined, key: RegExp) =>
+  const choose = (part: string, inUrl = 'postgres') =>
     Object.entries(env).findLast(
       ([name, value]) => settingOf(name, value) === `postgres ${part}` && /^[\w-]+$/.test(value),
-    )?.[1] ??
-    inUrl ??
-    key.exec(code.source)?.[1] ??
-    'postgres';
-  return {
-    user: choose('user', user, /\buser(?:name)?["']?: *["']([\w-]+)["']/),
-    database: choose('database', database, /\bdatabase["']?: *["']([\w-]+)["']/),
-  };
+    )?.[1] ?? inUrl;
+  return { user: choose('user', user), database: choose('database', database) };
 }
 
 /** The values of `init` that may prepare the database, the likeliest first. */

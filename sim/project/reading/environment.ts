@@ -17,6 +17,13 @@ export interface Database {
   readonly isEmbedded?: boolean;
 }
 
+/** The machines for a project that names none. */
+export const usualDatabases: Readonly<Record<Database['service'], Database>> = {
+  postgres: { name: 'db', service: 'postgres', user: 'postgres', database: 'postgres', init: [] },
+  redis: { name: 'cache', service: 'redis', init: [] },
+};
+export const usualPorts = { postgres: 5432, redis: 6379 };
+
 const parts = {
   url: /^(URL|URI|DSN|CONNECTION(_?(STRING|URL))?)$/,
   host: /^HOST(_?NAME)?$/,
@@ -40,8 +47,35 @@ export function settingOf(name: string, value = ''): string | undefined {
   return part && `${prefix === 'REDIS' ? 'redis' : 'postgres'} ${part}`;
 }
 
+/** The database whose address a variable holds, to judge by its value or else by its name. */
+export const serviceAt = (name: string, value: string): Database['service'] | undefined =>
+  (['postgres', 'redis'] as const).find(
+    (service) =>
+      value.split(/(?=:)|\//).includes(`:${usualPorts[service]}`) ||
+      ['url', 'host', 'port'].some((part) => settingOf(name, value) === `${service} ${part}`),
+  );
+
+/** Another address in the same form: a URL, a port, or a host that may have a port and a database. No password is kept. */
+export function pointedAt({ name, service, user, database }: Database, address: string): string {
+  const [, scheme, port, path] = /^(?:([\w+]+):\/\/(?:.*@)?)?[^:/?]*(:\d+)?(\/[^?]*)?/.exec(address)!;
+  const place = name + (scheme || port ? `:${usualPorts[service]}` : '');
+  if (/^\d+$/.test(address)) return String(usualPorts[service]);
+  if (service === 'redis') return `${scheme ? 'redis://' : ''}${place}${path ?? ''}`;
+  if (scheme === undefined) return place + (path ? `/${database}` : '');
+  const schema = /[?&](schema=\w+)/.exec(address)?.[1];
+  return `${scheme === 'postgresql' ? scheme : service}://${user}@${place}/${database}${schema ? `?${schema}` : ''}`;
+}
+
+/** What a variable must say about a database. An address keeps the form of its example, unless that is a mere placeholder. */
+export function settingFor(database: Database, name: string, example = ''): string | undefined {
+  const isAddress = /:\/\/|^[\w.-]+:\d+(\/|$)|^(localhost|[\d.]{7,})$/.test(example);
+  return isAddress && serviceAt(name, example) === database.service
+    ? pointedAt(database, example)
+    : settingsOf(database)[settingOf(name, example) ?? ''];
+}
+
 /** The values that point a program at a simulated database. No password is needed, and Redis would reject one without a user. */
-export const settingsOf = ({ name, service, user = '', database = '' }: Database): EnvironmentVariables =>
+const settingsOf = ({ name, service, user = '', database = '' }: Database): EnvironmentVariables =>
   service === 'redis'
     ? {
         'redis url': `redis://${name}:6379`,
@@ -64,7 +98,7 @@ export const settingsOf = ({ name, service, user = '', database = '' }: Database
 /** Variables for rate limits. They are raised, because simulated clients send more requests than the usual limits allow. */
 const requestLimit = /(RATE_?LIMIT|THROTTL).*_(MAX|LIMIT|POINTS|REQUESTS)$/;
 const mailHost = /(SMTP|MAIL)\w*_HOST$/;
-const secretName = /SECRET|(^|_)(KEY|TOKEN|PASSWORD)$/;
+export const secretName = /SECRET|(^|_)(KEY|TOKEN|PASSWORD)$/;
 /** Long enough for libraries that insist on 32 characters. */
 const madeUpSecret = 'made-up-by-skerry-for-simulations';
 
@@ -83,7 +117,6 @@ export function environmentOf(
   code: string,
   databases: readonly Database[],
 ): ServiceEnvironment {
-  const settings: EnvironmentVariables = Object.assign({}, ...databases.map(settingsOf));
   const reads = variablesRead(code);
   const env: Record<string, string> = {};
   const unset: string[] = [];
@@ -91,18 +124,13 @@ export function environmentOf(
     const setting = settingOf(name, given[name]);
     const isNeeded = reads.get(name) !== 'has a default';
     const value =
-      settings[setting ?? ''] ??
+      settingAmong(databases, name, given[name]) ??
       override(name, given[name]) ??
       (given[name] || (isNeeded ? madeUp(name) : undefined));
     if (setting?.endsWith(' ssl')) continue;
     if (value !== undefined) env[name] = value;
     else if (reads.get(name) === 'is needed' && name !== 'NODE_ENV') unset.push(name);
   }
-  // Validators reject empty values, and the default user of Redis accepts any password.
-  const [user, password] = ['redis user', 'redis password'].map((wanted) =>
-    Object.keys(env).find((name) => settingOf(name) === wanted),
-  );
-  if (user && password) Object.assign(env, { [user]: 'default', [password]: 'unused' });
   // The simulated servers and clients do without TLS, on which programs tend to insist in production.
   if (env.NODE_ENV === 'production' && /\b(ssl|secure)["']?:/.test(code)) env.NODE_ENV = 'development';
   const isNamed = Object.keys(env).some((name) =>
@@ -117,6 +145,9 @@ export function environmentOf(
   };
   return { env: { ...implied, ...env }, unset };
 }
+
+const settingAmong = (databases: readonly Database[], name: string, example: string | undefined) =>
+  databases.map((database) => settingFor(database, name, example)).find((value) => value !== undefined);
 
 const madeUp = (name: string): string | undefined =>
   name === 'PORT' ||
@@ -157,9 +188,7 @@ export function plausibleValue(
   rejected: string | undefined,
   databases: readonly Database[],
 ): string {
-  const ofDatabase = databases
-    .map((database) => settingsOf(database)[settingOf(name, rejected) ?? ''])
-    .find((value) => value !== undefined);
+  const ofDatabase = settingAmong(databases, name, rejected);
   if (ofDatabase !== undefined) return rejected ?? ofDatabase;
   const usual = byName.find(([pattern]) => pattern.test(name))?.[1];
   // Keys for encryption are mostly 32 bytes in hexadecimal.

@@ -18,8 +18,6 @@ export interface ServiceProject {
   readonly unset: readonly string[];
   /** Every word in its code and example files that looks like the name of an environment variable. */
   readonly variables: readonly string[];
-  /** The images in the Compose file that have no simulated counterpart. */
-  readonly otherImages: readonly string[];
 }
 
 /** The machine of the service. */
@@ -39,14 +37,6 @@ export function readProject(start: NodeCommand): ServiceProject {
     databases,
     unset,
     variables: [...Object.keys(given), ...new Set(code.source.match(/\b[A-Z][A-Z\d_]{3,}\b/g))],
-    otherImages: containers
-      .filter(
-        (container) =>
-          container !== application &&
-          container.image !== '' &&
-          !/postg|timescale|redis|valkey|admin/.test(container.image),
-      )
-      .map(({ image }) => image),
   };
 }
 

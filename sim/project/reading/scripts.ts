@@ -1,6 +1,6 @@
 /** Chooses the scripts of a package.json that start a service, and that prepare its database. */
 import { existsSync, realpathSync } from 'node:fs';
-import { basename, dirname, isAbsolute } from 'node:path';
+import { dirname, isAbsolute } from 'node:path';
 import { isInPackage, relativePath } from '../../paths.ts';
 import { preloadsOf } from '../../process/node-arguments.ts';
 import type { NodeLaunch } from '../../process/process.ts';
@@ -90,15 +90,11 @@ export function startProgram(): NodeCommand | UsageError | undefined {
   const servers = ['server.js', sourceOf(main, '.') ?? main, ...usual].filter((file) =>
     (/server\.\w+$/.test(file) ? /./ : /\.listen\(|\bserve\(/).test(textIn(file)),
   );
-  const packages = Object.keys(dependencies).filter((name) => name !== 'skerry');
+  const hasPackages = Object.keys(dependencies).some((name) => name !== 'skerry');
   const others =
-    'To specify the entry file or start command: skerry init src/main.ts. To write a new protocol instead: skerry init my-protocol';
+    'To specify the entry file: skerry init src/main.ts. To have any start command watched: skerry init "npm run dev". To write a new protocol instead: skerry init my-protocol';
   let refusal: UsageError | undefined;
-  for (const command of [
-    ...commands,
-    ...servers,
-    ...(packages.length === 1 ? commandsOf(packages[0]!) : []),
-  ]) {
+  for (const command of [...commands, ...servers]) {
     const launches = tryLaunches(command);
     if (Array.isArray(launches)) return serviceOf(command, launches);
     const hint = launches.hint?.replace(/^./, (letter) => letter.toUpperCase()).replace(/[^?]$/, '$&.');
@@ -108,16 +104,7 @@ export function startProgram(): NodeCommand | UsageError | undefined {
   // A project with dependencies may well have a server, so fail rather than fall back to creating a new protocol.
   return (
     refusal ??
-    (packages.length > 0 ? new UsageError('no script in package.json starts a service', others) : undefined)
-  );
-}
-
-/** The command of a package. A project with a single dependency is probably just a deployment of that product. */
-function commandsOf(name: string): string[] {
-  const manifest = installed(`${name}/package.json`);
-  const { bin = {} } = Object(manifest && manifestIn(dirname(manifest)));
-  return (typeof bin === 'string' ? [basename(name)] : Object.keys(bin).slice(0, 1)).map(
-    (command) => `npx ${command}`,
+    (hasPackages ? new UsageError('no script in package.json starts a service', others) : undefined)
   );
 }
 

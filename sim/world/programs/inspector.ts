@@ -13,6 +13,6 @@ export interface ProgramInspector {
   started?(thread: InspectedThread): void;
   /** Called when a module has run, with its real path. */
   loaded?(file: string, exports: () => unknown): void;
-  /** Called when nothing listens on a port that a program connects to. */
-  refused?(port: number): void;
+  /** Called when the program of a machine looks up an unknown name, or connects to a port on which nothing listens. */
+  unreached?(machine: string, address: { readonly host?: string; readonly port?: number }): void;
 }

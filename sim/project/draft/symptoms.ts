@@ -1,0 +1,53 @@
+/** Watches a trial for the facts that explain why a service fails as a whole. */
+import type { Access } from '../../world/programs/accesses.ts';
+import type { World } from '../../world/world.ts';
+
+/** An address at which a program has found nothing. */
+export interface Unreached {
+  /** Set if the name is unknown. */
+  readonly host?: string;
+  /** Set if the connection was refused. */
+  readonly port?: number;
+  /** The machine of the program, and the variable that holds the address. Its value may come from `.env`, and be private. */
+  readonly entry: string;
+  readonly variable: readonly [name: string, value: string] | undefined;
+}
+
+export interface Symptoms {
+  readonly unreached: Unreached[];
+  /** The latest statement that has named a missing table. Those with which a migration tool begins do not count. */
+  missingTable?: { readonly store: Access['store']; readonly message: string; readonly isOfRequest: boolean };
+}
+
+/** SQLite has one code for all mistakes in a statement. */
+const lacksTable = ({ error, store }: Access): boolean =>
+  error?.code === '42P01' || (store === 'sqlite' && String(error?.message).startsWith('no such table'));
+
+/** The variable whose value has a host or a port as one of its parts. */
+export const holderOf = (env: object, { host, port }: Pick<Unreached, 'host' | 'port'>): Unreached['variable'] =>
+  Object.entries(env).find(([, value]) =>
+    String(value).toLowerCase().split(/[:/@,?= ]/).includes(host ?? String(port)),
+  );
+
+/** Adds what a run shows to `symptoms`. */
+export function watchSymptoms(world: World, symptoms: Symptoms): void {
+  const { accesses, inspectors } = world.programs;
+  const variables = new Map<string, () => object>();
+  inspectors.push({
+    started: ({ host, builtin }) => variables.set(host, () => Object(builtin('process')).env),
+    unreached(machine, address) {
+      if (symptoms.unreached.some(({ host, port }) => host === address.host && port === address.port)) return;
+      const variable = holderOf(variables.get(machine)?.() ?? {}, address);
+      symptoms.unreached.push({ ...address, entry: world.machine(machine).entry, variable });
+    },
+  });
+  accesses.isFollowing = true;
+  accesses.subscribe((access) => {
+    const { store, error, task, writes } = access;
+    const isOfRequest = task.operation !== undefined;
+    if (symptoms.missingTable?.isOfRequest) return;
+    if (lacksTable(access)) symptoms.missingTable = { store, message: error!.message, isOfRequest };
+    else if (store === symptoms.missingTable?.store && writes.length > 0 && error === undefined)
+      delete symptoms.missingTable;
+  });
+}

@@ -1,0 +1,88 @@
+/** Finds the one cause for which a service does not start or nearly all its routes fail, and the change to its machines that cures it. */
+import type { Trouble } from '../../../reports/words/trouble.ts';
+import { isCommand } from '../../scenario/machines/command.ts';
+import { type Database, plausibleValue, pointedAt, serviceAt, usualDatabases } from '../reading/environment.ts';
+import type { Unreached } from './symptoms.ts';
+import type { StartResult } from './tried.ts';
+
+/** How the routes have fared. Those that need no stored data, or something that another route creates, say nothing. */
+export interface RouteFates {
+  readonly working: number;
+  /** How many were answered with a refusal of their input or their sender. */
+  readonly rejected: number;
+  /** For each route that the service has failed to answer: how. */
+  readonly failures: readonly string[];
+}
+
+/** The entries of `machines`, as the scenario has them. */
+export type WrittenMachines = Readonly<
+  Record<string, Partial<Pick<Database, 'service' | 'user' | 'database'>> & { readonly run?: string; readonly init?: unknown }>
+>;
+
+/** "Nearly all" are at least this many times as many as the others. */
+const majority = 3;
+
+export const afterMigration = (migration: string, run: string): string =>
+  `${migration} && ${isCommand(run) ? run : `node ${run.includes(' ') ? JSON.stringify(run) : run}`}`;
+
+/** @param migrations gives the commands that may create the tables */
+export function troubleOf(
+  { entry, port, symptoms, health, unset = [], unsupported }: StartResult,
+  { working, rejected, failures }: RouteFates,
+  machines: WrittenMachines,
+  migrations: (store: string) => readonly string[],
+): Trouble | undefined {
+  const hasStarted = port !== undefined;
+  if (entry === undefined || (hasStarted && failures.length + rejected < Math.max(1, majority * working)))
+    return undefined;
+  const extent = !hasStarted ? 'start' : working === 0 ? 'all' : 'most';
+  const databases = Object.entries(machines).flatMap(([name, { service, user = 'postgres', database = 'postgres' }]) =>
+    service ? [{ name, service, user, database, init: [] }] : [],
+  );
+  const { missingTable, unreached = [] } = symptoms ?? {};
+  if (missingTable !== undefined && (missingTable.isOfRequest || !hasStarted)) {
+    const { store, message: detail } = missingTable;
+    const name = store === 'sqlite' ? entry : databases.find(({ service }) => service === store)!.name;
+    const { run = '', init = [] } = machines[name]!;
+    const steps = [init].flat();
+    const migration = migrations(store).find((command) => !run.includes(command) && !steps.includes(command));
+    const step = migration ?? 'npm run migrate';
+    const change = store === 'sqlite' ? { run: afterMigration(step, run) } : { init: [...steps, step] };
+    return { extent, detail, cause: { kind: 'tables', store, isExample: !migration }, cure: { [name]: change } };
+  }
+  if (hasStarted && failures.length < Math.max(1, majority * working)) return undefined;
+  const alike = failures.map((detail) => failures.filter((other) => other === detail));
+  const [detail, ...repeats] = alike.sort((left, right) => right.length - left.length)[0] ?? [];
+  const words = failures.join(' ').split(/\W+/);
+  const named = unset.filter((name) =>
+    hasStarted && words.includes(name) ? name.length > 3 : health?.unset?.some((other) => other.name === name && other.isMentioned),
+  );
+  // The diagnosis of a failed start names variables and outside hosts already.
+  const addresses = unreached.filter((address) => hasStarted || (!unsupported && named.length === 0) || serviceOf(address));
+  const address = addresses.find(serviceOf) ?? addresses.find(({ variable }) => variable) ?? addresses[0];
+  if (address !== undefined && (serviceOf(address) || failures.length > rejected || !hasStarted))
+    return { extent, detail, ...connectionTrouble(address, databases) };
+  if (detail === undefined) return undefined;
+  const isAlike = repeats.length + 1 >= majority * (working + rejected + failures.length - repeats.length - 1);
+  if (named.length === 0 && !isAlike) return undefined;
+  const env = Object.fromEntries(named.map((name) => [name, plausibleValue(name, undefined, databases)]));
+  return named.length > 0
+    ? { extent, detail, cause: { kind: 'variables', names: named }, cure: { [entry]: { env } } }
+    : { extent, detail, cause: { kind: 'error', entry, unset: health?.unset?.map(({ name }) => name) ?? [] } };
+}
+
+const serviceOf = ({ port, variable = ['', ''] }: Unreached) => serviceAt(...variable) ?? serviceAt('', `:${port}`);
+
+function connectionTrouble(address: Unreached, databases: readonly Database[]): Pick<Trouble, 'cause' | 'cure'> {
+  const { host, port, entry, variable: [variable, value = ''] = [] } = address;
+  const service = serviceOf(address);
+  const cause = { kind: 'address', host, port, variable, service } as const;
+  if (service === undefined) return { cause };
+  const existing = databases.find((database) => database.service === service);
+  const database = existing ?? usualDatabases[service];
+  const cure = {
+    ...(variable && { [entry]: { env: { [variable]: pointedAt(database, value) } } }),
+    ...(!existing && { [database.name]: { service } }),
+  };
+  return { cause, ...(Object.keys(cure).length > 0 && { cure }) };
+}
