@@ -1,14 +1,16 @@
 /** Learns the service in the working directory: starts it, finds out what each route can do, and writes that down for its scenario. */
+import { rmSync } from 'node:fs';
 import { performWatched } from '../harness/watched.ts';
 import type { RequestSettings } from '../http/requests/notation.ts';
 import { type Loaded, loadScenario } from '../load/load.ts';
 import { chooseMigrations } from '../project/draft/choose-migrations.ts';
-import { withEngines } from '../project/draft/engines.ts';
+import { obstacleTo, withEngines } from '../project/draft/engines.ts';
 import { mocksIn, mocksText, tryWithMocks } from '../project/draft/mocks.ts';
 import { tryWithRepairs } from '../project/draft/repairs.ts';
 import type { TriedDraft } from '../project/draft/tried.ts';
 import { type RouteFates, troubleOf } from '../project/draft/trouble.ts';
 import { preparations } from '../project/reading/databases.ts';
+import { usualDatabases } from '../project/reading/environment.ts';
 import { readProject, type ServiceProject } from '../project/reading/project.ts';
 import { migrationCommands, type NodeCommand } from '../project/reading/scripts.ts';
 import { type DataMap, isMap } from '../scenario/notation/source.ts';
@@ -17,7 +19,9 @@ import { badScenarios, UsageError } from '../usage-error.ts';
 import { coverageOf, type RouteCoverage, testsWrite } from './coverage.ts';
 import { noKnowledge, type ServiceKnowledge } from './knowledge.ts';
 import type { Say } from './recording/command.ts';
+import { isTracked, projectOf } from './recording/programs.ts';
 import { record } from './recording/record.ts';
+import type { ServiceRecording } from './recording/routes.ts';
 import { titleOf } from './routes/route.ts';
 import { ScenarioFiles } from './scenario/files.ts';
 import { machinesText, workloadText } from './scenario/text.ts';
@@ -41,6 +45,8 @@ export interface LearningOptions {
   readonly budgetMs: number;
   /** A command, or the absolute path of a HAR file. */
   readonly record: string | undefined;
+  /** The command that the user has named as the start of the service. It is watched if it cannot be simulated. */
+  readonly start?: string | undefined;
 }
 
 export interface LearningListener {
@@ -73,10 +79,10 @@ type SharedJob = Pick<TrialJob, 'recorded' | 'deadlineMs' | 'channel'>;
 
 /**
  * @param file the scenario in the working directory, which need not exist
- * @param findStart is only called if the scenario needs machines
+ * @param findStart is only called if the scenario needs machines. It returns an error only if a command is to be watched
  * @throws UsageError the project or the scenario cannot be read, or the scenario cannot take learnt requests
  */
-export async function readService(file: string, findStart: () => NodeCommand): Promise<ServiceDraft> {
+export async function readService(file: string, findStart: () => NodeCommand | UsageError): Promise<ServiceDraft> {
   const files = await ScenarioFiles.read(file);
   const { model = 'self', run, type = 'http' } = Object(files.written.workload);
   const hasProgram = Object.values(machinesIn(files)).some((entry) => 'run' in entry);
@@ -118,16 +124,15 @@ export const writeDraft = async ({ files, project }: ServiceDraft): Promise<void
  * @throws UsageError the recording has failed, or a file cannot be written
  */
 export async function learnService(
-  draft: ServiceDraft,
-  { record: source, budgetMs }: LearningOptions,
+  guessed: ServiceDraft,
+  options: LearningOptions,
   listener: LearningListener,
 ): Promise<LearntService | { readonly problems: readonly Problem[] }> {
-  const { files, written, earlier } = draft;
-  const recorded =
-    source === undefined ? undefined : await record(source, () => loadDraft(draft, listener), listener.say);
+  const { files, written, earlier } = guessed;
+  const { draft, recorded } = await withRecording(guessed, options, listener);
   const { project, trial, problems, notes } = await tryDrafts(draft, listener, {
     recorded,
-    deadlineMs: Date.now() + budgetMs,
+    deadlineMs: Date.now() + options.budgetMs,
   });
   if (trial === undefined) return { problems };
   const { knowledge = noKnowledge() } = trial;
@@ -151,12 +156,44 @@ export async function learnService(
       : workloadText(`http://${trial.entry}:${trial.port}`, workload, coverage, written),
   );
   const isReady = testsWrite(knowledge, coverage) && !knowledge.signIn?.isUnrepeatable;
-  if (isReady) files.acceptMachines();
+  // A later draft would be a mere guess again, so machines that were watched stay once they start.
+  if (isReady || (project?.madeUp && trial.port !== undefined)) files.acceptMachines();
   return {
     ...{ project, trial, coverage, notes, isLate },
     machines: machinesIn(files),
     workload: keepsWorkload ? 'unchanged' : isReady ? 'ready' : 'no write',
   };
+}
+
+/** Makes the recording, if one is needed. What its command has started takes the place of a guessed draft. */
+async function withRecording(
+  draft: ServiceDraft,
+  { record: source, start: named }: LearningOptions,
+  listener: LearningListener,
+): Promise<{ readonly draft: ServiceDraft; readonly recorded?: ServiceRecording | undefined }> {
+  const { files, project: guess } = draft;
+  const command = (guess?.refusal && named) ?? source;
+  if (command === undefined) return { draft };
+  const purpose = guess === undefined ? 'requests' : command === source ? 'both' : 'start';
+  let watched: ServiceProject | undefined;
+  try {
+    const { recorded, start } = await record(command, purpose, () => loadDraft(draft, listener), listener.say);
+    watched = guess && start && projectOf(start, guess, files.schemaFile, (text) => isTracked(text, command));
+    if (watched === undefined && guess?.refusal)
+      throw new UsageError(
+        `"${command}" has left no Node program running that serves HTTP`,
+        purpose === 'both' ? `Also, ${guess.refusal.message}` : undefined,
+        `Correct the command, name the entry file (skerry init src/main.ts), or write the machines in ${files.file}.`,
+      );
+    if (watched === undefined) return { draft, recorded };
+    if (start?.schema !== undefined) await files.writeSchema(start.schema);
+    const next = { ...draft, project: withEngines(watched, machinesIn(files)) };
+    return purpose === 'start' ? withRecording(next, { record: source, budgetMs: 0 }, listener) : { draft: next, recorded };
+  } finally {
+    // The stand-in for the program must not stay in the file.
+    if (guess?.refusal && watched === undefined)
+      await files.writeMachines(machinesText({ ...guess, program: { ...guess.program, run: named ?? 'npm start' } }));
+  }
 }
 
 /** Tries the scenario's own machines once, or else changes the draft until the service starts, and leaves the best one in the file. */
@@ -178,6 +215,8 @@ async function tryDrafts(
       tryWithRepairs(prepared, job.deadlineMs, attempt),
     );
     await writeDraft({ ...draft, project: chosen.project });
+    const { madeUp, databases } = chosen.project;
+    if (madeUp && !databases.some(({ init }) => init.includes(draft.files.schemaFile))) rmSync(draft.files.schemaFile, { force: true });
     return chosen;
   } finally {
     channel.close();
@@ -185,11 +224,20 @@ async function tryDrafts(
   }
 }
 
-/** Finds migrations with which the service starts, and loads that draft. Learns no requests. */
+/** Finds migrations with which the service starts, and loads that draft with every database that the command may need. Learns no requests. */
 async function loadDraft(draft: ServiceDraft, listener: LearningListener): Promise<Loaded> {
-  if (draft.project?.databases.some(({ init }) => init.length > 0))
-    await tryDrafts(draft, listener, { recorded: undefined, deadlineMs: 0 });
-  else await writeDraft(draft);
+  const { project } = draft;
+  const tried =
+    project?.databases.some(({ init }) => init.length > 0) &&
+    (await tryDrafts(draft, listener, { recorded: undefined, deadlineMs: 0 }));
+  if (project !== undefined) {
+    // If no migration works, the command may know better.
+    const { databases } = (tried && tried.trial && tried.project) || { databases: project.databases.map((database) => ({ ...database, init: [] })) };
+    const further = Object.values(usualDatabases).filter(
+      (usual) => !obstacleTo(usual) && !databases.some(({ name, service }) => name === usual.name || service === usual.service),
+    );
+    await writeDraft({ ...draft, project: { ...project, databases: [...databases, ...further] } });
+  }
   await draft.files.writeLearnt(mocksText(mocksIn(draft.files.earlier.machines)));
   const loading = await loadScenario(draft.files.file, { set: settingsForTrial(draft.files) });
   if (!loading.ok) throw badScenarios(loading.problems);

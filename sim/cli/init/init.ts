@@ -7,6 +7,7 @@ import { joinPath, relativePath, withSlashes } from '../../paths.ts';
 import {
   asRelative,
   isFile,
+  NeedsWatching,
   type NodeCommand,
   programOf,
   schemaLine,
@@ -36,7 +37,7 @@ export const init: Command = {
     record: {
       value: 'COMMAND|FILE',
       example: '"npm test"',
-      about: 'Also learn requests from a .har file, or by recording a command that runs in isolation',
+      about: 'Also learn requests from a .har file, or requests and programs from a command that runs in isolation',
     },
   },
   examples: [
@@ -59,49 +60,46 @@ async function initCommand(given: ParsedArgs, { terminal }: CommandContext): Pro
   // Finding the service may change the working directory.
   const record = source?.endsWith('.har') ? resolve(source) : source;
   const budgetMs = milliseconds('budget', given.text('budget') ?? budgetDefault)!;
-  const learn = async (folder: string, file: string, findStart: () => NodeCommand) => {
+  const start = path !== undefined && isStartCommand(path) ? path : undefined;
+  const learn = async (folder: string, file: string, find: () => NodeCommand | UsageError) => {
     const { initService } = await import('./service.ts');
-    return initService({ folder, file, findStart }, terminal, { budgetMs, record });
+    const findStart = () => {
+      const found = find();
+      const isWatched = start === undefined ? source?.endsWith('.har') === false : found instanceof NeedsWatching;
+      if (found instanceof UsageError && !isWatched) throw found;
+      return found;
+    };
+    return initService({ folder, file, findStart }, terminal, { budgetMs, record, start });
   };
+  const missing = (message: string) => new UsageError(message, 'Specify its entry file: skerry init src/main.ts');
+  if (start !== undefined) return learn('.', defaultScenario, () => programOf(start));
   if (path === undefined ? existsSync(defaultScenario) : /\.ya?ml$/.test(path)) {
     const [folder, file] = [dirname(path ?? '.'), basename(path ?? defaultScenario)];
     if (!existsSync(folder)) throw new UsageError(`the folder ${folder} does not exist`);
     if (folder !== '.') process.chdir(folder);
-    return learn(folder, file, () => {
-      const start = startProgram();
-      if (start !== undefined && !(start instanceof UsageError)) return start;
-      throw (
-        start ??
-        new UsageError(
-          `${file} has no machines, and no service was found`,
-          'Specify its entry file: skerry init src/main.ts',
-        )
-      );
-    });
+    return learn(folder, file, () => startProgram() ?? missing(`${file} has no machines, and no service was found`));
   }
-  const service = path === undefined ? findService() : { program: programAt(path), folder: '.' };
-  if (service.program === undefined && record !== undefined)
-    throw new UsageError(
-      '--record needs a service, but none was found',
-      'Specify its entry file: skerry init src/main.ts',
-    );
-  if (service.program === undefined) return initProtocol(path ?? nameDefault, terminal);
-  return learn(service.folder, defaultScenario, () => service.program!);
+  const { program, folder } = path === undefined ? findService() : { program: programAt(path), folder: '.' };
+  if (program !== undefined || (record !== undefined && path === undefined))
+    return learn(folder, defaultScenario, () => program ?? missing('no service was found'));
+  if (record !== undefined) throw missing('--record needs a service, but none was found');
+  return initProtocol(path ?? nameDefault, terminal);
 }
+
+const isStartCommand = (path: string): boolean => /^(node|npm|npx|pnpm|yarn|tsx|(ba)?sh|make) |\.sh$/.test(path);
 
 /**
  * The service of the working directory, or else that of the only package in it that has one. That package becomes the working directory.
  * @throws UsageError several packages have one
  */
-function findService(): { readonly program: NodeCommand | undefined; readonly folder: string } {
+function findService(): { readonly program: NodeCommand | UsageError | undefined; readonly folder: string } {
   const found = startProgram();
   const program = found instanceof UsageError ? undefined : found;
   // A script may start the program of a package inside, whose files then say more.
   const [folder, ...others] = serviceFolders().filter(
     (candidate) => program === undefined || program.entry?.startsWith(resolve(candidate) + sep),
   );
-  if (folder === undefined && found instanceof UsageError) throw found;
-  if (folder === undefined) return { program, folder: '.' };
+  if (folder === undefined) return { program: found, folder: '.' };
   const hint =
     'Run skerry init in the folder of a service, or specify its entry file: skerry init src/main.ts';
   if (others.length > 0)
@@ -109,17 +107,13 @@ function findService(): { readonly program: NodeCommand | undefined; readonly fo
   process.chdir(folder);
   const start =
     startProgram() ?? (program && { ...program, run: asRelative(relativePath('.', program.entry!)) });
-  if (start instanceof UsageError) throw start;
-  if (start === undefined)
-    throw new UsageError(`no script in ${folder}/package.json starts a Node program`, hint);
-  return { program: start, folder };
+  return { program: start ?? new UsageError(`no script in ${folder}/package.json starts a Node program`, hint), folder };
 }
 
 /** Undefined if the path is the name of a new protocol. */
 function programAt(path: string): NodeCommand | undefined {
   if (isFile(path))
     return { run: asRelative(withSlashes(path)), entry: realpathSync(path), args: [], env: {} };
-  if (/^(node|npm|npx|pnpm|yarn|tsx) /.test(path)) return programOf(path);
   if (/\.[cm]?[jt]s$/.test(path)) throw new UsageError(`${path} could not be read: it does not exist`);
   return undefined;
 }

@@ -18,7 +18,7 @@ import type { NodeCommand } from '../../project/reading/scripts.ts';
 import { containerCommands } from '../../services/container.ts';
 import { commandsToInstall } from '../../services/embedded/engine.ts';
 import { shellWord } from '../../shell.ts';
-import { badScenarios } from '../../usage-error.ts';
+import { badScenarios, type UsageError } from '../../usage-error.ts';
 import { type ExitCode, exitCodes } from '../exit.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 import { summaryOf } from './summary.ts';
@@ -31,7 +31,7 @@ const progressMs = 20_000;
  * @throws UsageError the project cannot be read, or its scenario cannot be loaded
  */
 export async function initService(
-  place: { readonly folder: string; readonly file: string; readonly findStart: () => NodeCommand },
+  place: { readonly folder: string; readonly file: string; readonly findStart: () => NodeCommand | UsageError },
   terminal: Terminal,
   options: LearningOptions,
 ): Promise<ExitCode> {
@@ -47,8 +47,10 @@ export async function initService(
     process.cwd(),
   );
   if (commands.length > 0) {
+    if (!draft.project?.refusal) {
     await writeDraft(draft);
     print(`Wrote a draft of ${file}, without requests.`);
+}
     print(
       `Install the embedded engines${folder === '.' ? '' : ` in ${folder}`}, and then run skerry init again:`,
     );

@@ -41,6 +41,7 @@ export function summaryOf(summary: LearntService, file: string, { palette, colum
         ]
       : []),
     ...(unset.length > 0 ? [`the program reads ${unset.join(', ')}; no value was found`] : []),
+    ...(project?.madeUp?.length ? [`made up, because the real values may be private: ${project.madeUp.join(', ')}`] : []),
     ...(trial.tables === 0 && isFile('prisma/schema.prisma')
       ? [
           'without migrations, Prisma can generate the schema as SQL: npx prisma migrate diff --from-empty --to-schema prisma/schema.prisma --script --output schema.sql',
@@ -64,6 +65,7 @@ export function summaryOf(summary: LearntService, file: string, { palette, colum
       ([name, machine]) => databaseLine(name, machine, trial, palette) ?? [],
     ),
     `${trouble ? doubt : good} ${entry}: ${machines[entry]!.run} ${trouble ?? `listens on port ${trial.port}`}`,
+    ...Object.entries(project?.workers ?? {}).map(([name, { run }]) => `${good} ${name}: ${run}`),
     ...(trial.mocks ?? []).map((mock) => `${good} ${mockText(mock)}`),
     ...accountLines(knowledge?.signIn).map((line) => `${good} ${line}`),
     ...(knowledge ? routeLines(knowledge, coverage, palette, cut) : []),

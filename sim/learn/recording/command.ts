@@ -1,7 +1,7 @@
-/** Runs a command of the user's for real, and records the requests that its servers answer. */
+/** Runs a command of the user's for real, and records the programs that it starts and the requests that they answer. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, realpathSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, createServer, type Server } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -10,10 +10,13 @@ import { fileURLToPath } from 'node:url';
 import { parsed } from '../../http/messages.ts';
 import type { Loaded } from '../../load/load.ts';
 import { createTemporaryFolder } from '../../modules/temporary-folder.ts';
+import { foldersBelow, isFile, textIn } from '../../project/commands/files.ts';
+import { type Database, serviceAt, usualPorts } from '../../project/reading/environment.ts';
 import { entriesOf } from '../../scenario/machines/spec.ts';
 import { UsageError } from '../../usage-error.ts';
 import { exchangesOf, type RecordedExchange } from './har.ts';
-import { preloadText } from './preload.ts';
+import { preloadText, type WatchedProcess } from './preload.ts';
+import { isOfProject, programsIn, type WatchedStart } from './programs.ts';
 import type { SandboxMessage, SandboxPlan } from './sandbox.ts';
 import { ThrowawayServers } from './servers.ts';
 
@@ -29,46 +32,92 @@ const sandboxVariables = {
 /** Shows the user a line about the recording. */
 export type Say = (line: string) => void;
 
+/** What a command is run for. If that is only its `start`, it is ended as soon as its programs have settled. */
+export type Purpose = 'requests' | 'start' | 'both';
+
+/** How long no process must have started, listened or connected: if the project's own server listens, if another one does, and if none does. */
+const quietMs = { ofProject: 3_000, other: 20_000, none: 60_000 };
+const startMsMax = 180_000;
+
 /**
  * @param draft the scenario whose databases, mocks and variables the command gets
  * @throws UsageError the command cannot be isolated, and the user has not agreed to run it anyway
  */
-export async function recordCommand(command: string, draft: Loaded, say: Say): Promise<RecordedExchange[]> {
+export async function recordCommand(
+  command: string,
+  purpose: Purpose,
+  draft: Loaded,
+  say: Say,
+): Promise<{ readonly exchanges: RecordedExchange[]; readonly start: WatchedStart | undefined }> {
   const folder = createTemporaryFolder(join(realpathSync(tmpdir()), 'skerry-recording-'));
-  const [log, preload] = [join(folder, 'log'), join(folder, 'preload.cjs')];
+  const [log, processLog, preload] = [join(folder, 'log'), join(folder, 'processes'), join(folder, 'preload.cjs')];
   const env = {
     ...process.env,
     NODE_OPTIONS: `--require ${JSON.stringify(preload)} ${process.env.NODE_OPTIONS ?? ''}`,
   };
+  const { hosts, ports } = databaseAddresses(command);
+  const linesOf = (file: string) => textIn(file).split('\n').map(parsed);
+  const watched = () => {
+    const all = linesOf(processLog).filter((line): line is WatchedProcess => line instanceof Object);
+    const latest = [...new Map(all.map((facts) => [facts.pid, facts])).values()];
+    return { ports, processes: latest.sort((left, right) => left.startMs - right.startMs) };
+  };
+  const hasSettled = (sinceMs: number) => {
+    const [server] = programsIn(watched());
+    const waitMs = quietMs[server === undefined ? 'none' : isOfProject(server) ? 'ofProject' : 'other'];
+    return Date.now() > Math.min(statSync(processLog).mtimeMs + waitMs, sinceMs + startMsMax);
+  };
+  const wait = (child: ChildProcess) => statusOf(child, purpose === 'start' ? hasSettled : undefined);
   try {
-    writeFileSync(log, '');
-    writeFileSync(preload, preloadText(log, true));
-    const obstacle =
+    for (const file of [log, processLog]) writeFileSync(file, '');
+    writeFileSync(preload, preloadText(log, processLog, true));
+    const isolated =
       process.platform === 'linux'
-        ? await runIsolated({ command, env, folder }, draft, say)
+        ? await runIsolated({ command, env, folder, hosts }, { purpose, ports, wait }, draft, say)
         : 'isolation requires Linux';
-    if (obstacle !== undefined) {
-      await askForConsent(`"${command}" cannot be isolated from your real databases here: ${obstacle}`, say);
-      writeFileSync(preload, preloadText(log, false));
-      reportStatus(
-        await statusOf(
-          spawn(command, { shell: true, env, detached: process.platform !== 'win32', stdio: ['pipe', 2, 2] }),
-        ),
-        say,
-      );
+    if (typeof isolated === 'string') {
+      await askForConsent(`"${command}" cannot be isolated from your real databases here: ${isolated}`, say);
+      writeFileSync(preload, preloadText(log, processLog, false));
+      const detached = process.platform !== 'win32';
+      reportStatus(await wait(spawn(command, { shell: true, env, detached, stdio: ['pipe', 2, 2] })), purpose, say);
     }
-    return exchangesOf(readFileSync(log, 'utf8').split('\n').map(parsed));
+    const start = { ...watched(), inherited: { PGHOST: 'localhost', ...env }, ...(typeof isolated === 'object' && isolated) };
+    return { exchanges: exchangesOf(linesOf(log)), start: purpose === 'requests' ? undefined : start };
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
 }
 
-/** Returns the reason if the command could not be isolated, in which case it has not run. */
+/** Where the command may look for its databases: at their usual ports, and at the addresses in its variables and the project's small files. */
+function databaseAddresses(command: string) {
+  const files = foldersBelow('.', 1).flatMap((folder) => readdirSync(folder).map((name) => join(folder, name)));
+  const read = (file: string) => {
+    try {
+      return isFile(file) && statSync(file).size < 2 ** 16 ? readFileSync(file, 'utf8') : '';
+    } catch {
+      return '';
+    }
+  };
+  const text = [command, ...Object.entries(process.env).map((pair) => pair.join('=')), ...files.map(read)].join('\n');
+  const ports = new Map(Object.entries(usualPorts).map(([service, port]) => [port, service as Database['service']]));
+  const hosts = new Set<string>();
+  const inUrls = text.matchAll(/\b((?:postgres(?:ql)?|rediss?):\/\/)(?:\S*@)?([\w.-]+):?(\d*)/g);
+  const inVariables = text.matchAll(/\b([A-Z_]+)=["']?(?:([\w.-]+):)?(\d+)(?![\w.])/g);
+  for (const [, schemeOrName = '', host, port] of [...inUrls, ...inVariables]) {
+    const service = serviceAt(schemeOrName, schemeOrName);
+    if (service && host) hosts.add(host);
+    if (service && Number(port) > 1023 && Number(port) < 2 ** 16 && !ports.has(Number(port))) ports.set(Number(port), service);
+  }
+  return { ports, hosts: [...hosts] };
+}
+
+/** Returns what the throwaway Postgres has seen, or the reason if the command could not be isolated, in which case it has not run. */
 async function runIsolated(
-  plan: Omit<SandboxPlan, 'hosts' | 'ports'>,
+  plan: Omit<SandboxPlan, 'ports'>,
+  { purpose, ports, wait }: Pick<WatchedStart, 'ports'> & { purpose: Purpose; wait(child: ChildProcess): Promise<number | null> },
   draft: Loaded,
   say: Say,
-): Promise<string | undefined> {
+): Promise<Pick<WatchedStart, 'login' | 'schema'> | string> {
   const { machines } = draft.scenario;
   // Test runners only set NODE_ENV if it has no value yet, so leave it to them.
   const {
@@ -76,7 +125,8 @@ async function runIsolated(
     NODE_OPTIONS: _options,
     ...variables
   } = entriesOf(machines, 'program')[0]?.[1].env ?? {};
-  const env = { ...plan.env, ...variables, ...sandboxVariables };
+  // Without PGHOST, psql would look for a Unix socket.
+  const env = { PGHOST: 'localhost', ...plan.env, ...variables, ...sandboxVariables };
   const listeners: Server[] = [];
   let child: ChildProcess | undefined;
   const servers = new ThrowawayServers(({ message }) => {
@@ -84,7 +134,9 @@ async function runIsolated(
     child?.kill('SIGKILL');
   });
   try {
-    await servers.start(draft);
+    await servers.start(draft, ports);
+    const schemaNow = async () => (purpose === 'requests' ? undefined : servers.schema(plan.folder));
+    const prepared = entriesOf(machines, 'service').some(([, { init }]) => init.length > 0) && (await schemaNow());
     const sandbox = fileURLToPath(new URL('./sandbox.js', import.meta.url));
     child = spawn('unshare', [...namespaces, process.execPath, sandbox], {
       detached: true,
@@ -97,9 +149,14 @@ async function runIsolated(
     child.on('message', (message: SandboxMessage, listener: Server) => {
       if (message.kind === 'started') {
         hasStarted = true;
-        say(`Recording "${plan.command}" with throwaway databases. Press Ctrl-C to end the recording.`);
-      } else if (message.kind === 'publish') void publish(message.port, child!, say);
-      else
+        say(
+          purpose === 'start'
+            ? `Running "${plan.command}" with throwaway databases, to see what it starts.`
+            : `Recording "${plan.command}" with throwaway databases. Press Ctrl-C to end the recording.`,
+        );
+      } else if (message.kind === 'publish') {
+        if (purpose !== 'start') void publish(message.port, child!, say);
+      } else
         listeners.push(
           listener.on('connection', (socket) =>
             servers.ports.get(message.port)!(socket.on('error', () => {})),
@@ -107,13 +164,14 @@ async function runIsolated(
         );
     });
     child.send(
-      { ...plan, env, hosts: Object.keys(machines), ports: [...servers.ports.keys()] } satisfies SandboxPlan,
+      { ...plan, env, hosts: [...Object.keys(machines), ...plan.hosts], ports: [...servers.ports.keys()] } satisfies SandboxPlan,
       () => {},
     );
-    const status = await statusOf(child);
-    if (!hasStarted && status !== null) return complaint.split('\n')[0];
-    reportStatus(status, say);
-    return undefined;
+    const status = await wait(child);
+    if (!hasStarted && status !== null) return complaint.split('\n')[0]!;
+    reportStatus(status, purpose, say);
+    const schema = await schemaNow();
+    return { login: servers.login, schema: schema === prepared ? undefined : schema };
   } finally {
     servers.close();
     for (const listener of listeners) listener.close();
@@ -128,8 +186,8 @@ async function publish(port: number, sandbox: ChildProcess, say: Say): Promise<v
   sandbox.send(port, listener, () => listener.close(() => say(`Its port ${port} is open at ${url}`)));
 }
 
-/** Waits for a process group. Meanwhile, Ctrl-C ends that group instead of skerry, and the result is then null. */
-async function statusOf(child: ChildProcess): Promise<number | null> {
+/** Waits for a process group. Meanwhile, Ctrl-C ends that group instead of skerry, as does `isDone`, and the result is then null. */
+async function statusOf(child: ChildProcess, isDone?: (sinceMs: number) => boolean): Promise<number | null> {
   const stop = () => {
     if (child.pid === undefined) return;
     try {
@@ -141,14 +199,17 @@ async function statusOf(child: ChildProcess): Promise<number | null> {
   const usual = process.listeners('SIGINT');
   process.on('SIGINT', stop).on('SIGTERM', stop);
   for (const listener of usual) process.off('SIGINT', listener);
+  const sinceMs = Date.now();
+  const timer = setInterval(() => isDone?.(sinceMs) && stop(), 500);
   const status = await new Promise<number | null>((done) => child.on('close', done));
+  clearInterval(timer);
   for (const listener of usual) process.on('SIGINT', listener);
   process.off('SIGINT', stop).off('SIGTERM', stop);
   return status;
 }
 
-function reportStatus(status: number | null, say: Say): void {
-  if (status) say(`The command exited with status ${status}. Its successful requests are still used.`);
+function reportStatus(status: number | null, purpose: Purpose, say: Say): void {
+  if (status) say(`The command exited with status ${status}.${purpose === 'start' ? '' : ' Its successful requests are still used.'}`);
 }
 
 async function askForConsent(problem: string, say: Say): Promise<void> {

@@ -3,9 +3,99 @@ import type { Untyped } from '../routes/reader.ts';
 
 type Require = (name: string) => Untyped;
 
-/** A CommonJS module that appends a HAR entry to `log` for each response, one to a line. */
-export const preloadText = (log: string, isIsolated: boolean): string =>
-  `(${observeServers})(require, ${JSON.stringify(log)});${isIsolated ? `(${resolveLocally})(require);` : ''}`;
+/** What a Node process has done so far. Its variables may be private. */
+export interface WatchedProcess {
+  readonly pid: number;
+  /** The Node processes above it. */
+  readonly ancestors: readonly number[];
+  /** The absolute path of its program, and its arguments. */
+  readonly argv: readonly string[];
+  readonly execArgv: readonly string[];
+  readonly folder: string;
+  readonly env: Readonly<Record<string, string>>;
+  readonly connected: readonly { readonly host: string; readonly port: number }[];
+  readonly startMs: number;
+  /** Set once it serves HTTP on a port of its own choice. */
+  readonly listened?: { readonly address: string; readonly atMs: number };
+  readonly ended?: { readonly status: number; readonly atMs: number };
+}
+
+/** A CommonJS module that appends a HAR entry to `log` for each response, and a `WatchedProcess` to `processLog` for each change. */
+export const preloadText = (log: string, processLog: string, isIsolated: boolean): string =>
+  `(${observeServers})(require, ${JSON.stringify(log)});(${observeHandlers})(require, ${JSON.stringify(log)});
+(${observeProcess})(require, ${JSON.stringify(processLog)});${isIsolated ? `(${resolveLocally})(require);` : ''}`;
+
+function observeProcess(load: Require, log: string): void {
+  if (!load('node:worker_threads').isMainThread) return;
+  const [{ appendFileSync }, { Server }, { Socket }] = ['fs', 'http', 'net'].map((name) => load(`node:${name}`));
+  const [{ pid, env }, { now }] = [process, Date];
+  const ancestors = env.SKERRY_ANCESTORS?.split(' ').map(Number) ?? [];
+  env.SKERRY_ANCESTORS = [...ancestors, pid].join(' ');
+  const connected = new Map<string, object>();
+  const facts = { pid, ancestors, folder: process.cwd(), startMs: now() };
+  // By then, launchers such as ts-node have put the program into `argv`, and dotenv has set its variables.
+  const note = (news = {}) => {
+    const latest = { argv: process.argv.slice(1), execArgv: process.execArgv, env, connected: [...connected.values()] };
+    try {
+      appendFileSync(log, `${JSON.stringify(Object.assign(facts, latest, news))}\n`);
+    } catch {
+      // The recording is over.
+    }
+  };
+  setTimeout(note, 1000).unref();
+  process.on('exit', (status) => note({ ended: { status, atMs: now() } }));
+  const [{ listen }, { connect }] = [Server.prototype, Socket.prototype];
+  Server.prototype.listen = function (...args: Untyped[]) {
+    if (Number(args[0]?.port ?? args[0]) > 0)
+      this.once('listening', () => note({ listened: { address: this.address()?.address, atMs: now() } }));
+    return listen.apply(this, args);
+  };
+  Socket.prototype.connect = function (...args: Untyped[]) {
+    const [first, second] = args.flat();
+    const { host, port } = first?.port ? first : { port: first, host: second };
+    const address = { host: typeof host === 'string' ? host : 'localhost', port: Number(port) };
+    const { size } = connected;
+    if (address.port > 0 && connected.set(JSON.stringify(address), address).size > size) note();
+    return connect.apply(this, args);
+  };
+}
+
+/** For tests that call a handler without a socket. A `Response` answers the `Request` that was last made in its asynchronous context. */
+function observeHandlers(load: Require, log: string): void {
+  const { appendFileSync } = load('node:fs');
+  const current = new (load('node:async_hooks').AsyncLocalStorage)();
+  const pairs = (headers: Headers) => [...headers].map(([name, value]) => ({ name, value }));
+  // What comes through a socket is recorded there.
+  load('node:diagnostics_channel').subscribe('http.server.request.start', () => current.enterWith({ isServed: true }));
+  const asked = ({ method, url, headers }: Request, [source, init]: Untyped[]) => {
+    const { isServed, request: open } = current.getStore() ?? {};
+    // A handler may copy its request, or call another service.
+    if (isServed || source?.method || (open && new URL(open.url).host !== new URL(url).host)) return;
+    const text = typeof init?.body === 'string' || init?.body instanceof URLSearchParams ? String(init.body) : '';
+    current.enterWith({ request: { method, url, headers: pairs(headers), postData: { text } } });
+  };
+  const answered = (response: Response, text: unknown) => {
+    const [context, { status, headers }] = [current.getStore(), response];
+    // Middleware makes empty responses to collect headers in, and wraps the body of the real one in others.
+    if (!context?.request || status >= 400 || (typeof text !== 'string' && (text || status === 200))) return response;
+    const answer = { status, headers: pairs(headers), content: { text: text ?? '' } };
+    appendFileSync(log, `${JSON.stringify({ request: context.request, response: answer })}\n`);
+    context.request = undefined;
+    return response;
+  };
+  const { json } = Response;
+  Response.json = (value, init) => answered(json(value, init), JSON.stringify(value));
+  globalThis.Response = new Proxy(Response, {
+    construct: (original, args, derived) => answered(Reflect.construct(original, args, derived), args[0]),
+  });
+  globalThis.Request = new Proxy(Request, {
+    construct(original, args, derived) {
+      const request = Reflect.construct(original, args, derived);
+      asked(request, args);
+      return request;
+    },
+  });
+}
 
 function observeServers(load: Require, log: string): void {
   const { IncomingMessage, ServerResponse } = load('node:http');

@@ -1,7 +1,9 @@
 /** The throwaway databases and the mocks of a recording. They run in real time. */
+import { execFile } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { createServer } from 'node:http';
-import type { Socket } from 'node:net';
+import { createServer as createListener, type Socket } from 'node:net';
+import { dirname, join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { createSecureContext, TLSSocket } from 'node:tls';
 import type { MockSpec } from '../../http/servers/notation.ts';
@@ -12,13 +14,19 @@ import type { Loaded } from '../../load/load.ts';
 import { mailPorts } from '../../process/missing.ts';
 import { mockCredentials } from '../../process/web/mock-certificate.ts';
 import { imageOf, planServices } from '../../project/migrations/preparation.ts';
-import { entriesOf } from '../../scenario/machines/spec.ts';
-import { directAddress, type Instance } from '../../services/engine.ts';
+import { entriesOf, type ServiceSpec } from '../../scenario/machines/spec.ts';
+import { directAddress, type Instance, type Server } from '../../services/engine.ts';
 import { kinds } from '../../services/kinds.ts';
+import { ServiceSession } from '../../services/session.ts';
+import { protocolVersion } from '../../services/postgres/wire.ts';
 
 export class ThrowawayServers {
   /** The connection handler for each port. */
   readonly ports = new Map<number, (socket: Socket) => void>();
+  /** The user and the database of the latest connection to Postgres. */
+  login: { readonly user: string; readonly database: string } | undefined;
+  /** The port and the program of the first real Postgres. */
+  #postgres: { readonly port: number; readonly command: string } | undefined;
   readonly #cleanUps: (() => void)[] = [];
   readonly #onFailure: (error: Error) => void;
 
@@ -27,20 +35,48 @@ export class ThrowawayServers {
     this.#onFailure = onFailure;
   }
 
-  async start({ scenario: { machines }, catalogue }: Loaded): Promise<void> {
+  /** @param others further ports on which the project expects its databases */
+  async start({ scenario: { machines }, catalogue }: Loaded, others: ReadonlyMap<number, string>): Promise<void> {
     this.#startMocks(entriesOf(machines, 'mock').map(([, spec]) => spec as MockSpec));
     const context = { machines, catalogue, folder: process.cwd() };
     for (const { name, spec, engine } of await planServices(context)) {
       const port = Number(spec.settings.port ?? kinds[spec.service].dialect.port);
-      this.#startDatabase(port, engine.instantiate(await imageOf(name, context), spec));
+      if (spec.service === 'postgres' && engine.command) this.#postgres ??= { port, command: engine.command };
+      this.#startDatabase(port, engine.instantiate(await imageOf(name, context), spec), spec);
+      for (const [other, service] of others)
+        if (service === spec.service && !this.ports.has(other)) this.ports.set(other, this.ports.get(port)!);
     }
+  }
+
+  /**
+   * The schema of the throwaway Postgres, without data or comments. Undefined if it has no tables, or `pg_dump` is missing.
+   * @param folder a private one
+   */
+  async schema(folder: string): Promise<string | undefined> {
+    const { port, command } = this.#postgres ?? {};
+    if (command === undefined || this.login === undefined || this.#cleanUps.length === 0) return undefined;
+    const listener = createListener((socket) => this.ports.get(port!)!(socket.on('error', () => {})));
+    listener.on('error', () => {}).listen(join(folder, '.s.PGSQL.5432'));
+    const env = { PGHOST: folder, PGUSER: this.login.user, PGDATABASE: this.login.database };
+    const dump = await new Promise<string>((done) =>
+      execFile(
+        join(dirname(command), 'pg_dump'),
+        ['--schema-only', '--no-owner', '--no-acl'],
+        { env, maxBuffer: 2 ** 28, timeout: 60_000 },
+        (error, output) => done(error ? '' : output),
+      ),
+    );
+    listener.close();
+    return dump.includes('CREATE TABLE') ? dump.replace(/^(--.*|\\(un)?restrict .*)\n/gm, '').replace(/\n{3,}/g, '\n\n').trimStart() : undefined;
   }
 
   close(): void {
     for (const cleanUp of this.#cleanUps.splice(0)) cleanUp();
   }
 
-  #startDatabase(port: number, instance: Instance): void {
+  #startDatabase(port: number, instance: Instance, spec: ServiceSpec): void {
+    const isPostgres = port === this.#postgres?.port;
+    if (isPostgres) this.login = { user: spec.user ?? 'postgres', database: spec.database ?? 'postgres' };
     const monotonicUs = () => Math.round(performance.now() * 1000);
     const server = instance.start({
       seed: 1,
@@ -73,10 +109,31 @@ export class ThrowawayServers {
         };
         const connection = server.accept({ address: directAddress, port: socket.remotePort ?? 0 }, peer);
         if (connection === undefined) return void socket.destroy();
-        socket.setNoDelay().on('data', (bytes) => this.#turn(() => connection.write(bytes)));
+        socket.setNoDelay().on('data', (bytes: Buffer) => {
+          const pass = () => connection.write(bytes);
+          const isLogin = isPostgres && bytes.length > 8 && bytes.readInt32BE(0) === bytes.length && bytes.readInt32BE(4) === protocolVersion;
+          this.#turn(isLogin ? () => this.#admit(server, spec, bytes, pass) : pass);
+        });
         socket.on('close', () => this.#turn(() => connection.reset()));
       }),
     );
+  }
+
+  /** Creates the user and the database that a start-up message names, the latter as a copy of the scenario's if nobody is using that. */
+  #admit(server: Server, spec: ServiceSpec, message: Buffer, done: () => void): void {
+    const pairs = [...message.toString('utf8', 8).matchAll(/([^\0]+)\0([^\0]*)\0/g)];
+    const { user = '', database = user } = Object.fromEntries(pairs.map(([, key, value]) => [key, value]));
+    const isKnown = user === this.login?.user && database === this.login?.database;
+    this.login = { user, database };
+    if (isKnown) return done();
+    const [role, copy, original] = [user, database, spec.database ?? 'postgres'].map((name) => `"${name.replaceAll('"', '""')}"`);
+    const session = new ServiceSession(server, kinds.postgres.dialect, { ...spec, user: 'postgres', database: 'template1' });
+    session.request({ text: `create role ${role} superuser login` }, () => {});
+    session.request({ text: `create database ${copy} template ${original}` }, () => {});
+    session.request({ text: `create database ${copy}` }, () => {
+      session.close();
+      done();
+    });
   }
 
   #turn(task: () => void): void {

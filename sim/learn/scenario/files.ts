@@ -20,6 +20,8 @@ export class ScenarioFiles {
   /** Both are in the working directory. */
   readonly file: string;
   readonly learntFile: string;
+  /** For the tables that a watched command has created. */
+  readonly schemaFile: string;
   /** What the owner has written, with all that it extends except the learnt file. It has not been checked. */
   written: DataMap = {};
   /** What the learnt file had before. Empty if it cannot be read, as after a merge conflict. */
@@ -31,6 +33,7 @@ export class ScenarioFiles {
 
   private constructor(file: string) {
     [this.file, this.learntFile, this.#draftFile] = [file, learntFileOf(file), `.skerry/${file}.draft`];
+    this.schemaFile = `./${file.replace(/\.ya?ml$/, '')}.schema.sql`;
     this.#text = textOf(file).trim() === '' ? newScenarioText(this.learntFile) : textOf(file);
     const { source, problems } = readYaml(textOf(this.learntFile), this.learntFile);
     this.earlier = problems.length === 0 && isMap(source.root) ? source.root : {};
@@ -78,6 +81,10 @@ export class ScenarioFiles {
     this.written = { ...this.written, ...parse(section) };
     await write(this.#draftFile, section);
     await this.writeLearnt('');
+  }
+
+  async writeSchema(sql: string): Promise<void> {
+    await write(this.schemaFile, `-- The tables that your start command created when skerry init watched it.\n${sql}`);
   }
 
   /** From now on, the machines are the owner's. */

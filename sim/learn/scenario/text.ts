@@ -3,7 +3,7 @@ import { stringify } from 'yaml';
 import type { FullStep, RequestSettings } from '../../http/requests/notation.ts';
 import type { Database } from '../../project/reading/environment.ts';
 import { programName, type ServiceProject } from '../../project/reading/project.ts';
-import { schemaLine } from '../../project/reading/scripts.ts';
+import { type NodeCommand, schemaLine } from '../../project/reading/scripts.ts';
 import type { RouteCoverage } from '../coverage.ts';
 import { titleOf } from '../routes/route.ts';
 import type { LearntWorkload } from './workload.ts';
@@ -25,8 +25,14 @@ extends: ./${learntFile}
 
 `;
 
-export const machinesText = (project: ServiceProject): string =>
-  textOf(section('machines:', [...programLines(project), ...project.databases.flatMap(databaseLines)]));
+export const machinesText = ({ program, workers = {}, isLocal, databases }: ServiceProject): string =>
+  textOf(
+    section('machines:', [
+      ...programLines(programName, program, isLocal),
+      ...Object.entries(workers).flatMap(([name, worker]) => programLines(name, worker)),
+      ...databases.flatMap(databaseLines),
+    ]),
+  );
 
 /** Some keys of some machines, as they are to be written. */
 export const cureLines = (machines: Readonly<Record<string, object>>): string[] =>
@@ -72,9 +78,9 @@ export function workloadText(
 
 const textOf = (lines: readonly string[]): string => `${lines.join('\n')}\n`;
 
-function programLines({ program: { run, args, env }, isLocal }: ServiceProject): string[] {
+function programLines(name: string, { run, args, env }: NodeCommand, isLocal = false): string[] {
   const lines = [entry('run', run), ...(args.length > 0 ? [entry('args', args)] : [])];
-  return section(`${programName}:`, [
+  return section(`${name}:`, [
     ...lines,
     'restart: 1s',
     ...(isLocal ? ['exposeLocalhost: true'] : []),

@@ -27,6 +27,7 @@ import {
 import {
   afterOptions,
   CommandError,
+  NeedsShell,
   type ShellVariables,
   scriptCommands,
   separateMachines,
@@ -121,7 +122,7 @@ class Interpreter {
       const line = all.join(' ');
       if (name === undefined) continue;
       if (operator === '|' && !formatter.test(line))
-        throw new CommandError(`the pipe to "${line}" needs a real shell`, 'write the command without it');
+        throw new NeedsShell(`the pipe to "${line}" needs a real shell`, 'write the command without it');
       if (operator === ';' || operator === '||') {
         const goesOn = operator === ';' ? !stopsAtFailure : !failing.test(name);
         launches.push(...(goesOn ? optional(chain.splice(0)) : chain.splice(0)));
@@ -162,9 +163,9 @@ class Interpreter {
       }));
     if (build.test(line) || chore.test(line)) return this.#leaveOut(line);
     if (/^(if|for|while|until|case|test|\[+|source|\.|shift|trap)$/.test(name))
-      throw new CommandError(`"${name}" needs a real shell`, 'name the Node programs that the script starts');
+      throw new NeedsShell(`"${name}" needs a real shell`, 'name the Node programs that the script starts');
     if (/^pm2.* (-i|--instances|\S+\.config\.c?js)\b/.test(line))
-      throw new CommandError(
+      throw new NeedsShell(
         `"${line}" may run several processes`,
         'name the program, and give its entry a "count"',
       );
@@ -183,7 +184,7 @@ class Interpreter {
       return options.includes('c') ? this.lines(rest[0] ?? '', inner) : this.#command(rest, inner);
     }
     if (/^(concurrently|run-p|npm-run-all.* (-p|--parallel))( |$)/.test(line))
-      throw new CommandError(`${name} runs several programs at once`, separateMachines);
+      throw new NeedsShell(`${name} runs several programs at once`, separateMachines);
     if (/^(run-s|npm-run-all)$/.test(name))
       return afterOptions(args).flatMap((script) => this.#script(script, [], shell));
     if (/^(bunx?|deno)$/.test(name))
@@ -234,7 +235,7 @@ class Interpreter {
     const isAll =
       manager === 'turbo' || moved.rest.some((word) => /^(-r|--recursive|--workspaces)$/.test(word));
     if (selected.values.length > 1 || (isAll && selected.values.length === 0))
-      throw new CommandError(
+      throw new NeedsShell(
         `"${manager} ${words.join(' ')}" runs several packages at once`,
         separateMachines,
       );
@@ -326,7 +327,7 @@ class Interpreter {
       return this.#node('node', [file!, ...args], shell);
     if (name.endsWith('.sh') || /^#!.*sh\b/.test(text))
       return this.lines(withArguments(text, args), shell, args);
-    throw new CommandError(
+    throw new NeedsShell(
       `"${name}" is not a Node program that the project has installed`,
       "install the project's packages, or write the command without it; for migrations, name the folder of SQL files",
     );

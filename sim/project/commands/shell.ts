@@ -13,6 +13,9 @@ export class CommandError extends Error {
   }
 }
 
+/** A command needs a real shell, or another program that is not simulated, to start its Node programs. */
+export class NeedsShell extends CommandError {}
+
 export interface ShellCommand {
   /** The operator before it. */
   readonly operator: string;
@@ -25,7 +28,7 @@ export const separateMachines = 'give each program its own entry under "machines
 /** @throws CommandError the line uses more of the shell than variables, redirections, `&&`, `||`, `;` and `|` */
 export function scriptCommands(line: string): ShellCommand[] {
   if (/`|\$\(/.test(line.replace(/^\s*#.*|'[^']*'|\\./g, '')))
-    throw new CommandError(
+    throw new NeedsShell(
       `the substitution in "${line}" needs a real shell`,
       'replace the substitution with its result',
     );
@@ -37,7 +40,7 @@ export function scriptCommands(line: string): ShellCommand[] {
 }
 
 const needsShell = (operator: string, line: string, hint = 'name the Node program that it starts') =>
-  new CommandError(`the "${operator}" in "${line}" needs a real shell`, hint);
+  new NeedsShell(`the "${operator}" in "${line}" needs a real shell`, hint);
 
 function expand(word: string, env: ShellVariables, line: string): string[] {
   const lookUp = (expression: string) => {

@@ -157,7 +157,7 @@ const madeUp = (name: string): string | undefined =>
     : undefined;
 
 /** What a simulation needs, whatever the project's examples say. */
-function override(name: string, given: string | undefined): string | undefined {
+export function override(name: string, given: string | undefined): string | undefined {
   if (name === 'HOST') return '0.0.0.0';
   if (requestLimit.test(name)) return '10000';
   // The value is probably the name of a container. Replace it, because only a host with a domain gets a mock.

@@ -2,6 +2,7 @@
 
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
+import { UsageError } from '../../usage-error.ts';
 import { foldersBelow } from '../commands/files.ts';
 import { Code } from './code.ts';
 import { exampleVariables, readContainers } from './compose.ts';
@@ -11,6 +12,12 @@ import { isFile, type NodeCommand } from './scripts.ts';
 
 export interface ServiceProject {
   readonly program: NodeCommand;
+  /** The programs that run beside it, by the names of their machines. */
+  readonly workers?: Readonly<Record<string, NodeCommand>>;
+  /** Set if the program is only a stand-in: why the start command cannot be simulated. */
+  readonly refusal?: UsageError | undefined;
+  /** Only if a command was watched: the variables whose values were private, and have been made up. */
+  readonly madeUp?: readonly string[];
   readonly databases: readonly Database[];
   /** Whether the program listens only on localhost. */
   readonly isLocal?: boolean;
@@ -24,7 +31,9 @@ export interface ServiceProject {
 export const programName = 'app';
 
 /** @throws UsageError one of its files is invalid */
-export function readProject(start: NodeCommand): ServiceProject {
+export function readProject(start: NodeCommand | UsageError): ServiceProject {
+  if (start instanceof UsageError)
+    return { ...readProject({ run: 'node -e 0', entry: undefined, args: [], env: {} }), refusal: start };
   const code = codeOf(start);
   const examples = exampleVariables();
   const containers = readContainers(examples);

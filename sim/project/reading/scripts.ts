@@ -4,10 +4,11 @@ import { dirname, isAbsolute } from 'node:path';
 import { isInPackage, relativePath } from '../../paths.ts';
 import { preloadsOf } from '../../process/node-arguments.ts';
 import type { NodeLaunch } from '../../process/process.ts';
+import { shellWord } from '../../shell.ts';
 import { UsageError } from '../../usage-error.ts';
 import { foldersBelow, isFile, manifestIn, sourceOf, textIn } from '../commands/files.ts';
 import { launchesOf } from '../commands/launches.ts';
-import { CommandError } from '../commands/shell.ts';
+import { CommandError, NeedsShell } from '../commands/shell.ts';
 
 export { isFile };
 
@@ -92,14 +93,12 @@ export function startProgram(): NodeCommand | UsageError | undefined {
   );
   const hasPackages = Object.keys(dependencies).some((name) => name !== 'skerry');
   const others =
-    'To specify the entry file: skerry init src/main.ts. To have any start command watched: skerry init "npm run dev". To write a new protocol instead: skerry init my-protocol';
+    'To specify the entry file or start command: skerry init src/main.ts. To write a new protocol instead: skerry init my-protocol';
   let refusal: UsageError | undefined;
   for (const command of [...commands, ...servers]) {
-    const launches = tryLaunches(command);
-    if (Array.isArray(launches)) return serviceOf(command, launches);
-    const hint = launches.hint?.replace(/^./, (letter) => letter.toUpperCase()).replace(/[^?]$/, '$&.');
-
-    refusal ??= new UsageError(`skerry cannot run "${command}": ${launches.message}`, hint, others);
+    const program = programOf(command);
+    if (!(program instanceof UsageError)) return program;
+    refusal ??= new UsageError(program.message, ...program.hints, others);
   }
   // A project with dependencies may well have a server, so fail rather than fall back to creating a new protocol.
   return (
@@ -108,11 +107,17 @@ export function startProgram(): NodeCommand | UsageError | undefined {
   );
 }
 
-/** @throws UsageError the command cannot be simulated */
-export function programOf(command: string): NodeCommand {
+/** Why a command cannot be simulated as a whole, although the programs that it starts may be. */
+export class NeedsWatching extends UsageError {}
+
+/** What a command runs, or why it cannot be simulated. */
+export function programOf(command: string): NodeCommand | UsageError {
   const launches = tryLaunches(command);
   if (Array.isArray(launches)) return serviceOf(command, launches);
-  throw new UsageError(`skerry cannot run "${command}": ${launches.message}`, launches.hint);
+  const message = `skerry cannot run "${command}": ${launches.message}`;
+  return launches instanceof NeedsShell
+    ? new NeedsWatching(message, `To run it in isolation, and take the programs that it starts: skerry init ${shellWord(command)}`)
+    : new UsageError(message, launches.hint?.replace(/^./, (letter) => letter.toUpperCase()).replace(/[^?]$/, '$&.'));
 }
 
 /** If the command only runs one file, the scenario names that file's source instead, because a build may be out of date. */
