@@ -75,7 +75,9 @@ export const hasSucceeded = ({ stage, requests, unsent, end, unsupported }: TryR
   stage === 'requests' &&
   unsent.length === 0 &&
   (end ?? unsupported) === undefined &&
-  requests.every(({ ok, neededFor, uncaptured }) => neededFor !== undefined || (ok && uncaptured.length === 0));
+  requests.every(
+    ({ ok, neededFor, uncaptured }) => neededFor !== undefined || (ok && uncaptured.length === 0),
+  );
 
 const endText = ({ end }: TryReport): string | undefined =>
   end && ('message' in end ? end.message : reasonText(end.reason));
@@ -83,12 +85,20 @@ const endText = ({ end }: TryReport): string | undefined =>
 export function tryData(report: TryReport): object {
   const plain = <Some extends Activity>(activity: Some) => ({
     ...activity,
-    statements: activity.statements.map(({ store, host, text, parameters, result, errorCode, isError, where }) => ({
-      ...{ store, host, text, parameters, result, isError, errorCode, where },
-    })),
+    statements: activity.statements.map(
+      ({ store, host, text, parameters, result, errorCode, isError, where }) => ({
+        ...{ store, host, text, parameters, result, isError, errorCode, where },
+      }),
+    ),
   });
   const { signsIn: _, requests, setUp, ...rest } = report;
-  return { ok: hasSucceeded(report), ...rest, requests: requests.map(plain), setUp: setUp && plain(setUp), end: endText(report) };
+  return {
+    ok: hasSucceeded(report),
+    ...rest,
+    requests: requests.map(plain),
+    setUp: setUp && plain(setUp),
+    end: endText(report),
+  };
 }
 
 /** The JSON report has all of them. */
@@ -111,18 +121,28 @@ export function tryLines(report: TryReport, style: Style): string[] {
       : [
           `${good} ${target} has started${signsIn && stage === 'requests' ? ', and the clients are set up' : ''}`,
           ...(setUp
-            ? [`${bad} ${palette.strong('the set-up has failed')}`, ...(failure ? [`  ${failure}`] : []), ...setUpLines(setUp, style)]
+            ? [
+                `${bad} ${palette.strong('the set-up has failed')}`,
+                ...(failure ? [`  ${failure}`] : []),
+                ...setUpLines(setUp, style),
+              ]
             : []),
         ],
     ...requests.map((request) => requestLines(request, target ?? '', style)),
-    crash === undefined || isTold ? [] : [`${bad} ${palette.strong(crash)}`, ...stack.map((line) => palette.faint(`  ${line}`))],
-    unsupported ? [`${palette.doubt('?')} ${unsupportedText(unsupported)}`, `  Instead, ${unsupported.instead}.`] : [],
+    crash === undefined || isTold
+      ? []
+      : [`${bad} ${palette.strong(crash)}`, ...stack.map((line) => palette.faint(`  ${line}`))],
+    unsupported
+      ? [`${palette.doubt('?')} ${unsupportedText(unsupported)}`, `  Instead, ${unsupported.instead}.`]
+      : [],
     [
       ...(unsent.length > 0 ? [`not sent: ${unsent.join(', ')}`] : []),
       ...(hasSucceeded(report) ? [] : absenceLines([{ absences: report.absences ?? [] }])),
     ].map((line) => palette.faint(`- ${line}`)),
   ];
-  return paragraphs.filter(({ length }) => length > 0).flatMap((lines, at) => (at === 0 ? lines : ['', ...lines]));
+  return paragraphs
+    .filter(({ length }) => length > 0)
+    .flatMap((lines, at) => (at === 0 ? lines : ['', ...lines]));
 }
 
 /** A step that gets an error of the server is sent many times, so its output repeats. */
@@ -141,7 +161,9 @@ function requestLines(tried: TriedRequest, target: string, style: Style): string
   const title = [request.method, path, textOf(request.body)].join(' ').trim();
   const braced = (names: readonly string[]) => names.map((name) => `{${name}}`).join(', ');
   if (neededFor !== undefined && ok && neededFor in captured)
-    return [palette.faint(`- ${title} → ${response!.label}, for {${neededFor}} = ${textOf(captured[neededFor])}`)];
+    return [
+      palette.faint(`- ${title} → ${response!.label}, for {${neededFor}} = ${textOf(captured[neededFor])}`),
+    ];
   const answer = response
     ? [response.label, response.headers.location, textOf(response.body)].filter(Boolean).join(' ')
     : lacks.length > 0
@@ -168,26 +190,39 @@ function activityLines({ statements, printed }: Activity, style: Style): string[
       const lines = `    ${whole.host.padEnd(width)}  ${wrapped(text, width + 8, width + 6, columns)}`;
       return withPlace(lines, whole.isError ? palette.bad : (plain) => plain, whole.where, style);
     }),
-    printed.map(({ host, line }) => line.split('\n').map((part) => palette.faint(`    ${hasSeveral ? `${host} ` : ''}│ ${part}`))),
+    printed.map(({ host, line }) =>
+      line.split('\n').map((part) => palette.faint(`    ${hasSeveral ? `${host} ` : ''}│ ${part}`)),
+    ),
   ];
   const shortened = (entries: readonly string[][], noun: string) =>
     entries.length <= linesMax
       ? entries.flat()
       : [
           ...entries.slice(0, linesMax / 2).flat(),
-          palette.faint(`    … ${counted(entries.length - linesMax, noun)} left out; --reporter json has all`),
+          palette.faint(
+            `    … ${counted(entries.length - linesMax, noun)} left out; --reporter json has all`,
+          ),
           ...entries.slice(-linesMax / 2).flat(),
         ];
   return [...shortened(sent, 'statement'), ...shortened(output, 'line')];
 }
 
 /** The painted lines of a text, with its source line at the end. */
-function withPlace(text: string, paint: (line: string) => string, where: SourceLocation | undefined, { palette }: Style): string[] {
+function withPlace(
+  text: string,
+  paint: (line: string) => string,
+  where: SourceLocation | undefined,
+  { palette }: Style,
+): string[] {
   const lines = text.split('\n').map((line) => paint(line));
-  return where === undefined ? lines : [...lines.slice(0, -1), `${lines.at(-1)}  ${palette.command(locationText(where))}`];
+  return where === undefined
+    ? lines
+    : [...lines.slice(0, -1), `${lines.at(-1)}  ${palette.command(locationText(where))}`];
 }
 
 function textOf(body: unknown): string {
-  const text = onOneLine(typeof body === 'string' ? body.replace(/\s+/g, ' ').trim() : JSON.stringify(body ?? undefined) ?? '');
+  const text = onOneLine(
+    typeof body === 'string' ? body.replace(/\s+/g, ' ').trim() : (JSON.stringify(body ?? undefined) ?? ''),
+  );
   return text.length > bodyMax ? `${text.slice(0, bodyMax)}…` : text;
 }

@@ -6,7 +6,11 @@ export interface Trouble {
   /** The error, or the commonest answer. */
   readonly detail: string | undefined;
   readonly cause:
-    | { readonly kind: 'tables'; readonly store: string; /** Whether the command in the cure is made up. */ readonly isExample: boolean }
+    | {
+        readonly kind: 'tables';
+        readonly store: string /** Whether the command in the cure is made up. */;
+        readonly isExample: boolean;
+      }
     | {
         readonly kind: 'address';
         readonly host: string | undefined;
@@ -20,7 +24,11 @@ export interface Trouble {
   readonly cure?: Readonly<Record<string, Readonly<Record<string, unknown>>>>;
 }
 
-const subjects = { start: 'the service does not start', all: 'no route works', most: 'nearly every route fails' };
+const subjects = {
+  start: 'the service does not start',
+  all: 'no route works',
+  most: 'nearly every route fails',
+};
 
 /** The headline, and below it the advice. It ends with a colon if the lines of the cure are to follow. */
 export function troubleLines({ extent, detail, cause, cure }: Trouble, file: string): string[] {
@@ -40,7 +48,9 @@ export function troubleLines({ extent, detail, cause, cure }: Trouble, file: str
     }
     case 'address': {
       const { host, port, variable, service } = cause;
-      const source = variable ? `That address is in ${variable}.` : 'No variable holds that address, so look for it in the code.';
+      const source = variable
+        ? `That address is in ${variable}.`
+        : 'No variable holds that address, so look for it in the code.';
       const other = service
         ? `Use the name and the usual port of the ${service} machine in ${file}.`
         : `Add a machine or a mock that answers there to ${file}, or switch off what needs it.`;
@@ -56,9 +66,14 @@ export function troubleLines({ extent, detail, cause, cure }: Trouble, file: str
       );
     case 'error':
       return [
-        ...lines('of the same error', 'To see the statements and the output behind it, send one of the requests with skerry try.'),
+        ...lines(
+          'of the same error',
+          'To see the statements and the output behind it, send one of the requests with skerry try.',
+        ),
         ...(cause.unset.length > 0
-          ? [`  The program found no value for ${cause.unset.join(', ')}. Set those that it needs in machines.${cause.entry}.env.`]
+          ? [
+              `  The program found no value for ${cause.unset.join(', ')}. Set those that it needs in machines.${cause.entry}.env.`,
+            ]
           : []),
       ];
   }

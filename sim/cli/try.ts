@@ -16,7 +16,10 @@ export const tryCommand: Command = {
   examples: [
     [`skerry try 'POST /orders {"item":1}' 'GET /orders'`, 'two requests, one after the other'],
     ['skerry try post-orders', 'an entry under "requests", after those that capture its variables'],
-    [`skerry try '{ request: GET /me, headers: { x-team: a } }'`, 'a request with the keys that it can have in a scenario'],
+    [
+      `skerry try '{ request: GET /me, headers: { x-team: a } }'`,
+      'a request with the keys that it can have in a scenario',
+    ],
     ['skerry try api.yaml', 'only starts this scenario, and signs in'],
   ],
   details: `It starts the machines without faults, and takes the scenario's setup, login and headers. For each request, it shows the response, \
@@ -34,13 +37,16 @@ async function tryOnce(given: ParsedArgs, { terminal }: CommandContext): Promise
       "skerry init writes one. To name another scenario: skerry try api.yaml 'GET /'",
     );
   const [file] = await scenarioFiles(isNamed ? [first] : []);
-  if (file === undefined) throw new UsageError(`${first} is not a scenario`, 'Name the scenario that extends it.');
+  if (file === undefined)
+    throw new UsageError(`${first} is not a scenario`, 'Name the scenario that extends it.');
   const { tryRequests } = await import('../runner/try/try.ts');
   const report = await tryRequests(file, isNamed ? rest : given.positional);
   const { palette, columns } = terminal;
   if (given.text('reporter') === 'json')
     terminal.printText(JSON.stringify({ tool: 'skerry', version: version(), ...tryData(report) }, null, 2));
-  else for (const line of tryLines(report, { palette, nameWidth: 0, ...(columns && { columns }) })) terminal.print(line);
+  else
+    for (const line of tryLines(report, { palette, nameWidth: 0, ...(columns && { columns }) }))
+      terminal.print(line);
   if (report.unsupported !== undefined) return exitCodes.unsupported;
   if (report.stage !== 'requests') return exitCodes.inconclusive;
   return hasSucceeded(report) ? exitCodes.ok : exitCodes.violation;

@@ -82,7 +82,10 @@ type SharedJob = Pick<TrialJob, 'recorded' | 'deadlineMs' | 'channel'>;
  * @param findStart is only called if the scenario needs machines. It returns an error only if a command is to be watched
  * @throws UsageError the project or the scenario cannot be read, or the scenario cannot take learnt requests
  */
-export async function readService(file: string, findStart: () => NodeCommand | UsageError): Promise<ServiceDraft> {
+export async function readService(
+  file: string,
+  findStart: () => NodeCommand | UsageError,
+): Promise<ServiceDraft> {
   const files = await ScenarioFiles.read(file);
   const { model = 'self', run, type = 'http' } = Object(files.written.workload);
   const hasProgram = Object.values(machinesIn(files)).some((entry) => 'run' in entry);
@@ -177,7 +180,12 @@ async function withRecording(
   const purpose = guess === undefined ? 'requests' : command === source ? 'both' : 'start';
   let watched: ServiceProject | undefined;
   try {
-    const { recorded, start } = await record(command, purpose, () => loadDraft(draft, listener), listener.say);
+    const { recorded, start } = await record(
+      command,
+      purpose,
+      () => loadDraft(draft, listener),
+      listener.say,
+    );
     watched = guess && start && projectOf(start, guess, files.schemaFile, (text) => isTracked(text, command));
     if (watched === undefined && guess?.refusal)
       throw new UsageError(
@@ -188,11 +196,15 @@ async function withRecording(
     if (watched === undefined) return { draft, recorded };
     if (start?.schema !== undefined) await files.writeSchema(start.schema);
     const next = { ...draft, project: withEngines(watched, machinesIn(files)) };
-    return purpose === 'start' ? withRecording(next, { record: source, budgetMs: 0 }, listener) : { draft: next, recorded };
+    return purpose === 'start'
+      ? withRecording(next, { record: source, budgetMs: 0 }, listener)
+      : { draft: next, recorded };
   } finally {
     // The stand-in for the program must not stay in the file.
     if (guess?.refusal && watched === undefined)
-      await files.writeMachines(machinesText({ ...guess, program: { ...guess.program, run: named ?? 'npm start' } }));
+      await files.writeMachines(
+        machinesText({ ...guess, program: { ...guess.program, run: named ?? 'npm start' } }),
+      );
   }
 }
 
@@ -216,7 +228,8 @@ async function tryDrafts(
     );
     await writeDraft({ ...draft, project: chosen.project });
     const { madeUp, databases } = chosen.project;
-    if (madeUp && !databases.some(({ init }) => init.includes(draft.files.schemaFile))) rmSync(draft.files.schemaFile, { force: true });
+    if (madeUp && !databases.some(({ init }) => init.includes(draft.files.schemaFile)))
+      rmSync(draft.files.schemaFile, { force: true });
     return chosen;
   } finally {
     channel.close();
@@ -232,9 +245,13 @@ async function loadDraft(draft: ServiceDraft, listener: LearningListener): Promi
     (await tryDrafts(draft, listener, { recorded: undefined, deadlineMs: 0 }));
   if (project !== undefined) {
     // If no migration works, the command may know better.
-    const { databases } = (tried && tried.trial && tried.project) || { databases: project.databases.map((database) => ({ ...database, init: [] })) };
+    const { databases } = (tried && tried.trial && tried.project) || {
+      databases: project.databases.map((database) => ({ ...database, init: [] })),
+    };
     const further = Object.values(usualDatabases).filter(
-      (usual) => !obstacleTo(usual) && !databases.some(({ name, service }) => name === usual.name || service === usual.service),
+      (usual) =>
+        !obstacleTo(usual) &&
+        !databases.some(({ name, service }) => name === usual.name || service === usual.service),
     );
     await writeDraft({ ...draft, project: { ...project, databases: [...databases, ...further] } });
   }
@@ -299,11 +316,14 @@ async function tryDraft(
 
 function fatesOf(knowledge: ServiceKnowledge): RouteFates {
   const { working, leftOut } = coverageOf(knowledge, []);
-  const routesOf = (...kinds: string[]) => leftOut.flatMap(({ kind, routes }) => (kinds.includes(kind) ? routes : []));
+  const routesOf = (...kinds: string[]) =>
+    leftOut.flatMap(({ kind, routes }) => (kinds.includes(kind) ? routes : []));
   return {
     working: working.length - routesOf('no-data').length,
     rejected: routesOf('refused', 'invalid').length,
-    failures: routesOf('error', 'unsupported').map((route) => knowledge.obstacles.get(titleOf(route))?.detail ?? ''),
+    failures: routesOf('error', 'unsupported').map(
+      (route) => knowledge.obstacles.get(titleOf(route))?.detail ?? '',
+    ),
   };
 }
 

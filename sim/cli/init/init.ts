@@ -37,7 +37,8 @@ export const init: Command = {
     record: {
       value: 'COMMAND|FILE',
       example: '"npm test"',
-      about: 'Also learn requests from a .har file, or requests and programs from a command that runs in isolation',
+      about:
+        'Also learn requests from a .har file, or requests and programs from a command that runs in isolation',
     },
   },
   examples: [
@@ -65,19 +66,25 @@ async function initCommand(given: ParsedArgs, { terminal }: CommandContext): Pro
     const { initService } = await import('./service.ts');
     const findStart = () => {
       const found = find();
-      const isWatched = start === undefined ? source?.endsWith('.har') === false : found instanceof NeedsWatching;
+      const isWatched =
+        start === undefined ? source?.endsWith('.har') === false : found instanceof NeedsWatching;
       if (found instanceof UsageError && !isWatched) throw found;
       return found;
     };
     return initService({ folder, file, findStart }, terminal, { budgetMs, record, start });
   };
-  const missing = (message: string) => new UsageError(message, 'Specify its entry file: skerry init src/main.ts');
+  const missing = (message: string) =>
+    new UsageError(message, 'Specify its entry file: skerry init src/main.ts');
   if (start !== undefined) return learn('.', defaultScenario, () => programOf(start));
   if (path === undefined ? existsSync(defaultScenario) : /\.ya?ml$/.test(path)) {
     const [folder, file] = [dirname(path ?? '.'), basename(path ?? defaultScenario)];
     if (!existsSync(folder)) throw new UsageError(`the folder ${folder} does not exist`);
     if (folder !== '.') process.chdir(folder);
-    return learn(folder, file, () => startProgram() ?? missing(`${file} has no machines, and no service was found`));
+    return learn(
+      folder,
+      file,
+      () => startProgram() ?? missing(`${file} has no machines, and no service was found`),
+    );
   }
   const { program, folder } = path === undefined ? findService() : { program: programAt(path), folder: '.' };
   if (program !== undefined || (record !== undefined && path === undefined))
@@ -86,7 +93,8 @@ async function initCommand(given: ParsedArgs, { terminal }: CommandContext): Pro
   return initProtocol(path ?? nameDefault, terminal);
 }
 
-const isStartCommand = (path: string): boolean => /^(node|npm|npx|pnpm|yarn|tsx|(ba)?sh|make) |\.sh$/.test(path);
+const isStartCommand = (path: string): boolean =>
+  /^(node|npm|npx|pnpm|yarn|tsx|(ba)?sh|make) |\.sh$/.test(path);
 
 /**
  * The service of the working directory, or else that of the only package in it that has one. That package becomes the working directory.
@@ -107,7 +115,10 @@ function findService(): { readonly program: NodeCommand | UsageError | undefined
   process.chdir(folder);
   const start =
     startProgram() ?? (program && { ...program, run: asRelative(relativePath('.', program.entry!)) });
-  return { program: start ?? new UsageError(`no script in ${folder}/package.json starts a Node program`, hint), folder };
+  return {
+    program: start ?? new UsageError(`no script in ${folder}/package.json starts a Node program`, hint),
+    folder,
+  };
 }
 
 /** Undefined if the path is the name of a new protocol. */

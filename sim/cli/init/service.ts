@@ -31,7 +31,11 @@ const progressMs = 20_000;
  * @throws UsageError the project cannot be read, or its scenario cannot be loaded
  */
 export async function initService(
-  place: { readonly folder: string; readonly file: string; readonly findStart: () => NodeCommand | UsageError },
+  place: {
+    readonly folder: string;
+    readonly file: string;
+    readonly findStart: () => NodeCommand | UsageError;
+  },
   terminal: Terminal,
   options: LearningOptions,
 ): Promise<ExitCode> {
@@ -48,9 +52,9 @@ export async function initService(
   );
   if (commands.length > 0) {
     if (!draft.project?.refusal) {
-    await writeDraft(draft);
-    print(`Wrote a draft of ${file}, without requests.`);
-}
+      await writeDraft(draft);
+      print(`Wrote a draft of ${file}, without requests.`);
+    }
     print(
       `Install the embedded engines${folder === '.' ? '' : ` in ${folder}`}, and then run skerry init again:`,
     );

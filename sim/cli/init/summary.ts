@@ -21,7 +21,11 @@ const examplesMax = 8;
 const columnsDefault = 200;
 
 /** @param file the scenario, as the user would name it */
-export function summaryOf(summary: LearntService, file: string, { palette, columns = columnsDefault }: Terminal): string[] {
+export function summaryOf(
+  summary: LearntService,
+  file: string,
+  { palette, columns = columnsDefault }: Terminal,
+): string[] {
   const { project, trial, coverage, notes, machines } = summary;
   const { knowledge, entry = Object.keys(machines).find((name) => machines[name]!.run)! } = trial;
   const [good, doubt] = [palette.good('✓'), palette.doubt('?')];
@@ -41,7 +45,9 @@ export function summaryOf(summary: LearntService, file: string, { palette, colum
         ]
       : []),
     ...(unset.length > 0 ? [`the program reads ${unset.join(', ')}; no value was found`] : []),
-    ...(project?.madeUp?.length ? [`made up, because the real values may be private: ${project.madeUp.join(', ')}`] : []),
+    ...(project?.madeUp?.length
+      ? [`made up, because the real values may be private: ${project.madeUp.join(', ')}`]
+      : []),
     ...(trial.tables === 0 && isFile('prisma/schema.prisma')
       ? [
           'without migrations, Prisma can generate the schema as SQL: npx prisma migrate diff --from-empty --to-schema prisma/schema.prisma --script --output schema.sql',
@@ -56,7 +62,9 @@ export function summaryOf(summary: LearntService, file: string, { palette, colum
     ...(trial.trouble ? troubleLines(trial.trouble, file) : signInTrouble(trial, coverage)).map((line, at) =>
       at === 0 ? `${palette.bad('✗')} ${line}` : cut(line),
     ),
-    ...(trial.trouble?.cure ? [...cureLines(trial.trouble.cure).map((line) => palette.command(`    ${line}`)), ''] : []),
+    ...(trial.trouble?.cure
+      ? [...cureLines(trial.trouble.cure).map((line) => palette.command(`    ${line}`)), '']
+      : []),
     ...notes.map((line) => (line.startsWith(' ') ? line : `${doubt} ${line}`)),
     ...(project
       ? []

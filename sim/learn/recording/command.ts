@@ -50,7 +50,11 @@ export async function recordCommand(
   say: Say,
 ): Promise<{ readonly exchanges: RecordedExchange[]; readonly start: WatchedStart | undefined }> {
   const folder = createTemporaryFolder(join(realpathSync(tmpdir()), 'skerry-recording-'));
-  const [log, processLog, preload] = [join(folder, 'log'), join(folder, 'processes'), join(folder, 'preload.cjs')];
+  const [log, processLog, preload] = [
+    join(folder, 'log'),
+    join(folder, 'processes'),
+    join(folder, 'preload.cjs'),
+  ];
   const env = {
     ...process.env,
     NODE_OPTIONS: `--require ${JSON.stringify(preload)} ${process.env.NODE_OPTIONS ?? ''}`,
@@ -79,9 +83,17 @@ export async function recordCommand(
       await askForConsent(`"${command}" cannot be isolated from your real databases here: ${isolated}`, say);
       writeFileSync(preload, preloadText(log, processLog, false));
       const detached = process.platform !== 'win32';
-      reportStatus(await wait(spawn(command, { shell: true, env, detached, stdio: ['pipe', 2, 2] })), purpose, say);
+      reportStatus(
+        await wait(spawn(command, { shell: true, env, detached, stdio: ['pipe', 2, 2] })),
+        purpose,
+        say,
+      );
     }
-    const start = { ...watched(), inherited: { PGHOST: 'localhost', ...env }, ...(typeof isolated === 'object' && isolated) };
+    const start = {
+      ...watched(),
+      inherited: { PGHOST: 'localhost', ...env },
+      ...(typeof isolated === 'object' && isolated),
+    };
     return { exchanges: exchangesOf(linesOf(log)), start: purpose === 'requests' ? undefined : start };
   } finally {
     rmSync(folder, { recursive: true, force: true });
@@ -90,7 +102,9 @@ export async function recordCommand(
 
 /** Where the command may look for its databases: at their usual ports, and at the addresses in its variables and the project's small files. */
 function databaseAddresses(command: string) {
-  const files = foldersBelow('.', 1).flatMap((folder) => readdirSync(folder).map((name) => join(folder, name)));
+  const files = foldersBelow('.', 1).flatMap((folder) =>
+    readdirSync(folder).map((name) => join(folder, name)),
+  );
   const read = (file: string) => {
     try {
       return isFile(file) && statSync(file).size < 2 ** 16 ? readFileSync(file, 'utf8') : '';
@@ -98,15 +112,22 @@ function databaseAddresses(command: string) {
       return '';
     }
   };
-  const text = [command, ...Object.entries(process.env).map((pair) => pair.join('=')), ...files.map(read)].join('\n');
-  const ports = new Map(Object.entries(usualPorts).map(([service, port]) => [port, service as Database['service']]));
+  const text = [
+    command,
+    ...Object.entries(process.env).map((pair) => pair.join('=')),
+    ...files.map(read),
+  ].join('\n');
+  const ports = new Map(
+    Object.entries(usualPorts).map(([service, port]) => [port, service as Database['service']]),
+  );
   const hosts = new Set<string>();
   const inUrls = text.matchAll(/\b((?:postgres(?:ql)?|rediss?):\/\/)(?:\S*@)?([\w.-]+):?(\d*)/g);
   const inVariables = text.matchAll(/\b([A-Z_]+)=["']?(?:([\w.-]+):)?(\d+)(?![\w.])/g);
   for (const [, schemeOrName = '', host, port] of [...inUrls, ...inVariables]) {
     const service = serviceAt(schemeOrName, schemeOrName);
     if (service && host) hosts.add(host);
-    if (service && Number(port) > 1023 && Number(port) < 2 ** 16 && !ports.has(Number(port))) ports.set(Number(port), service);
+    if (service && Number(port) > 1023 && Number(port) < 2 ** 16 && !ports.has(Number(port)))
+      ports.set(Number(port), service);
   }
   return { ports, hosts: [...hosts] };
 }
@@ -114,7 +135,11 @@ function databaseAddresses(command: string) {
 /** Returns what the throwaway Postgres has seen, or the reason if the command could not be isolated, in which case it has not run. */
 async function runIsolated(
   plan: Omit<SandboxPlan, 'ports'>,
-  { purpose, ports, wait }: Pick<WatchedStart, 'ports'> & { purpose: Purpose; wait(child: ChildProcess): Promise<number | null> },
+  {
+    purpose,
+    ports,
+    wait,
+  }: Pick<WatchedStart, 'ports'> & { purpose: Purpose; wait(child: ChildProcess): Promise<number | null> },
   draft: Loaded,
   say: Say,
 ): Promise<Pick<WatchedStart, 'login' | 'schema'> | string> {
@@ -136,7 +161,8 @@ async function runIsolated(
   try {
     await servers.start(draft, ports);
     const schemaNow = async () => (purpose === 'requests' ? undefined : servers.schema(plan.folder));
-    const prepared = entriesOf(machines, 'service').some(([, { init }]) => init.length > 0) && (await schemaNow());
+    const prepared =
+      entriesOf(machines, 'service').some(([, { init }]) => init.length > 0) && (await schemaNow());
     const sandbox = fileURLToPath(new URL('./sandbox.js', import.meta.url));
     child = spawn('unshare', [...namespaces, process.execPath, sandbox], {
       detached: true,
@@ -164,7 +190,12 @@ async function runIsolated(
         );
     });
     child.send(
-      { ...plan, env, hosts: [...Object.keys(machines), ...plan.hosts], ports: [...servers.ports.keys()] } satisfies SandboxPlan,
+      {
+        ...plan,
+        env,
+        hosts: [...Object.keys(machines), ...plan.hosts],
+        ports: [...servers.ports.keys()],
+      } satisfies SandboxPlan,
       () => {},
     );
     const status = await wait(child);
@@ -209,7 +240,10 @@ async function statusOf(child: ChildProcess, isDone?: (sinceMs: number) => boole
 }
 
 function reportStatus(status: number | null, purpose: Purpose, say: Say): void {
-  if (status) say(`The command exited with status ${status}.${purpose === 'start' ? '' : ' Its successful requests are still used.'}`);
+  if (status)
+    say(
+      `The command exited with status ${status}.${purpose === 'start' ? '' : ' Its successful requests are still used.'}`,
+    );
 }
 
 async function askForConsent(problem: string, say: Say): Promise<void> {

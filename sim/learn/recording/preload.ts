@@ -27,7 +27,9 @@ export const preloadText = (log: string, processLog: string, isIsolated: boolean
 
 function observeProcess(load: Require, log: string): void {
   if (!load('node:worker_threads').isMainThread) return;
-  const [{ appendFileSync }, { Server }, { Socket }] = ['fs', 'http', 'net'].map((name) => load(`node:${name}`));
+  const [{ appendFileSync }, { Server }, { Socket }] = ['fs', 'http', 'net'].map((name) =>
+    load(`node:${name}`),
+  );
   const [{ pid, env }, { now }] = [process, Date];
   const ancestors = env.SKERRY_ANCESTORS?.split(' ').map(Number) ?? [];
   env.SKERRY_ANCESTORS = [...ancestors, pid].join(' ');
@@ -35,7 +37,12 @@ function observeProcess(load: Require, log: string): void {
   const facts = { pid, ancestors, folder: process.cwd(), startMs: now() };
   // By then, launchers such as ts-node have put the program into `argv`, and dotenv has set its variables.
   const note = (news = {}) => {
-    const latest = { argv: process.argv.slice(1), execArgv: process.execArgv, env, connected: [...connected.values()] };
+    const latest = {
+      argv: process.argv.slice(1),
+      execArgv: process.execArgv,
+      env,
+      connected: [...connected.values()],
+    };
     try {
       appendFileSync(log, `${JSON.stringify(Object.assign(facts, latest, news))}\n`);
     } catch {
@@ -66,18 +73,22 @@ function observeHandlers(load: Require, log: string): void {
   const current = new (load('node:async_hooks').AsyncLocalStorage)();
   const pairs = (headers: Headers) => [...headers].map(([name, value]) => ({ name, value }));
   // What comes through a socket is recorded there.
-  load('node:diagnostics_channel').subscribe('http.server.request.start', () => current.enterWith({ isServed: true }));
+  load('node:diagnostics_channel').subscribe('http.server.request.start', () =>
+    current.enterWith({ isServed: true }),
+  );
   const asked = ({ method, url, headers }: Request, [source, init]: Untyped[]) => {
     const { isServed, request: open } = current.getStore() ?? {};
     // A handler may copy its request, or call another service.
     if (isServed || source?.method || (open && new URL(open.url).host !== new URL(url).host)) return;
-    const text = typeof init?.body === 'string' || init?.body instanceof URLSearchParams ? String(init.body) : '';
+    const text =
+      typeof init?.body === 'string' || init?.body instanceof URLSearchParams ? String(init.body) : '';
     current.enterWith({ request: { method, url, headers: pairs(headers), postData: { text } } });
   };
   const answered = (response: Response, text: unknown) => {
     const [context, { status, headers }] = [current.getStore(), response];
     // Middleware makes empty responses to collect headers in, and wraps the body of the real one in others.
-    if (!context?.request || status >= 400 || (typeof text !== 'string' && (text || status === 200))) return response;
+    if (!context?.request || status >= 400 || (typeof text !== 'string' && (text || status === 200)))
+      return response;
     const answer = { status, headers: pairs(headers), content: { text: text ?? '' } };
     appendFileSync(log, `${JSON.stringify({ request: context.request, response: answer })}\n`);
     context.request = undefined;

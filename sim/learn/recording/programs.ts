@@ -5,14 +5,20 @@ import { quote } from 'shell-quote';
 import { isInPackage, relativePath } from '../../paths.ts';
 import { preloadsOf, typeScriptHooks } from '../../process/node-arguments.ts';
 import { textIn, workspaceAround } from '../../project/commands/files.ts';
-import * as variables from '../../project/reading/environment.ts';
+import {
+  type Database,
+  override,
+  plausibleValue,
+  pointedAt,
+  serviceAt,
+  settingOf,
+  usualDatabases,
+} from '../../project/reading/environment.ts';
 import { programName, type ServiceProject } from '../../project/reading/project.ts';
 import { asRelative, type NodeCommand, programOf } from '../../project/reading/scripts.ts';
 import { UsageError } from '../../usage-error.ts';
 import type { WatchedProcess } from './preload.ts';
 import { sourceText } from './vocabulary.ts';
-
-type Database = variables.Database;
 
 export interface WatchedStart {
   /** In the order in which they began. */
@@ -30,6 +36,9 @@ export interface WatchedStart {
 const ofTools =
   /^(p?npm_|(PNPM|YARN|BERRY|COREPACK|TURBO|TSX|TS_NODE|WATCH_REPORT|SKERRY|NODE_(?!ENV$)[A-Z]+)(_|$)|(INIT_CWD|NODE|PATH|HOME|USER|TERM|(OLD)?PWD|SHLVL|_|(FORCE_)?COLOR|EDITOR|TMPDIR)$)/;
 
+/** Such values are never copied, since even a number or a word from the code may be the real one. */
+const confidential = /SECRET|(KEY|TOKEN|PASS(WORD)?|PWD|PIN|SALT)$/;
+
 export const isOfProject = ({ argv: [file = ''] }: WatchedProcess): boolean =>
   file.startsWith(workspaceAround(process.cwd()) + sep) && !isInPackage(file);
 
@@ -41,7 +50,8 @@ export function programsIn(start: Pick<WatchedStart, 'processes' | 'ports'>): Wa
   const running = start.processes.filter(({ ended, argv }) => ended === undefined && argv.length > 0);
   const isBusy = (watched: WatchedProcess) => watched.listened || databasesOf(watched, start).length > 0;
   const isBelow = ({ ancestors }: WatchedProcess, { pid }: WatchedProcess) => ancestors.includes(pid);
-  const weightOf = (watched: WatchedProcess) => Number(isOfProject(watched)) + 2 * Math.min(1, databasesOf(watched, start).length);
+  const weightOf = (watched: WatchedProcess) =>
+    Number(isOfProject(watched)) + 2 * Math.min(1, databasesOf(watched, start).length);
   // A watcher may have started a program several times.
   const programs = [...new Map(running.map((watched) => [watched.argv.join(), watched])).values()]
     .filter((watched) => isBusy(watched) || !running.some((other) => isBelow(other, watched)))
@@ -55,7 +65,10 @@ export function programsIn(start: Pick<WatchedStart, 'processes' | 'ports'>): Wa
 export function isTracked(text: string, command: string): boolean {
   const { status } = spawnSync('git', ['grep', '-qwF', '-f', '-', '--', ':/'], { input: text });
   const isKnown = status === 0 || status === 1;
-  return command.includes(text) || (isKnown ? status === 0 : (sourceText('.') + textIn('package.json')).includes(text));
+  return (
+    command.includes(text) ||
+    (isKnown ? status === 0 : (sourceText('.') + textIn('package.json')).includes(text))
+  );
 }
 
 /**
@@ -74,49 +87,70 @@ export function projectOf(
   // A package that serves the project is more likely to be a test runner or a development server than the service.
   if (server === undefined || (!isOfProject(server) && guess.refusal === undefined)) return undefined;
   const serviceIn = (value: string) =>
-    start.ports.get(Number(/^(?:.*:)?(\d+)(?:[/?]|$)/.exec(value)?.[1])) ?? variables.serviceAt('', value);
-  const databases = Object.values(variables.usualDatabases).flatMap((usual): Database[] => {
+    start.ports.get(Number(/^(?:.*:)?(\d+)(?:[/?]|$)/.exec(value)?.[1])) ?? serviceAt('', value);
+  const databases = Object.values(usualDatabases).flatMap((usual): Database[] => {
     const guessed = guess.databases.find(({ service }) => service === usual.service);
     const isUsed = [server, ...others].some((program) =>
-      [...databasesOf(program, start), ...Object.values(program.env).filter((value) => value.includes(':')).map(serviceIn)].includes(usual.service),
+      [
+        ...databasesOf(program, start),
+        ...Object.values(program.env)
+          .filter((value) => value.includes(':'))
+          .map(serviceIn),
+      ].includes(usual.service),
     );
-    return guessed || isUsed ? [{ ...(guessed ?? usual), ...(usual.service === 'postgres' && start.login) }] : [];
+    return guessed || isUsed
+      ? [{ ...(guessed ?? usual), ...(usual.service === 'postgres' && start.login) }]
+      : [];
   });
   const madeUp = new Set<string>();
   const simulated = (name: string, value: string, { connected }: WatchedProcess): string => {
     const reached = connected.find(({ host }) => host === value && !/^(localhost|127\.0\.0\.1)$/.test(host));
     const service = serviceIn(value) ?? start.ports.get(reached?.port ?? 0);
     const database = databases.find((other) => other.service === service);
-    if (database !== undefined) return variables.pointedAt(database, value);
+    if (database !== undefined) return pointedAt(database, value);
     const isHarmless =
       /^(\d{0,6}|true|false|--?[a-z-]+|https?:\/\/localhost(:\d+)?\/?)$/.test(value) ||
       databases.some((other) => [other.user, other.database].includes(value));
-    const isSafe = !variables.secretName.test(name) && !value.includes('\n') && (isHarmless || isPublic(value));
-    if (isSafe || value === guess.program.env[name]) return variables.override(name, value) ?? value;
+    const isSafe = !confidential.test(name) && !value.includes('\n') && (isHarmless || isPublic(value));
+    if (isSafe || value === guess.program.env[name]) return override(name, value) ?? value;
     madeUp.add(name || 'an argument');
-    return variables.plausibleValue(name, undefined, databases);
+    return plausibleValue(name, undefined, databases);
   };
   const commandOf = (watched: WatchedProcess): string => {
-    const { argv: [file, ...args], execArgv, folder } = watched;
-    const local = (path: string) => path.replace(/^(?:file:\/\/)?(\/.*)/, (_, absolute) => asRelative(relativePath(folder, absolute)));
-    const preloads = preloadsOf(undefined, execArgv).filter(({ specifier }) => !new RegExp(`/(${typeScriptHooks})/`).test(specifier));
+    const {
+      argv: [file, ...args],
+      execArgv,
+      folder,
+    } = watched;
+    const local = (path: string) =>
+      path.replace(/^(?:file:\/\/)?(\/.*)/, (_, absolute) => asRelative(relativePath(folder, absolute)));
+    const preloads = preloadsOf(undefined, execArgv).filter(
+      ({ specifier }) => !new RegExp(`/(${typeScriptHooks})/`).test(specifier),
+    );
     const words = [
       ...['node', ...preloads.flatMap(({ way, specifier }) => [`--${way}`, local(specifier)]), local(file!)],
-      ...args.map((word) => word.replace(/^(--[\w-]+=)?(.*)/s, (_, option = '', value) => option + simulated('', value, watched))),
+      ...args.map((word) =>
+        word.replace(/^(--[\w-]+=)?(.*)/s, (_, option = '', value) => option + simulated('', value, watched)),
+      ),
     ];
     const line = words.map((word) => (/^[\w./:=@-]+$/.test(word) ? word : quote([word]))).join(' ');
     return folder === process.cwd() ? line : `cd ${quote([relativePath('.', folder)])} && ${line}`;
   };
   const programFor = (watched: WatchedProcess): NodeCommand => {
     // The guess has set the variables of the client library in case there is no URL.
-    const hasUrl = Object.values(watched.env).some((value) => variables.settingOf('', value) === 'postgres url');
-    const isNeedless = (name: string) => ofTools.test(name) || (hasUrl && /^PG(HOST|USER|DATABASE)$/.test(name));
+    const hasUrl = Object.values(watched.env).some((value) => settingOf('', value) === 'postgres url');
+    const isNeedless = (name: string) =>
+      ofTools.test(name) || (hasUrl && /^PG(HOST|USER|DATABASE)$/.test(name));
     const env = Object.entries(watched.env).filter(
-      ([name, value]) => !isNeedless(name) && (value !== start.inherited[name] || guess.variables.includes(name)),
+      ([name, value]) =>
+        !isNeedless(name) && (value !== start.inherited[name] || guess.variables.includes(name)),
     );
     const program = programOf(commandOf(watched));
     if (program instanceof UsageError) throw program;
-    return { ...program, env: Object.fromEntries(env.map(([name, value]) => [name, simulated(name, value, watched)])) };
+    return {
+      ...program,
+      env: Object.fromEntries(env.map(([name, value]) => [name, simulated(name, value, watched)])),
+    };
   };
   const migrations = start.processes
     .filter(({ ended, argv }) => ended?.status === 0 && ended.atMs < server.listened!.atMs && argv.length > 0)
@@ -124,16 +158,28 @@ export function projectOf(
     .map(commandOf);
   const prepared = ({ init: guessed, alternatives = [], ...database }: Database): Database => {
     const ways = start.schema ? [migrations, [schemaFile], guessed] : [guessed, migrations, ...alternatives];
-    const [init = [], ...rest] = database.service === 'postgres' ? ways.filter(({ length }) => length > 0) : [];
+    const [init = [], ...rest] =
+      database.service === 'postgres' ? ways.filter(({ length }) => length > 0) : [];
     return { ...database, init, alternatives: rest };
   };
   const workers: Record<string, NodeCommand> = {};
   for (const worker of others) {
-    let name = /^[a-z][a-z-]*[a-z]$/.exec(parse(worker.argv[0]!).name)?.[0].replace(/^(index|main|test)$/, 'worker') ?? 'worker';
-    while ([programName, ...databases.map((other) => other.name), ...Object.keys(workers)].includes(name)) name = `other-${name}`;
+    let name =
+      /^[a-z][a-z-]*[a-z]$/.exec(parse(worker.argv[0]!).name)?.[0].replace(/^(index|main|test)$/, 'worker') ??
+      'worker';
+    while ([programName, ...databases.map((other) => other.name), ...Object.keys(workers)].includes(name))
+      name = `other-${name}`;
     workers[name] = programFor(worker);
   }
   const [program, isLocal] = [programFor(server), /^(127\.|::1$)/.test(server.listened!.address)];
   const { unset, variables: names } = guess;
-  return { program, workers, isLocal, unset, variables: names, databases: databases.map(prepared), madeUp: [...madeUp] };
+  return {
+    program,
+    workers,
+    isLocal,
+    unset,
+    variables: names,
+    databases: databases.map(prepared),
+    madeUp: [...madeUp],
+  };
 }

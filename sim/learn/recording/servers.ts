@@ -17,8 +17,8 @@ import { imageOf, planServices } from '../../project/migrations/preparation.ts';
 import { entriesOf, type ServiceSpec } from '../../scenario/machines/spec.ts';
 import { directAddress, type Instance, type Server } from '../../services/engine.ts';
 import { kinds } from '../../services/kinds.ts';
-import { ServiceSession } from '../../services/session.ts';
 import { protocolVersion } from '../../services/postgres/wire.ts';
+import { ServiceSession } from '../../services/session.ts';
 
 export class ThrowawayServers {
   /** The connection handler for each port. */
@@ -36,7 +36,10 @@ export class ThrowawayServers {
   }
 
   /** @param others further ports on which the project expects its databases */
-  async start({ scenario: { machines }, catalogue }: Loaded, others: ReadonlyMap<number, string>): Promise<void> {
+  async start(
+    { scenario: { machines }, catalogue }: Loaded,
+    others: ReadonlyMap<number, string>,
+  ): Promise<void> {
     this.#startMocks(entriesOf(machines, 'mock').map(([, spec]) => spec as MockSpec));
     const context = { machines, catalogue, folder: process.cwd() };
     for (const { name, spec, engine } of await planServices(context)) {
@@ -67,7 +70,12 @@ export class ThrowawayServers {
       ),
     );
     listener.close();
-    return dump.includes('CREATE TABLE') ? dump.replace(/^(--.*|\\(un)?restrict .*)\n/gm, '').replace(/\n{3,}/g, '\n\n').trimStart() : undefined;
+    return dump.includes('CREATE TABLE')
+      ? dump
+          .replace(/^(--.*|\\(un)?restrict .*)\n/gm, '')
+          .replace(/\n{3,}/g, '\n\n')
+          .trimStart()
+      : undefined;
   }
 
   close(): void {
@@ -111,7 +119,11 @@ export class ThrowawayServers {
         if (connection === undefined) return void socket.destroy();
         socket.setNoDelay().on('data', (bytes: Buffer) => {
           const pass = () => connection.write(bytes);
-          const isLogin = isPostgres && bytes.length > 8 && bytes.readInt32BE(0) === bytes.length && bytes.readInt32BE(4) === protocolVersion;
+          const isLogin =
+            isPostgres &&
+            bytes.length > 8 &&
+            bytes.readInt32BE(0) === bytes.length &&
+            bytes.readInt32BE(4) === protocolVersion;
           this.#turn(isLogin ? () => this.#admit(server, spec, bytes, pass) : pass);
         });
         socket.on('close', () => this.#turn(() => connection.reset()));
@@ -126,8 +138,14 @@ export class ThrowawayServers {
     const isKnown = user === this.login?.user && database === this.login?.database;
     this.login = { user, database };
     if (isKnown) return done();
-    const [role, copy, original] = [user, database, spec.database ?? 'postgres'].map((name) => `"${name.replaceAll('"', '""')}"`);
-    const session = new ServiceSession(server, kinds.postgres.dialect, { ...spec, user: 'postgres', database: 'template1' });
+    const [role, copy, original] = [user, database, spec.database ?? 'postgres'].map(
+      (name) => `"${name.replaceAll('"', '""')}"`,
+    );
+    const session = new ServiceSession(server, kinds.postgres.dialect, {
+      ...spec,
+      user: 'postgres',
+      database: 'template1',
+    });
     session.request({ text: `create role ${role} superuser login` }, () => {});
     session.request({ text: `create database ${copy} template ${original}` }, () => {});
     session.request({ text: `create database ${copy}` }, () => {

@@ -84,7 +84,10 @@ export class ScenarioFiles {
   }
 
   async writeSchema(sql: string): Promise<void> {
-    await write(this.schemaFile, `-- The tables that your start command created when skerry init watched it.\n${sql}`);
+    await write(
+      this.schemaFile,
+      `-- The tables that your start command created when skerry init watched it.\n${sql}`,
+    );
   }
 
   /** From now on, the machines are the owner's. */

@@ -235,10 +235,7 @@ class Interpreter {
     const isAll =
       manager === 'turbo' || moved.rest.some((word) => /^(-r|--recursive|--workspaces)$/.test(word));
     if (selected.values.length > 1 || (isAll && selected.values.length === 0))
-      throw new NeedsShell(
-        `"${manager} ${words.join(' ')}" runs several packages at once`,
-        separateMachines,
-      );
+      throw new NeedsShell(`"${manager} ${words.join(' ')}" runs several packages at once`, separateMachines);
     let shell = inFolder(outer, moved.values[0] ?? '.');
     for (const name of selected.values) shell = inFolder(shell, workspacePackage(name, shell.folder));
     const passed = args.filter((_, at) => at !== args.indexOf('--'));

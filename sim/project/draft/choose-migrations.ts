@@ -6,7 +6,8 @@ import type { StartResult, TriedDraft } from './tried.ts';
 const createsTablesAgain = (draft: TriedDraft | undefined): boolean =>
   JSON.stringify(draft?.trial?.health ?? {}).includes('already exists');
 
-const hasTables = ({ trial }: TriedDraft): boolean => Boolean(trial?.tables) && trial?.trouble?.cause.kind !== 'tables';
+const hasTables = ({ trial }: TriedDraft): boolean =>
+  Boolean(trial?.tables) && trial?.trouble?.cause.kind !== 'tables';
 
 /**
  * Returns the first draft with which the service starts and has tables, or else the one that says most about what is wrong.
@@ -26,7 +27,13 @@ export async function chooseMigrations<Result extends StartResult>(
     const { trial } = last;
     if (hasTables(last) || trial?.unsupported || trial?.failure) break;
     // If the service does not start, other migrations are unlikely to help, so only try an empty database.
-    if (trial !== undefined && trial.port === undefined && trial.trouble?.cause.kind !== 'tables' && init.length > 0) continue;
+    if (
+      trial !== undefined &&
+      trial.port === undefined &&
+      trial.trouble?.cause.kind !== 'tables' &&
+      init.length > 0
+    )
+      continue;
     // If every migration failed, do not try an empty database: the tables of a session store or queue would be mistaken for the schema.
     if (init.length === 0 && loaded === undefined) break;
     const databases = last.project.databases.map((found) =>
@@ -38,8 +45,7 @@ export async function chooseMigrations<Result extends StartResult>(
     if (init.length > 0) loaded ??= last.trial && last;
   }
   // If the service failed because its tables already existed, the later draft shows the real problem, even if it fails too.
-  const isBetter =
-    hasTables(last) || (last.trial && createsTablesAgain(loaded) && !createsTablesAgain(last));
+  const isBetter = hasTables(last) || (last.trial && createsTablesAgain(loaded) && !createsTablesAgain(last));
   const chosen = isBetter ? last : (loaded ?? first);
   if (chosen === first) return { ...first, notes: [] };
   const fate =

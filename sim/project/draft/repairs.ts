@@ -1,7 +1,14 @@
 /** Gives a program what it lacks to start or to answer at all: variables, tables, a database, or another address, name or user for one. */
 import { problemLines } from '../../scenario/problem.ts';
 import { preparations } from '../reading/databases.ts';
-import { type Database, plausibleValue, settingFor, settingOf, usualDatabases, usualPorts } from '../reading/environment.ts';
+import {
+  type Database,
+  plausibleValue,
+  settingFor,
+  settingOf,
+  usualDatabases,
+  usualPorts,
+} from '../reading/environment.ts';
 import type { ServiceProject } from '../reading/project.ts';
 import { migrationCommands } from '../reading/scripts.ts';
 import type { StartResult, TriedDraft } from './tried.ts';
@@ -29,7 +36,11 @@ export async function tryWithRepairs<Result extends StartResult>(
 function isProgress(last: TriedDraft, next: TriedDraft): boolean {
   const [before, after] = [last.trial, next.trial];
   if (after?.port !== undefined)
-    return before?.port === undefined || !after.trouble || JSON.stringify(after.trouble) !== JSON.stringify(before.trouble);
+    return (
+      before?.port === undefined ||
+      !after.trouble ||
+      JSON.stringify(after.trouble) !== JSON.stringify(before.trouble)
+    );
   return before?.port === undefined
     ? complaintIn(next) !== complaintIn(last)
     : next.project.databases !== last.project.databases;
@@ -81,7 +92,9 @@ function wantedDatabase(draft: TriedDraft): Database | undefined {
   const postgres = having('postgres');
   const [, kind, name] = /\b(database|role) \\?"([\w-]+)\\?" does not exist/.exec(complaint) ?? [];
   const key = kind === 'role' ? 'user' : 'database';
-  return name === undefined || postgres === undefined || postgres[key] === name ? undefined : { ...postgres, [key]: name };
+  return name === undefined || postgres === undefined || postgres[key] === name
+    ? undefined
+    : { ...postgres, [key]: name };
 }
 
 function withDatabase({ project, trial }: TriedDraft, database: Database): ServiceProject {
@@ -115,7 +128,8 @@ function withVariables(draft: TriedDraft): ServiceProject[] {
   const withoutTls = /not support SSL/.test(complaintIn(draft))
     ? read.filter((name) => settingOf(name) === 'postgres ssl').map((name) => [name, 'false'] as const)
     : [];
-  const mode = draft.trial?.port === undefined && read.includes('NODE_ENV') ? [['NODE_ENV', 'production'] as const] : [];
+  const mode =
+    draft.trial?.port === undefined && read.includes('NODE_ENV') ? [['NODE_ENV', 'production'] as const] : [];
   return [withoutTls, ...[named, suspects].map(changesTo), mode]
     .filter(({ length }) => length > 0)
     .map((changes) => withEnv(draft.project, Object.fromEntries(changes)));

@@ -24,9 +24,15 @@ const lacksTable = ({ error, store }: Access): boolean =>
   error?.code === '42P01' || (store === 'sqlite' && String(error?.message).startsWith('no such table'));
 
 /** The variable whose value has a host or a port as one of its parts. */
-export const holderOf = (env: object, { host, port }: Pick<Unreached, 'host' | 'port'>): Unreached['variable'] =>
+export const holderOf = (
+  env: object,
+  { host, port }: Pick<Unreached, 'host' | 'port'>,
+): Unreached['variable'] =>
   Object.entries(env).find(([, value]) =>
-    String(value).toLowerCase().split(/[:/@,?= ]/).includes(host ?? String(port)),
+    String(value)
+      .toLowerCase()
+      .split(/[:/@,?= ]/)
+      .includes(host ?? String(port)),
   );
 
 /** Adds what a run shows to `symptoms`. */

@@ -1,7 +1,13 @@
 /** Finds the one cause for which a service does not start or nearly all its routes fail, and the change to its machines that cures it. */
 import type { Trouble } from '../../../reports/words/trouble.ts';
 import { isCommand } from '../../scenario/machines/command.ts';
-import { type Database, plausibleValue, pointedAt, serviceAt, usualDatabases } from '../reading/environment.ts';
+import {
+  type Database,
+  plausibleValue,
+  pointedAt,
+  serviceAt,
+  usualDatabases,
+} from '../reading/environment.ts';
 import type { Unreached } from './symptoms.ts';
 import type { StartResult } from './tried.ts';
 
@@ -16,7 +22,13 @@ export interface RouteFates {
 
 /** The entries of `machines`, as the scenario has them. */
 export type WrittenMachines = Readonly<
-  Record<string, Partial<Pick<Database, 'service' | 'user' | 'database'>> & { readonly run?: string; readonly init?: unknown }>
+  Record<
+    string,
+    Partial<Pick<Database, 'service' | 'user' | 'database'>> & {
+      readonly run?: string;
+      readonly init?: unknown;
+    }
+  >
 >;
 
 /** "Nearly all" are at least this many times as many as the others. */
@@ -36,8 +48,9 @@ export function troubleOf(
   if (entry === undefined || (hasStarted && failures.length + rejected < Math.max(1, majority * working)))
     return undefined;
   const extent = !hasStarted ? 'start' : working === 0 ? 'all' : 'most';
-  const databases = Object.entries(machines).flatMap(([name, { service, user = 'postgres', database = 'postgres' }]) =>
-    service ? [{ name, service, user, database, init: [] }] : [],
+  const databases = Object.entries(machines).flatMap(
+    ([name, { service, user = 'postgres', database = 'postgres' }]) =>
+      service ? [{ name, service, user, database, init: [] }] : [],
   );
   const { missingTable, unreached = [] } = symptoms ?? {};
   if (missingTable !== undefined && (missingTable.isOfRequest || !hasStarted)) {
@@ -48,32 +61,50 @@ export function troubleOf(
     const migration = migrations(store).find((command) => !run.includes(command) && !steps.includes(command));
     const step = migration ?? 'npm run migrate';
     const change = store === 'sqlite' ? { run: afterMigration(step, run) } : { init: [...steps, step] };
-    return { extent, detail, cause: { kind: 'tables', store, isExample: !migration }, cure: { [name]: change } };
+    return {
+      extent,
+      detail,
+      cause: { kind: 'tables', store, isExample: !migration },
+      cure: { [name]: change },
+    };
   }
   if (hasStarted && failures.length < Math.max(1, majority * working)) return undefined;
   const alike = failures.map((detail) => failures.filter((other) => other === detail));
   const [detail, ...repeats] = alike.sort((left, right) => right.length - left.length)[0] ?? [];
   const words = failures.join(' ').split(/\W+/);
   const named = unset.filter((name) =>
-    hasStarted && words.includes(name) ? name.length > 3 : health?.unset?.some((other) => other.name === name && other.isMentioned),
+    hasStarted && words.includes(name)
+      ? name.length > 3
+      : health?.unset?.some((other) => other.name === name && other.isMentioned),
   );
   // The diagnosis of a failed start names variables and outside hosts already.
-  const addresses = unreached.filter((address) => hasStarted || (!unsupported && named.length === 0) || serviceOf(address));
+  const addresses = unreached.filter(
+    (address) => hasStarted || (!unsupported && named.length === 0) || serviceOf(address),
+  );
   const address = addresses.find(serviceOf) ?? addresses.find(({ variable }) => variable) ?? addresses[0];
   if (address !== undefined && (serviceOf(address) || failures.length > rejected || !hasStarted))
     return { extent, detail, ...connectionTrouble(address, databases) };
   if (detail === undefined) return undefined;
-  const isAlike = repeats.length + 1 >= majority * (working + rejected + failures.length - repeats.length - 1);
+  const isAlike =
+    repeats.length + 1 >= majority * (working + rejected + failures.length - repeats.length - 1);
   if (named.length === 0 && !isAlike) return undefined;
   const env = Object.fromEntries(named.map((name) => [name, plausibleValue(name, undefined, databases)]));
   return named.length > 0
     ? { extent, detail, cause: { kind: 'variables', names: named }, cure: { [entry]: { env } } }
-    : { extent, detail, cause: { kind: 'error', entry, unset: health?.unset?.map(({ name }) => name) ?? [] } };
+    : {
+        extent,
+        detail,
+        cause: { kind: 'error', entry, unset: health?.unset?.map(({ name }) => name) ?? [] },
+      };
 }
 
-const serviceOf = ({ port, variable = ['', ''] }: Unreached) => serviceAt(...variable) ?? serviceAt('', `:${port}`);
+const serviceOf = ({ port, variable = ['', ''] }: Unreached) =>
+  serviceAt(...variable) ?? serviceAt('', `:${port}`);
 
-function connectionTrouble(address: Unreached, databases: readonly Database[]): Pick<Trouble, 'cause' | 'cure'> {
+function connectionTrouble(
+  address: Unreached,
+  databases: readonly Database[],
+): Pick<Trouble, 'cause' | 'cure'> {
   const { host, port, entry, variable: [variable, value = ''] = [] } = address;
   const service = serviceOf(address);
   const cause = { kind: 'address', host, port, variable, service } as const;

@@ -53,7 +53,9 @@ function treeOf(file: string, sources: SourceFiles): AnyNode {
 
 function specifierOf(node: AnyNode): string | undefined {
   if (node.type === 'CallExpression')
-    return node.callee.type === 'Identifier' && node.callee.name === 'require' ? literalText(node.arguments[0]) : undefined;
+    return node.callee.type === 'Identifier' && node.callee.name === 'require'
+      ? literalText(node.arguments[0])
+      : undefined;
   return 'source' in node ? literalText(node.source) : undefined;
 }
 

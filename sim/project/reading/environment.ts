@@ -98,7 +98,7 @@ const settingsOf = ({ name, service, user = '', database = '' }: Database): Envi
 /** Variables for rate limits. They are raised, because simulated clients send more requests than the usual limits allow. */
 const requestLimit = /(RATE_?LIMIT|THROTTL).*_(MAX|LIMIT|POINTS|REQUESTS)$/;
 const mailHost = /(SMTP|MAIL)\w*_HOST$/;
-export const secretName = /SECRET|(^|_)(KEY|TOKEN|PASSWORD)$/;
+const secretName = /SECRET|(^|_)(KEY|TOKEN|PASSWORD)$/;
 /** Long enough for libraries that insist on 32 characters. */
 const madeUpSecret = 'made-up-by-skerry-for-simulations';
 

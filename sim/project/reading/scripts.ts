@@ -116,8 +116,14 @@ export function programOf(command: string): NodeCommand | UsageError {
   if (Array.isArray(launches)) return serviceOf(command, launches);
   const message = `skerry cannot run "${command}": ${launches.message}`;
   return launches instanceof NeedsShell
-    ? new NeedsWatching(message, `To run it in isolation, and take the programs that it starts: skerry init ${shellWord(command)}`)
-    : new UsageError(message, launches.hint?.replace(/^./, (letter) => letter.toUpperCase()).replace(/[^?]$/, '$&.'));
+    ? new NeedsWatching(
+        message,
+        `To run it in isolation, and take the programs that it starts: skerry init ${shellWord(command)}`,
+      )
+    : new UsageError(
+        message,
+        launches.hint?.replace(/^./, (letter) => letter.toUpperCase()).replace(/[^?]$/, '$&.'),
+      );
 }
 
 /** If the command only runs one file, the scenario names that file's source instead, because a build may be out of date. */

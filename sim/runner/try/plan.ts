@@ -27,7 +27,18 @@ export interface TryPlan {
 /** Faults, checks and models have no say in a single try, so mistakes in them do not stand in its way. */
 const kept = {
   scenario: ['machines', 'date', 'limits'],
-  workload: ['target', 'headers', 'variables', 'setup', 'login', 'requests', 'run', 'clients', 'keys', 'timeout'],
+  workload: [
+    'target',
+    'headers',
+    'variables',
+    'setup',
+    'login',
+    'requests',
+    'run',
+    'clients',
+    'keys',
+    'timeout',
+  ],
 };
 
 const only = (map: unknown, keys: readonly string[]): DataMap =>
@@ -56,15 +67,26 @@ export async function planTry(file: string, requests: readonly string[]): Promis
     ...(workload.run === undefined && { requests: { home: 'GET /' } }),
   };
   if (listed.length === 0) delete workload.requests;
-  draft.source.root = { schema: 1, name: 'try', ...root, workload: { ...standIns, ...workload, model: 'self' } };
+  draft.source.root = {
+    schema: 1,
+    name: 'try',
+    ...root,
+    workload: { ...standIns, ...workload, model: 'self' },
+  };
   const loading = await loadScenario(file, { draft });
   if (!loading.ok) throw badScenarios(loading.problems);
   const spec = loading.loaded.scenario.workload;
   const { target, run: _, ...given }: RequestSettings = spec.settings ?? {};
   const settings = { ...given, requests: { ...(listed.length > 0 && given.requests), ...added } };
-  const [issue] = requests.length === 0 ? [] : requestIssues({ ...spec, settings: { ...settings, target } }, machines);
+  const [issue] =
+    requests.length === 0 ? [] : requestIssues({ ...spec, settings: { ...settings, target } }, machines);
   if (issue !== undefined) throw invalid(requests[names.indexOf(String(issue.path[2]))] ?? '', issue);
-  return { loaded: loading.loaded, names, listed, settings: { ...settings, ...(workload.target !== undefined && { target }) } };
+  return {
+    loaded: loading.loaded,
+    names,
+    listed,
+    settings: { ...settings, ...(workload.target !== undefined && { target }) },
+  };
 }
 
 /** The scenario with all that it extends, except a learnt file that has not been written yet. */
@@ -81,7 +103,9 @@ function entryOf(text: string, listed: readonly string[]): NonNullable<RequestSe
   if (/^[\w-]*$/.test(text))
     throw new UsageError(
       `the scenario has no request called "${text}"`,
-      listed.length === 0 ? undefined : hintFor(text, listed)?.replace(/^./, (letter) => letter.toUpperCase()),
+      listed.length === 0
+        ? undefined
+        : hintFor(text, listed)?.replace(/^./, (letter) => letter.toUpperCase()),
       `To write a request out: skerry try 'POST /orders {"item":1}'`,
     );
   const yaml = /^\s*[{[-]|^\w+:\s/.test(text) ? readYaml(text, '') : undefined;
@@ -92,4 +116,7 @@ function entryOf(text: string, listed: readonly string[]): NonNullable<RequestSe
 }
 
 const invalid = (text: string, { message, hint }: Pick<Issue, 'message' | 'hint'>): UsageError =>
-  new UsageError(`'${text}' cannot be sent: ${message}`, hint?.replace(/^./, (letter) => letter.toUpperCase()));
+  new UsageError(
+    `'${text}' cannot be sent: ${message}`,
+    hint?.replace(/^./, (letter) => letter.toUpperCase()),
+  );

@@ -137,7 +137,11 @@ export class Sending {
         note: () => memory.notes.get(label),
       };
       this.attempts.push(attempt);
-      const sent = await user.perform(request, bindings, { f: request.name, value: { label }, isUndisturbed: true });
+      const sent = await user.perform(request, bindings, {
+        f: request.name,
+        value: { label },
+        isUndisturbed: true,
+      });
       const captured = Object.entries(sent?.bindings ?? {}).filter(([name]) => name in request.capture);
       [attempt.error, attempt.captured] = [sent?.error, memory.valuesOf(Object.fromEntries(captured))];
       await host.clock.sleep(pauseMs);
@@ -151,6 +155,9 @@ export class Sending {
 /** The flows that capture a variable, each with its steps up to that capture. Writes come first, since a read may find nothing yet. */
 const capturing = (name: string, flows: readonly Flow[]) =>
   flows
-    .map((flow) => [flow, flow.steps.slice(0, flow.steps.findIndex(({ capture }) => name in capture) + 1)] as const)
+    .map(
+      (flow) =>
+        [flow, flow.steps.slice(0, flow.steps.findIndex(({ capture }) => name in capture) + 1)] as const,
+    )
     .filter(([, steps]) => steps.length > 0)
     .sort(([, left], [, right]) => Number(left.at(-1)!.isRead) - Number(right.at(-1)!.isRead));

@@ -28,7 +28,11 @@ export async function tryRequests(file: string, requests: readonly string[]): Pr
       return sending.drive();
     },
   };
-  const options = { driver, record: 'full', watchTrace: (event: TraceEvent) => void watched.push(event) } as const;
+  const options = {
+    driver,
+    record: 'full',
+    watchTrace: (event: TraceEvent) => void watched.push(event),
+  } as const;
   const ending = await runGuarded(faultFreeScenario(scenario), '1', catalogue, options).catch((error) => {
     if (error instanceof LoopError) return error;
     throw error;
@@ -55,10 +59,16 @@ export async function tryRequests(file: string, requests: readonly string[]): Pr
       respondedAt: outcome?.record?.responseLines?.[attempt.label],
     })),
     unsent: requests.slice(begun),
-    ...(failure && { failure: formatProblem(locate!({ path: [], message: '', ...issue, code: 'no-effect' })), unreached }),
+    ...(failure && {
+      failure: formatProblem(locate!({ path: [], message: '', ...issue, code: 'no-effect' })),
+      unreached,
+    }),
     ...(!isReady && {
       programs: programs.map((machine) => healthOf(machine, outcome?.violations ?? [])),
-      setUp: activityIn(inSetUp, statementsIn(inSetUp).filter(({ task }) => task === lastTask)),
+      setUp: activityIn(
+        inSetUp,
+        statementsIn(inSetUp).filter(({ task }) => task === lastTask),
+      ),
     }),
     end,
     unsupported: outcome?.unsupported,
@@ -70,14 +80,23 @@ export async function tryRequests(file: string, requests: readonly string[]): Pr
 function endOf(ending: Outcome | LoopError): TryReport['end'] {
   if (ending instanceof LoopError) {
     const where = whereItLoops(ending.stack ?? '');
-    return { message: `a program is stuck in an infinite loop${where ? ` (at ${locationText(where)})` : ''}` };
+    return {
+      message: `a program is stuck in an infinite loop${where ? ` (at ${locationText(where)})` : ''}`,
+    };
   }
   const [[violation], [reason]] = [ending.violations, ending.reasons];
   if (violation !== undefined) return { message: violation.message };
   return reason && reason.type !== 'unsupported' ? { reason } : undefined;
 }
 
-function triedOf({ request, neededFor, lacks, note, error, captured = {} }: Attempt): Omit<TriedRequest, keyof Activity> {
+function triedOf({
+  request,
+  neededFor,
+  lacks,
+  note,
+  error,
+  captured = {},
+}: Attempt): Omit<TriedRequest, keyof Activity> {
   const { request: sent, response } = note() ?? {};
   const { method, url, headers } = sent ?? request;
   const body = sent && bodyText(sent);
@@ -95,7 +114,9 @@ function triedOf({ request, neededFor, lacks, note, error, captured = {} }: Atte
     error: error === undefined ? undefined : String(Object(error).message ?? error),
     lacks,
     captured,
-    uncaptured: Object.keys(request.capture).filter((name) => response?.answer.kind === 'success' && !(name in captured)),
+    uncaptured: Object.keys(request.capture).filter(
+      (name) => response?.answer.kind === 'success' && !(name in captured),
+    ),
   };
 }
 
