@@ -17,6 +17,7 @@ const reasons: Readonly<Record<Obstacle['kind'], string>> = {
   'locks-out': 'they would lock the clients out',
   unrepeatable: 'they failed in a second run',
   'no-data': 'they work, but show no stored data',
+  duplicate: 'their handlers are tested under another path',
   time: 'the time ran out',
 };
 
@@ -42,7 +43,9 @@ export function coverageOf(knowledge: ServiceKnowledge, written: readonly FullSt
   const isWritten = (route: ServiceRoute) => written.some((step) => isRequestTo(route, step));
   const included = [...entrances, ...neededRequests(knowledge).requests.map(({ route }) => titleOf(route))];
   const kindOf = (route: ServiceRoute) =>
-    working.includes(route) ? 'no-data' : (obstacles.get(titleOf(route))?.kind ?? 'time');
+    working.includes(route)
+      ? 'no-data'
+      : (obstacles.get(titleOf(route))?.kind ?? (route.sameAs ? 'duplicate' : 'time'));
   const others = routes
     .filter((route) => !included.includes(titleOf(route)) && !isWritten(route))
     .sort((left, right) => Number(isWrite(right)) - Number(isWrite(left)));
@@ -53,11 +56,33 @@ export function coverageOf(knowledge: ServiceKnowledge, written: readonly FullSt
   }));
   return {
     working,
-    unsent: [],
+    unsent: unsentIn(knowledge, written),
     leftOut: leftOut
       .filter((group) => group.routes.length > 0)
       .sort((left, right) => right.routes.length - left.routes.length),
   };
+}
+
+function unsentIn(knowledge: ServiceKnowledge, written: readonly FullStep[]): RouteCoverage['unsent'] {
+  const { requests } = neededRequests(knowledge);
+  return knowledge.routes
+    .toSorted((left, right) => Number(isWrite(right)) - Number(isWrite(left)))
+    .flatMap((route) => {
+      const some = requests.filter((request) => titleOf(request.route) === titleOf(route));
+      const sent = JSON.stringify([
+        some.map(({ step }) => step),
+        written.filter((step) => isRequestTo(route, step)),
+      ]);
+      const names = some
+        .flatMap(({ missed }) => missed)
+        .filter(
+          (path) =>
+            !knowledge.ambient.has(path.join('.')) &&
+            !new RegExp(`["?&[]${path.at(-1)!.replace(/\W/g, '.')}(\\\\?"|[=[\\]])`, 'i').test(sent),
+        )
+        .map(([part, ...keys]) => `${{ query: '?', headers: 'header ' }[part!] ?? ''}${keys.join('.')}`);
+      return names.length === 0 ? [] : [[titleOf(route), [...new Set(names)]] as const];
+    });
 }
 
 /**
@@ -68,7 +93,7 @@ export function testsWrite({ requests, signIn }: ServiceKnowledge, { leftOut }: 
   const denied = leftOut.find(({ kind }) => kind === 'refused')?.routes.filter(isWrite) ?? [];
   const writes = [...requests.values()].filter(({ route }) => isWrite(route));
   if (signIn?.account === 'missing' && denied.length > writes.length) return false;
-  const hasOthers = leftOut.some(({ routes }) => routes.some(isWrite));
+  const hasOthers = leftOut.some(({ kind, routes }) => kind !== 'duplicate' && routes.some(isWrite));
   const entrances = hasOthers ? (signIn?.login ?? []).map(({ route }) => titleOf(route)) : [];
   return writes.some(
     ({ id, route, read, changed }) =>

@@ -19,6 +19,8 @@ export interface ServiceKnowledge {
   readonly pools: Map<string, readonly unknown[]>;
   /** Why the other routes are left out, by their titles. */
   readonly obstacles: Map<string, Obstacle>;
+  /** The first crash or leak of each route, by its title. */
+  readonly bugs: Map<string, RouteBug>;
 }
 
 export const noKnowledge = (): ServiceKnowledge => ({
@@ -30,6 +32,7 @@ export const noKnowledge = (): ServiceKnowledge => ({
   names: new Map(),
   pools: new Map(),
   obstacles: new Map(),
+  bugs: new Map(),
 });
 
 export type HeaderTemplates = Readonly<Record<string, string>>;
@@ -64,18 +67,54 @@ export interface LearntRequest {
   readonly id: string;
   readonly route: ServiceRoute;
   step: FullStep;
+  /** The step with which it first worked, if optional fields have been added since. */
+  plainStep?: FullStep | undefined;
+  /** For a further request to its route: the field or the value that sets it apart. */
+  readonly feature?: string | undefined;
   /** The tables, keys and files that the request has read. */
   readonly read: readonly string[];
   /** The tables, keys and files that the request has changed. */
   readonly changed: readonly string[];
-  /** Copies of the request with a different value in one field. They have not been tried. */
-  readonly variants?: readonly FullStep[] | undefined;
+  /** What the learner has put into it. */
+  readonly fields: readonly SentField[];
+  /** The fields that the handler has looked for, or that its schema declares, and that the request lacks. */
+  readonly missed: (readonly string[])[];
+  /** Whether its optional fields and other values have been tried. */
+  isExplored?: boolean;
   /** The id of a write that must precede it. */
   after?: string | undefined;
   /** Whether the client has to log in again afterwards. */
   logsOut?: boolean;
   /** Whether it only belongs in the scenario if another request needs its response. */
   isAuxiliary?: boolean;
+}
+
+/** The rest of a request whose effects do not matter. */
+export const unobserved = (): Pick<LearntRequest, 'read' | 'changed' | 'fields' | 'missed'> => ({
+  read: [],
+  changed: [],
+  fields: [],
+  missed: [],
+});
+
+/** A text, number, flag or empty structure in a request. All values are templates. */
+export interface SentField {
+  /** Such as `['body', 'items', '0', 'id']`. */
+  readonly path: readonly string[];
+  readonly value: unknown;
+  /** Values that would give the request another meaning, such as the other members of an enum. */
+  readonly choices: readonly unknown[];
+  /** Other values that could be stored in its place. Absent for references and passwords. */
+  readonly alternatives?: readonly unknown[] | undefined;
+}
+
+export interface RouteBug {
+  /** Completes the sentence "The request …". */
+  readonly what: string;
+  /** The request that has shown it, as a line of a scenario. */
+  readonly line: string;
+  /** How the service has answered, if that was not a success. */
+  readonly detail: string | undefined;
 }
 
 /** A value in a response, which later requests can use. */
@@ -111,6 +150,7 @@ export interface Obstacle {
     | 'locks-out'
     | 'unrepeatable'
     | 'no-data'
+    | 'duplicate'
     | 'time';
   /** What the service has said. It may be private, so it is never written to a file. */
   readonly detail?: string;

@@ -5,14 +5,24 @@
 import { CookieJar } from '../http/client/cookies.ts';
 import type { Received } from '../http/messages.ts';
 import type { FullStep } from '../http/requests/notation.ts';
+import { find } from '../http/responses/captures.ts';
 import { fillJson, variablesIn } from '../http/template.ts';
+import { BehaviourSearch } from './behaviours.ts';
 import type { LearntRequest } from './knowledge.ts';
-import { forget } from './rehearsal.ts';
+import { forget, isLasting } from './rehearsal.ts';
 import { complaintsIn } from './requests/complaints.ts';
 import { RequestFields } from './requests/fields.ts';
 import { isLogout, isRemoval, isWrite, nounOf, routeSubject, routeWords, wordsOf } from './requests/names.ts';
 import { afterAnotherWrite, withOtherThings, writesIn } from './requests/preconditions.ts';
-import { effectsOf, hasWorked, Interrupted, isUnauthorized, obstacleIn } from './requests/reaction.ts';
+import {
+  effectsOf,
+  hasWorked,
+  Interrupted,
+  isUnauthorized,
+  obstacleIn,
+  progressOf,
+  type Reaction,
+} from './requests/reaction.ts';
 import { type RequestAttempt, RequestSearch } from './requests/search.ts';
 import type { TrialSession } from './requests/session.ts';
 import {
@@ -25,11 +35,11 @@ import {
   type ReferringField,
   sourcesFor,
 } from './requests/sources.ts';
-import { withVaryingValue } from './requests/stored-values.ts';
+import { varyStoredValue } from './requests/stored-values.ts';
 import { replaced } from './requests/values.ts';
 import { shapeOf } from './routes/paths.ts';
 import { type ServiceRoute, titleOf } from './routes/route.ts';
-import { isRequestTo, withSourceVariables } from './scenario/workload.ts';
+import { isRequestTo, routeOf, withSourceVariables } from './scenario/workload.ts';
 import { SessionGate, tokensIn } from './sign-in/gate.ts';
 import { fetchMail } from './sign-in/mail.ts';
 import { learntFrom, withCapture } from './sign-in/sign-in.ts';
@@ -43,6 +53,14 @@ interface Setback {
   /** The ids of the writes that have already been tried as its precondition. */
   readonly helpers: Set<string>;
   hasTriedOtherThings?: boolean;
+}
+
+/** Requests that the learner has not found by itself. */
+export interface GivenRequests {
+  /** The owner's. They are tried before any search. */
+  readonly written: readonly FullStep[];
+  /** Those that were learnt before, perhaps from a recording. They are tried if the search finds nothing. */
+  readonly earlier: readonly FullStep[];
 }
 
 const passesMax = 6;
@@ -62,14 +80,13 @@ function rankOf(route: ServiceRoute): number {
 
 export class Learner {
   readonly #session: TrialSession;
-  readonly #written: readonly FullStep[];
+  readonly #given: GivenRequests;
   /** The reads that seem to show no stored data, with their answers. */
   readonly #mayBeCached = new Map<LearntRequest, string>();
   readonly #setbacks = new Map<string, Setback>();
 
-  /** @param written the requests that the user has added or changed */
-  constructor(session: TrialSession, written: readonly FullStep[]) {
-    this.#written = written;
+  constructor(session: TrialSession, given: GivenRequests) {
+    this.#given = given;
     this.#session = session;
   }
 
@@ -78,6 +95,10 @@ export class Learner {
     const { routes, requests, obstacles } = this.#session.knowledge;
     const { setup, login } = this.#session.signIn;
     const entrances = [...setup, ...login].map(({ route }) => titleOf(route));
+    // The router may not show these.
+    for (const step of [...this.#given.written, ...this.#given.earlier])
+      if (!routes.some((route) => isRequestTo(route, step)))
+        routes.push(...routeOf(step, this.#session.probe.mailboxes));
     // Routes that an earlier run gave up on are not tried again, unless they only lacked a value from another request.
     const open = routes
       .filter(
@@ -89,15 +110,89 @@ export class Learner {
     await this.#session.probe.spreadIds();
     await this.#repeatSignUp();
     for (const stage of ['patient', 'all', 'removals']) {
-      for (let pass = 0, known = -1; pass < passesMax && known < requests.size; pass += 1) {
-        known = requests.size;
+      for (let pass = 0; pass < passesMax; pass += 1) {
+        const known = requests.size;
         for (const route of open) {
           const isDestructive = (isRemoval(route) && !this.#actsOnNewThing(route)) || isLogout(route);
           if (!requests.has(titleOf(route)) && (stage === 'removals' || !isDestructive))
             await this.#consider(route, stage === 'patient');
         }
+        // Optional fields come once no more routes can be learnt without them, since they may refer to any other route.
+        if (requests.size <= known && (stage === 'patient' || !(await this.#explore()))) break;
       }
     }
+    await this.#explore();
+    // The service no longer has these.
+    this.#session.knowledge.routes = routes.filter(
+      (route) => !route.isAssumed || requests.has(titleOf(route)),
+    );
+  }
+
+  /** Learns the other behaviours of the routes that work. Returns whether there were any such routes. */
+  async #explore(): Promise<boolean> {
+    const session = this.#session;
+    const { requests, obstacles } = session.knowledge;
+    const nameOf = ({ id }: LearntRequest) => `${id} #optional`;
+    const open = [...requests.values()]
+      .filter(
+        (request) =>
+          !request.isExplored && request.id === titleOf(request.route) && !obstacles.has(nameOf(request)),
+      )
+      .filter(({ logsOut, step, isAuxiliary }) => !logsOut && !isAuxiliary && step.capture === undefined)
+      .sort((left, right) => Number(isWrite(right.route)) - Number(isWrite(left.route)));
+    for (const request of open) {
+      const { route, step } = request;
+      session.onRoute(nameOf(request));
+      if (
+        request.missed.length > 0 ||
+        (isWrite(route) && request.fields.some(({ choices }) => choices.length > 0))
+      )
+        await new BehaviourSearch(session, request, (seen) => this.#isHarmless(route, seen)).run();
+      if (isWrite(route) && !isRemoval(route)) {
+        session.startAfresh();
+        session.save();
+        const seen = await session.attempt(request);
+        if (hasWorked(seen) && request.step !== step) await this.#keep(request, seen.response!);
+        if (hasWorked(seen)) await varyStoredValue(session, request, seen);
+        session.undo();
+      }
+      request.isExplored = true;
+    }
+    // A field that has been added to one request may be what another has lacked.
+    for (const [title, { attempt }] of this.#setbacks) {
+      const producers = session.sourcesIn(attempt.step).map(({ request }) => requests.get(request)!);
+      if (requests.has(title) || !producers.some((producer) => open.includes(producer) && producer.plainStep))
+        continue;
+      session.onRoute(title);
+      session.startAfresh();
+      const seen = await session.attempt(attempt);
+      if (hasWorked(seen) || progressOf(seen) > progressOf(attempt.seen)) this.#setbacks.delete(title);
+      session.undo();
+    }
+    return open.length > 0;
+  }
+
+  /** Whether the client can still sign in after a request. If not, the service is brought back to a state in which it can. */
+  async #isHarmless(route: ServiceRoute, seen: Reaction): Promise<boolean> {
+    const session = this.#session;
+    if (
+      !isWrite(route) ||
+      ((await session.isSignedIn()) && (!this.#mayLockOut(route, seen) || (await session.renew())))
+    )
+      return true;
+    session.undo();
+    await this.#recover();
+    session.save();
+    return false;
+  }
+
+  #mayLockOut(route: ServiceRoute, { changed }: Reaction): boolean {
+    const ofAccounts = this.#session.signIn.renewal.flatMap(({ read }) => read);
+    // Without a database, there is no telling what a write has changed.
+    return (
+      changed.some((table) => ofAccounts.includes(table)) ||
+      (ofAccounts.length === 0 && /password|\b(me|user|account)\b/.test(routeWords(route)))
+    );
   }
 
   /** Adds signing up as an ordinary request, because two people may try to take the same name at once. */
@@ -114,12 +209,13 @@ export class Learner {
     const { capture: _, ...step } = replaced(signUp.step, 'client', '{key}');
     session.onRoute(titleOf(signUp.route));
     const jar = session.jar.copy();
-    const seen = await session.send(step);
+    session.save();
+    const { seen, missed } = await new RequestSearch(signUp.route, session, { base: { step } }).attempt();
     session.jar = jar;
     // If signing up sets cookies, the client is now signed in as the new user.
     const logsOut = seen.response?.changesCookies === true;
     if (hasWorked(seen) && !(logsOut && signIn.renewal.length === 0)) {
-      const request = { ...learntFrom(signUp.route, { step, seen }), logsOut };
+      const request = { ...learntFrom(signUp.route, { step, seen, missed }), logsOut };
       if (logsOut) knowledge.requests.set(request.id, request);
       else await this.#keep(request, seen.response!);
     }
@@ -133,6 +229,8 @@ export class Learner {
     const setback = this.#setbacks.get(title);
     if (route.encoding?.kind === 'multipart') return void obstacles.set(title, { kind: 'upload' });
     if (obstacles.get(title)?.kind === 'locks-out') return;
+    // The other mount point may have another guard.
+    if (route.sameAs !== undefined && obstacles.get(route.sameAs)?.kind !== 'refused') return;
     if (setback === undefined) {
       const fields = new RequestFields(route, this.#session);
       if (!isPatient || !fields.sent.some(fields.isDangling)) await this.#learn(route);
@@ -148,7 +246,7 @@ export class Learner {
 
   #offerFor(route: ServiceRoute, { attempt, references }: Pick<Setback, 'attempt' | 'references'>): string {
     const { sources, names } = this.#session.knowledge;
-    const written = this.#written.find((step) => isRequestTo(route, step));
+    const given = [...this.#given.written, ...this.#given.earlier].filter((step) => isRequestTo(route, step));
     const best = [
       missedSource(attempt.seen, sources),
       ...references.map((reference) => sourcesFor(reference, sources)[0]),
@@ -156,7 +254,7 @@ export class Learner {
     return JSON.stringify([
       best.map((source) => source?.variable),
       references.map(({ path }) => names.get(shapeOf(path))),
-      written && withSourceVariables(written, sources),
+      given.map((step) => withSourceVariables(step, sources)),
     ]);
   }
 
@@ -168,7 +266,7 @@ export class Learner {
     if (isWrite(route)) session.startAfresh();
     // An earlier attempt may have used up the tokens of the session.
     if (/refresh/.test(routeWords(route)) || isLogout(route)) await session.renew();
-    if (await this.#tryWritten(route)) return;
+    if (await this.#tryGiven(route, this.#given.written)) return;
     let search = new RequestSearch(route, session);
     let attempt = await search.run();
     const hasExpired = isUnauthorized(attempt.seen) && !(await session.isSignedIn());
@@ -198,8 +296,9 @@ export class Learner {
       fields.sent.some(fields.isDangling) &&
       /^\s*(<|null|$)/.test(attempt.seen.response?.text ?? '');
     if (attempt.works && isWrite(route) && !isRemoval(route))
-      attempt = await this.#withFixedNames(route, await withVaryingValue(search, session, attempt));
+      attempt = await this.#withFixedNames(route, attempt);
     if ((attempt.works && !readsNothing) || isRedirect) return this.#adopt(route, attempt);
+    if (await this.#tryGiven(route, this.#given.earlier)) return;
     const references = fields.sent
       .map((field) => fields.referenceOf(field))
       .filter((reference) => looksLikeReference(reference) || obstacleIn(attempt.seen).kind === 'missing');
@@ -227,7 +326,12 @@ export class Learner {
           shapeOf(path.split('/').slice(0, at).join('/')),
           decodeURIComponent(segment.replaceAll('{key}', 'a')),
         );
-    return { ...attempt, step, seen, variants: [] };
+    return {
+      ...attempt,
+      step,
+      seen,
+      fields: attempt.fields.filter(({ path: [part] }) => part !== 'parameters'),
+    };
   }
 
   async #tryCircumstances(route: ServiceRoute, setback: Setback): Promise<void> {
@@ -240,38 +344,38 @@ export class Learner {
     if (!isWrite(route) || isMalformed || hasWorked(attempt.seen) || ['upload', 'unsupported'].includes(kind))
       return;
     session.onRoute(titleOf(route));
+    session.save();
     let found = await afterAnotherWrite(session, route, attempt, helpers);
     if (!setback.hasTriedOtherThings) found ??= await withOtherThings(session, attempt.step);
     setback.hasTriedOtherThings = true;
-    if (found !== undefined) await this.#adopt(route, { ...attempt, ...found }, found.after);
+    if (found === undefined) return session.undo();
+    const missed = new RequestSearch(route, session, { base: found }).missedIn(found.seen, found.step);
+    await this.#adopt(route, { ...attempt, ...found, missed }, found.after);
   }
 
-  /** Tries the request that the user has written for a route, once its variables have values. */
-  async #tryWritten(route: ServiceRoute): Promise<boolean> {
+  /** Tries the first of these steps that goes to a route, once its variables have values. */
+  async #tryGiven(route: ServiceRoute, steps: readonly FullStep[]): Promise<boolean> {
     const session = this.#session;
-    const written = this.#written.find((step) => isRequestTo(route, step));
-    const step = written && withSourceVariables(written, session.knowledge.sources);
+    const { sources, pools } = session.knowledge;
+    const given = steps.find((other) => isRequestTo(route, other));
+    const step = given && withSourceVariables(given, sources);
     const known = [
       ...Object.keys(session.values),
-      ...session.knowledge.sources.map(({ variable }) => variable),
+      ...pools.keys(),
+      ...sources.map(({ variable }) => variable),
     ];
-    const seen =
-      step && variablesIn(step).every((name) => known.includes(name)) ? await session.send(step) : undefined;
-    if (step === undefined || seen === undefined || !hasWorked(seen)) return false;
-    await this.#adopt(route, { step, seen });
-    return true;
+    if (step === undefined || !variablesIn(step).every((name) => known.includes(name))) return false;
+    const attempt = await new RequestSearch(route, session, { base: { step } }).run(1);
+    if (attempt.works) await this.#adopt(route, attempt);
+    return attempt.works;
   }
 
   /** Keeps a request that has worked, unless the clients cannot go on after it. */
-  async #adopt(
-    route: ServiceRoute,
-    attempt: Pick<RequestAttempt, 'step' | 'seen' | 'variants'>,
-    after?: string,
-  ): Promise<void> {
+  async #adopt(route: ServiceRoute, attempt: RequestAttempt, after?: string): Promise<void> {
     const session = this.#session;
     const { signIn, knowledge } = session;
     const response = attempt.seen.response!;
-    const request = { ...learntFrom(route, attempt), after, variants: attempt.variants };
+    const request = { ...learntFrom(route, attempt), after };
     if (!isWrite(route) && !isLogout(route) && !response.changesCookies && response.body !== null)
       return this.#keep(request, response);
     request.step = withCapture(request.step, this.#renewedBy(request, response));
@@ -280,17 +384,16 @@ export class Learner {
     const revokesToken = isRemoval(route) && session.sourcesIn(request.step).some(isSessionToken);
     request.logsOut =
       ((isLogout(route) || revokesToken) && signIn.guarded !== undefined) || !(await session.isSignedIn());
-    const ofAccounts = signIn.renewal.flatMap(({ read }) => read);
-    const mayLockOut =
-      request.changed.some((table) => ofAccounts.includes(table)) ||
-      /password|\b(me|user|account)\b/.test(routeWords(route));
+    const mayLockOut = this.#mayLockOut(route, attempt.seen);
     // Clients that share a session would end it for each other.
     const isTolerable = !request.logsOut || (signIn.login.length > 0 && signIn.renewal.length > 0);
     if (isTolerable && (!(request.logsOut || mayLockOut) || (await session.renew()))) {
       session.values.key = key;
-      return this.#keep(request, response);
+      await this.#keep(request, response);
+      return isLasting(session, request) || response.changesCookies ? session.save() : session.undo();
     }
     knowledge.obstacles.set(request.id, { kind: 'locks-out' });
+    session.undo();
     await this.#recover();
   }
 
@@ -355,6 +458,7 @@ export class Learner {
     const { id, route, step } = request;
     knowledge.requests.set(id, request);
     knowledge.obstacles.delete(id);
+    this.#addGivenSources(request, response);
     if (!isWrite(route)) return this.#noteRead(request, response);
     if (isRemoval(route) || request.logsOut || step.capture !== undefined) return;
     const isNew = request.changed.length > 0 || request.read.length === 0;
@@ -382,6 +486,31 @@ export class Learner {
     }
     if (creates(route)) await this.#findInLists(request);
     await this.#findCachedReads(request);
+  }
+
+  /** Makes the values that the given requests to this route capture available under their names. */
+  #addGivenSources({ id, route }: LearntRequest, response: Received): void {
+    const { sources } = this.#session.knowledge;
+    for (const step of [...this.#given.written, ...this.#given.earlier].filter((other) =>
+      isRequestTo(route, other),
+    ))
+      for (const [variable, capture] of Object.entries(step.capture ?? {})) {
+        if (
+          sources.some((source) => source.variable === variable) ||
+          !find(capture, response)?.length ||
+          variable in this.#session.values
+        )
+          continue;
+        const unranked = {
+          resource: '',
+          field: '',
+          isMain: false,
+          origin: 'listed',
+          path: route.path,
+          tables: [],
+        } as const;
+        sources.push({ ...unranked, variable, capture, request: id });
+      }
   }
 
   /** A read that has used no data may have been answered from memory. If so, some write makes it load again, or gives it a value that it has sent. */

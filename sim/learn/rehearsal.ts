@@ -1,5 +1,6 @@
 /** Repeats what was learnt in a new run, without watching the program. A request may have owed its success to an earlier attempt, or to the seed. */
 import { find } from '../http/responses/captures.ts';
+import { variablesIn } from '../http/template.ts';
 import type { LearntRequest, Obstacle } from './knowledge.ts';
 import { isLogout, isWrite } from './requests/names.ts';
 import { afterAnotherWrite } from './requests/preconditions.ts';
@@ -28,6 +29,7 @@ export async function rehearse(session: TrialSession): Promise<void> {
   const { requests, sources } = neededRequests(knowledge);
   let last: Reaction | undefined;
   const problemOf = async (request: LearntRequest): Promise<string | undefined> => {
+    session.undo();
     if (isWrite(request.route)) session.startAfresh();
     if (session.sourcesIn(request.step).some(isSessionToken)) await session.renew();
     const seen = await session.perform(request);
@@ -35,6 +37,7 @@ export async function rehearse(session: TrialSession): Promise<void> {
     if (request.logsOut) await session.renew();
     if (!hasWorked(seen) && !(isLogout(request.route) && seen.response?.answer.kind === 'success'))
       return obstacleIn(seen).detail;
+    if (isLasting(session, request)) session.save();
     // The request works, but its response may lack some values. Forget only the requests that need those.
     const lost = sources.filter(
       (source) => source.request === request.id && find(source.capture, seen.response!) === undefined,
@@ -46,18 +49,23 @@ export async function rehearse(session: TrialSession): Promise<void> {
     }
     return undefined;
   };
+  session.save();
   for (const request of requests) {
     if (!knowledge.requests.has(request.id)) continue;
     session.onRoute(request.id);
     if ((await problemOf(request)) === undefined) continue;
+    session.undo();
     await session.renew();
+    session.save();
     const detail = await problemOf(request);
     if (detail === undefined) continue;
-    // Two things may have helped during learning: keys were longer, and earlier attempts may have left data that the request needs.
+    // During learning, keys were longer, and other requests may have left data that this one needs. Or an optional field is to blame.
     const { route, step } = request;
     const failed = { step, seen: last! };
     request.step = replaced(step, 'key', '{key}xx');
     if ((await problemOf(request)) === undefined) continue;
+    request.step = request.plainStep ?? step;
+    if (request.step !== step && (await problemOf(request)) === undefined) continue;
     request.step = step;
     const later = new Set(requests.slice(requests.indexOf(request)).map(({ id }) => id));
     const helped =
@@ -66,6 +74,17 @@ export async function rehearse(session: TrialSession): Promise<void> {
     else forget(knowledge, request.id, { kind: 'unrepeatable', detail });
   }
 }
+
+/** Whether the effects of a request must stay: it changes the session, others use its response, or it may fill a list from which they choose. */
+export const isLasting = (
+  { knowledge }: TrialSession,
+  { id, route, step, logsOut }: LearntRequest,
+): boolean =>
+  !isWrite(route) ||
+  logsOut === true ||
+  step.capture !== undefined ||
+  knowledge.sources.some(({ request }) => request === id || knowledge.requests.get(request)?.after === id) ||
+  (route.method === 'POST' && variablesIn(step).every((name) => !/^v\d+$/.test(name)));
 
 /** Leaves out a route, and the requests that need it. */
 export function forget(knowledge: TrialSession['knowledge'], id: string, obstacle: Obstacle): void {

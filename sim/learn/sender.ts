@@ -1,15 +1,18 @@
-/** Sends requests to a simulated service, and collects what it does with each. */
+/** Sends requests to a simulated service, collects what it does with each, and takes it back to a saved state. */
 
 import { writeSync } from 'node:fs';
 import { debuglog, stripVTControlCharacters } from 'node:util';
 import { programClients } from '../../protocols/clients.ts';
 import { unguarded } from '../guards/guards.ts';
-import type { CookieJar } from '../http/client/cookies.ts';
-import { send } from '../http/client/exchange.ts';
+import { CookieJar } from '../http/client/cookies.ts';
+import { listens, type Sender, send } from '../http/client/exchange.ts';
 import { bodyText, type Outgoing } from '../http/messages.ts';
 import type { TestWorld } from '../run/drivers/test-body/test-world.ts';
 import type { Machine } from '../world/machines/machine.ts';
-import { changedBy, intersect } from '../world/programs/footprints.ts';
+import { type Access, guessRoute } from '../world/programs/accesses.ts';
+import { trackChanges } from '../world/programs/changes.ts';
+import { changedBy, intersect, isSql } from '../world/programs/footprints.ts';
+import type { World } from '../world/world.ts';
 import { plainText, type Reaction } from './requests/reaction.ts';
 import type { ReadWatcher } from './requests/reads.ts';
 
@@ -18,7 +21,8 @@ const timeoutMs = 2_000;
 const pauseMs = 50;
 /** How long to wait for a rate limit that does not say when it ends. */
 const quotaWaitsMs = [61_000, 901_000];
-const restartMs = 30_000;
+/** How long a program may take to start, or to return a connection after its response. */
+const patienceMs = 60_000;
 /** Code and templates that are loaded on demand do not count as stored data. */
 const programFile = /node_modules|\.([cm]?[jt]s|map|html|hbs|ejs|pug|edge|lua)$/;
 /** With `NODE_DEBUG=skerry`, each attempt is printed. */
@@ -31,25 +35,55 @@ function logEntry({ method, url, body = '' }: Outgoing, { response, changed, err
   return `${method} ${url} ${body}\n  → ${[answer, ...errors, ...effects].join('; ')}\n`;
 }
 
+/** See `Reaction.statements`. The names of keys and files depend on the request, so only tables and machines are named. */
+function statementOf(access: Access): string[] {
+  const { store, syntax, reads, writes } = access;
+  const places = [...reads, ...writes];
+  if (places.every((name) => programFile.test(name)) && !syntax?.takesLock) return [];
+  return [
+    `${syntax?.command ?? store} ${writes.length > 0} ${isSql(access) || store === 'call' ? places : ''}`,
+  ];
+}
+
 export class RequestSender {
   readonly #world: TestWorld;
+  readonly #simulated: World;
   readonly #machine: Machine;
+  readonly #target: string;
   readonly #watcher: ReadWatcher;
   readonly #mocks: readonly string[];
+  #stores: ReturnType<typeof trackChanges> | undefined;
+  /** The length of the log of accesses when the stores were last in the saved state. */
+  #savedAt = 0;
+  /** By route: how many of its requests have kept a connection. */
+  readonly #keepers = new Map<string, number>();
   #count = 0;
   /** Whether the service has answered with 429. */
   wasThrottled = false;
 
   /** @param mocks calls to these machines say nothing about success, since they may also report an error */
-  constructor(world: TestWorld, machine: Machine, watcher: ReadWatcher, mocks: readonly string[]) {
+  constructor(
+    world: TestWorld,
+    { machine, simulated }: { readonly machine: Machine; readonly simulated: World },
+    target: string,
+    watcher: ReadWatcher,
+    mocks: readonly string[],
+  ) {
     this.#mocks = mocks;
     this.#world = world;
+    this.#simulated = simulated;
     this.#machine = machine;
+    this.#target = target;
     this.#watcher = watcher;
   }
 
   async send(request: Outgoing, jar: CookieJar): Promise<Reaction> {
+    const mayLackConnections = this.#borrowed.length > 0;
     let seen = await this.#sendOnce(request, jar);
+    if (mayLackConnections && (seen.response?.status ?? 500) >= 500 && seen.statements.length === 0) {
+      await this.#restart();
+      seen = await this.#sendOnce(request, jar);
+    }
     for (const waitMs of quotaWaitsMs) {
       if (seen.response?.status !== 429) break;
       this.wasThrottled = true;
@@ -60,6 +94,73 @@ export class RequestSender {
     }
     if (isLogged) unguarded(() => writeSync(2, logEntry(request, seen)));
     return seen;
+  }
+
+  /** See `ServiceProbe`. */
+  save(): void {
+    const world = this.#simulated;
+    try {
+      if (this.#stores === undefined) this.#stores = trackChanges(world);
+      else this.#stores.save();
+      this.#savedAt = world.programs.accesses.log.length;
+    } catch (error) {
+      // A store is busy. Learning can go on without this state, and the rehearsal finds what has depended on leftovers.
+      if (Object(error).code === undefined) throw error;
+      this.#savedAt = Number.POSITIVE_INFINITY;
+    }
+  }
+
+  /** See `ServiceProbe`. */
+  undo(): boolean {
+    const { log } = this.#machine.world.programs.accesses;
+    if (this.#stores === undefined || changedBy(log.slice(this.#savedAt)).length === 0) return false;
+    const isUndone = this.#stores.undo();
+    this.save();
+    return isUndone;
+  }
+
+  /** The connections that earlier requests still hold. */
+  get #borrowed() {
+    return this.#simulated.machines
+      .flatMap(({ service }) => service?.connections() ?? [])
+      .filter(({ isBorrowed, task }) => isBorrowed && task.operation !== undefined);
+  }
+
+  /** Those of them that are idle although their requests have been answered. */
+  get #kept() {
+    return this.#simulated.machines.flatMap(({ service }) => service?.keptConnections() ?? []);
+  }
+
+  async #asClient<T>(use: (sender: Sender) => Promise<T>, jar = new CookieJar()): Promise<T> {
+    const host = await this.#world.on('c1', (client) => client);
+    return this.#world.use(programClients, (client) => use({ host, client, jar, timeoutMs }));
+  }
+
+  async #restart(): Promise<void> {
+    const { id, up } = this.#machine;
+    if (up) this.#world.kill(id, { storage: 'keep' });
+    await this.#world.sleep(pauseMs);
+    this.#world.restart(id);
+    await this.#asClient((sender) => listens(sender, this.#target, patienceMs));
+  }
+
+  /** One request may keep a connection on purpose, so only the second of its route counts. */
+  async #leakOf(operation: string): Promise<string | undefined> {
+    const find = () => this.#kept.find((kept) => kept.operation === operation);
+    const kept = find();
+    if (kept === undefined) return undefined;
+    const route = guessRoute({ name: kept.request });
+    const count = this.#keepers.set(route, (this.#keepers.get(route) ?? 0) + 1).get(route)!;
+    await this.#world
+      .until(() => find() === undefined, { within: count === 2 ? patienceMs : timeoutMs })
+      .catch(() => {});
+    const { isInTransaction } = find() ?? {};
+    // Its locks would block other requests, and the pool may give it to one of them.
+    if (isInTransaction) await this.#restart();
+    if (count !== 2 || isInTransaction === undefined) return undefined;
+    return isInTransaction
+      ? `leaves a transaction open on ${kept.service}`
+      : `does not return its connection to ${kept.service}`;
   }
 
   async #sendOnce(request: Outgoing, jar: CookieJar): Promise<Reaction> {
@@ -76,23 +177,28 @@ export class RequestSender {
       lacks = refusal?.capability ?? name;
     };
     watcher.begin(bodyText(outgoing));
-    const host = await world.on('c1', (client) => client);
-    const response = await world
-      .use(programClients, (client) => send({ host, client, jar, timeoutMs, operation }, outgoing))
-      .catch(() => undefined);
+    const response = await this.#asClient((sender) => send({ ...sender, operation }, outgoing), jar).catch(
+      () => undefined,
+    );
     const { reads } = watcher;
     await world.sleep(pauseMs);
     for (const error of watcher.uncaught.slice(lengths.at(-1))) absences.crashed(machine.id, error);
     absences.onFailure = onFailure;
     const printed = streams.flatMap((lines, at) => lines.slice(lengths[at])).map(stripVTControlCharacters);
-    if (!machine.up || machine.boots !== boots) await world.sleep(restartMs);
+    const hasEnded = !machine.up || machine.boots !== boots;
+    const crash = watcher.crash ?? (hasEnded ? 'the process ends' : undefined);
+    if (hasEnded) await this.#restart();
+    const bug =
+      (await this.#leakOf(operation)) ??
+      (crash && !lacks && response === undefined ? `crashes the service: ${crash}` : undefined);
     const log = accesses.log.slice(logged).filter(({ task }) => task.operation === operation);
     const local = (names: readonly string[]) =>
       names
         .filter((name) => !programFile.test(name) && !this.#mocks.includes(name.split('/')[0]!))
         .map((name) => name.slice(name.lastIndexOf('/') + 1));
     return {
-      ...{ ...reads, response, printed, lacks },
+      ...{ ...reads, response, printed, lacks, bug },
+      statements: log.flatMap(statementOf).sort(),
       read: local(log.flatMap((access) => access.reads)),
       written: local(log.flatMap(({ writes }) => writes)),
       changed: local(log.flatMap((access) => changedBy([access]))),

@@ -226,7 +226,8 @@ async function tryDraft(
     ...{ ...shared, set, file: files.file, target: written.target },
     signIn: writtenSignIn(written, earlier),
     written: Object.values(flowsIn(written)).flat(),
-    earlier: { steps: Object.values(flowsIn(earlier)).flat(), pools: earlier.variables ?? {} },
+    earlier: Object.values(flowsIn(earlier)).flat(),
+    pools: earlier.variables ?? {},
     passwords: passwordsInProject(),
   };
   let knowledge = noKnowledge();

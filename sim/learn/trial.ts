@@ -2,7 +2,9 @@
 
 import { unguarded } from '../guards/guards.ts';
 import { runGuarded } from '../harness/guarded.ts';
-import type { FullStep, RequestSettings } from '../http/requests/notation.ts';
+import { bodyText, type Outgoing } from '../http/messages.ts';
+import type { RequestSettings } from '../http/requests/notation.ts';
+import { variablesIn } from '../http/template.ts';
 import type { Heartbeat } from '../kernel/heartbeat.ts';
 import type { Loaded } from '../load/load.ts';
 import { type DraftMock, needsMock, type OutsideCalls, watchOutsideCalls } from '../project/draft/mocks.ts';
@@ -16,21 +18,24 @@ import { entryNamedBy } from '../scenario/hosts.ts';
 import { postgresPrimaries } from '../scenario/invariants.ts';
 import { entriesOf, type Machines, type ProgramSpec } from '../scenario/machines/spec.ts';
 import type { Machine } from '../world/machines/machine.ts';
+import type { World } from '../world/world.ts';
 import type { ServiceKnowledge, SignIn } from './knowledge.ts';
-import { Learner } from './learner.ts';
+import { type GivenRequests, Learner } from './learner.ts';
 import { type ServiceRecording, withRecording } from './recording/routes.ts';
 import { forget, rehearse } from './rehearsal.ts';
-import { Interrupted, type ServiceProbe } from './requests/reaction.ts';
+import { hasWorked, Interrupted, obstacleIn, type Reaction, type ServiceProbe } from './requests/reaction.ts';
 import { ReadWatcher } from './requests/reads.ts';
 import { TrialSession } from './requests/session.ts';
 import { postgresColumns, spreadSequences, sqliteColumns } from './requests/tables.ts';
 import { RouteFinder } from './routes/finder.ts';
+import { titleOf } from './routes/route.ts';
+import { isRequestTo } from './scenario/workload.ts';
 import { RequestSender } from './sender.ts';
 import { SessionGate } from './sign-in/gate.ts';
 import type { ProjectPasswords } from './sign-in/seeded-accounts.ts';
 import { SignInSearch } from './sign-in/sign-in.ts';
 
-export interface TrialPlan {
+export interface TrialPlan extends GivenRequests {
   /** The URL to which the owner's scenario sends its requests. */
   readonly target: string | undefined;
   /** What earlier trials of the same draft have learnt. */
@@ -38,13 +43,8 @@ export interface TrialPlan {
   readonly recorded: ServiceRecording | undefined;
   /** What the user's scenario says about signing in. */
   readonly signIn: SignIn;
-  /** The requests that the user has added or changed. */
-  readonly written: readonly FullStep[];
-  /** The requests that were learnt before, and their variables. They are tried if the search finds nothing. */
-  readonly earlier: {
-    readonly steps: readonly FullStep[];
-    readonly pools: NonNullable<RequestSettings['variables']>;
-  };
+  /** The variables that were learnt before. The owner's requests may use them. */
+  readonly pools: NonNullable<RequestSettings['variables']>;
   readonly passwords: ProjectPasswords;
   /** A call to an outside host that is not among these ends the trial, so that it can get a mock. */
   readonly knownHosts: readonly string[] | undefined;
@@ -147,7 +147,13 @@ export class ServiceTrial {
     const envOf = ({ entry }: Machine) => (scenario.machines[entry] as ProgramSpec).env;
     // A run may start again, so these variables belong to its last attempt.
     let current:
-      | { machine: Machine; candidates: Machine[]; watcher: ReadWatcher; finder: RouteFinder }
+      | {
+          machine: Machine;
+          simulated: World;
+          candidates: Machine[];
+          watcher: ReadWatcher;
+          finder: RouteFinder;
+        }
       | undefined;
     let found: { port?: number; tables?: number; isThrottled?: boolean } = {};
     const body = async (world: TestWorld) => {
@@ -171,13 +177,17 @@ export class ServiceTrial {
       for (const database of machine.world.programs.sqlite.all)
         columns.push(...(await sqliteColumns(database)));
       const mailboxes = entriesOf(scenario.machines, 'mock').map(([name]) => name);
-      const sender = new RequestSender(world, machine, watcher, mailboxes);
+      const origin = `http://${machine.id}:${port}`;
+      const sender = new RequestSender(world, current!, origin, watcher, mailboxes);
       const probe: ServiceProbe = {
-        ...{ env, columns, target: `http://${machine.id}:${port}`, banner: machine.output.stdout.join('\n') },
+        ...{ env, columns, target: origin, banner: machine.output.stdout.join('\n') },
         mailboxes,
         spreadIds: async () => postgres && world.query(postgres, spreadSequences).catch(() => {}),
+        save: () => sender.save(),
+        undo: () => sender.undo(),
         send: async (request, jar) => {
           const seen = await sender.send(request, jar);
+          if (seen.bug !== undefined) this.#noteBug(request, seen);
           if (stage === 'learning') this.#checkInterruptions(machine);
           return seen;
         },
@@ -204,7 +214,13 @@ export class ServiceTrial {
           (name) => run.world.serverMachines.find(({ entry }) => entry === name)!,
         );
         const watcher = new ReadWatcher(candidates.map(({ id }) => id));
-        current = { machine: candidates[0]!, candidates, watcher, finder: new RouteFinder() };
+        current = {
+          machine: candidates[0]!,
+          simulated: run.world,
+          candidates,
+          watcher,
+          finder: new RouteFinder(),
+        };
         [found, this.#route, this.#interruption] = [{}, undefined, undefined];
         if (stage === 'learning')
           run.world.programs.inspectors.push(current.watcher, current.finder, {
@@ -269,7 +285,10 @@ export class ServiceTrial {
       await session.setUp();
       await session.logIn();
     }
-    await new Learner(session, this.#plan.written).run();
+    for (const [name, pool] of Object.entries(this.#plan.pools))
+      if (Array.isArray(pool) && variablesIn(this.#plan.written).includes(name))
+        knowledge.pools.set(name, pool);
+    await new Learner(session, this.#plan).run();
   }
 
   #turnTo(requestId: string, stage: keyof typeof keysOf): void {
@@ -283,6 +302,16 @@ export class ServiceTrial {
         line: `${working} of ${routes.length} routes work; ${activity} ${requestId.split(' #')[0]}`,
       }),
     );
+  }
+
+  #noteBug({ method, url, ...request }: Outgoing, seen: Reaction): void {
+    const { routes, bugs } = this.#plan.knowledge;
+    const { pathname, search } = new URL(url);
+    const line = `${method} ${pathname}${search} ${bodyText(request) ?? ''}`.trim();
+    const route = routes.find((other) => isRequestTo(other, { request: line }));
+    const title = route ? titleOf(route) : `${method} ${pathname}`;
+    const detail = seen.response && !hasWorked(seen) ? obstacleIn(seen).detail : undefined;
+    if (!bugs.has(title)) bugs.set(title, { what: seen.bug!, line, detail });
   }
 
   #checkInterruptions({ world }: Machine): void {

@@ -4,6 +4,7 @@ import { counted } from '../../../reports/numbers.ts';
 import type { Palette } from '../../../reports/palette.ts';
 import { startUpLines } from '../../../reports/terminal/unhealthy.ts';
 import { absenceLines } from '../../../reports/words/absences.ts';
+import { unsentLines } from '../../../reports/words/covered.ts';
 import type { RouteCoverage } from '../../learn/coverage.ts';
 import type { LearntRequest, ServiceKnowledge, SignIn } from '../../learn/knowledge.ts';
 import { isWrite } from '../../learn/requests/names.ts';
@@ -112,23 +113,52 @@ function accountLines(signIn: SignIn | undefined): string[] {
 }
 
 function routeLines(
-  { routes, origins, obstacles }: ServiceKnowledge,
-  { working, leftOut }: RouteCoverage,
+  { routes: all, origins, obstacles, requests, bugs }: ServiceKnowledge,
+  { working, leftOut, unsent }: RouteCoverage,
   palette: Palette,
   cut: (line: string) => string,
 ): string[] {
   const doubt = palette.doubt('?');
+  const duplicates = leftOut.find(({ kind }) => kind === 'duplicate')?.routes ?? [];
+  const routes = all.filter((route) => !duplicates.includes(route));
   if (routes.length === 0)
     return [
       `${doubt} no routes were found: add an openapi.yaml, or record requests with ${palette.command('skerry init --record "npm test"')}`,
     ];
   const [writes, workingWrites] = [routes, working].map((some) => some.filter(isWrite).length);
+  const features = [...requests.values()].flatMap(({ route, feature }) =>
+    feature ? `${titleOf(route)} with ${feature}` : [],
+  );
   const shown = Math.max(1, Math.floor(examplesMax / leftOut.length));
   const shares = `${working.length} of ${counted(routes.length, 'route')} and ${workingWrites} of ${counted(writes!, 'write')} work`;
   return [
     `${workingWrites! > 0 ? palette.good('✓') : doubt} ${palette.strong(shares)} ${palette.faint(`(from ${new Intl.ListFormat('en-GB').format(origins)})`)}`,
+    ...(features.length > 0
+      ? [
+          cut(
+            `${palette.good('✓')} ${counted(features.length, 'further request')} to reach other statements: ${features.join(', ')}`,
+          ),
+        ]
+      : []),
+    ...[...bugs]
+      .slice(0, examplesMax)
+      .flatMap(([title, { what, line, detail }]) => [
+        cut(`${palette.bad('✗')} a bug: ${title} ${what}`),
+        palette.faint(cut(`    ${line}${detail ? ` → ${detail}` : ''}`)),
+      ]),
+    ...(bugs.size > examplesMax
+      ? [`${palette.bad('✗')} such bugs in ${counted(bugs.size - examplesMax, 'more route')}`]
+      : []),
+    ...unsentLines(unsent).map((line) => `${doubt} ${line}`),
+    ...(duplicates.length > 0
+      ? [
+          palette.faint(
+            `- not counted: ${counted(duplicates.length, 'route')} of routers that are mounted twice`,
+          ),
+        ]
+      : []),
     ...leftOut
-      .filter(({ kind }) => kind !== 'no-data')
+      .filter(({ kind }) => kind !== 'no-data' && kind !== 'duplicate')
       .flatMap(({ kind, reason, routes: some }) => [
         `${doubt} ${some.length} left out because ${reason}${kind === 'time' ? ': raise --budget' : some.length > shown ? ', such as' : ''}`,
         ...some.slice(0, kind === 'time' ? 0 : shown).map((route) => {

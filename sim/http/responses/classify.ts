@@ -38,9 +38,31 @@ export function classify(request: Outgoing, response: Response): Received['answe
   if (status === tooManyRequests)
     return { kind: Number(headers.get('retry-after')) >= quotaSecondsMin ? 'exhausted' : 'busy', label };
   if (status >= 400) return { kind: byStatus[status] ?? (status < 500 ? 'rejected' : 'error'), label };
-  return reportsOnlyErrors(request, response)
-    ? { kind: 'failed', label: `${status} with errors` }
-    : { kind: 'success', label };
+  if (reportsOnlyErrors(request, response)) return { kind: 'failed', label: `${status} with errors` };
+  return {
+    kind: request.model === undefined && status === 200 && saysNo(response.body) ? 'declined' : 'success',
+    label,
+  };
+}
+
+/** Whether the envelope of a result says that the request was refused. A body with an `id` is a resource, which may be in a failed state. */
+function saysNo(body: unknown): boolean {
+  const { id, success, ok, status, statusCode, code, message, msg, data } = Object(body);
+  // GraphQL has the errors of a mutation in its payload.
+  const payloads = [body, ...(Array.isArray(data) ? [] : Object.values(Object(data)))].map(Object);
+  return (
+    id === undefined &&
+    ([success, ok, status].some((flag) => [false, 'error', 'fail'].includes(flag)) ||
+      [statusCode, status, code].some((number) => number >= 400 && number < 600 && (message ?? msg)) ||
+      payloads.some(
+        (part, at) =>
+          part.id === undefined &&
+          (part.error ||
+            part.errorCode ||
+            /Error$/.test(part.__typename) ||
+            (part.errors?.length > 0 && (at > 0 || !data))),
+      ))
+  );
 }
 
 /** Whether a response says neither that an operation has taken effect, nor that it has not, although it is no error of the server. */

@@ -2,10 +2,11 @@
 
 import type { FullStep } from '../../http/requests/notation.ts';
 import { asText, escapeTemplate, variablesIn } from '../../http/template.ts';
+import type { LearntRequest, SentField } from '../knowledge.ts';
 import { flattened, type Schema } from '../routes/json-schema.ts';
-import { shapeOf } from '../routes/paths.ts';
+import { parametersIn, shapeOf } from '../routes/paths.ts';
 import type { ServiceRoute } from '../routes/route.ts';
-import { isPassword, isRemoval, nounOf, routeSubject, routeWords, subjectOf } from './names.ts';
+import { isOwnHeader, isPassword, isRemoval, nounOf, routeSubject, routeWords, subjectOf } from './names.ts';
 import type { RequestPlace } from './reads.ts';
 import type { TrialSession } from './session.ts';
 import { looksLikeReference, type ReferringField, sourcesFor, twinOf } from './sources.ts';
@@ -28,7 +29,7 @@ export type Preferences = (name: string) => readonly unknown[];
 
 const depthMax = 7;
 const sourcesMax = 4;
-const variantsMax = 6;
+const choicesMax = 6;
 
 export const holdsFields = (value: unknown): boolean => value === someList || JSON.stringify(value) === '{}';
 
@@ -39,13 +40,22 @@ export class RequestFields {
   tables: readonly string[] = [];
   readonly #session: TrialSession;
   readonly #preferences: Preferences;
+  readonly #base: FullStep | undefined;
   readonly #all = new Map<string, RequestField>();
 
-  constructor(route: ServiceRoute, session: TrialSession, preferences: Preferences = () => []) {
+  /** @param base a request that is complete already. The fields are then only those that are added to it or changed in it */
+  constructor(
+    route: ServiceRoute,
+    session: TrialSession,
+    preferences: Preferences = () => [],
+    base?: FullStep,
+  ) {
     this.route = route;
-    this.isForm = route.encoding?.kind === 'form';
+    this.isForm = base === undefined ? route.encoding?.kind === 'form' : base.form !== undefined;
+    this.#base = base;
     this.#session = session;
     this.#preferences = preferences;
+    if (base !== undefined) return;
     for (const [, name] of route.path.matchAll(/\{(.+?)\}/g)) this.add(['parameters', name!], true);
     for (const part of ['query', 'headers']) this.add([part], true);
     if (route.method !== 'GET' || route.encoding?.kind === 'trpc') this.add(['body'], true);
@@ -64,17 +74,16 @@ export class RequestFields {
   }
 
   /** Adds a field with its likeliest value, and the fields above it. Undefined if it is known already. */
-  add(path: RequestPlace, isRequired: boolean, complaint?: string): RequestField | undefined {
-    if (this.at(path) !== undefined || path.length > depthMax) return undefined;
+  add(
+    path: RequestPlace,
+    isRequired: boolean,
+    complaint?: string,
+    isAbove = false,
+  ): RequestField | undefined {
+    if (this.at(path) !== undefined || !this.canSend(path)) return undefined;
     const [above, key] = [path.slice(0, -1), path.at(-1)!];
-    // Credentials come from signing in.
-    if (
-      above[0] === 'headers' &&
-      (key.toLowerCase() in this.#session.signIn.headers ||
-        /^(authorization|cookie|content-type)$|api-key|(auth|access|csrf)-token/i.test(key))
-    )
-      return undefined;
-    const parent = above.length === 0 ? undefined : (this.at(above) ?? this.add(above, isRequired));
+    const parent =
+      above.length === 0 ? undefined : (this.at(above) ?? this.add(above, isRequired, undefined, true));
     // A GraphQL schema lists every valid field, so no others are added.
     const declared =
       this.route.encoding?.kind === 'graphql' && path[0] !== 'headers'
@@ -105,8 +114,19 @@ export class RequestFields {
       value: undefined,
     };
     this.#all.set(path.join('.'), field);
-    this.change(field);
+    // The base has what such a field requires.
+    if (!(isAbove && this.#base)) this.change(field);
     return field;
+  }
+
+  /** Credentials come from signing in, and the body in a line cannot be taken apart. */
+  canSend(path: RequestPlace): boolean {
+    const [part, name = ''] = path;
+    if (part === 'headers') return !(name.toLowerCase() in this.#session.signIn.headers) && isOwnHeader(name);
+    const hasBody =
+      (this.route.method !== 'GET' || this.route.encoding?.kind === 'trpc') &&
+      !/^\S+ \S+ /.test(this.#base?.request ?? '');
+    return path.length <= depthMax && part !== 'cookies' && (part !== 'body' || hasBody);
   }
 
   /** Gives a field the likeliest value that it has not had. Returns false if there is none. */
@@ -192,59 +212,111 @@ export class RequestFields {
       );
     const search = pairsOf({
       ...query,
-      ...(method === 'GET' && json !== undefined && { input: input() }),
+      ...(method === 'GET' && json !== undefined && !this.#base && { input: input() }),
     }).map((pair) => pair.map(inUrl).join('='));
-    const address = path.replace(/\{(.+?)\}/g, (_, name) => inUrl(parameters[name]));
-    const hasBody = method !== 'GET' && !(isEmpty && method === 'DELETE');
-    return {
+    const [oldAddress, oldSearch] =
+      /^\S+ (?:https?:\/\/[^/]*)?([^?\s]*)\??(\S*)/.exec(this.#base?.request ?? '')?.slice(1) ?? [];
+    const address = path
+      .split('/')
+      .map((segment, at) => {
+        const isKept = oldAddress !== undefined && !parametersIn(segment).some((name) => name in parameters);
+        return isKept
+          ? oldAddress.split('/')[at]
+          : segment.replace(/\{(.+?)\}/g, (_, name) => inUrl(parameters[name]));
+      })
+      .join('/');
+    const nameOf = (pair: string) => pair.split('=')[0];
+    search.unshift(
+      ...(oldSearch?.split('&') ?? []).filter((old) => old && !search.map(nameOf).includes(nameOf(old))),
+    );
+    const hasBody = method !== 'GET' && !(isEmpty && (method === 'DELETE' || this.#base));
+    const step = {
       request: `${method} ${address}${search.length > 0 ? `?${search.join('&')}` : ''}`,
       ...(Object.keys(headers).length > 0 && { headers: Object.fromEntries(pairsOf(headers)) }),
       ...(hasBody && (this.isForm ? { form: Object.fromEntries(pairsOf(body ?? {})) } : { json })),
     };
+    return this.#base && this.sent.length === 0 ? this.#base : (overlaid(this.#base, step) as FullStep);
   }
 
-  /** Copies of the request that each have another plausible value in one field, such as a flipped flag or another enum member. */
-  variants(): FullStep[] {
-    const identity = Object.values(this.#session.signIn.identity).map((value) =>
-      String(value).replace('{client}', '{key}'),
-    );
-    const choicesOf = ({ name, value, schema, mismatches }: RequestField): readonly unknown[] => {
-      if (typeof value === 'boolean') return [!value];
-      if (value === 1 && /amount|credit|balance|stock|quantity/i.test(name)) return [100];
-      if (typeof value === 'string' && identity.includes(value))
-        return /mail|username/i.test(name) ? [value.replace('{key}', 'guest')] : [];
-      const lists = [schema.enum, this.#columnOf(name)?.options, ...mismatches].filter(
-        (list) => Array.isArray(list) && list.includes(value),
-      );
-      return [...new Set(lists.flat())]
-        .filter((other) => other !== value)
-        .slice(0, 3)
-        .map(literal);
-    };
+  /** The fields that are sent, as plain data. */
+  get described(): SentField[] {
     return this.sent
-      .flatMap((field) => {
-        const { value } = field;
-        const steps = choicesOf(field).map((choice) => {
-          field.value = choice;
-          return this.step;
-        });
-        field.value = value;
-        return steps;
-      })
-      .slice(0, variantsMax);
+      .filter((field) => this.#childrenOf(field).length === 0)
+      .map((field) => {
+        const isStored =
+          !holdsFields(field.value) &&
+          !looksLikeReference(this.referenceOf(field)) &&
+          !isPassword(field.name);
+        const [value, choices] = [this.#valueOf(field), this.#choicesOf(field)];
+        const others = [
+          ...(typeof value === 'number' ? [value + 1, value - 1] : []),
+          ...choices,
+          ...(isStored ? this.#candidatesFor(field) : []),
+        ];
+        const alternatives = [...new Set(others)].filter(
+          (other) => typeof other === typeof value && !field.tried.includes(other),
+        );
+        return {
+          path: field.path,
+          value,
+          choices,
+          alternatives: isStored ? alternatives.slice(0, 3) : undefined,
+        };
+      });
   }
 
-  /** Other values of the same type that a field may accept, the likeliest first. */
-  alternativesTo(field: RequestField): unknown[] {
-    const { name, value, tried } = field;
-    const others = [
-      ...(typeof value === 'number' ? [value + 1, value - 1] : []),
-      ...(typeof value === 'boolean' ? [!value] : []),
-      ...field.mismatches.flatMap((list) => (Array.isArray(list) && list.includes(value) ? list : [])),
-      ...(this.#columnOf(name)?.options ?? []),
-      ...this.#candidatesFor(field),
+  #choicesOf({ name, value, schema, mismatches }: RequestField): readonly unknown[] {
+    if (typeof value === 'boolean') return [!value];
+    if (value === 1 && /amount|credit|balance|stock|quantity/i.test(name)) return [100];
+    const guest = this.#guestValues.find((other) => other.replace('guest', '{key}') === value);
+    const lists = [schema.enum, this.#columnOf(name)?.options, ...mismatches].filter(
+      (list) => Array.isArray(list) && list.includes(value),
+    );
+    const members = [...new Set(lists.flat())].filter((other) => other !== value && other !== null);
+    return guest ? [guest] : members.slice(0, choicesMax).map(literal);
+  }
+
+  /** What the second user is called: their address, and their name. */
+  get #guestValues(): string[] {
+    const { identity, guestHeaders } = this.#session.signIn;
+    const names = Object.values(guestHeaders ? identity : {}).filter((value) =>
+      String(value).includes('{client}'),
+    );
+    return names.map((name) => String(name).replace('{client}', 'guest'));
+  }
+
+  /** Values that a field has not had, and that name something in the tables in which the handler has looked for it in vain. */
+  existingValues(field: RequestField, tables: readonly string[]): unknown[] {
+    const { knowledge, probe, signIn } = this.#session;
+    if (
+      tables.length === 0 ||
+      holdsFields(field.value) ||
+      typeof field.value === 'boolean' ||
+      field.schema.enum
+    )
+      return [];
+    const isAboutUsers = signIn.login.some(({ changed }) => changed.some((table) => tables.includes(table)));
+    const captured = knowledge.sources
+      .filter(
+        (source) =>
+          source.isMain &&
+          !source.isLost &&
+          source.origin !== 'self' &&
+          source.tables.some((table) => tables.includes(table)),
+      )
+      .map(({ variable }) => `{${variable}}`);
+    const seeded = probe.columns
+      .filter(
+        ({ table, samples }) =>
+          tables.includes(table) && typeof samples[0] === 'string' && samples[0].length < 40,
+      )
+      .map(({ samples }) => literal(samples[0]));
+    const values = [
+      ...(isAboutUsers ? this.#guestValues : []),
+      ...captured.slice(0, sourcesMax),
+      ...(isAboutUsers ? [] : seeded.slice(0, sourcesMax)),
     ];
-    return [...new Set(others)].filter((other) => typeof other === typeof value && !tried.includes(other));
+    return [...new Set(values)].filter((value) => !field.tried.includes(value));
   }
 
   #childrenOf({ path, value }: RequestField): RequestField[] {
@@ -407,6 +479,30 @@ export class RequestFields {
     );
     return [...captured, ...[...seeded.filter(isFree!), ...seeded.filter(isTaken!)].slice(0, 2)];
   }
+}
+
+/** A request with these fields added or changed. */
+export function withFields(
+  session: TrialSession,
+  { route, step }: LearntRequest,
+  sent: readonly SentField[],
+): FullStep {
+  const fields = new RequestFields(route, session, undefined, step);
+  for (const { path, value } of sent)
+    Object.assign(fields.at(path) ?? fields.add(path, true, undefined, true) ?? {}, { value });
+  return fields.step;
+}
+
+/** Merges objects key by key. The first element of a list stands for all of them. */
+function overlaid(below: unknown, above: unknown): unknown {
+  if (!(below instanceof Object && above instanceof Object) || Array.isArray(below) !== Array.isArray(above))
+    return above;
+  if (Array.isArray(below))
+    return below.length === 0
+      ? above
+      : below.map((element) => overlaid(element, Object(above)[0] ?? element));
+  const changes = Object.entries(above).map(([key, part]) => [key, overlaid(Object(below)[key], part)]);
+  return { ...below, ...Object.fromEntries(changes) };
 }
 
 /** Percent-encodes a template, except for its placeholders. */

@@ -65,3 +65,9 @@ export function freeName(stem: string, taken: Iterable<string>): string {
   for (let number = 2; names.has(name); number += 1) name = `${stem}-${number}`;
   return name;
 }
+
+/** Whether a header belongs to a request, unlike credentials and those that browsers and proxies add by themselves. */
+export const isOwnHeader = (name: string): boolean =>
+  !/^(accept|access-control-|content-|sec-|if-(none|modified|unmodified|range)|proxy-|cf-|x-(forwarded|real|request|correlation|client-ip|http-method)|trace|sentry|upgrade)|^(host|connection|cookie|authorization|user-agent|origin|referr?er|cache-control|pragma|priority|dnt|te|expect|range|forwarded|keep-alive|baggage|transfer-encoding)$|api-key|(auth|access|[cx]srf)-token/i.test(
+    name,
+  );

@@ -1,7 +1,8 @@
 /** Looks for the circumstances in which a well-formed request succeeds: after another write, on another kind of thing, or as another user. */
 import type { FullStep } from '../../http/requests/notation.ts';
 import type { LearntRequest } from '../knowledge.ts';
-import type { ServiceRoute } from '../routes/route.ts';
+import { type ServiceRoute, titleOf } from '../routes/route.ts';
+import { withFields } from './fields.ts';
 import { isWrite } from './names.ts';
 import { effectsOf, hasWorked, type Reaction } from './reaction.ts';
 import type { TrialSession } from './session.ts';
@@ -15,6 +16,15 @@ export interface Circumstances {
 }
 
 const helpersMax = 4;
+const variantsMax = 6;
+
+/** Copies of a request that each have another plausible value in one field, such as a flipped flag or another member of an enum. */
+const variantsOf = (session: TrialSession, request: LearntRequest): FullStep[] =>
+  request.fields
+    .flatMap((field) =>
+      field.choices.slice(0, 3).map((value) => withFields(session, request, [{ ...field, value }])),
+    )
+    .slice(0, variantsMax);
 
 export const writesIn = ({ knowledge }: TrialSession): LearntRequest[] =>
   [...knowledge.requests.values()].filter(
@@ -44,10 +54,8 @@ export async function afterAnotherWrite(
     .filter(({ id }) => !tried.has(id));
   for (const helper of helpers) {
     tried.add(helper.id);
-    // Variants are only tried for a write that no other request depends on yet.
-    const isFree =
-      helper.route.method !== 'POST' && !writesIn(session).some(({ after }) => after === helper.id);
-    for (const variant of [helper.step, ...(isFree ? (helper.variants ?? []) : [])]) {
+    for (const variant of [helper.step, ...variantsOf(session, helper)]) {
+      session.undo();
       session.startAfresh();
       await session.perform({ ...helper, step: variant });
       let [sent, next] = [step, await session.send(step, true)];
@@ -61,8 +69,19 @@ export async function afterAnotherWrite(
         next = await session.send(sent, true);
       }
       if (!hasWorked(next)) continue;
-      helper.step = variant;
-      return { step: sent, seen: next, after: helper.id };
+      // Other requests go on using the original.
+      const { requests } = session.knowledge;
+      const id = variant === helper.step ? helper.id : `${helper.id} #before ${titleOf(route)}`;
+      if (id !== helper.id)
+        requests.set(id, {
+          ...helper,
+          id,
+          step: variant,
+          plainStep: undefined,
+          fields: [],
+          isExplored: true,
+        });
+      return { step: sent, seen: next, after: id };
     }
   }
   return undefined;
@@ -76,6 +95,7 @@ export async function withOtherThings(
   const { requests, sources } = session.knowledge;
   const { guestHeaders } = session.signIn;
   const attempt = async (sent: FullStep) => {
+    session.undo();
     session.startAfresh();
     const seen = await session.send(sent);
     return hasWorked(seen) ? { step: sent, seen } : undefined;
@@ -87,14 +107,15 @@ export async function withOtherThings(
   if (found !== undefined) return found;
   for (const producer of new Set(needed.flatMap(({ request }) => requests.get(request) ?? []))) {
     const write = isWrite(producer.route) ? producer : requests.get(producer.after!)!;
-    for (const variant of write.variants ?? []) {
+    for (const variant of variantsOf(session, write)) {
       // Other requests go on using the original, so the variant is a request of its own.
       const count = sources.length;
       const copyOf = (request: LearntRequest) => ({
         ...request,
         id: `${request.id} #variant${count}`,
         isAuxiliary: true,
-        variants: [],
+        fields: [],
+        plainStep: undefined,
       });
       const copies: LearntRequest[] = [{ ...copyOf(write), step: variant }];
       const isForGuest = JSON.stringify(variant).includes('guest');

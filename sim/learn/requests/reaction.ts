@@ -14,12 +14,16 @@ export interface Reaction extends WatchedReads {
   readonly changed: readonly string[];
   /** Those of them in which it may have changed what was there, rather than only adding to them. */
   readonly updated: readonly string[];
+  /** Its statements and outgoing calls, by kind and table, and sorted. Requests that take the same path through a handler have the same. */
+  readonly statements: readonly string[];
   /** The errors of its statements. */
   readonly errors: readonly string[];
   /** What the program has printed or thrown. */
   readonly printed: readonly string[];
   /** What it has needed that is not simulated. */
   readonly lacks?: string | undefined;
+  /** See `RouteBug.what`. */
+  readonly bug?: string | undefined;
 }
 
 /** A running service, as the learner sees it. */
@@ -34,6 +38,10 @@ export interface ServiceProbe {
   readonly banner: string;
   /** Starts each table's ids at a different number, so that an id from one table is not valid in another by accident. */
   spreadIds(): Promise<unknown>;
+  /** Makes the present state of its databases, files and mocks the saved one. */
+  save(): void;
+  /** Returns them to the saved state, and says whether that has undone anything. What the program has in memory stays. */
+  undo(): boolean;
   /** @throws Interrupted */
   send(request: Outgoing, jar: CookieJar): Promise<Reaction>;
 }
@@ -56,26 +64,12 @@ const locationOf = ({ response }: Reaction): string =>
   response !== undefined && response.status >= 300 ? (response.headers.get('location') ?? '') : '';
 
 /**
- * Whether a request is worth keeping in a scenario. That takes more than a response that `classify` calls a success, because
- * services also report errors in the body, or by redirecting back to the form.
+ * Whether a request has worked. As in a run, `classify` must call its response a success. A redirect, or a statement that has failed,
+ * leaves that in doubt unless data has changed.
  */
-export function hasWorked(seen: Reaction): boolean {
-  const { response, errors } = seen;
-  if (response?.answer.kind !== 'success') return false;
-  const hasEffect = effectsOf(seen).length > 0;
-  if (response.status >= 300) return hasEffect;
-  const body = Object(response.body);
-  const payloads = [body, ...Object.values(Object(body.data)).map(Object)];
-  const admitsFailure =
-    [body.success, body.ok, body.status].some((flag) => [false, 'error', 'fail'].includes(flag)) ||
-    [body.statusCode, body.status, body.code].some(
-      (code) => code >= 400 && code < 600 && ('message' in body || 'msg' in body),
-    ) ||
-    payloads.some(
-      (part) => part.error || part.errorCode || part.errors?.length > 0 || /Error$/.test(part.__typename),
-    );
-  return hasEffect || !(admitsFailure || errors.length > 0);
-}
+export const hasWorked = (seen: Reaction): boolean =>
+  seen.response?.answer.kind === 'success' &&
+  (effectsOf(seen).length > 0 || (seen.response.status < 300 && seen.errors.length === 0));
 
 const asksForSession =
   /unauthori[sz]ed|unauthenticated|forbidden|not (currently )?(logged|signed|authori|authenti)|must be (logged|signed)|authori[sz]ation (header|token)|no (auth\w* )?token|access denied|jwt m/i;

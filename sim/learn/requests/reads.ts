@@ -12,6 +12,8 @@ export type RequestPlace = readonly string[];
 export interface WatchedReads {
   /** The fields that the program has looked for, in order, whether or not they were there. */
   readonly lookups: readonly RequestPlace[];
+  /** Those of them that were not. */
+  readonly missed: readonly RequestPlace[];
   /** For each text in the body, the lists that it was not in, and the patterns that it did not match. */
   readonly mismatches: ReadonlyMap<string, readonly (readonly string[] | RegExp)[]>;
   /** What its validator has found wrong. */
@@ -33,11 +35,14 @@ export class ReadWatcher implements ProgramInspector {
   readonly #issues = new Set<Untyped>();
   #body: string | undefined;
   #lookups = new Map<string, RequestPlace>();
+  #missed = new Map<string, RequestPlace>();
   #mismatches = new Map<string, (string[] | RegExp)[]>();
   #isParsed = false;
   #isEnumerated = false;
   /** The errors that would have ended the program. Wrong guesses cause many, and starting again is slow. */
   readonly uncaught: string[] = [];
+  /** The first such error since the request began, unless the program has a handler of its own for it. */
+  crash: string | undefined;
 
   /** @param hosts the machines that may run the service */
   constructor(hosts: readonly string[]) {
@@ -67,7 +72,7 @@ export class ReadWatcher implements ProgramInspector {
   /** @param body the body of the next request */
   begin(body: string | undefined): void {
     [this.#body, this.#lookups, this.#mismatches] = [body, new Map(), new Map()];
-    [this.#isParsed, this.#isEnumerated] = [false, false];
+    [this.#isParsed, this.#isEnumerated, this.#missed, this.crash] = [false, false, new Map(), undefined];
     this.#issues.clear();
     for (const [, text] of body?.matchAll(/[:[]"([^"\\]{3,})"/g) ?? []) this.#mismatches.set(text!, []);
   }
@@ -75,6 +80,7 @@ export class ReadWatcher implements ProgramInspector {
   get reads(): WatchedReads {
     return {
       lookups: [...this.#lookups.values()],
+      missed: [...this.#missed.values()],
       mismatches: this.#mismatches,
       issues: [...this.#issues].flatMap(summaryOf),
       isParsed: this.#isParsed,
@@ -112,10 +118,30 @@ export class ReadWatcher implements ProgramInspector {
     const { structuredClone } = global;
     global.structuredClone = (value: object, options: unknown) =>
       structuredClone(this.#originals.get(value) ?? value, options);
-    for (const event of ['uncaughtException', 'unhandledRejection'])
-      global.process
-        .removeAllListeners(event)
-        .on(event, (error: unknown) => this.uncaught.push(String(error)));
+    // Handlers in the style of `fetch` read headers and parameters through these.
+    this.#after(global.Headers.prototype, 'get', (value, headers, name) => {
+      if (headers.has('host')) this.#note(['headers', String(name).toLowerCase()], value === null);
+      return value;
+    });
+    this.#after(global.URLSearchParams.prototype, 'get', (value, _, name) => {
+      this.#note(['query', String(name)], value === null);
+      return value;
+    });
+    let isHandled = false;
+    // A rejection that nobody handles becomes an uncaught exception.
+    for (const event of ['uncaughtException', 'unhandledRejection']) {
+      isHandled ||= global.process.listenerCount(event) > 0;
+      const isFatal = !isHandled;
+      global.process.removeAllListeners(event).on(event, (error: unknown) => {
+        this.uncaught.push(String(error));
+        if (isFatal) this.crash ??= String(error);
+      });
+    }
+  }
+
+  #note(path: RequestPlace, isMissed: boolean, [lookups, missed] = [this.#lookups, this.#missed]): void {
+    lookups.set(path.join('.'), path);
+    if (isMissed) missed.set(path.join('.'), path);
   }
 
   /** Watches the headers, and the properties in which middleware stores what it has parsed. */
@@ -143,13 +169,13 @@ export class ReadWatcher implements ProgramInspector {
 
   #watched(value: unknown, path: RequestPlace): unknown {
     if (!isData(value) || this.#originals.has(value) || Object.isFrozen(value)) return value;
-    const [lookups, children] = [this.#lookups, new Map<unknown, unknown>()];
+    const [lookups, missed, children] = [this.#lookups, this.#missed, new Map<unknown, unknown>()];
     // A field that the program has set itself need not be sent.
     const assigned = new Set<string | symbol>();
     const note = (key: string | symbol) => {
       if (typeof key !== 'string' || typeProbe.test(key) || assigned.has(key) || key in Object.prototype)
         return;
-      if (!Array.isArray(value)) lookups.set([...path, key].join('.'), [...path, key]);
+      if (!Array.isArray(value)) this.#note([...path, key], !Object.hasOwn(value, key), [lookups, missed]);
     };
     const proxy = new Proxy(value, {
       get: (target, key) => {

@@ -4,30 +4,31 @@
  */
 import type { FullStep } from '../../http/requests/notation.ts';
 import { fillText } from '../../http/template.ts';
-import type { HeaderTemplates } from '../knowledge.ts';
+import type { HeaderTemplates, LearntRequest } from '../knowledge.ts';
+import { flattened, type Schema } from '../routes/json-schema.ts';
 import type { ServiceRoute } from '../routes/route.ts';
 import { complaintsIn, type FieldComplaint } from './complaints.ts';
 import { holdsFields, type Preferences, type RequestField, RequestFields } from './fields.ts';
-import { isPassword, isRemoval, isWrite, nounOf, routeSubject, wordsOf } from './names.ts';
+import { isPassword, isWrite, nounOf, routeSubject, wordsOf } from './names.ts';
 import { effectsOf, hasWorked, isUnauthorized, obstacleIn, progressOf, type Reaction } from './reaction.ts';
 import type { RequestPlace } from './reads.ts';
 import type { TrialSession } from './session.ts';
 import { looksLikeReference, missedSource, twinOf } from './sources.ts';
 import { hintedValues, someList } from './values.ts';
 
-export interface RequestAttempt {
+export interface RequestAttempt extends Pick<LearntRequest, 'fields' | 'missed'> {
   readonly step: FullStep;
   readonly seen: Reaction;
   readonly works: boolean;
   /** The `{key}` with which it was sent. */
   readonly key: string;
-  /** See `LearntRequest`. */
-  readonly variants?: readonly FullStep[];
 }
 
 export interface RequestSearchOptions {
   readonly preferences?: Preferences;
   readonly headers?: HeaderTemplates;
+  /** A request that works already. Only the fields that are added to it are searched for. */
+  readonly base?: Pick<LearntRequest, 'step' | 'after'>;
   /** Replaces the usual judgement of a response. */
   readonly accepts?: (seen: Reaction, step: FullStep) => Promise<boolean>;
   /** Whether an address and a password are worth trying if the service gives no clue. */
@@ -39,12 +40,10 @@ interface FieldChange {
   readonly before: unknown;
 }
 
-const attemptsMax = { write: 45, read: 10, optional: 8 };
+const attemptsMax = { write: 45, read: 10, needless: 16 };
 /** How many values are tried for a field that the service complains about. `futileMax` limits useless changes in a row. */
 const valuesMax = { required: 10, optional: 3 };
 const futileMax = 16;
-/** Optional fields are added to a working request until it has this many fields. */
-const fieldsWanted = 4;
 const unwanted =
   /should not exist|not allowed(?! to)|unrecognized|unknown (key|field|arg|prop)|additional ?prop|not defined by type|does not exist in|no column named|of relation \S+ does not exist/i;
 /** Headers that belong to a single request, rather than to its client. */
@@ -60,48 +59,50 @@ export class RequestSearch {
   #hasTriedForm = false;
 
   constructor(route: ServiceRoute, session: TrialSession, options: RequestSearchOptions = {}) {
-    this.fields = new RequestFields(route, session, options.preferences);
+    this.fields = new RequestFields(route, session, options.preferences, options.base?.step);
     this.#session = session;
     this.#options = options;
   }
 
-  /** Returns a request that works, or else the one that has got furthest. */
+  /**
+   * Returns a request that works, and leaves the service as that one has. Otherwise returns the one that has got furthest, and leaves
+   * the service as it was.
+   */
   async run(limit?: number): Promise<RequestAttempt> {
     const { route } = this.fields;
-    const found = await this.#search(limit ?? attemptsMax[isWrite(route) ? 'write' : 'read']);
-    if (!found.works || !isWrite(route) || isRemoval(route) || this.#options.accepts) return found;
-    const guessed = this.fields.sent.filter(({ isRequired, value }) => !isRequired && !holdsFields(value));
-    const doubtful = guessed.filter(
-      ({ value }) => guessed.length > fieldsWanted || (guessed.length > 1 && value === true),
-    );
-    return doubtful.length > 0 ? this.#without(doubtful, found) : this.#withOptionalFields(found);
+    this.#session.save();
+    const found = await this.repair(limit ?? attemptsMax[isWrite(route) ? 'write' : 'read']);
+    if (!found.works) this.#session.undo();
+    return found.works && isWrite(route) && !this.#options.accepts ? this.#withoutNeedless(found) : found;
   }
 
-  /** Drops the guesses that a request can do without. Some would change its meaning, as `banned: true` does. */
-  async #without(guessed: readonly RequestField[], found: RequestAttempt): Promise<RequestAttempt> {
-    let best = found;
-    for (const field of guessed
-      .filter(({ path, name }) => !isContent(path) && !isPassword(name) && !/mail/i.test(name))
-      .slice(0, attemptsMax.optional)) {
+  /** Drops the fields that a request can do without. They are tried again later, each by itself. */
+  async #withoutNeedless(found: RequestAttempt): Promise<RequestAttempt> {
+    let [best, last] = [found, found];
+    for (const field of this.fields.sent
+      .filter(({ isRequired }) => !isRequired)
+      .slice(0, attemptsMax.needless)) {
       const { value } = field;
+      if (!this.fields.sent.includes(field)) continue;
       field.value = undefined;
-      const next = await this.attempt();
-      if (next.works && effectsOf(next.seen).length >= effectsOf(found.seen).length) best = next;
+      last = await this.attempt();
+      if (last.works && effectsOf(last.seen).length >= effectsOf(found.seen).length) best = last;
       else field.value = value;
     }
-    return best;
+    if (last !== best) last = await this.attempt();
+    return last.works ? last : best;
   }
 
   async attempt(): Promise<RequestAttempt> {
     const { fields } = this;
-    const { headers, accepts } = this.#options;
+    const { headers, accepts, base } = this.#options;
     const { values } = this.#session;
     const step = { ...fields.step, ...(headers && { headers: { ...fields.step.headers, ...headers } }) };
-    const seen = await this.#session.send(step);
+    const seen = await this.#session.attempt({ step, after: base?.after });
     const key = String(values.key);
     for (const { value, mismatches } of fields.sent)
       if (typeof value === 'string') mismatches.push(...(seen.mismatches.get(fillText(value, values)) ?? []));
-    if (await this.#switchesToForm(step, seen)) return this.attempt();
+    if (base === undefined && (await this.#switchesToForm(step, seen))) return this.attempt();
     fields.tables = [...new Set([...seen.written.toReversed(), ...seen.read.toReversed(), ...fields.tables])];
     // Many services report success for a thing that does not exist, or show the form again.
     const isPage =
@@ -114,21 +115,34 @@ export class RequestSearch {
           ({ value }) => JSON.stringify(value) === '[]' && this.#session.probe.columns.length > 0,
         ) ||
         (seen.read.length + seen.written.length > 0 && fields.sent.some(fields.isDangling)));
-    const variants = hasWorked(seen)
-      ? fields
-          .variants()
-          .map((variant) => ({ ...step, ...variant, ...(step.headers && { headers: step.headers }) }))
-      : [];
-    return {
-      step,
-      seen,
-      key,
-      variants,
-      works: accepts ? await accepts(seen, step) : hasWorked(seen) && !isIdle,
-    };
+    const works = accepts ? await accepts(seen, step) : hasWorked(seen) && !isIdle;
+    return { step, seen, key, works, fields: fields.described, missed: this.missedIn(seen, step) };
   }
 
-  async #search(limit: number): Promise<RequestAttempt> {
+  /** See `LearntRequest.missed`. If a handler takes the body as a whole, the columns of its table stand in for a schema. */
+  missedIn(seen: Reaction, step: FullStep): RequestPlace[] {
+    const { fields } = this;
+    const { body, query, headers } = fields.route;
+    const text = JSON.stringify([step.json, step.form, step.headers]);
+    const declared = [
+      ...this.#declaredPaths(),
+      ...Object.entries({ body, query, headers }).flatMap(([part, schema]) =>
+        propertiesOf([part], flattened(schema ?? {})),
+      ),
+    ].filter((path) => !text.includes(`"${path.at(-1)}":`) && !step.request.includes(`${path.at(-1)}=`));
+    const known = [...this.#ofRequest(seen.missed), ...declared].filter((path) => fields.canSend(path));
+    const isOpaque =
+      seen.isEnumerated &&
+      ![...known, ...fields.sent.map(({ path }) => path)].some(([part]) => part === 'body');
+    return [
+      ...new Map(
+        (isOpaque ? this.#columnPaths(false) : known).map((path) => [path.join('.'), path]),
+      ).values(),
+    ];
+  }
+
+  /** Like `run`, but from the state that was saved before, and without dropping needless fields. */
+  async repair(limit: number): Promise<RequestAttempt> {
     let current = await this.attempt();
     let best = current;
     for (let count = 1, futile = 0; count < limit && futile < futileMax && !current.works; count += 1) {
@@ -162,45 +176,6 @@ export class RequestSearch {
         (scoreOf(current) === scoreOf(best) && best.seen.response?.status === 400)
       )
         best = current;
-    }
-    return best;
-  }
-
-  /** Adds optional fields to a working request. An update without any fields succeeds, but tests nothing. */
-  async #withOptionalFields(found: RequestAttempt): Promise<RequestAttempt> {
-    const { fields } = this;
-    let best = found;
-    for (let pass = 0; pass < 2; pass += 1) {
-      const present = fields.sent.filter(({ path, value }) => path[0] === 'body' && !holdsFields(value));
-      const known = [
-        ...this.#lookups(best.seen).filter(([part]) => part === 'body'),
-        ...this.#declaredPaths(),
-      ];
-      const paths =
-        known.length > 0 || present.length > 0 || !best.seen.isEnumerated ? known : this.#columnPaths(false);
-      const isCreation = fields.route.method === 'POST';
-      const added: RequestField[] = [];
-      for (const path of paths.toSorted(
-        (left, right) => Number(isContent(right)) - Number(isContent(left)),
-      )) {
-        if (present.length + added.length >= fieldsWanted || fields.at(path) !== undefined) continue;
-        const field = fields.add(path, false);
-        if (field === undefined) continue;
-        const isRisky =
-          field.name === 'id' ||
-          /\b(ttl|timeout|delay|expir\w+)\b/.test(wordsOf(field.name)) ||
-          (!isCreation && (isPassword(field.name) || /mail|username|role|slug/i.test(field.name)));
-        // A flag or a structure changes what a request means, so it is only sent if there is nothing else.
-        const isSpecial =
-          present.length + added.length > 0 && ['boolean', 'object'].includes(typeof field.value);
-        if (isRisky || isSpecial || fields.isDangling(field)) field.value = undefined;
-        else added.push(field);
-      }
-      if (added.length === 0) break;
-      this.#session.startAfresh();
-      const richer = await this.#search(attemptsMax.optional);
-      if (!richer.works) break;
-      best = richer;
     }
     return best;
   }
@@ -241,21 +216,22 @@ export class RequestSearch {
     return this.fields.isForm;
   }
 
-  /** The fields that the program has looked for, as paths of this request. */
+  /** The fields that the program has looked for inside those that are sent. */
   #lookups({ lookups }: Reaction): RequestPlace[] {
+    return this.#ofRequest(lookups).filter((path) => holdsFields(this.fields.at(path.slice(0, -1))?.value));
+  }
+
+  /** Turns what the program has read into the paths of fields, without those that only middleware reads. */
+  #ofRequest(places: readonly RequestPlace[]): RequestPlace[] {
     const { encoding } = this.fields.route;
-    if (encoding?.kind === 'graphql') return [];
-    const inner =
-      encoding?.kind === 'trpc' && encoding.isWrapped
-        ? lookups.flatMap(([, key, ...rest]) => (key === 'json' ? [['body', ...rest]] : []))
-        : lookups;
     const { ambient } = this.#session.knowledge;
-    return inner.filter(
-      (path) =>
-        path.length > 1 &&
-        !ambient.has(path.join('.')) &&
-        holdsFields(this.fields.at(path.slice(0, -1))?.value),
-    );
+    const isWrapped = encoding?.kind === 'trpc' && encoding.isWrapped;
+    return places
+      .filter(
+        ([part, key]) => part === 'headers' || (isWrapped ? key === 'json' : encoding?.kind !== 'graphql'),
+      )
+      .map((path) => (isWrapped && path[0] !== 'headers' ? ['body', ...path.slice(2)] : path))
+      .filter((path) => path.length > 1 && !ambient.has(path.join('.')));
   }
 
   /** The fields that a message may be about. Path parameters are always present, so they cannot be reported as missing. */
@@ -474,7 +450,9 @@ export class RequestSearch {
   /** Adds optional fields or columns: schemas often fail to say what is required, and some bodies go straight into a table. */
   #addDeclared(seen: Reaction): boolean {
     const { isAboutAccount } = this.#options;
-    if (!isAboutAccount && !['invalid', 'error'].includes(obstacleIn(seen).kind)) return false;
+    const isMalformed =
+      ['invalid', 'error'].includes(obstacleIn(seen).kind) && seen.response?.answer.kind !== 'conflict';
+    if (!isAboutAccount && !isMalformed) return false;
     const lacksPassword = isAboutAccount && !this.fields.sent.some(({ name }) => isPassword(name));
     const usual = lacksPassword
       ? ['email', 'username', 'name', 'password'].map((name) => [
@@ -494,15 +472,18 @@ export class RequestSearch {
   }
 
   #addAll(paths: readonly RequestPlace[]): boolean {
-    return paths.map((path) => this.fields.add(path, false)).some(Boolean);
+    // Other optional fields of a base get a search of their own.
+    const isInside = (path: RequestPlace) =>
+      this.fields.sent.some(
+        (field) => field.path.join() === path.slice(0, -1).join() && field.tried.length > 0,
+      );
+    return paths
+      .map((path) => (!this.#options.base || isInside(path)) && this.fields.add(path, false))
+      .some(Boolean);
   }
 
   #declaredPaths(): RequestPlace[] {
-    return this.fields.objects.flatMap(({ path, schema }) =>
-      Object.entries(schema.properties ?? {}).flatMap(([key, part]) =>
-        part?.readOnly ? [] : [[...path, key]],
-      ),
-    );
+    return this.fields.objects.flatMap(({ path, schema }) => propertiesOf(path, schema));
   }
 
   #columnPaths(onlyRequired: boolean): RequestPlace[] {
@@ -548,10 +529,24 @@ export class RequestSearch {
       2 * Number(field.mismatches.length > 0) -
       2 * Number(isAboutThings && looksLikeReference(fields.referenceOf(field))) +
       3 * Number(holdsFields(field.value) || isPassword(field.name) || field.schema.type !== undefined);
+    // Another user's address, or the like, is likelier than any further made-up value.
+    for (const field of isAboutThings
+      ? fields.sent.filter(({ value }) => String(value).includes('{key}'))
+      : []) {
+      const [before, [value]] = [field.value, fields.existingValues(field, seen.read.slice(-1))];
+      if (
+        value === undefined ||
+        field.tried.length > 3 ||
+        String(before).includes('@') !== String(value).includes('@')
+      )
+        continue;
+      fields.set(field, value);
+      return { field, before };
+    }
     // Give up on a reference after a few made-up values, since none of them will name an existing resource.
     const isSpent = (field: RequestField) => fields.isDangling(field) && field.tried.length > 3;
     for (const field of fields.sent
-      .filter((other) => !isSpent(other))
+      .filter((other) => !isSpent(other) && other.tried.length > 0)
       .sort((left, right) => costOf(left) - costOf(right))) {
       const before = field.value;
       if (
@@ -582,6 +577,9 @@ export class RequestSearch {
     return changed.value !== undefined && blamed.length > 0 && !blamed.includes(changed);
   }
 }
+
+const propertiesOf = (path: RequestPlace, { properties = {} }: Schema): RequestPlace[] =>
+  Object.entries(properties).flatMap(([key, part]) => (part?.readOnly ? [] : [[...path, key]]));
 
 const fieldKey = (path: RequestPlace): string =>
   path.map((key) => wordsOf(key).replaceAll(' ', '')).join('.');

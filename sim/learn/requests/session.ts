@@ -23,6 +23,10 @@ export class TrialSession {
   readonly #keyOf: (count: number) => string;
   /** The requests whose latest responses are still good to use. */
   readonly #fresh = new Set<string>();
+  /** What the client had in the saved state of the service. */
+  #saved = { jar: new CookieJar(), values: {}, fresh: [] as string[] };
+  /** Whether a write has worked since then that no undo can take back. */
+  #hasChangedMemory = false;
   #count = 0;
   #keys = 0;
 
@@ -53,13 +57,50 @@ export class TrialSession {
     return this.knowledge.sources.filter(({ variable }) => names.includes(variable));
   }
 
+  /** Makes the present state of the service and of this client the saved one. */
+  save(): void {
+    this.probe.save();
+    this.#saved = { jar: this.jar.copy(), values: { ...this.values }, fresh: [...this.#fresh] };
+  }
+
+  /** Returns to the saved state. If the service keeps its data in memory, the next request gets new resources instead. */
+  undo(): void {
+    if (this.probe.undo()) {
+      const { jar, values, fresh } = this.#saved;
+      this.jar = jar.copy();
+      Object.assign(this.values, values);
+      this.#fresh.clear();
+      for (const id of fresh) this.#fresh.add(id);
+    }
+    if (this.#hasChangedMemory) this.startAfresh();
+    this.#hasChangedMemory = false;
+  }
+
+  /** Sends a request from the saved state, to which the resources that it needs are added. Its effects stay until the next undo. */
+  async attempt({ step, after = '' }: Pick<LearntRequest, 'step' | 'after'>): Promise<Reaction> {
+    this.undo();
+    if (await this.#produce(step)) this.save();
+    const before = this.knowledge.requests.get(after);
+    if (before !== undefined) await this.perform(before);
+    const seen = await this.send(step, before !== undefined);
+    this.#hasChangedMemory = hasWorked(seen) && seen.changed.length === 0 && !step.request.startsWith('GET ');
+    return seen;
+  }
+
+  /** Sends the requests whose responses a step needs. Returns whether there were any. */
+  async #produce(step: FullStep): Promise<boolean> {
+    const count = this.#count;
+    for (const { request } of this.sourcesIn(step)) {
+      const producer = this.knowledge.requests.get(request);
+      if (producer !== undefined && !this.#fresh.has(request)) await this.perform(producer);
+    }
+    return this.#count > count;
+  }
+
   /** @param keepsKey whether it continues the flow of the request before it */
   async send(step: FullStep, keepsKey = false): Promise<Reaction> {
     const { values, probe, knowledge } = this;
-    for (const { request } of this.sourcesIn(step)) {
-      const producer = knowledge.requests.get(request);
-      if (producer !== undefined && !this.#fresh.has(request)) await this.perform(producer);
-    }
+    await this.#produce(step);
     Object.assign(values, knowledge.signIn?.variables);
     for (const [name, [first]] of knowledge.pools) values[name] = first;
     this.#count += 1;

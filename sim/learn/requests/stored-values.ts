@@ -1,67 +1,59 @@
 /** An update that always sends the same values soon stores what is there already. No read can be stale after that, so one of them must vary. */
 import { variablesIn } from '../../http/template.ts';
 import { freshVariables } from '../../http/workload/variables.ts';
-import { holdsFields, type RequestField } from './fields.ts';
-import { freeName, isPassword, nounOf, wordsOf } from './names.ts';
-import { effectsOf } from './reaction.ts';
-import type { RequestAttempt, RequestSearch } from './search.ts';
+import type { LearntRequest } from '../knowledge.ts';
+import { withFields } from './fields.ts';
+import { freeName, nounOf, wordsOf } from './names.ts';
+import { effectsOf, hasWorked, type Reaction } from './reaction.ts';
 import type { TrialSession } from './session.ts';
-import { looksLikeReference } from './sources.ts';
 
-const attemptsMax = { field: 3, request: 6 };
+const attemptsMax = 6;
 
-/** Lets a field of a working update alternate between its value and another that the route has accepted, unless one varies already. */
-export async function withVaryingValue(
-  search: RequestSearch,
+/**
+ * Lets a field of a working update alternate between its value and another that the route has accepted, unless one varies already.
+ * @param seen what the request has done
+ */
+export async function varyStoredValue(
   session: TrialSession,
-  found: RequestAttempt,
-): Promise<RequestAttempt> {
-  const { fields } = search;
-  const { knowledge, probe } = session;
-  // The search may have ended with other values than those that have worked.
-  if (
-    JSON.stringify({ ...found.step, ...fields.step, headers: found.step.headers }) !==
-    JSON.stringify({ ...found.step, headers: found.step.headers })
-  )
-    return found;
-  const isStored = ({ name }: RequestField) =>
-    fields.route.method !== 'POST' ||
-    probe.columns.some(
-      (column) => found.seen.updated.includes(column.table) && nounOf(column.name) === nounOf(name),
-    );
-  const stored = fields.sent.filter(
-    (field) =>
-      field.path[0] === 'body' &&
-      !holdsFields(field.value) &&
-      session.sourcesIn(field.value).length === 0 &&
-      !looksLikeReference(fields.referenceOf(field)) &&
-      !isPassword(field.name) &&
-      isStored(field),
+  request: LearntRequest,
+  seen: Reaction,
+): Promise<void> {
+  const { knowledge, probe, signIn } = session;
+  const stored = request.fields.filter(
+    ({ path, value, alternatives }) =>
+      path[0] === 'body' &&
+      alternatives !== undefined &&
+      session.sourcesIn(value).length === 0 &&
+      (request.route.method !== 'POST' ||
+        probe.columns.some(
+          ({ table, name }) => seen.updated.includes(table) && nounOf(name) === nounOf(path.at(-1)!),
+        )),
   );
-  if (stored.some(({ value }) => variablesIn(value).length > 0)) return found;
+  if (stored.some(({ value }) => variablesIn(value).some((name) => name !== 'client'))) return;
   // A flag is the likeliest to change what a request means.
-  const isFlag = ({ value }: RequestField) => Number(typeof value === 'boolean');
-  const choices = stored
-    .sort((left, right) => isFlag(left) - isFlag(right))
-    .flatMap((field) =>
-      fields
-        .alternativesTo(field)
-        .slice(0, attemptsMax.field)
-        .map((other) => ({ field, value: field.value, other })),
+  const changes = stored
+    .sort((left, right) => Number(typeof left.value === 'boolean') - Number(typeof right.value === 'boolean'))
+    .flatMap((field) => field.alternatives!.map((other) => ({ field, other })));
+  for (const { field, other } of changes.slice(0, attemptsMax)) {
+    const stepWith = (value: unknown) => withFields(session, request, [{ ...field, value }]);
+    const next = await session.attempt({ ...request, step: stepWith(other) });
+    if (!hasWorked(next) || effectsOf(next).length < effectsOf(seen).length) continue;
+    const taken = [
+      ...freshVariables,
+      'key',
+      'client',
+      ...knowledge.pools.keys(),
+      ...Object.keys(signIn.variables ?? {}),
+    ];
+    const variable = freeName(
+      wordsOf(field.path.at(-1)!)
+        .replaceAll(' ', '-')
+        .replace(/^(?![a-z])/, 'item'),
+      taken,
     );
-  for (const { field, value, other } of choices.slice(0, attemptsMax.request)) {
-    field.value = other;
-    const { works, seen } = await search.attempt();
-    field.value = value;
-    if (!works || effectsOf(seen).length < effectsOf(found.seen).length) continue;
-    const taken = [...freshVariables, 'key', 'client', ...knowledge.pools.keys()];
-    const variable = freeName(wordsOf(field.name).replaceAll(' ', '-'), taken);
     const isTemplate = variablesIn(other).length > 0;
-    if (!isTemplate) knowledge.pools.set(variable, [value, other]);
-    field.value = isTemplate ? other : `{${variable}}`;
-    // This also puts the first value back.
-    const varied = await search.attempt();
-    return varied.works ? { ...varied, variants: found.variants ?? [] } : found;
+    if (!isTemplate) knowledge.pools.set(variable, [field.value, other]);
+    request.step = stepWith(isTemplate ? other : `{${variable}}`);
+    return;
   }
-  return found;
 }

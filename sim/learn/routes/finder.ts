@@ -13,7 +13,7 @@ import { next } from './frameworks/next.ts';
 import { trpc } from './frameworks/trpc.ts';
 import { graphql } from './graphql.ts';
 import { objectsOf } from './heap.ts';
-import { mergeRoutes } from './merge.ts';
+import { mergeRoutes, withDuplicatesMarked } from './merge.ts';
 import { openApi } from './openapi.ts';
 import type { AskService, RunningService, Untyped } from './reader.ts';
 import type { ServiceRoute } from './route.ts';
@@ -69,7 +69,7 @@ export class RouteFinder implements ProgramInspector {
     };
     for (const { name, read } of readers) {
       try {
-        const found = structuredClone(await read(service));
+        const found = structuredClone(withDuplicatesMarked(await read(service)));
         if (mergeRoutes(found).length > 0) sources.push(name);
         routes.push(...found);
       } catch {

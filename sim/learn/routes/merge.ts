@@ -1,4 +1,5 @@
 import { parametersIn, shapeOf } from './paths.ts';
+import type { FoundRoute } from './reader.ts';
 import { type ServiceRoute, titleOf } from './route.ts';
 
 const methods = ['GET', 'POST', 'PUT', 'PATCH', 'DELETE'];
@@ -25,6 +26,21 @@ export function mergeRoutes(routes: readonly ServiceRoute[]): ServiceRoute[] {
     }
   }
   return [...merged.values()];
+}
+
+/** Sets `sameAs`. One function may serve `/like` and `/unlike`, so the paths must also end alike. */
+export function withDuplicatesMarked(found: readonly FoundRoute[]): ServiceRoute[] {
+  // A router may list the middleware of a route before its handler.
+  const routes = [...new Map(found.map((route) => [titleOf(route), route])).values()];
+  const kindOf = ({ method, path }: ServiceRoute) =>
+    [method, parametersIn(path).length, /[^/{}]*(\/\{\})*$/.exec(shapeOf(path))![0]].join();
+  return found.map(({ handler: _, ...route }) => {
+    const { handler } = routes.find((other) => titleOf(other) === titleOf(route))!;
+    const first = routes.find((other) => other.handler === handler && kindOf(other) === kindOf(route))!;
+    return handler === undefined || shapeOf(first.path) === shapeOf(route.path)
+      ? route
+      : { ...route, sameAs: titleOf(first) };
+  });
 }
 
 function combined(first: ServiceRoute, second: ServiceRoute): ServiceRoute {

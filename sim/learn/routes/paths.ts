@@ -1,5 +1,5 @@
 /** Translates the path patterns of routers. */
-import type { ServiceRoute } from './route.ts';
+import type { FoundRoute } from './reader.ts';
 
 /** `/shows/:id(\d+)?` becomes `/shows/{id}`. Optional parts are kept, and a wildcard ends the path with `/*`. */
 export const pathOf = (pattern: string): string =>
@@ -12,10 +12,18 @@ export const pathOf = (pattern: string): string =>
     .replace(/[:\\]:/g, ':')
     .replace(/\/+/g, '/');
 
-export const routesAt = (methods: string | readonly string[], pattern: string): ServiceRoute[] => {
+export const routesAt = (
+  methods: string | readonly string[],
+  pattern: string,
+  handler?: unknown,
+): FoundRoute[] => {
   const all = [methods].flat().map((method) => method.toUpperCase());
   // Several routers register a catch-all handler once for each HTTP method. Only such a handler would include TRACE.
-  return (all.includes('TRACE') ? ['ALL'] : all).map((method) => ({ method, path: pathOf(pattern) }));
+  return (all.includes('TRACE') ? ['ALL'] : all).map((method) => ({
+    method,
+    path: pathOf(pattern),
+    handler,
+  }));
 };
 
 export const parametersIn = (path: string): string[] => path.match(/(?<=\{)[^}]+/g) ?? [];

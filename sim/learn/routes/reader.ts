@@ -18,10 +18,13 @@ export interface RunningService {
   refresh(): void;
 }
 
+/** `handler` is any object that the mounts of one router have in common, and that no other route has. */
+export type FoundRoute = ServiceRoute & { readonly handler?: unknown };
+
 export interface RouteReader {
   readonly name: string;
   /** A method may be `ALL`. A path that ends with `/*` is a mount point, below which later readers look. */
-  read(service: RunningService): ServiceRoute[] | Promise<ServiceRoute[]>;
+  read(service: RunningService): FoundRoute[] | Promise<FoundRoute[]>;
 }
 
 /** Like `flatMap`, but leaves out the items that only looked like what `read` expects. */

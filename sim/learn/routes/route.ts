@@ -7,6 +7,10 @@ export interface ServiceRoute {
   readonly path: string;
   /** Tells apart the operations that share a path, as those of GraphQL do. */
   readonly operation?: string;
+  /** The title of an earlier route that has the same handler, because their router is mounted twice. */
+  readonly sameAs?: string;
+  /** Set if it is only known from a request in the scenario. */
+  readonly isAssumed?: true;
   /** Without a schema, the fields are found by trying. The same holds for a schema that is incomplete or wrong. */
   readonly body?: Schema;
   /** `parameters`, `query` and `headers` are object schemas, with a property for each path parameter, query parameter or header. */

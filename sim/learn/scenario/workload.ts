@@ -20,11 +20,21 @@ const nameOf = ({ variable, origin, resource, field }: ValueSource): string =>
     ? variable
     : `${origin === 'self' ? 'my' : origin === 'guest' ? 'guest' : resource.replace(/^(?![a-z])/, 'item')}_${field}`;
 
+/** The method and the path of a step. */
+const lineOf = ({ request }: FullStep): string =>
+  /^\S+ [^\s?]*/.exec(request.replace(/(?<=^\S+ )https?:\/\/[^/\s]*/, ''))?.[0] ?? '';
+
+/** The route of a step, as far as the step tells. None if it goes to one of these other machines. */
+export function routeOf(step: FullStep, others: readonly string[]): ServiceRoute[] {
+  const [method, path = ''] = lineOf(step).split(' ');
+  return path.startsWith('/') && !others.some((name) => step.request.includes(`//${name}/`))
+    ? [{ method: method!, path, isAssumed: true }]
+    : [];
+}
+
 /** Whether a step that the user has written goes to a route. */
 export function isRequestTo({ method, path, operation = '' }: ServiceRoute, step: FullStep): boolean {
-  const [parts, others] = [`${method} ${path}`, /^\S+ [^\s?]*/.exec(step.request)?.[0] ?? ''].map((line) =>
-    shapeOf(line).split('/'),
-  );
+  const [parts, others] = [`${method} ${path}`, lineOf(step)].map((line) => shapeOf(line).split('/'));
   const fits = (part: string, at: number) =>
     part === others![at] || (part === '{}' && /\d/.test(others![at]!));
   return (
@@ -70,15 +80,14 @@ export function neededRequests({ requests, sources }: ServiceKnowledge, wanted: 
 }
 
 /** `post-show-seats` for `POST /api/shows/{id}/seats`. */
-function requestName({ route }: LearntRequest): string {
+function requestName({ route, feature }: LearntRequest): string {
   const { method, path, operation, encoding } = route;
   const parts = path.split('/').filter((part) => !/^(api|v\d+|)$/.test(part));
   const words = parts.map((part, at) =>
     parts[at + 1]?.startsWith('{') ? routeSubject({ method, path: part }) : part.replace(/\{.*\}/, ''),
   );
-  return wordsOf(
-    operation ?? (encoding?.kind === 'trpc' ? parts.at(-1)! : [method, ...words].join(' ')),
-  ).replaceAll(' ', '-');
+  const stem = operation ?? (encoding?.kind === 'trpc' ? parts.at(-1)! : [method, ...words].join(' '));
+  return wordsOf(feature === undefined ? stem : `${stem} with ${feature}`).replaceAll(' ', '-');
 }
 
 /** @param written the flows that the user has added or changed, by their names. They take the place of those for the same routes */
@@ -122,7 +131,14 @@ export function workloadOf(
     .flatMap(withFollowers)) {
     const { capture, ...plain } = stepOf(request);
     const covers = (step: FullStep) =>
-      isRequestTo(request.route, step) && Object.keys(capture ?? {}).every((name) => step.capture?.[name]);
+      isRequestTo(request.route, step) &&
+      (request.feature?.split(' ') ?? []).every((word) => JSON.stringify(step).includes(word)) &&
+      (request.feature !== undefined ||
+        !request.plainStep ||
+        request.fields.every(
+          ({ path }) => path[0] === 'parameters' || JSON.stringify(step).includes(path.at(-1)!),
+        )) &&
+      Object.keys(capture ?? {}).every((name) => step.capture?.[name]);
     if (writtenSteps.some(covers)) continue;
     const chain = chainOf(request);
     const add = (stem: string, steps: readonly FullStep[]) => {
@@ -157,7 +173,9 @@ export function workloadOf(
   const hasGuest = JSON.stringify([flows, written]).includes('guest');
   return {
     headers,
-    variables: Object.fromEntries([...knowledge.pools].filter(([name]) => variablesIn(flows).includes(name))),
+    variables: Object.fromEntries(
+      [...knowledge.pools].filter(([name]) => variablesIn([flows, written]).includes(name)),
+    ),
     setup: setup.filter(({ isAuxiliary }) => hasGuest || !isAuxiliary).map(stepOf),
     login: login.map(stepOf),
     requests: flows,

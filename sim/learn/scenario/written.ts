@@ -7,7 +7,7 @@ import {
   type WrittenStep,
 } from '../../http/requests/notation.ts';
 import { type DataMap, isMap } from '../../scenario/notation/source.ts';
-import type { LearntRequest, SignIn } from '../knowledge.ts';
+import { type LearntRequest, type SignIn, unobserved } from '../knowledge.ts';
 
 const withoutNulls = (map: unknown): DataMap =>
   Object.fromEntries(Object.entries(isMap(map) ? map : {}).filter(([, value]) => value !== null));
@@ -42,7 +42,7 @@ export function writtenSignIn(written: RequestSettings, earlier: RequestSettings
   const requestsOf = (stage: string, steps: readonly WrittenStep[]): LearntRequest[] =>
     steps.map(fullStep).map((step, at) => {
       const [method = '', path = ''] = step.request.split(/[ ?]/);
-      return { id: `${method} ${path} #${stage}${at}`, route: { method, path }, step, read: [], changed: [] };
+      return { id: `${method} ${path} #${stage}${at}`, route: { method, path }, step, ...unobserved() };
     });
   const headers = Object.entries({ ...(isWritten && earlier.headers), ...written.headers });
   return {

@@ -3,7 +3,7 @@ import { partsOfCookie } from '../../http/client/cookies.ts';
 import type { Received } from '../../http/messages.ts';
 import type { FullStep } from '../../http/requests/notation.ts';
 import { find } from '../../http/responses/captures.ts';
-import type { HeaderTemplates, LearntRequest } from '../knowledge.ts';
+import { type HeaderTemplates, type LearntRequest, unobserved } from '../knowledge.ts';
 import { isLogout, isRemoval, isWrite, routeWords } from '../requests/names.ts';
 import { hasWorked, isUnauthorized, type Reaction } from '../requests/reaction.ts';
 import { RequestSearch } from '../requests/search.ts';
@@ -47,7 +47,7 @@ export class SessionGate {
     return this.#guards.length > 0;
   }
 
-  /** Sends a sample of the requests as a stranger. Returns whether one of them has changed something. */
+  /** Sends a sample of the requests as a stranger. Returns whether one of them may have changed something that cannot be undone. */
   async survey(): Promise<boolean> {
     let hasWritten = false;
     const session = this.#session;
@@ -56,7 +56,7 @@ export class SessionGate {
       Number(route.path.includes('{') || /sessions$/.test(route.path)) -
       2 * Number(/\b(me|profile|user|account|csrf|login|current)$/.test(routeWords(route)));
     const routes = session.knowledge.routes
-      .filter((route) => !isRemoval(route) && !isLogout(route))
+      .filter((route) => !isRemoval(route) && !isLogout(route) && !route.sameAs)
       .sort((left, right) => rank(left) - rank(right));
     const writes = routes.filter((route) => isWrite(route) && !aboutSessions.test(routeWords(route)));
     for (const route of [
@@ -76,7 +76,8 @@ export class SessionGate {
         isWrite(route) && !/\busers?$/.test(routeWords(route)) ? surveyed.attempts : 1,
       );
       if (await this.adaptHeaders(step, seen)) seen = await session.send(step);
-      hasWritten ||= isWrite(route) && hasWorked(seen);
+      hasWritten ||= isWrite(route) && hasWorked(seen) && seen.changed.length === 0;
+      if (isWrite(route)) session.undo();
       this.#noteCsrfRequest(route, step, seen);
       if (isUnauthorized(seen) && !aboutSessions.test(routeWords(route)))
         this.#guards.push({ route, step, seen });
@@ -114,8 +115,7 @@ export class SessionGate {
         id: `${titleOf(route)} #csrf`,
         route,
         step: { ...step, capture },
-        read: [],
-        changed: [],
+        ...unobserved(),
       });
   }
 

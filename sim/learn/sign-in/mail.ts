@@ -1,6 +1,6 @@
 /** Reads the codes that a service sends by mail. */
 import type { Received } from '../../http/messages.ts';
-import type { LearntRequest } from '../knowledge.ts';
+import { type LearntRequest, unobserved } from '../knowledge.ts';
 import type { TrialSession } from '../requests/session.ts';
 import type { ServiceRoute } from '../routes/route.ts';
 
@@ -35,8 +35,7 @@ export async function fetchMail(
       id: `${cause} #mail`,
       route: { method: 'GET', path: '/mail' },
       step,
-      read: [],
-      changed: [],
+      ...unobserved(),
     };
     return {
       request,

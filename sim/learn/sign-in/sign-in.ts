@@ -47,7 +47,7 @@ interface Entry {
 
 export const learntFrom = (
   route: ServiceRoute,
-  { step, seen }: Pick<RequestAttempt, 'step' | 'seen'>,
+  { step, seen, fields = [], missed = [] }: Pick<RequestAttempt, 'step' | 'seen'> & Partial<RequestAttempt>,
   role?: string,
 ): LearntRequest => ({
   id: role === undefined ? titleOf(route) : `${titleOf(route)} #${role}`,
@@ -55,6 +55,8 @@ export const learntFrom = (
   step,
   read: seen.read,
   changed: seen.changed,
+  fields,
+  missed: [...missed],
 });
 
 const identityIn = ({ json, form }: FullStep): Identity =>
@@ -151,7 +153,7 @@ export class SignInSearch {
 
   #routesFor(purpose: keyof typeof entrances): ServiceRoute[] {
     const routes = this.#session.knowledge.routes
-      .filter((route) => !this.#session.knowledge.obstacles.has(titleOf(route)))
+      .filter((route) => !this.#session.knowledge.obstacles.has(titleOf(route)) && !route.sameAs)
       .filter(
         (route) =>
           purpose === 'confirm' || (route.method === 'POST' && isWrite(route) && !route.path.includes('{')),

@@ -47,7 +47,7 @@ function routesOf({ route }: Untyped, base: string): ServiceRoute[] {
   return [route.path]
     .flat(Infinity)
     .flatMap((path) => (typeof path === 'string' ? path : decompiled(path, [])))
-    .flatMap((path) => routesAt(methods, path === '/' ? base : base + path));
+    .flatMap((path) => routesAt(methods, path === '/' ? base : base + path, route));
 }
 
 /** Express keeps a mount path only as a regular expression, which version 5 hides in a function. */

@@ -11,7 +11,11 @@ export const hono: RouteReader = {
         .flat()
         // A handler for all methods that takes `next` is middleware.
         .flatMap(({ method, path, handler }) =>
-          routesAt(method, method === 'ALL' && unwrapped(handler).length > 1 ? `${path}/*` : path),
+          routesAt(
+            method,
+            method === 'ALL' && unwrapped(handler).length > 1 ? `${path}/*` : path,
+            unwrapped(handler),
+          ),
         )
     );
   },

@@ -32,6 +32,6 @@ function walk(middleware: Untyped, base: string, above: readonly unknown[]): Ser
 }
 
 const routesOf = ({ stack }: Untyped, base: string): ServiceRoute[] =>
-  stack.flatMap(({ methods, path }: Untyped) =>
-    typeof path === 'string' ? routesAt(methods, base + path) : [],
+  stack.flatMap(({ methods, path, stack: handlers }: Untyped) =>
+    typeof path === 'string' ? routesAt(methods, base + path, handlers.at(-1)) : [],
   );

@@ -1,0 +1,218 @@
+/**
+ * Finds out what else a route can do, once a request to it works. Coupons, aliases and idempotency keys are optional, and they are where
+ * races tend to be. So each field that the handler has missed is tried, and each other value of a field that it got. As in coverage-guided
+ * fuzzing, what reaches other statements is kept as a request of its own. A field that makes no such difference joins the first request.
+ */
+import { isDeepStrictEqual } from 'node:util';
+import type { FullStep } from '../http/requests/notation.ts';
+import { asText } from '../http/template.ts';
+import type { LearntRequest, SentField } from './knowledge.ts';
+import { withFields } from './requests/fields.ts';
+import { isWrite, wordsOf } from './requests/names.ts';
+import { effectsOf, hasWorked, type Reaction } from './requests/reaction.ts';
+import type { RequestPlace } from './requests/reads.ts';
+import { type RequestAttempt, RequestSearch } from './requests/search.ts';
+import type { TrialSession } from './requests/session.ts';
+import { replaced } from './requests/values.ts';
+
+/** For each route. */
+const limits = { fields: 40, values: 12 };
+const attemptsMax = { body: 8, other: 3 };
+
+/** A request to the route, and what the service has done with it from the saved state. */
+interface Behaviour {
+  readonly request: LearntRequest;
+  seen: Reaction;
+}
+
+export class BehaviourSearch {
+  readonly #session: TrialSession;
+  readonly #request: LearntRequest;
+  /** Whether the clients can go on after a request that has just been sent. */
+  readonly #isHarmless: (seen: Reaction) => Promise<boolean>;
+  /** The first is that of the request itself. Each of them is searched further, since a field may only be read along with another. */
+  readonly #found: Behaviour[] = [];
+  readonly #tried = new Set<string>();
+
+  constructor(
+    session: TrialSession,
+    request: LearntRequest,
+    isHarmless: (seen: Reaction) => Promise<boolean>,
+  ) {
+    this.#session = session;
+    this.#request = request;
+    this.#isHarmless = isHarmless;
+  }
+
+  /** Adds fields to the request, and further requests to the knowledge. The service is left in its saved state. */
+  async run(): Promise<void> {
+    const [session, request] = [this.#session, this.#request];
+    session.startAfresh();
+    session.save();
+    // The first time, a request may also fill caches.
+    if (!hasWorked(await session.attempt(request))) return session.undo();
+    this.#found.push({ request, seen: await session.attempt(request) });
+    for (const behaviour of this.#found) {
+      await this.#tryFields(behaviour);
+      if (isWrite(request.route)) await this.#tryValues(behaviour);
+    }
+    const twin = session.knowledge.requests.get(`${request.id} #2`);
+    if (twin !== undefined) twin.step = replaced(request.step, 'key', '{key}x');
+    session.undo();
+  }
+
+  async #tryFields(behaviour: Behaviour): Promise<void> {
+    const [session, { request }] = [this.#session, behaviour];
+    const { ambient } = session.knowledge;
+    const quiet: RequestAttempt[] = [];
+    for (const path of request.missed) {
+      const name = path.join('.');
+      if (ambient.has(name) || this.#tried.has(name) || this.#tried.size >= limits.fields) continue;
+      this.#tried.add(name);
+      const found = await this.#tryField(behaviour, path);
+      const isOther =
+        found !== undefined && !isDeepStrictEqual(found.seen.statements, behaviour.seen.statements);
+      if (!isOther && this.#isReadEverywhere(name)) ambient.add(name);
+      else if (found === undefined) continue;
+      else if (!isWrite(request.route)) {
+        // Other parameters of a read only select among the same data.
+        if (found.seen.read.some((table) => !behaviour.seen.read.includes(table)))
+          this.#add(request, found, path.at(-1)!);
+      } else if (effectsOf(behaviour.seen).length === 0 && effectsOf(found.seen).length > 0) {
+        // An update without fields has tested nothing.
+        this.#extend(request, found);
+        behaviour.seen = found.seen;
+      } else if (effectsOf(found.seen).length === 0 && effectsOf(behaviour.seen).length > 0) continue;
+      // Whatever needs this request must not come to need more, or even itself.
+      else if (
+        isOther ||
+        (session.sourcesIn(found.fields).length > 0 && this.#dependentsOf(request).length > 0)
+      )
+        this.#add(request, found, path.at(-1)!);
+      else quiet.push(found);
+    }
+    if (quiet.length > 0) await this.#merge(request, quiet);
+  }
+
+  /** The attempt with which a field gets furthest, if one works. A made-up value shows in which table to look for a real one. */
+  async #tryField({ request, seen }: Behaviour, path: RequestPlace): Promise<RequestAttempt | undefined> {
+    const search = new RequestSearch(request.route, this.#session, { base: request });
+    const field = search.fields.add(path, true);
+    if (field === undefined) return undefined;
+    const isUsable = async (attempt: RequestAttempt) => attempt.works && this.#isHarmless(attempt.seen);
+    const first = await search.repair(attemptsMax[path[0] === 'body' ? 'body' : 'other']);
+    let best = (await isUsable(first)) && !search.fields.isDangling(field) ? first : undefined;
+    const countIn = ({ read }: Reaction, table: string) => read.filter((other) => other === table).length;
+    const tables = first.seen.read.filter((table) => countIn(first.seen, table) > countIn(seen, table));
+    for (const value of search.fields.existingValues(field, tables)) {
+      search.fields.set(field, value);
+      const next = await search.attempt();
+      if (next.seen.statements.length > (best?.seen.statements.length ?? -1) && (await isUsable(next)))
+        best = next;
+    }
+    return best;
+  }
+
+  async #tryValues({ request }: Behaviour): Promise<void> {
+    const session = this.#session;
+    const choices = request.fields.flatMap((field) =>
+      field.choices.map((value) => ({ ...field, value, choices: [] })),
+    );
+    for (const field of choices.slice(0, limits.values)) {
+      const name = JSON.stringify([field.path, field.value]);
+      if (this.#tried.has(name)) continue;
+      this.#tried.add(name);
+      const search = new RequestSearch(request.route, session, {
+        base: { ...request, step: withFields(session, request, [field]) },
+      });
+      const found = { ...(await search.attempt()), fields: [field] };
+      const isNew = !this.#found.some(({ seen }) =>
+        isDeepStrictEqual(seen.statements, found.seen.statements),
+      );
+      if (found.works && isNew && effectsOf(found.seen).length > 0 && (await this.#isHarmless(found.seen)))
+        this.#add(request, found, `${field.path.at(-1)} ${asText(field.value).split('@')[0]}`);
+    }
+  }
+
+  /** Adds fields to a request, except those after which it or another request fails. They get a request of their own. */
+  async #merge(request: LearntRequest, attempts: readonly RequestAttempt[]): Promise<void> {
+    const session = this.#session;
+    const stepWith = (some: readonly RequestAttempt[]) =>
+      withFields(
+        session,
+        request,
+        some.flatMap(({ fields }) => fields),
+      );
+    const dependents = this.#dependentsOf(request);
+    const broken = await this.#brokenBy(request, stepWith(attempts), [request, ...dependents]);
+    const [kept, others]: [RequestAttempt[], RequestAttempt[]] = [[], []];
+    for (const attempt of attempts) {
+      const isFine =
+        broken.length === 0 ||
+        (await this.#brokenBy(request, stepWith([...kept, attempt]), broken)).length === 0;
+      (isFine ? kept : others).push(attempt);
+    }
+    const rest = { ...others[0]!, step: stepWith(others), fields: others.flatMap(({ fields }) => fields) };
+    if (others.length > 0 && hasWorked(await session.attempt({ ...request, step: rest.step })))
+      this.#add(request, rest, rest.fields[0]!.path.at(-1)!);
+    for (const attempt of kept) this.#extend(request, { ...attempt, step: stepWith([attempt]) });
+  }
+
+  /** Which of these requests fail while another step takes the place of the first. What others need must also work twice. */
+  async #brokenBy(
+    request: LearntRequest,
+    step: FullStep,
+    some: readonly LearntRequest[],
+  ): Promise<LearntRequest[]> {
+    const [session, usual] = [this.#session, request.step];
+    const broken: LearntRequest[] = [];
+    request.step = step;
+    try {
+      for (const other of some) {
+        session.undo();
+        if (other === request && this.#dependentsOf(request).length > 0 && usual !== step)
+          await session.perform(request);
+        session.startAfresh();
+        if (!hasWorked(await session.perform(other))) broken.push(other);
+      }
+      return broken;
+    } finally {
+      request.step = usual;
+    }
+  }
+
+  #dependentsOf({ id }: LearntRequest): LearntRequest[] {
+    return [...this.#session.knowledge.requests.values()].filter(
+      (other) =>
+        !other.logsOut &&
+        (other.after === id || this.#session.sourcesIn(other.step).some(({ request }) => request === id)),
+    );
+  }
+
+  /** Whether middleware must be reading a field: most requests have missed it, and a read is among them. */
+  #isReadEverywhere(name: string): boolean {
+    const all = [...this.#session.knowledge.requests.values()].filter(({ id }) => !id.includes(' #'));
+    const some = all.filter(({ missed }) => missed.some((path) => path.join('.') === name));
+    return some.length > Math.max(2, all.length / 2) && some.some(({ route }) => !isWrite(route));
+  }
+
+  #extend(request: LearntRequest, { step, fields, missed, seen: { read, changed } }: RequestAttempt): void {
+    request.plainStep ??= request.step;
+    Object.assign(request, { step, read, changed, fields: joined(request.fields, fields) });
+    // The loop over the missed fields goes on with these.
+    request.missed.push(...missed.filter((path) => !this.#tried.has(path.join('.'))));
+  }
+
+  #add(from: LearntRequest, found: RequestAttempt, feature: string): void {
+    const { requests } = this.#session.knowledge;
+    const id = `${this.#request.id} #with ${wordsOf(feature)}`;
+    const request = { ...from, id, feature, isAuxiliary: false, missed: [] };
+    this.#extend(request, found);
+    requests.set(id, { ...request, plainStep: undefined });
+    this.#found.push({ request: requests.get(id)!, seen: found.seen });
+  }
+}
+
+const joined = (fields: readonly SentField[], later: readonly SentField[]): SentField[] => [
+  ...new Map([...fields, ...later].map((field) => [field.path.join('.'), field])).values(),
+];
