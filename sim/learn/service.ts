@@ -240,14 +240,14 @@ async function tryDrafts(
 /** Finds migrations with which the service starts, and loads that draft with every database that the command may need. Learns no requests. */
 async function loadDraft(draft: ServiceDraft, listener: LearningListener): Promise<Loaded> {
   const { project } = draft;
-  const tried =
-    project?.databases.some(({ init }) => init.length > 0) &&
-    (await tryDrafts(draft, listener, { recorded: undefined, deadlineMs: 0 }));
+  const tried = project?.databases.some(({ init }) => init.length > 0)
+    ? await tryDrafts(draft, listener, { recorded: undefined, deadlineMs: 0 })
+    : undefined;
   if (project !== undefined) {
     // If no migration works, the command may know better.
-    const { databases } = (tried && tried.trial && tried.project) || {
-      databases: project.databases.map((database) => ({ ...database, init: [] })),
-    };
+    const databases = tried?.trial
+      ? tried.project!.databases
+      : project.databases.map((database) => ({ ...database, init: [] }));
     const further = Object.values(usualDatabases).filter(
       (usual) =>
         !obstacleTo(usual) &&
@@ -294,7 +294,8 @@ async function tryDraft(
     ...{ ...shared, set, file: files.file, target: written.target },
     signIn: writtenSignIn(written, earlier),
     written: Object.values(flowsIn(written)).flat(),
-    earlier: { steps: Object.values(flowsIn(earlier)).flat(), pools: earlier.variables ?? {} },
+    earlier: Object.values(flowsIn(earlier)).flat(),
+    pools: earlier.variables ?? {},
     passwords: passwordsInProject(),
   };
   let knowledge = noKnowledge();

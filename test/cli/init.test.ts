@@ -3,8 +3,6 @@ import { readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { Code } from '../../sim/project/reading/code.ts';
-import { findDatabases } from '../../sim/project/reading/databases.ts';
 import { environmentOf } from '../../sim/project/reading/environment.ts';
 import { hasPackages, inPackages } from '../packages/installed.ts';
 import { isRelease } from '../release.ts';
@@ -49,14 +47,22 @@ test('variables are also found in schemas, and a program that would want TLS run
   expect(unset).toEqual([]);
 });
 
-test('the user and the database are found in the configuration of Sequelize', () => {
-  const { path } = project('sequelize', {
-    'models.js': `require('pg'); require(__dirname + '/config/config.json')[env];`,
-    'config/config.json': '{ "development": { "username": "me", "database": "todos" } }',
-  });
-  expect(findDatabases(new Code(path('models.js')), [], {})).toMatchObject([
-    { user: 'me', database: 'todos' },
-  ]);
+test.each([
+  ['DB_URL', 'localhost:5432', 'db:5432'],
+  ['DB_URL', 'localhost', 'db'],
+  ['DB_URL', 'your-url-here', 'postgres://me@db:5432/shop'],
+  ['DB_HOST', 'postgres:5433', 'db:5432'],
+  ['STORE', 'postgres:5432/other', 'db:5432/shop'],
+  [
+    'STORE',
+    'postgresql://a:p/w@host/x?sslmode=require&schema=app',
+    'postgresql://me@db:5432/shop?schema=app',
+  ],
+  ['QUEUE', 'rediss://:secret@host:6380/2', 'redis://cache:6379/2'],
+])('%s=%s keeps its form', (name, example, value) => {
+  const db = { name: 'db', service: 'postgres', user: 'me', database: 'shop', init: [] } as const;
+  const cache = { name: 'cache', service: 'redis', init: [] } as const;
+  expect(environmentOf({ [name]: example }, '', [db, cache]).env[name]).toBe(value);
 });
 
 describe('skerry init', slow, () => {
@@ -164,14 +170,18 @@ describe('skerry init', slow, () => {
       );
     });
 
-  test('starts the only dependency of a project without a start script', async () => {
-    const { skerry } = project('product', {
-      'package.json': '{ "dependencies": { "cms": "*" } }',
-      'node_modules/cms/package.json': '{ "bin": "cli.js" }',
-      'node_modules/cms/cli.js': `require('http').createServer((_, res) => res.end()).listen(80);`,
-      'node_modules/.bin/cms': 'exec node "$basedir/../cms/cli.js" "$@"',
+  test("names the variable with an unknown host first, and leaves the owner's machines alone", async () => {
+    const text = `schema: 1\nname: mine\nextends: ./skerry.learnt.yaml\nmachines: { api: { run: ./main.js, env: { STORE: 'postgres:5432' } } }\n`;
+    const { skerry, scenario } = project('unknown-host', {
+      'skerry.yaml': text,
+      'openapi.yaml': `{ openapi: 3.0.0, info: { title: t, version: '1' }, paths: { /items: { post: {} } } }`,
+      'main.js': `require('http').createServer((_, response) =>
+        require('net').connect(...process.env.STORE.split(':').reverse()).on('error', () => response.writeHead(500).end())).listen(80);`,
     });
-    expect((await skerry('init')).out).toContain('npx cms listens on port 80');
+    const { code, out } = await skerry('init');
+    expect(out).toMatch(/^✗ no route works, because the host postgres is unknown\n/);
+    expect(out).toContain('STORE: db:5432\n      db:\n        service: postgres');
+    expect([code, scenario()]).toEqual([2, text]);
   });
 
   test('writes no protocol in a project that depends on packages', async () => {

@@ -1,9 +1,11 @@
 /** `skerry init --record`. */
 import { spawn, spawnSync } from 'node:child_process';
 import { existsSync, readFileSync, symlinkSync } from 'node:fs';
-import { join } from 'node:path';
-import { describe, expect, onTestFinished, test } from 'vitest';
+import { join, resolve } from 'node:path';
+import { beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { exchangesOf } from '../../sim/learn/recording/har.ts';
+import { preloadText, type WatchedProcess } from '../../sim/learn/recording/preload.ts';
+import { projectOf } from '../../sim/learn/recording/programs.ts';
 import { withRecording } from '../../sim/learn/recording/routes.ts';
 import { type ServiceRoute, titleOf } from '../../sim/learn/routes/route.ts';
 import { workplace } from '../cli/skerry.ts';
@@ -114,6 +116,103 @@ test('a command that cannot be isolated is not run', async () => {
   expect(error).toContain('echo > ran');
 });
 
+test('a handler that tests call without a socket is recorded once, and not what it sends itself', () => {
+  const [log, processLog] = [join(folder, 'log'), join(folder, 'processes')];
+  const preload = join(folder, write('preload.cjs', preloadText(log, processLog, false)));
+  const program = `const handle = async (request) => {
+      new Response(null, { headers: { vary: 'origin' } });
+      const body = await request.json();
+      new Request('https://payments.example/charges');
+      return new Response(Response.json(body).body);
+    };
+    for (const code of 'ab') handle(new Request('http://localhost/' + code, { method: 'POST', body: JSON.stringify({ code }) }));`;
+  spawnSync(process.execPath, ['--require', preload, '-e', program]);
+  expect(
+    exchangesOf(
+      read('log')
+        .trim()
+        .split('\n')
+        .map((line) => JSON.parse(line)),
+    ),
+  ).toMatchObject([
+    { url: 'http://localhost/a', response: { body: { code: 'a' } } },
+    { url: 'http://localhost/b', response: { body: { code: 'b' } } },
+  ]);
+});
+
+describe('the programs of a watched command', () => {
+  const home = process.cwd();
+  beforeAll(() => {
+    for (const file of ['package.json', 'dev.js', 'api.js', 'jobs.js', 'migrate.js'])
+      write(`watched/${file}`, '{}');
+    process.chdir(join(folder, 'watched'));
+    return () => process.chdir(home);
+  });
+  const program = { run: './api.js', entry: undefined, args: [], env: {} };
+  const guess = { program, databases: [], unset: [], variables: ['REGION'] };
+  const [connected, listened] = [[{ host: 'pg.internal', port: 5544 }], { address: '::', atMs: 9 }];
+  const watched = (pid: number, line: string, facts: Partial<WatchedProcess> = {}): WatchedProcess => {
+    const [file, ...args] = line.split(' ');
+    const plain = { ancestors: [], execArgv: [], env: {}, connected: [], startMs: pid };
+    return { pid, argv: [resolve(file!), ...args], folder: process.cwd(), ...plain, ...facts };
+  };
+  const inherited = { REGION: 'north', SSH_AGENT: 'north' };
+  const projectFor = (...processes: WatchedProcess[]) =>
+    projectOf(
+      { processes, inherited, ports: new Map([[5544, 'postgres']]), schema: 'sql' },
+      guess,
+      './s.sql',
+      (text) => text === 'north',
+    );
+
+  test('are the server and its workers, after the migrations, without launchers, children and tools', () => {
+    const found = projectFor(
+      watched(1, 'dev.js'),
+      watched(2, 'migrate.js', { connected, ended: { status: 0, atMs: 5 } }),
+      watched(3, 'node_modules/vite/bin.js', { listened }),
+      watched(4, 'jobs.js', { ancestors: [1] }),
+      watched(5, 'api.js --fast', { ancestors: [1], connected, listened }),
+      watched(6, 'thumbnails.js', { ancestors: [1, 5] }),
+    )!;
+    expect(found.program).toMatchObject({ run: './api.js', args: ['--fast'] });
+    expect(Object.entries(found.workers!)).toMatchObject([['jobs', { run: './jobs.js' }]]);
+    expect(found.databases).toMatchObject([{ init: ['node ./migrate.js'], alternatives: [['./s.sql']] }]);
+  });
+
+  test('get new addresses by their values, and no private value', () => {
+    const addresses = {
+      A: 'postgres://ann:hunter@pg.internal:5544/x',
+      B: 'pg.internal:5544',
+      C: '5544',
+      D: 'pg.internal',
+    };
+    const env = {
+      ...inherited,
+      ...addresses,
+      npm_x: '1',
+      MAILER: 'hunter',
+      ADMIN_PASS: 'north',
+      WORKERS: '4',
+    };
+    const found = projectFor(watched(1, 'api.js --key=hunter', { connected, listened, env }))!;
+    expect(found.program.env).toEqual({
+      ...{ A: 'postgres://postgres@db:5432/postgres', B: 'db:5432', C: '5432', D: 'db' },
+      ...{ REGION: 'north', WORKERS: '4', MAILER: 'made-up', ADMIN_PASS: 'made-up' },
+    });
+    expect(JSON.stringify(found)).not.toContain('hunter');
+  });
+
+  test('are not those of a test run', () => {
+    const ended = { status: 0, atMs: 10 };
+    expect(
+      projectFor(
+        watched(1, 'api.js', { listened, ended }),
+        watched(2, 'node_modules/vitest/fork.js', { listened }),
+      ),
+    ).toBeUndefined();
+  });
+});
+
 const canIsolate = spawnSync('unshare', ['-rn', 'ip', 'link']).status === 0;
 
 describe.skipIf(!canIsolate || !hasServers || !hasPackages)(
@@ -152,6 +251,25 @@ describe.skipIf(!canIsolate || !hasServers || !hasPackages)(
       expect([redis('get', 'precious'), ...files.map(read)]).toEqual(['data', 'data', 'data']);
       expect(ended.code, ended.error + ended.out).toBe(0);
       expect(read('tests/skerry.learnt.yaml')).toContain('POST /notes');
+    });
+
+    test('that needs a real shell is watched until it has settled, and gives the programs and the schema', async () => {
+      project(
+        'script',
+        `import pg from 'pg'; await new pg.Pool({ connectionString: process.env.STORE }).query('table notes');`,
+      );
+      symlinkSync(inPackages('node_modules'), join(folder, 'script/node_modules'));
+      write('script/local.conf', 'STORE=postgres://ann:hunter@localhost:5544/notes');
+      write('script/jobs.js', 'setInterval(() => {}, 1000);');
+      write(
+        'script/dev.sh',
+        `set -a; . ./local.conf; psql "$STORE" -c 'create table notes ()'; node jobs.js & node server.js`,
+      );
+      const { out, error } = await start(['init', 'sh dev.sh'], {}, 'script').ended;
+      expect(out, error).toContain(
+        'prepared by ./skerry.schema.sql\n✓ app: ./server.js listens on port 3000\n✓ jobs: ./jobs.js',
+      );
+      expect(read('script/skerry.yaml')).toContain('STORE: postgres://ann@db:5432/notes');
     });
 
     test('serves a browser until Ctrl-C', async () => {

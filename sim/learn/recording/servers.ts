@@ -137,7 +137,7 @@ export class ThrowawayServers {
     const { user = '', database = user } = Object.fromEntries(pairs.map(([, key, value]) => [key, value]));
     const isKnown = user === this.login?.user && database === this.login?.database;
     this.login = { user, database };
-    if (isKnown) return done();
+    if (isKnown) return void done();
     const [role, copy, original] = [user, database, spec.database ?? 'postgres'].map(
       (name) => `"${name.replaceAll('"', '""')}"`,
     );
