@@ -11,7 +11,7 @@ import type { TriedDraft } from '../project/draft/tried.ts';
 import { type RouteFates, troubleOf } from '../project/draft/trouble.ts';
 import { preparations } from '../project/reading/databases.ts';
 import { usualDatabases } from '../project/reading/environment.ts';
-import { readProject, type ServiceProject } from '../project/reading/project.ts';
+import { programName, readProject, type ServiceProject } from '../project/reading/project.ts';
 import { migrationCommands, type NodeCommand } from '../project/reading/scripts.ts';
 import { type DataMap, isMap } from '../scenario/notation/source.ts';
 import type { Problem } from '../scenario/problem.ts';
@@ -291,7 +291,8 @@ async function tryDraft(
   const loading = await loadScenario(files.file, { set });
   if (!loading.ok) return { problems: loading.problems };
   const given = {
-    ...{ ...shared, set, file: files.file, target: written.target },
+    ...{ ...shared, set, file: files.file },
+    target: written.target ?? (draft.project && `http://${programName}`),
     signIn: writtenSignIn(written, earlier),
     written: Object.values(flowsIn(written)).flat(),
     earlier: Object.values(flowsIn(earlier)).flat(),

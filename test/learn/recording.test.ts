@@ -263,7 +263,7 @@ describe.skipIf(!canIsolate || !hasServers || !hasPackages)(
       write('script/jobs.js', 'setInterval(() => {}, 1000);');
       write(
         'script/dev.sh',
-        `set -a; . ./local.conf; psql "$STORE" -c 'create table notes ()'; node jobs.js & node server.js`,
+        `set -a; . ./local.conf; psql "$STORE" -c 'create table notes (id int)'; node jobs.js & node server.js`,
       );
       const { out, error } = await start(['init', 'sh dev.sh'], {}, 'script').ended;
       expect(out, error).toContain(

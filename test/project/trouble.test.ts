@@ -60,7 +60,7 @@ test('a draft is repaired until its routes work, and never so that it ceases to 
   onTestFinished(() => process.chdir(home));
   const program = { run: './api.js', entry: undefined, args: [], env: { DB_URL: 'localhost:5433' } };
   const draft: ServiceProject = { program, databases: [], unset: [], variables: [] };
-  const { project } = await tryWithRepairs(draft, Number.POSITIVE_INFINITY, async (tried) => {
+  const { project } = await tryWithRepairs<StartResult>(draft, Number.POSITIVE_INFINITY, async (tried) => {
     const { run, env } = tried.program;
     if (run.includes('run migrate')) return { project: tried, problems: [], trial: {} };
     const facts = env.DB_URL === 'db:5432' ? noTable('sqlite') : refusedAt('DB_URL', env.DB_URL!);

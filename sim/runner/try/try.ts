@@ -33,7 +33,9 @@ export async function tryRequests(file: string, requests: readonly string[]): Pr
     record: 'full',
     watchTrace: (event: TraceEvent) => void watched.push(event),
   } as const;
-  const ending = await runGuarded(faultFreeScenario(scenario), '1', catalogue, options).catch((error) => {
+  // Unless a failure is expected, a crash for want of a variable loses its error.
+  const single = { ...faultFreeScenario(scenario), expect: { verdict: 'failed' } } as const;
+  const ending = await runGuarded(single, '1', catalogue, options).catch((error) => {
     if (error instanceof LoopError) return error;
     throw error;
   });
