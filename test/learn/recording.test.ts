@@ -159,7 +159,7 @@ describe('the programs of a watched command', () => {
   const inherited = { REGION: 'north', SSH_AGENT: 'north' };
   const projectFor = (...processes: WatchedProcess[]) =>
     projectOf(
-      { processes, inherited, ports: new Map([[5544, 'postgres']]), schema: 'sql' },
+      { processes, inherited, ports: new Map([[5544, 'postgres']]), schema: 'sql', firstLoginMs: 3 },
       guess,
       './s.sql',
       (text) => text === 'north',
@@ -200,6 +200,8 @@ describe('the programs of a watched command', () => {
       ...{ REGION: 'north', WORKERS: '4', MAILER: 'made-up', ADMIN_PASS: 'made-up' },
     });
     expect(JSON.stringify(found)).not.toContain('hunter');
+    // This server was the first to use its database, so it needs no copy of the schema.
+    expect(found.databases[0]!.init).toEqual([]);
   });
 
   test('are not those of a test run', () => {

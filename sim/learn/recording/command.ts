@@ -142,7 +142,7 @@ async function runIsolated(
   }: Pick<WatchedStart, 'ports'> & { purpose: Purpose; wait(child: ChildProcess): Promise<number | null> },
   draft: Loaded,
   say: Say,
-): Promise<Pick<WatchedStart, 'login' | 'schema'> | string> {
+): Promise<Pick<WatchedStart, 'login' | 'firstLoginMs' | 'schema'> | string> {
   const { machines } = draft.scenario;
   // Test runners only set NODE_ENV if it has no value yet, so leave it to them.
   const {
@@ -163,6 +163,7 @@ async function runIsolated(
     const schemaNow = async () => (purpose === 'requests' ? undefined : servers.schema(plan.folder));
     const prepared =
       entriesOf(machines, 'service').some(([, { init }]) => init.length > 0) && (await schemaNow());
+    servers.firstLoginMs = undefined;
     const sandbox = fileURLToPath(new URL('./sandbox.js', import.meta.url));
     child = spawn('unshare', [...namespaces, process.execPath, sandbox], {
       detached: true,
@@ -202,7 +203,11 @@ async function runIsolated(
     if (!hasStarted && status !== null) return complaint.split('\n')[0]!;
     reportStatus(status, purpose, say);
     const schema = await schemaNow();
-    return { login: servers.login, schema: schema === prepared ? undefined : schema };
+    return {
+      login: servers.login,
+      firstLoginMs: servers.firstLoginMs,
+      schema: schema === prepared ? undefined : schema,
+    };
   } finally {
     servers.close();
     for (const listener of listeners) listener.close();

@@ -30,6 +30,8 @@ export interface WatchedStart {
   /** The last login to the throwaway Postgres, and its schema if the command has changed that. */
   readonly login?: Pick<Database, 'user' | 'database'> | undefined;
   readonly schema?: string | undefined;
+  /** When the command first logged in there. */
+  readonly firstLoginMs?: number | undefined;
 }
 
 /** What shells, package managers and watchers tell their children. */
@@ -157,7 +159,9 @@ export function projectOf(
     .filter((watched) => databasesOf(watched, start).includes('postgres'))
     .map(commandOf);
   const prepared = ({ init: guessed, alternatives = [], ...database }: Database): Database => {
-    const ways = start.schema ? [migrations, [schemaFile], guessed] : [guessed, migrations, ...alternatives];
+    // A server that has created its own tables does so in the simulation, too.
+    const wasPrepared = start.schema !== undefined && start.firstLoginMs! < server.startMs;
+    const ways = wasPrepared ? [migrations, [schemaFile], guessed] : [guessed, migrations, ...alternatives];
     const [init = [], ...rest] =
       database.service === 'postgres' ? ways.filter(({ length }) => length > 0) : [];
     return { ...database, init, alternatives: rest };

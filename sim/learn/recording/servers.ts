@@ -25,6 +25,7 @@ export class ThrowawayServers {
   readonly ports = new Map<number, (socket: Socket) => void>();
   /** The user and the database of the latest connection to Postgres. */
   login: { readonly user: string; readonly database: string } | undefined;
+  firstLoginMs: number | undefined;
   /** The port and the program of the first real Postgres. */
   #postgres: { readonly port: number; readonly command: string } | undefined;
   readonly #cleanUps: (() => void)[] = [];
@@ -137,6 +138,7 @@ export class ThrowawayServers {
     const { user = '', database = user } = Object.fromEntries(pairs.map(([, key, value]) => [key, value]));
     const isKnown = user === this.login?.user && database === this.login?.database;
     this.login = { user, database };
+    this.firstLoginMs ??= Date.now();
     if (isKnown) return void done();
     const [role, copy, original] = [user, database, spec.database ?? 'postgres'].map(
       (name) => `"${name.replaceAll('"', '""')}"`,
