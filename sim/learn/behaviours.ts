@@ -70,8 +70,7 @@ export class BehaviourSearch {
       if (ambient.has(name) || this.#tried.has(name) || this.#tried.size >= limits.fields) continue;
       this.#tried.add(name);
       const found = await this.#tryField(behaviour, path);
-      const isOther =
-        found !== undefined && !isDeepStrictEqual(found.seen.statements, behaviour.seen.statements);
+      const isOther = found !== undefined && (await this.#differs(found.seen, behaviour));
       if (!isOther && this.#isReadEverywhere(name)) ambient.add(name);
       else if (found === undefined) continue;
       else if (!isWrite(request.route)) {
@@ -86,7 +85,8 @@ export class BehaviourSearch {
       // Whatever needs this request must not come to need more, or even itself.
       else if (
         isOther ||
-        (session.sourcesIn(found.fields).length > 0 && this.#dependentsOf(request).length > 0)
+        (session.sourcesIn(found.fields.map(({ value }) => value)).length > 0 &&
+          this.#dependentsOf(request).length > 0)
       )
         this.#add(request, found, path.at(-1)!);
       else quiet.push(found);
@@ -94,21 +94,37 @@ export class BehaviourSearch {
     if (quiet.length > 0) await this.#merge(request, quiet);
   }
 
+  /** A cache that has filled or expired in the meantime also changes the statements, so a difference must hold when both are sent now. */
+  async #differs({ statements }: Reaction, behaviour: Behaviour): Promise<boolean> {
+    if (isDeepStrictEqual(statements, behaviour.seen.statements)) return false;
+    const seen = await this.#session.attempt(behaviour.request);
+    if (hasWorked(seen)) behaviour.seen = seen;
+    return !isDeepStrictEqual(statements, behaviour.seen.statements);
+  }
+
   /** The attempt with which a field gets furthest, if one works. A made-up value shows in which table to look for a real one. */
   async #tryField({ request, seen }: Behaviour, path: RequestPlace): Promise<RequestAttempt | undefined> {
     const search = new RequestSearch(request.route, this.#session, { base: request });
     const field = search.fields.add(path, true);
     if (field === undefined) return undefined;
-    const isUsable = async (attempt: RequestAttempt) => attempt.works && this.#isHarmless(attempt.seen);
-    const first = await search.repair(attemptsMax[path[0] === 'body' ? 'body' : 'other']);
-    let best = (await isUsable(first)) && !search.fields.isDangling(field) ? first : undefined;
+    const { fields } = search;
+    const isUsable = async ({ works, seen: reaction }: RequestAttempt) =>
+      works && field.value !== undefined && !fields.isDangling(field) && this.#isHarmless(reaction);
     const countIn = ({ read }: Reaction, table: string) => read.filter((other) => other === table).length;
-    const tables = first.seen.read.filter((table) => countIn(first.seen, table) > countIn(seen, table));
-    for (const value of search.fields.existingValues(field, tables)) {
-      search.fields.set(field, value);
-      const next = await search.attempt();
-      if (next.seen.statements.length > (best?.seen.statements.length ?? -1) && (await isUsable(next)))
-        best = next;
+    let best: RequestAttempt | undefined;
+    for (const limit of [1, attemptsMax[path[0] === 'body' ? 'body' : 'other']]) {
+      const first = await search.repair(limit);
+      const { value: madeUp } = field;
+      if (await isUsable(first)) best = first;
+      const tables = first.seen.read.filter((table) => countIn(first.seen, table) > countIn(seen, table));
+      for (const value of fields.existingValues(field, tables)) {
+        fields.set(field, value);
+        const next = await search.attempt();
+        if (next.seen.statements.length > (best?.seen.statements.length ?? -1) && (await isUsable(next)))
+          best = next;
+      }
+      if (best !== undefined || first.works) break;
+      field.value = madeUp;
     }
     return best;
   }
@@ -144,7 +160,9 @@ export class BehaviourSearch {
         some.flatMap(({ fields }) => fields),
       );
     const dependents = this.#dependentsOf(request);
-    const broken = await this.#brokenBy(request, stepWith(attempts), [request, ...dependents]);
+    const failing = await this.#brokenBy(request, stepWith(attempts), [request, ...dependents]);
+    const failingAnyway = await this.#brokenBy(request, request.step, failing);
+    const broken = failing.filter((other) => !failingAnyway.includes(other));
     const [kept, others]: [RequestAttempt[], RequestAttempt[]] = [[], []];
     for (const attempt of attempts) {
       const isFine =
@@ -170,8 +188,7 @@ export class BehaviourSearch {
     try {
       for (const other of some) {
         session.undo();
-        if (other === request && this.#dependentsOf(request).length > 0 && usual !== step)
-          await session.perform(request);
+        if (other === request && this.#dependentsOf(request).length > 0) await session.perform(request);
         session.startAfresh();
         if (!hasWorked(await session.perform(other))) broken.push(other);
       }

@@ -165,6 +165,8 @@ export class ServiceTrial {
       const named = [URL.canParse(target) && new URL(target).port, env.PORT].map(Number);
       const port = named.find((wanted) => ports.includes(wanted)) ?? ports[0]!;
       found.port = port;
+      // From now on, passwords are hashed cheaply.
+      machine.world.programs.setUp.isUnderWay = false;
       const [postgres] = postgresPrimaries(scenario.machines);
       const columns =
         postgres === undefined ? [] : await postgresColumns((text) => world.query(postgres, text));

@@ -271,7 +271,11 @@ export class RequestSearch {
     const blamed = new Set<RequestField>();
     const complaints = complaintsIn(seen).map((complaint) => ({
       ...complaint,
-      culprits: this.#blamedBy(complaint),
+      // The base has worked, so any complaint is about what was added.
+      culprits:
+        this.#options.base && complaint.subjects.length === 0 && fields.sent.length === 1
+          ? fields.sent
+          : this.#blamedBy(complaint),
     }));
     const old = new Set(fields.sent);
     for (const { text, subjects, culprits } of complaints) {
