@@ -24,7 +24,7 @@ const lacksTable = ({ error, store }: Access): boolean =>
   error?.code === '42P01' || (store === 'sqlite' && String(error?.message).startsWith('no such table'));
 
 /** The variable whose value has a host or a port as one of its parts. */
-export const holderOf = (
+const holderOf = (
   env: object,
   { host, port }: Pick<Unreached, 'host' | 'port'>,
 ): Unreached['variable'] =>
