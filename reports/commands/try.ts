@@ -115,7 +115,7 @@ export function tryLines(report: TryReport, style: Style): string[] {
   const paragraphs = [
     stage === 'start'
       ? [
-          `${bad} ${palette.strong('the service did not start')}`,
+          `${bad} ${palette.strong(`the service ${report.unreached ? 'cannot be reached' : 'did not start'}`)}`,
           ...[...(failure ? [failure] : []), ...startUpLines(programs, report)].map((line) => `  ${line}`),
         ]
       : [
