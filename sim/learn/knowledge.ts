@@ -108,7 +108,7 @@ export interface SentField {
   readonly alternatives?: readonly unknown[] | undefined;
 }
 
-export interface RouteBug {
+interface RouteBug {
   /** Completes the sentence "The request …". */
   readonly what: string;
   /** The request that has shown it, as a line of a scenario. */

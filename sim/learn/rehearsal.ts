@@ -1,8 +1,7 @@
 /** Repeats what was learnt in a new run, without watching the program. A request may have owed its success to an earlier attempt, or to the seed. */
 import { find } from '../http/responses/captures.ts';
-import { variablesIn } from '../http/template.ts';
 import type { LearntRequest, Obstacle } from './knowledge.ts';
-import { isLogout, isWrite } from './requests/names.ts';
+import { isLogout, isRemoval, isWrite } from './requests/names.ts';
 import { afterAnotherWrite } from './requests/preconditions.ts';
 import { hasWorked, obstacleIn, type Reaction } from './requests/reaction.ts';
 import type { TrialSession } from './requests/session.ts';
@@ -37,7 +36,7 @@ export async function rehearse(session: TrialSession): Promise<void> {
     if (request.logsOut) await session.renew();
     if (!hasWorked(seen) && !(isLogout(request.route) && seen.response?.answer.kind === 'success'))
       return obstacleIn(seen).detail;
-    if (isLasting(session, request)) session.save();
+    if (isLasting(session, request, seen)) session.save();
     // The request works, but its response may lack some values. Forget only the requests that need those.
     const lost = sources.filter(
       (source) => source.request === request.id && find(source.capture, seen.response!) === undefined,
@@ -75,16 +74,17 @@ export async function rehearse(session: TrialSession): Promise<void> {
   }
 }
 
-/** Whether the effects of a request must stay: it changes the session, others use its response, or it may fill a list from which they choose. */
+/** Whether the effects of a request must stay: it changes the session, others use its response, or it adds to a list from which they choose. */
 export const isLasting = (
   { knowledge }: TrialSession,
   { id, route, step, logsOut }: LearntRequest,
+  seen: Reaction,
 ): boolean =>
   !isWrite(route) ||
   logsOut === true ||
   step.capture !== undefined ||
   knowledge.sources.some(({ request }) => request === id || knowledge.requests.get(request)?.after === id) ||
-  (route.method === 'POST' && variablesIn(step).every((name) => !/^v\d+$/.test(name)));
+  (route.method === 'POST' && !isRemoval(route) && seen.updated.length === 0);
 
 /** Leaves out a route, and the requests that need it. */
 export function forget(knowledge: TrialSession['knowledge'], id: string, obstacle: Obstacle): void {

@@ -202,7 +202,11 @@ export class RequestSender {
       read: local(log.flatMap((access) => access.reads)),
       written: local(log.flatMap(({ writes }) => writes)),
       changed: local(log.flatMap((access) => changedBy([access]))),
-      updated: local(changedBy(log.filter(({ reads, writes }) => intersect(reads, writes)))),
+      updated: local(
+        changedBy(
+          log.filter(({ reads, writes, syntax }) => syntax?.command === 'update' || intersect(reads, writes)),
+        ),
+      ),
       errors: log.flatMap(({ error }) =>
         error === undefined || /^(E[A-Z]+|NOSCRIPT)$/.test(error.code) ? [] : error.message,
       ),

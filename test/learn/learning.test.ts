@@ -105,6 +105,97 @@ describe.skipIf(!hasPackages)(`skerry init (${withoutPackages})`, { timeout: 240
     },
   );
 
+  test.skipIf(!hasServers)(
+    'learns each behaviour of a route from a saved state, and reports crashes and leaks',
+    async () => {
+      const { init } = service(
+        'behaviours',
+        `import pg from 'pg';
+      const db = new pg.Pool({ connectionString: process.env.DATABASE_URL, max: 2, connectionTimeoutMillis: 500 });
+      const row = async (sql, ...values) => (await db.query(sql, values)).rows[0];
+      const api = express.Router();
+      const route = (method, path, work) => api[method](path, async (req, res) => {
+        const result = (await row('select from setting where is_closed')) ? 503 : await work(req);
+        typeof result === 'object' ? res.json(result) : res.sendStatus(result ?? 404);
+      });
+      app.use(express.json(), (req, _, next) => next(void req.get('x-theme'))).use('/v2', api).use('/v1', api);
+      api.post('/audits', async () => { await db.connect(); audit(); });
+      api.post('/alarms', () => void setTimeout(() => { throw new RangeError('too loud'); }));
+      route('post', '/close', () => row('update setting set is_closed = true returning true as done'));
+      route('post', '/vouchers', () => row('insert into voucher values (gen_random_uuid()) returning code'));
+      route('post', '/shelves', ({ body }) => row('insert into shelf (label, is_locked) values ($1, $2) returning id', body.label, body.isLocked ?? false));
+      route('get', '/shelves', () => row('select count(*) from shelf'));
+      route('post', '/shelves/:id/orders', async (req) => {
+        const { speed, promo, signature } = req.body;
+        if (!['slow', 'fast'].includes(speed) || (signature !== undefined && signature !== 'secret')) return 400;
+        if (!(await row('select from shelf where id = $1 and not is_locked', req.params.id))) return 409;
+        if (promo && (await row('select from voucher where code = $1', promo))) await row('delete from voucher where code = $1', promo);
+        if (req.get('x-once')) await row('insert into log values ($1)', req.get('x-once'));
+        if (speed === 'fast') await row('insert into courier values (1)');
+        return row('insert into purchase values ($1) returning true as done', req.params.id);
+      });`,
+        {
+          'schema.sql': `create table setting (is_closed bool); insert into setting values (false);
+          create table voucher (code text); create table shelf (id serial, label text, is_locked bool);
+          create table log (key text); create table courier (n int); create table purchase (shelf int);`,
+        },
+      );
+      const { out, error, workload } = await init();
+      const orders = (json: object) => ({
+        request: 'POST /v2/shelves/{shelve_id}/orders',
+        json: { speed: 'slow', ...json },
+      });
+      expect(workload.requests, out + error).toMatchObject({
+        'post-close': { request: 'POST /v2/close' },
+        'post-shelves-with-is-locked': { json: { isLocked: true } },
+        'post-shelve-orders-with-promo': orders({ promo: '{voucher_code}' }),
+        'post-shelve-orders-with-speed-fast': orders({ speed: 'fast' }),
+        'post-shelve-orders-with-x-once': { ...orders({}), headers: { 'x-once': 'x-once-{key}' } },
+      });
+      // A locked shelf takes no orders.
+      expect(workload.requests['post-shelves'].json).toEqual({ label: 'label-{key}' });
+      expect(workload.unsent).toEqual({ 'POST /v2/shelves/{id}/orders': ['signature'] });
+      expect(JSON.stringify(workload.requests)).not.toMatch(/v1|x-theme/);
+      expect(out).toContain('5 of 7 routes and 4 of 6 writes work');
+      expect(out).toMatch(
+        /a bug: POST \/v2\/audits does not return its connection to db\n.*ReferenceError: audit is not/,
+      );
+      expect(out).toContain('a bug: POST /v2/alarms crashes the service: RangeError: too loud');
+      expect(out).toContain('read by a handler, but never sent: signature in POST /v2/shelves/{id}/orders');
+    },
+  );
+
+  test('keeps a request that only an earlier recording has shown, and learns for machines that somebody else wrote', async () => {
+    const scenario = `extends: ./skerry.learnt.yaml
+schema: 1
+name: mine
+machines: { idle: ./idle.js, api: { run: ./server.js, count: 2 } }
+workload: { requests: { post-likes: null } }
+`;
+    const { init, text } = service(
+      'owned',
+      `app.post('/likes', (_, res) => res.json({}));
+      app.post('/doors', express.json(), ({ body }, res) => body.word === 'friend' ? res.json({ way: { in: 'x7' } }) : res.sendStatus(400));
+      app.use((req, res) => res.sendStatus(req.url === '/rooms/x7' && req.method === 'PUT' ? 204 : 404));`,
+      {
+        'idle.js': 'setInterval(() => {}, 1000);',
+        'skerry.yaml': scenario,
+        'skerry.learnt.yaml': `workload: { requests: {
+          a: { request: POST /doors, json: { word: friend }, capture: { room: $.way.in } }, b: 'PUT /rooms/{room}', c: DELETE /gone } }`,
+      },
+    );
+    const { out, error, workload } = await init();
+    expect(workload, out + error).toEqual({
+      ...{ model: 'self', keys: 200, target: 'http://api:3000' },
+      requests: {
+        'post-likes': { request: 'POST /likes', json: {} },
+        'post-doors': { request: 'POST /doors', json: { word: 'friend' }, capture: { room: '$.way.in' } },
+        'put-room': 'PUT /rooms/{room}',
+      },
+    });
+    expect(text()).toBe(scenario);
+  });
+
   test('signs in with Passport, forms, a CSRF token and a confirmation mail', async () => {
     const { init, run } = service(
       'passport',

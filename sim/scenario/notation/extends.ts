@@ -34,7 +34,7 @@ export function extend(draft: Draft, base: Draft, relocate: (path: string) => st
   };
 }
 
-export function mergePatch(inherited: SourceData | undefined, changes: SourceData): SourceData {
+function mergePatch(inherited: SourceData | undefined, changes: SourceData): SourceData {
   // The keys of one distribution make no sense in another.
   if (!isMap(inherited) || !isMap(changes) || Object.hasOwn(changes, 'dist')) return changes;
   for (const [key, value] of Object.entries(changes)) {
