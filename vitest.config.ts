@@ -70,6 +70,8 @@ const programs = [
   'test/process/child-processes.test.ts',
   'test/http/findings.test.ts',
   'test/http/cases.test.ts',
+  'test/http/sign-in.test.ts',
+  'test/services/date.test.ts',
   'test/http/servers/outside-hosts.test.ts',
   'test/http/servers/shutdown.test.ts',
   'test/runner/coverage.test.ts',

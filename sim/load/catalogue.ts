@@ -12,7 +12,7 @@ export type { Resolved };
  * @throws ModuleError if a module is missing, or does not contain what the scenario expects of it
  */
 export async function loadCatalogue(
-  { machines, workload, invariants }: Programs,
+  { machines, workload, invariants, date }: Programs,
   options: CatalogueOptions = {},
 ): Promise<Resolved> {
   const { catalogue } = await import('../../scenarios/catalogue.ts');
@@ -22,7 +22,7 @@ export async function loadCatalogue(
   if (single?.kind === 'protocol') return withProtocol(catalogue, single.protocol, options);
   const { loadMachines } = await import('./machines.ts');
   const folder = resolve(options.module ?? options.from ?? '.');
-  let loaded = await loadMachines(catalogue, machines, folder, options.recorded);
+  let loaded = await loadMachines(catalogue, machines, folder, options.recorded, date);
   if (invariants !== undefined) {
     const { withInvariants } = await import('./invariant-modules.ts');
     loaded = { ...loaded, ...(await withInvariants(loaded, Object.values(invariants))) };

@@ -34,6 +34,7 @@ interface EntryContext {
   readonly folder: string;
   /** What a failure file says about the services. */
   readonly recorded: Servers;
+  readonly date: string | undefined;
 }
 
 interface LoadedEntry {
@@ -82,13 +83,14 @@ export async function loadMachines(
   machines: Machines,
   folder: string,
   recorded: Servers = {},
+  date?: string,
 ): Promise<WithMachines & { readonly services?: Servers }> {
   let catalogue = base;
   const sources: Sources[] = [];
   const roles = new Map<string, (spec: MachineSpec) => Role>();
   const services: Record<string, ServerFacts> = {};
   for (const [name, spec] of Object.entries(machines)) {
-    const entry = await loadEntry(name, spec, { catalogue, machines, folder, recorded });
+    const entry = await loadEntry(name, spec, { catalogue, machines, folder, recorded, date });
     catalogue = entry.catalogue ?? catalogue;
     sources.push(...(entry.modules ?? []));
     if (entry.role !== undefined) roles.set(name, entry.role);

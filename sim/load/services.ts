@@ -18,6 +18,7 @@ export interface ServiceContext {
   /** The absolute path of the folder that relative paths start from. */
   readonly folder: string;
   readonly catalogue: Catalogue;
+  readonly date: string | undefined;
   /** What a failure file says about the service. */
   readonly recorded: ServerFacts | undefined;
 }

@@ -292,13 +292,14 @@ function createMachines(
 const sitesByMachines = new WeakMap<Machines, HandlerSites>();
 
 function worldSpec(scenario: Scenario, { messageReader }: Catalogue): WorldSpec {
-  const { machines, network, clocks, disk, ties, buggify, limits } = scenario;
+  const { machines, network, clocks, date, disk, ties, buggify, limits } = scenario;
   const handlerSites = sitesByMachines.get(machines) ?? new HandlerSites();
   sitesByMachines.set(machines, handlerSites);
   const hasReplicas = isClusterOfPrograms(scenario);
   const spec = {
     network,
     clocks,
+    date,
     disk,
     ties,
     handlerSites,

@@ -28,6 +28,8 @@ export interface Scenario {
   /** Additional servers of the first role that are not members at the start. Default: 0. */
   readonly spares?: number;
   readonly options: OptionValues;
+  /** When runs begin: a day, or a time with its zone, in ISO 8601. Default: 1 January 2026 in UTC. */
+  readonly date?: string;
   /** The length of the safety phase, in which faults occur. */
   readonly durationUs: number;
   /** The length of the recovery phase after it, in which the core has no faults. */

@@ -118,8 +118,11 @@ export class ImageBuilder {
   image: Image;
   /** Each start has other random bytes, so that keys which steps generate do not collide. */
   #starts = 0;
+  readonly #date: string | undefined;
 
-  constructor(engine: ServiceEngine, dialect: Dialect, spec: ServiceSpec) {
+  /** @param date see `Scenario.date` */
+  constructor(engine: ServiceEngine, dialect: Dialect, spec: ServiceSpec, date?: string) {
+    this.#date = date;
     this.engine = engine;
     this.dialect = dialect;
     this.spec = { ...spec, settings: { ...spec.settings, ...dialect.preparationSettings } };
@@ -137,7 +140,7 @@ export class ImageBuilder {
     const { user: _, database: __, ...anonymous } = spec;
     const instance = this.engine.instantiate(this.image, spec);
     try {
-      const server = new Standalone(instance, dialect, { seed: ++this.#starts });
+      const server = new Standalone(instance, dialect, { seed: ++this.#starts }, this.#date);
       for (const text of this.#starts === 1 ? dialect.setUp(spec) : [])
         runScript(server, anonymous, dialect, { file: spec.service, text });
       for (const script of scripts) runScript(server, spec, dialect, script);

@@ -96,6 +96,8 @@ class ServiceMachine implements Service {
     this.#world = world;
     this.#notes = new ServerNotes(world, machine.id);
     const { spec, dialect, track } = plan;
+    if (spec.service === 'postgres' && spec.replicaOf === undefined)
+      world.programs.postgres.set(machine.id, this);
     if (track === undefined || spec.replicaOf !== undefined) return;
     const { id } = machine;
     const store = track({

@@ -1,11 +1,10 @@
 /** A server outside a world, with a clock of its own and no network. It prepares images. */
 import type { ServiceSpec } from '../scenario/machines/spec.ts';
+import { startUsOf } from '../world/machines/clock.ts';
 import { type Dialect, QueryError, type ServiceRequest } from './dialect.ts';
 import { type Instance, type Server, type ServerEnvironment, ServiceError } from './engine.ts';
 import { ServiceSession } from './session.ts';
 
-/** The start of a run, less a second. */
-const startWallUs = Date.UTC(2026, 0, 1) * 1000 - 1_000_000;
 const waitUsMax = 600_000_000;
 /** Migrations may load a lot of data. */
 const turnMsMax = 60_000;
@@ -16,11 +15,14 @@ export class Standalone {
   #nowUs = 0;
   #hasStopped = false;
 
+  /** @param date see `Scenario.date`. The server starts a second before that time. */
   constructor(
     instance: Instance,
     dialect: Dialect,
     options: Partial<Pick<ServerEnvironment, 'seed' | 'choose' | 'durationUs' | 'turnMsMax' | 'noted'>> = {},
+    date?: string,
   ) {
+    const startWallUs = startUsOf(date) - 1_000_000;
     this.#dialect = dialect;
     this.server = instance.start({
       seed: 1,

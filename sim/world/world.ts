@@ -13,6 +13,7 @@ import { StoredFiles } from './disk/disk.ts';
 import { createLatencies, Disks } from './disk/disks.ts';
 import { Dispatcher } from './dispatcher.ts';
 import type { EventOrder } from './event-order.ts';
+import { startUsOf } from './machines/clock.ts';
 import { eventKind, type WorldContext } from './machines/context.ts';
 import { HandlerSites } from './machines/handler-sites.ts';
 import type { Incarnation } from './machines/incarnation.ts';
@@ -31,6 +32,8 @@ import type { BuggifySpec, ClockSpec, DiskSpec, NetworkSpec } from './spec.ts';
 export interface WorldSpec {
   readonly network: NetworkSpec;
   readonly clocks: ClockSpec;
+  /** See `Scenario.date`. */
+  readonly date?: string | undefined;
   readonly disk: DiskSpec;
   /** The order of machines with events at the same instant. */
   readonly ties: 'random' | 'fifo';
@@ -112,7 +115,7 @@ export class World implements WorldContext, NetworkContext {
     membership: Membership | undefined,
   ) {
     this.observers = new Observers<Machine>(this, observer);
-    this.programs = new SharedRunState(this);
+    this.programs = new SharedRunState(this, startUsOf(spec.date));
     this.membership = membership;
     this.choices = choices;
     this.names = machines.map(({ id }) => id);

@@ -8,8 +8,10 @@ import { EventLoop } from '../../process/loop/event-loop.ts';
 import { derive, NodeLibrary } from '../../process/node-library.ts';
 import { addHttp } from '../../process/web/web.ts';
 import type { ProcessHost } from '../../world/programs/process-host.ts';
+import { localScheme } from '../requests/local-steps.ts';
 import { Connections } from './connections.ts';
 import { clientFetch } from './fetch.ts';
+import { performLocally } from './local-steps.ts';
 
 /** Clients trust every certificate, without a warning: scenarios name no authorities for them. */
 const trusting = { env: { NODE_TLS_REJECT_UNAUTHORIZED: '0' }, emitWarning() {} };
@@ -34,7 +36,10 @@ export function clientOn(host: Host<never>) {
   const library = libraryOn(host);
   const connections = new Connections(library, host.clock);
   return {
-    fetch: (url: string, init?: RequestInit) => clientFetch(connections, url, init),
+    fetch: (url: string, init?: RequestInit) =>
+      String(url).startsWith(localScheme)
+        ? performLocally(host as ProcessHost, url, String(init?.body))
+        : clientFetch(connections, url, init),
     closeIdleConnections: () => connections.closeIdle(),
     connect(port: number, machine: string): Promise<net.Socket> {
       return new Promise((resolve, reject) => {

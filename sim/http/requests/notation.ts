@@ -1,9 +1,9 @@
 /** The keys of `workload` that describe HTTP requests, as scenario files write them. */
 
 import { z } from 'zod';
-import { reject, whenValid } from '../../scenario/notation/issues.ts';
+import { reject, report, whenValid } from '../../scenario/notation/issues.ts';
 import { formatDuration } from '../../scenario/notation/units.ts';
-import { duration, map, text, whole } from '../../scenario/notation/values.ts';
+import { duration, map, nameOf, text, whole } from '../../scenario/notation/values.ts';
 import { captureProblem } from '../responses/captures.ts';
 
 const line = text(10_000)
@@ -98,6 +98,53 @@ const step = z.union([line, map(stepKeys)]).meta({
 });
 const steps = z.array(step).min(1);
 
+const sqlStep = map({
+  sql: text(10_000).describe(
+    "A statement for Postgres, such as one that adds a user. Variables are inserted as they are: `'{client}@example.com'`.",
+  ),
+  service: text(100).optional().describe('The service that runs it. Default: the only Postgres.'),
+  capture: z
+    .record(z.string(), capture)
+    .optional()
+    .describe('Variables to capture from the first row of the result: `{ user: $.id }`.'),
+});
+
+const signStep = map({
+  sign: z
+    .record(z.string(), z.json())
+    .describe(
+      'The claims of a JSON Web Token, which may contain variables. `iat` and `exp` are added unless you set them; `null` removes a claim.',
+    ),
+  secret: text(10_000)
+    .optional()
+    .describe('The secret with which your service verifies tokens, or a private key in PEM format.'),
+  algorithm: nameOf('algorithm', ['HS256', 'HS384', 'HS512', 'RS256'])
+    .optional()
+    .describe('How the token is signed with `secret`. Default: `HS256`.'),
+  by: text(100)
+    .optional()
+    .describe(
+      'Instead of `secret`: the mock with an `issuer` that signs the token, and signs the client in.',
+    ),
+  as: text(100).optional().describe('The variable that gets the token. Default: `token`.'),
+}).superRefine(({ secret, by, algorithm }, context) => {
+  if ((secret === undefined) === (by === undefined)) {
+    const hint =
+      "write secret: with the service's own secret, or by: with the name of a mock that has an issuer";
+    report(context, { code: 'conflict', message: 'sign needs either secret or by', hint });
+  } else if (by !== undefined && algorithm !== undefined)
+    report(context, { code: 'no-effect', message: 'a provider always signs with RS256' }, ['algorithm']);
+});
+
+const setUpSteps = z
+  .array(
+    z.union([line, map(stepKeys), sqlStep, signStep]).meta({
+      id: 'Step',
+      description: 'A request, a statement (`sql`), or a token to sign (`sign`).',
+    }),
+  )
+  .min(1);
+
 const flow = z.union([
   line,
   steps,
@@ -149,11 +196,13 @@ export const requestKeys = {
     .describe(
       'Values for requests to choose from: a list, or a range of whole numbers. Use only a few values, so that requests collide.',
     ),
-  setup: steps.optional().describe('Requests that are sent once, before any others and before any fault.'),
-  login: steps
+  setup: setUpSteps
+    .optional()
+    .describe('Steps that are taken once, before all other requests and before any fault.'),
+  login: setUpSteps
     .optional()
     .describe(
-      'Requests that each client sends after `setup`. Each client keeps its own captured variables and cookies.',
+      'Steps that each client takes after `setup`. Each client keeps its own captured variables and cookies.',
     ),
   refusals: z
     .array(whole(300, 599))
@@ -194,6 +243,11 @@ export interface FullStep extends StepOptions {
 
 export type WrittenStep = string | FullStep;
 
+export type SqlStep = Readonly<z.output<typeof sqlStep>>;
+export type SignStep = Readonly<z.output<typeof signStep>>;
+/** What `setup` and `login` consist of. */
+export type SetUpStep = WrittenStep | SqlStep | SignStep;
+
 /** It has either `request` or `flow`. */
 export interface WrittenFlow extends StepOptions {
   readonly request?: string;
@@ -210,8 +264,8 @@ export interface RequestSettings {
   readonly target?: string;
   readonly headers?: Fields;
   readonly variables?: Readonly<Record<string, unknown[] | { readonly min: number; readonly max: number }>>;
-  readonly setup?: readonly WrittenStep[];
-  readonly login?: readonly WrittenStep[];
+  readonly setup?: readonly SetUpStep[];
+  readonly login?: readonly SetUpStep[];
   readonly refusals?: readonly number[];
   readonly observe?: readonly WrittenStep[];
   readonly leftOut?: Readonly<Record<string, readonly string[]>>;

@@ -5,6 +5,7 @@ import { parseDuration } from '../../scenario/notation/units.ts';
 import type { Path } from '../../scenario/problem.ts';
 import { variablesIn } from '../template.ts';
 import { isReadRequest, withEscapedSelections } from './graphql.ts';
+import { asRequest } from './local-steps.ts';
 import type { FullStep, RequestSettings, WrittenFlow, WrittenStep } from './notation.ts';
 
 /** An HTTP request whose texts may contain placeholders; see `template.ts`. */
@@ -60,7 +61,13 @@ export function planRequests(settings: RequestSettings): RequestPlan {
   const inOrder = (section: 'setup' | 'login') =>
     (settings[section] ?? []).map((written, index) => {
       const usable = headers.filter(([, value]) => variablesIn(value).every((name) => known.has(name)));
-      const request = templateOf(written, `${section}/${index + 1}`, [section, index], base, usable);
+      const request = templateOf(
+        asRequest(written),
+        `${section}/${index + 1}`,
+        [section, index],
+        base,
+        usable,
+      );
       for (const name of Object.keys(request.capture)) known.add(name);
       return request;
     });

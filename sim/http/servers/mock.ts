@@ -15,9 +15,11 @@ import { withoutIds } from '../../world/programs/path-ids.ts';
 import type { ProcessHost } from '../../world/programs/process-host.ts';
 import type { ServiceProgram } from '../../world/world.ts';
 import { modulesOn } from '../client/on-machine.ts';
+import { signPath } from '../requests/local-steps.ts';
 import { fillJson, fillText } from '../template.ts';
 import { MockRecords } from './mock-records.ts';
 import type { MockFault, MockSpec, Route } from './notation.ts';
+import { OpenIdProvider, placesOf } from './openid.ts';
 import { findRoute, parseBody } from './routes.ts';
 import { answer, serve, statusOf } from './serving.ts';
 import { type Mail, SmtpSession } from './smtp.ts';
@@ -38,7 +40,8 @@ const mailbox = { pollMs: 20, polls: 25 };
 export const mailConnectionEvent = 'accepts a connection for mail';
 const tlsPorts = [443, 465, 8443];
 
-const hasOutsideAddress = ({ host, smtp }: MockSpec): boolean => host !== undefined || smtp !== undefined;
+const hasOutsideAddress = ({ host, smtp, issuer }: MockSpec): boolean =>
+  (host ?? smtp ?? issuer) !== undefined;
 
 /** The program of one machine in one run. */
 export function mockProgram(spec: MockSpec) {
@@ -48,7 +51,12 @@ export function mockProgram(spec: MockSpec) {
     host.run.stores.add(records);
     new Mock(host, spec, records).start();
   };
-  const attach: ServiceProgram['attach'] = ({ id, index }, { network }) => {
+  const attach: ServiceProgram['attach'] = ({ id, index }, { network, names }) => {
+    const { hosts, port } = placesOf(spec.issuer);
+    // A mock that names a host itself takes precedence.
+    for (const name of hosts)
+      if (name === 'localhost') network.publishers.set(port!, new Set([index]));
+      else if (!network.aliases.has(name) && !names.includes(name)) network.aliases.set(name, id);
     if (spec.host !== undefined) network.aliases.set(spec.host, id);
     if (spec.smtp !== undefined) network.publishers.set(spec.smtp, new Set([index]));
     return undefined;
@@ -61,6 +69,7 @@ class Mock {
   readonly #spec: MockSpec;
   readonly #records: MockRecords;
   readonly #modules: ReturnType<typeof modulesOn>;
+  readonly #provider: OpenIdProvider | undefined;
   #secureContext: SecureContext | undefined;
 
   constructor(host: ProcessHost, spec: MockSpec, records: MockRecords) {
@@ -68,30 +77,38 @@ class Mock {
     this.#spec = spec;
     this.#records = records;
     this.#modules = modulesOn(host);
+    this.#provider = spec.issuer === undefined ? undefined : new OpenIdProvider(host, spec.issuer);
   }
 
   start(): void {
     const { effects } = this.#records;
     this.#host.expose(() => ({ effects }));
-    const { port, host, smtp } = this.#spec;
+    const { port, host, smtp, issuer } = this.#spec;
+    const { port: issuerPort = port } = placesOf(issuer);
     const { http, net } = this.#modules;
     const web = serve(http, (...exchange) => this.#handle(...exchange));
     const usualPorts = host === undefined ? [] : [443, ...mailPorts];
-    for (const at of new Set([port, smtp ?? port, ...usualPorts])) {
-      const isWeb = at === port || at === 443;
-      const isSecure = tlsPorts.includes(at);
+    for (const at of new Set([port, smtp ?? port, issuerPort, ...usualPorts])) {
+      const isWeb = [port, issuerPort, 443].includes(at);
+      const isSecure =
+        at === issuerPort && issuer !== undefined ? /^https/i.test(issuer) : tlsPorts.includes(at);
       const accept = (plain: Socket) => {
         const socket = isSecure ? this.#secure(plain) : plain;
         if (isWeb) web.emit('connection', socket);
         else this.#acceptMail(socket);
       };
-      (isWeb && !isSecure ? web : net.createServer(accept)).listen(at, '0.0.0.0');
+      (at === port && !isSecure ? web : net.createServer(accept)).listen(at, '0.0.0.0');
     }
   }
 
   #secure(socket: Socket): Socket {
     const tls = this.#modules.tls();
-    const names = [this.#host.id, 'localhost', this.#spec.host ?? []].flat();
+    const names = [
+      this.#host.id,
+      'localhost',
+      this.#spec.host ?? [],
+      placesOf(this.#spec.issuer).hosts,
+    ].flat();
     // A resumed session would lack the certificate by which programs recognise a mock.
     const secureOptions = constants.SSL_OP_NO_TICKET;
     this.#secureContext ??= tls.createSecureContext({
@@ -151,6 +168,8 @@ class Mock {
       const mail = await this.#mailTo(querystring.unescape(address));
       return mail === undefined ? [404, { error: 'there is no message to this address' }] : [200, mail];
     }
+    if (method === 'POST' && url === signPath && sender === undefined)
+      return [404, { error: `${id} cannot sign tokens, because it has no issuer` }];
     if (this.#spec.host === undefined || sender === undefined) return [404, this.#noRoute(method, url)];
     const path = withoutIds(url, (at) => `{id${at}}`);
     const name = `${method} ${this.#spec.host}${path}`;
@@ -175,12 +194,15 @@ class Mock {
       const tookEffect = effects.length > effectsBefore;
       callReporter(host, request)(status, tookEffect, tookEffect ? earlierUs : undefined);
     };
-    const respond = (status: number, json: unknown) => {
+    const respond = (status: number, json: unknown, extra?: http.OutgoingHttpHeaders) => {
       host.log('http/request', { method, url, status });
       report(status);
-      answer(response, status, json);
+      answer(response, status, json, extra);
     };
     const found = findRoute(this.#spec.routes, method, url.split('?')[0]!);
+    const body = parseBody(bytes.toString(), headers['content-type']);
+    const provided = found === undefined ? this.#provider?.replyTo(request, Object(body)) : undefined;
+    if (provided !== undefined) return respond(...provided);
     if (found === undefined && hasOutsideAddress(this.#spec))
       return void this.#withoutRoute(request).then((reply) => respond(...reply));
     if (found === undefined) return respond(404, this.#noRoute(method, url));
@@ -189,7 +211,7 @@ class Mock {
       return respond(503, { error: 'try again later' });
     }
     const key = headers['idempotency-key'] && `${method} ${url} ${headers['idempotency-key']}`;
-    const call = { method, path: url, body: parseBody(bytes.toString(), headers['content-type']) };
+    const call = { method, path: url, body };
     const json =
       key && responses.has(key) ? responses.get(key) : this.#perform(call, found.route, found.parameters);
     if (key) responses.set(key, json);

@@ -34,6 +34,8 @@ export interface MockSpec extends InfrastructureSpec {
   readonly port: number;
   /** The name of the outside host for which it answers, in lower case. */
   readonly host?: string;
+  /** The OpenID Connect provider for which it answers, exactly as tokens name it. */
+  readonly issuer?: string;
   /** A port on which it accepts mail, also as localhost. */
   readonly smtp?: number;
   readonly faults: Readonly<Partial<Record<MockFault, Ratio>>>;
@@ -138,6 +140,15 @@ const hostName = text(253).transform(
   }),
 );
 
+const issuerUrl = text(1_000).transform(
+  whenValid((value, context) => {
+    if (/^https?:\/\/[a-z][^\s?#@]*$/i.test(value) && URL.canParse(value)) return value;
+    const message = `"${value}" is not the URL of an issuer`;
+    const hint = 'write https://accounts.google.com, with a scheme and a host name';
+    return reject(context, { code: 'invalid-value', expected: ['URL'], message, hint });
+  }),
+);
+
 export const mockSchema = map({
   routes: z
     .record(z.string(), route)
@@ -154,6 +165,12 @@ export const mockSchema = map({
   host: hostName
     .optional()
     .describe('The external host to mock over HTTP, HTTPS and SMTP, such as `api.stripe.com`.'),
+  issuer: issuerUrl
+    .optional()
+    .describe(
+      'Makes the mock an OpenID Connect provider that answers under the host name of this URL, such as ' +
+        '`https://accounts.google.com`. Write it exactly as your service expects it in the claim `iss`.',
+    ),
   smtp: whole(1, 65_535)
     .optional()
     .describe('The port on which the mock accepts email. Programs can also reach this port on `localhost`.'),
@@ -169,11 +186,11 @@ export const mockSchema = map({
     .prefault({ error: '10%', timeout: '10%', late: '25%', twice: '25%' })
     .describe('The faults that the mock injects during the safety phase. Use `{}` to disable them.'),
 })
-  .superRefine(({ routes = {}, host, smtp, port }, context) => {
+  .superRefine(({ routes = {}, host, smtp, issuer, port }, context) => {
     if (smtp === port)
       report(context, { code: 'conflict', message: 'HTTP and SMTP need different ports' }, ['smtp']);
     // This also keeps an entry of another kind that has a mistake from being taken for a mock.
-    if (Object.keys(routes).length > 0 || host !== undefined || smtp !== undefined) return;
+    if (Object.keys(routes).length > 0 || (host ?? smtp ?? issuer) !== undefined) return;
     const hint = 'write POST /charges: { status: 201 }';
     report(context, { code: 'missing', message: 'this mock has no routes', hint }, ['routes']);
   })

@@ -21,8 +21,13 @@ export function serve(
   return server;
 }
 
-export function answer(response: http.ServerResponse, status: number, json: unknown): void {
-  response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(json));
+export function answer(
+  response: http.ServerResponse,
+  status: number,
+  json: unknown,
+  headers?: http.OutgoingHttpHeaders,
+): void {
+  response.writeHead(status, { 'content-type': 'application/json', ...headers }).end(JSON.stringify(json));
 }
 
 /** Resolves with the status of the response; undefined if there is none in time. A request with `json` is a POST. */

@@ -5,6 +5,7 @@ import type { SetUpFailure } from '../../scenario/catalogue/content.ts';
 import { listens, send } from '../client/exchange.ts';
 import type { Outgoing, Received } from '../messages.ts';
 import { fill } from '../requests/fill.ts';
+import { localScheme, localUrls } from '../requests/local-steps.ts';
 import type { RequestTemplate } from '../requests/plan.ts';
 import { find } from '../responses/captures.ts';
 import type { Bindings, Identity } from './memory.ts';
@@ -90,6 +91,7 @@ export async function sendInOrder(
     const response = await sendUnrecorded(user, identity, outgoing, label).catch((error: Error) => error);
     if (!('status' in response)) return { path, message: `${asked} got no response: ${response.message}` };
     if (!isSuccess(response)) {
+      if (outgoing.url.startsWith(localScheme)) return { path, message: response.text };
       const message = `${asked} got ${response.answer.label} ${excerptOf(response)}`.trim();
       if (isServerFailure(response.answer.kind)) return { path, message };
       return { path, message, hint: `if that is expected, write status: ${response.status}` };
@@ -143,7 +145,7 @@ function missingCapture(
       : `it is ${response.status} ${excerptOf(response) || 'without a body'}`;
     return {
       path: [...path, 'capture', name],
-      message: `${query} matches nothing in the response to ${method} ${url}`,
+      message: `${query} matches nothing in ${url === localUrls.sql ? 'the first row of the result' : `the response to ${method} ${url}`}`,
       hint,
     };
   }

@@ -16,9 +16,6 @@ const problems = {
 } as const;
 type Problem = keyof typeof problems;
 
-/** Simulated time starts here. Certificates may be newer than that, and count as issued at this time. */
-const startMs = Date.UTC(2026, 0, 1);
-
 /** What `getPeerCertificate(true)` returns. The last of a chain may be its own issuer. */
 interface Certificate {
   readonly raw?: Uint8Array;
@@ -35,10 +32,12 @@ interface Evidence {
   /** The certificates of trusted authorities, in PEM format. */
   readonly trusted: readonly string[];
   readonly nowMs: number;
+  /** When the run has begun. Certificates may be newer than that, and count as issued at this time. */
+  readonly startMs: number;
 }
 
 /** Returns why the peer is not trusted at this time, if it is not. */
-export function judge({ peer, found, trusted, nowMs }: Evidence): Error | null | undefined {
+export function judge({ peer, found, trusted, nowMs, startMs }: Evidence): Error | null | undefined {
   if (peer?.serialNumber === mockSerialNumber) return null;
   const chain: Certificate[] = [];
   for (let link = peer; link?.raw !== undefined && !chain.includes(link); link = link.issuerCertificate)

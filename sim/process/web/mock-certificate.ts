@@ -1,5 +1,5 @@
 /** The certificates with which mocks answer under the names of outside hosts (RFC 5280 §4.1). Only simulated programs trust them. */
-import { createPrivateKey, createPublicKey, sign, X509Certificate } from 'node:crypto';
+import { createPrivateKey, createPublicKey, type KeyObject, sign, X509Certificate } from 'node:crypto';
 import { encode, encodeInteger, tags } from '../crypto/der.ts';
 
 /** Marks the certificate of a mock. */
@@ -12,8 +12,14 @@ const addressTag = 0x87;
 const oid = (hex: string): Buffer => encode(oidTag, Buffer.from(hex, 'hex'));
 const sequence = (...parts: Uint8Array[]): Buffer => encode(tags.sequence, ...parts);
 
-/** A key and a certificate in PEM format. They are always the same, because Ed25519 signs without randomness. */
-export function mockCredentials(names: readonly string[]): { readonly key: string; readonly cert: string } {
+/**
+ * A key and a certificate in PEM format. They are always the same, because Ed25519 signs without randomness.
+ * @param certified a key to certify in place of the one that signs
+ */
+export function mockCredentials(
+  names: readonly string[],
+  certified?: KeyObject,
+): { readonly key: string; readonly cert: string } {
   const [ed25519, commonName, alternativeNames] = [sequence(oid('2b6570')), oid('550403'), oid('551d11')];
   const secret = encode(tags.octets, encode(tags.octets, Buffer.alloc(32)));
   const key = createPrivateKey({
@@ -33,7 +39,7 @@ export function mockCredentials(names: readonly string[]): { readonly key: strin
     subject,
     sequence(...['19490101000000Z', '99991231235959Z'].map((time) => encode(timeTag, Buffer.from(time)))),
     subject,
-    createPublicKey(key).export({ format: 'der', type: 'spki' }),
+    createPublicKey(certified ?? key).export({ format: 'der', type: 'spki' }),
     encode(extensionsTag, sequence(sequence(alternativeNames, encode(tags.octets, dnsNames)))),
   );
   const signed = sequence(content, ed25519, encode(tags.bits, Buffer.of(0), sign(null, content, key)));

@@ -94,6 +94,7 @@ function createWrap(system: SocketProcess): object {
         found: super.verifyError(),
         trusted: (this.chosenContext ?? this._secureContext.context)?.trusted ?? [],
         nowMs: system.loop.clock.now(),
+        startMs: system.host.run.startUs / 1000,
       });
     }
   }

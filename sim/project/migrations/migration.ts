@@ -54,6 +54,8 @@ export interface MigrationContext {
   /** The absolute path of the folder that relative paths start from. */
   readonly folder: string;
   readonly catalogue: Catalogue;
+  /** See `Scenario.date`. */
+  readonly date?: string | undefined;
   readonly heartbeat?: Heartbeat;
 }
 
@@ -87,6 +89,7 @@ export async function migrate(
     schema: 1,
     name: 'init',
     machines: { ...machines, [migrator]: program.run },
+    ...(context.date !== undefined && { date: context.date }),
     duration: migrationTimeMax,
     workload: { type: 'none', clients: 1 },
     checks: [],

@@ -38,7 +38,7 @@ interface Planned {
   readonly steps: readonly Step[];
 }
 
-export type MigrationJob = Pick<MigrationContext, 'machines' | 'folder'>;
+export type MigrationJob = Pick<MigrationContext, 'machines' | 'folder' | 'date'>;
 
 /** The images, or what a `ModuleError` or a `ServiceError` says. */
 export type MigrationResult =
@@ -55,13 +55,14 @@ const primariesOf = (machines: Machines) =>
  * @throws ServiceError a server does not start
  */
 export async function imageOf(name: string, context: MigrationContext): Promise<Image> {
-  const { machines, folder } = context;
+  const { machines, folder, date } = context;
   const all = await planServices(context);
   const hasProgram = all.some(({ steps }) => steps.some((step) => 'role' in step));
   const planned = all.filter((service) => hasProgram || service.name === name);
   const inputs = planned.map(({ engine, steps, ...entry }) => [
     entry,
     engine.title,
+    date,
     // We do not know yet which files a migration program reads, so the key includes the folder to keep projects apart.
     steps.map((step) =>
       'role' in step
@@ -71,13 +72,14 @@ export async function imageOf(name: string, context: MigrationContext): Promise<
   ]);
   // A migration program may never return, so the main thread leaves it to a worker. A worker is already being watched.
   const build = () =>
-    (hasProgram && isMainThread ? prepareInWorker({ machines, folder }) : prepare(planned, context)).catch(
-      async (error) => {
-        // If a server is not installed, report that instead, as the likelier cause.
-        for (const [, spec] of hasProgram ? primariesOf(machines) : []) await findEngine(spec, folder);
-        throw error;
-      },
-    );
+    (hasProgram && isMainThread
+      ? prepareInWorker({ machines, folder, date })
+      : prepare(planned, context)
+    ).catch(async (error) => {
+      // If a server is not installed, report that instead, as the likelier cause.
+      for (const [, spec] of hasProgram ? primariesOf(machines) : []) await findEngine(spec, folder);
+      throw error;
+    });
   const isLocal = planned.some(({ spec }) => spec.engine === 'embedded');
   for (let key = sha256(JSON.stringify(inputs)); ; ) {
     let isFresh = false;
@@ -107,7 +109,7 @@ export async function planServices(context: MigrationContext): Promise<Planned[]
 export async function prepare(planned: readonly Planned[], context: MigrationContext): Promise<Prepared> {
   const builders = new Map<string, ImageBuilder>();
   for (const { name, spec, engine, steps } of planned) {
-    builders.set(name, new ImageBuilder(engine, kinds[spec.service].dialect, spec));
+    builders.set(name, new ImageBuilder(engine, kinds[spec.service].dialect, spec, context.date));
     builders.get(name)!.run(leadingScripts(steps));
   }
   let seed = 0;

@@ -35,8 +35,8 @@ export function readScenario(value: unknown, options: ParseOptions): Parsed {
   return parseDraft(readValue(value, options.file), options);
 }
 
-/** The parts of a scenario that may name files with code. */
-export interface Programs extends Partial<Pick<Scenario, 'machines' | 'invariants'>> {
+/** The parts of a scenario that may name files with code, and the date on which services are prepared. */
+export interface Programs extends Partial<Pick<Scenario, 'machines' | 'invariants' | 'date'>> {
   readonly workload?: Partial<Pick<Scenario['workload'], 'type' | 'settings'>>;
 }
 
@@ -50,6 +50,7 @@ export function programsOf(draft: Draft, catalogue: Catalogue, set: readonly str
   if (typeof protocol === 'string') return { machines: shortForm(protocol) };
   return {
     machines: check(sections.machines, source.root.machines, []).data,
+    date: check(sections.date, source.root.date, []).data,
     invariants: check(sections.invariants, source.root.invariants, []).data,
     ...(isMap(workload) && { workload: { type: String(workload.type), settings: workload } }),
   };

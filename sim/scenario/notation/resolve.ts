@@ -11,7 +11,7 @@ import type { Check, Workload } from '../catalogue/content.ts';
 import { workloadKeys } from '../catalogue/validation.ts';
 import { hostsOf } from '../hosts.ts';
 import { invariantIssues } from '../invariants.ts';
-import { type MachineSpec, unnamed } from '../machines/spec.ts';
+import { type MachineSpec, runsProcesses, unnamed } from '../machines/spec.ts';
 import { type System, systemOf } from '../machines/system.ts';
 import { isModulePath } from '../module-path.ts';
 import { listed } from '../nearest.ts';
@@ -75,6 +75,7 @@ class Resolver {
       this.#checkBudget(nodes);
     this.#checkSeeds();
     this.#checkReadBack();
+    this.#checkDate();
     const { invariants = {}, machines } = this.#sections;
     if (machines !== undefined || !('machines' in written))
       this.issues.push(...invariantIssues(invariants, machines ?? {}, this.#catalogue));
@@ -97,7 +98,7 @@ class Resolver {
     const { schema, name, about, machines, duration, recovery, network, clocks, disk } = this.#sections;
     const { faults, nemesis, seeds, expect, limits, ties, atLeast, core, buggify, without, spares } =
       this.#sections;
-    const { regression, invariants, readBack, temporary, warnings } = this.#sections;
+    const { regression, invariants, readBack, temporary, warnings, date } = this.#sections;
     if (schema === undefined || name === undefined || about === undefined || machines === undefined)
       return undefined;
     if (nodes === undefined || options === undefined || workload === undefined || checks === undefined)
@@ -116,6 +117,7 @@ class Resolver {
       nodes,
       ...(spares !== undefined && spares > 0 && { spares }),
       options,
+      ...(date !== undefined && { date }),
       durationUs: duration,
       recoveryUs: recovery,
       ...(temporary && { temporary: Object.fromEntries(temporary.map((path) => [path, true])) }),
@@ -572,6 +574,14 @@ class Resolver {
     if (readsBack(machines, workload)) return;
     const message = `readBack has no effect together with ${isComparedSerially(workload) ? 'model: self' : 'machines that are not a cluster'}`;
     this.#reject(['readBack'], { code: 'no-effect', message, hint: 'remove it' });
+  }
+
+  /** The invariants of protocols compare clocks with the usual start. */
+  #checkDate(): void {
+    const { date, machines } = this.#sections;
+    if (date === undefined || machines === undefined || runsProcesses(machines)) return;
+    const message = 'date only applies to programs and services';
+    this.#reject(['date'], { code: 'no-effect', message, hint: 'remove it' });
   }
 
   #checkSeeds(): void {

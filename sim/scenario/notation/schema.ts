@@ -304,6 +304,16 @@ const atLeast = map({
     'choose a random duration, or there are fewer than 20 seeds, one is enough.',
 );
 
+const date = text(40).transform(
+  whenValid((value, context) => {
+    const isValid = z.union([z.iso.date(), z.iso.datetime({ offset: true })]).safeParse(value).success;
+    if (isValid && value.startsWith('20')) return value;
+    const message = `"${value}" is not a date between the years 2000 and 2099`;
+    const hint = 'write 2026-11-03, or 2026-11-03T09:00:00Z with a time zone';
+    return reject(context, { code: 'invalid-value', expected: ['date'], message, hint });
+  }),
+);
+
 const hostCount = whole(1, 1_000);
 
 /** The sections that do not depend on a catalogue. `sectionsOf` completes `machines`, and each workload checks its other keys. */
@@ -340,6 +350,12 @@ export const scenarioFile = map({
     .record(z.string(), optionValue)
     .prefault({})
     .describe('Options to pass to the protocol. Run `skerry list NAME` to see them.'),
+  date: date
+    .optional()
+    .describe(
+      'When runs begin, on the clocks of all programs and services: a day such as `2026-11-03` (at midnight in UTC), or a ' +
+        'time such as `2026-11-03T09:00:00Z`. The `init` of services runs at that time, too. Default: `2026-01-01`.',
+    ),
   duration: positiveDuration
     .prefault('10s')
     .describe('The length of the safety phase, in virtual time. Faults occur only in this phase.'),

@@ -73,6 +73,7 @@ function writeSections(scenario: Scenario, catalogue: Catalogue): WrittenScenari
     nodes: { ...scenario.nodes },
     ...(scenario.spares !== undefined && { spares: scenario.spares }),
     options: writeOptions(scenario.options, systemOf(scenario, catalogue).options),
+    ...(scenario.date !== undefined && { date: scenario.date }),
     duration: formatDuration(scenario.durationUs),
     recovery: formatDuration(scenario.recoveryUs),
     ...(scenario.temporary && { temporary: temporarySettings.filter((path) => scenario.temporary![path]) }),

@@ -7,8 +7,11 @@
  */
 import { invariant } from '../../kernel/invariant.ts';
 
-/** The true wall-clock time at the start of every run: 2026-01-01T00:00:00Z, in microseconds since 1970. */
+/** The true wall-clock time at the start of a run whose scenario has no `date`: 2026-01-01T00:00:00Z, in microseconds since 1970. */
 export const epochUs = Date.UTC(2026, 0, 1) * 1000;
+/** When runs begin, for the `date` of a scenario. */
+export const startUsOf = (date: string | undefined): number =>
+  date === undefined ? epochUs : Date.parse(date) * 1000;
 const million = 1_000_000;
 
 /** The whole microseconds that a clock gains in `us` at a rate of `ppm`. */
@@ -37,6 +40,12 @@ export class MachineClock {
   /** What the wall clock shows while it is stopped. */
   #frozenUs: number | undefined;
   #freezes = 0;
+  readonly #startUs: number;
+
+  /** @param startUs the true wall-clock time at the start of the run */
+  constructor(startUs = epochUs) {
+    this.#startUs = startUs;
+  }
 
   /** Wall-clock time in milliseconds. */
   wallMs(nowUs: number): number {
@@ -59,14 +68,14 @@ export class MachineClock {
   intervalMs(nowUs: number): { readonly earliest: number; readonly latest: number } {
     this.reads += 1;
     const wallUs = this.#wallUs(nowUs);
-    const errorUs = Math.abs(wallUs - epochUs - nowUs);
+    const errorUs = Math.abs(wallUs - this.#startUs - nowUs);
     const boundUs = this.brokenBounds > 0 ? this.uncertaintyUs : Math.max(this.uncertaintyUs, errorUs);
     return { earliest: (wallUs - boundUs) / 1000, latest: (wallUs + boundUs) / 1000 };
   }
 
   /** How far the wall clock is ahead of the true time; negative if it is behind. */
   errorUs(nowUs: number): number {
-    return this.#wallUs(nowUs) - epochUs - nowUs;
+    return this.#wallUs(nowUs) - this.#startUs - nowUs;
   }
 
   /** The virtual time in which the monotonic clock advances by `ms` at its current rate, rounded up. */
@@ -112,7 +121,7 @@ export class MachineClock {
   #wallUs(nowUs: number): number {
     if (this.#frozenUs !== undefined) return this.#frozenUs;
     const slewedUs = this.#slewPpm === 0 ? 0 : gainUs(nowUs - this.#sinceUs, this.#slewPpm);
-    return epochUs + this.elapsedUs(nowUs) + this.offsetUs + this.#slewedUs + slewedUs;
+    return this.#startUs + this.elapsedUs(nowUs) + this.offsetUs + this.#slewedUs + slewedUs;
   }
 
   #driftUs(nowUs: number): number {

@@ -55,7 +55,7 @@ export class Machine implements MachineContext {
   /** The name that it shares with its replicas: `api` for `api2`. For a server of a protocol, this is the prefix of its role. */
   readonly entry: string;
   readonly world: WorldContext;
-  readonly clock = new MachineClock();
+  readonly clock: MachineClock;
   readonly files: StoredFiles;
   readonly output: ProgramOutput = { stdout: [], stderr: [] };
   /** Where the machine's programs have listened since the start of the run, each place once. */
@@ -110,6 +110,7 @@ export class Machine implements MachineContext {
     sharedFiles: StoredFiles | undefined,
   ) {
     this.world = world;
+    this.clock = new MachineClock(world.programs.startUs);
     this.files = sharedFiles ?? new StoredFiles(world.disks.traits);
     this.sharesDisk = sharedFiles !== undefined;
     this.index = index;

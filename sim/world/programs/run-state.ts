@@ -8,6 +8,7 @@ import { Deployments } from './deployments.ts';
 import { Disturbances } from './disturbances.ts';
 import { ExportedFunctions } from './exported.ts';
 import type { ProgramInspector } from './inspector.ts';
+import type { Service } from './service.ts';
 import { SetUp } from './set-up.ts';
 import { SqliteDatabases } from './sqlite-databases.ts';
 import type { Store } from './store.ts';
@@ -28,14 +29,19 @@ export class SharedRunState {
   readonly absences = new Absences();
   readonly exported = new ExportedFunctions();
   readonly sqlite = new SqliteDatabases();
+  /** The Postgres services that are no replicas, by name. */
+  readonly postgres = new Map<string, Service>();
   /** The stores of services and mocks. */
   readonly stores = new Set<Store>();
   readonly inspectors: ProgramInspector[] = [];
   /** Whether someone looks at the trace. The run must be the same either way. */
   readonly isTraced: boolean;
+  /** The true wall-clock time at the start of the run, in microseconds since 1970. */
+  readonly startUs: number;
   readonly #world: ProgramWorld;
 
-  constructor(world: ProgramWorld) {
+  constructor(world: ProgramWorld, startUs: number) {
+    this.startUs = startUs;
     this.#world = world;
     this.isTraced = world.observers.isTraced;
   }
