@@ -1,5 +1,5 @@
 /** What has been learnt about a service. It is plain data, so learning can go on in another run or another worker. */
-import type { FullStep } from '../http/requests/notation.ts';
+import type { FullStep, SetUpStep } from '../http/requests/notation.ts';
 import type { ServiceRoute } from './routes/route.ts';
 
 export interface ServiceKnowledge {
@@ -55,6 +55,8 @@ export interface SignIn {
   identity: Readonly<Record<string, unknown>>;
   /** Set if the steps have worked once, but not for all clients of a new run. */
   isUnrepeatable?: true;
+  /** If clients cannot sign in: the steps that the owner most likely has to complete. */
+  example?: readonly SetUpStep[];
   /** The service's responses to the failed attempts to sign in. */
   readonly refusals: string[];
 }

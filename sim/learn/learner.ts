@@ -4,6 +4,7 @@
  */
 import { CookieJar } from '../http/client/cookies.ts';
 import type { Received } from '../http/messages.ts';
+import { localScheme } from '../http/requests/local-steps.ts';
 import type { FullStep } from '../http/requests/notation.ts';
 import { fillJson, variablesIn } from '../http/template.ts';
 import type { LearntRequest } from './knowledge.ts';
@@ -30,9 +31,9 @@ import { replaced } from './requests/values.ts';
 import { shapeOf } from './routes/paths.ts';
 import { type ServiceRoute, titleOf } from './routes/route.ts';
 import { isRequestTo, withSourceVariables } from './scenario/workload.ts';
+import { learntFrom, withCapture } from './sign-in/entry.ts';
 import { SessionGate, tokensIn } from './sign-in/gate.ts';
 import { fetchMail } from './sign-in/mail.ts';
-import { learntFrom, withCapture } from './sign-in/sign-in.ts';
 
 /** A route that has not worked yet. */
 interface Setback {
@@ -315,7 +316,7 @@ export class Learner {
     const { jar } = session;
     session.jar = new CookieJar();
     for (const request of account === 'own' ? setup : [])
-      if (request.step.capture) await session.perform(request);
+      if (request.step.capture && !request.step.request.includes(localScheme)) await session.perform(request);
     session.jar = jar;
     if (await session.renew()) return;
     if (

@@ -3,6 +3,7 @@
 import { unguarded } from '../guards/guards.ts';
 import { runGuarded } from '../harness/guarded.ts';
 import type { FullStep, RequestSettings } from '../http/requests/notation.ts';
+import { providersIn } from '../http/servers/openid.ts';
 import type { Heartbeat } from '../kernel/heartbeat.ts';
 import type { Loaded } from '../load/load.ts';
 import { type DraftMock, needsMock, type OutsideCalls, watchOutsideCalls } from '../project/draft/mocks.ts';
@@ -175,6 +176,8 @@ export class ServiceTrial {
       const probe: ServiceProbe = {
         ...{ env, columns, target: `http://${machine.id}:${port}`, banner: machine.output.stdout.join('\n') },
         mailboxes,
+        providers: providersIn(scenario.machines),
+        startMs: machine.world.programs.startUs / 1000,
         spreadIds: async () => postgres && world.query(postgres, spreadSequences).catch(() => {}),
         send: async (request, jar) => {
           const seen = await sender.send(request, jar);

@@ -12,7 +12,7 @@ function guard(): string {
     const [head, body, signature] = headers.authorization.split('.');
     const claims = JSON.parse(Buffer.from(body, 'base64url'));
     const { equal } = require('assert');
-    equal(signature, require('crypto').createHmac('sha512', '{sesame}').update(head + '.' + body).digest('base64url'));
+    equal(signature, require('crypto').createHmac('sha512', 'sesame').update(head + '.' + body).digest('base64url'));
     equal(url, '/c' + claims.id);
     equal(claims.exp, undefined);
     response.writeHead(Date.now() / 1000 < claims.iat + 3 ? 200 : 401).end();
@@ -20,7 +20,7 @@ function guard(): string {
   return join(projectOf({ 'api.cjs': text }), 'api.cjs');
 }
 
-const sign = { sign: { id: '{id}', exp: null }, secret: '{sesame}', algorithm: 'HS512' };
+const sign = { sign: { id: '{id}', exp: null }, secret: 'sesame', algorithm: 'HS512' };
 const workload = { target: 'http://api', clients: 2, rate: 4, requests: { read: 'GET /{client}' } };
 
 test.skipIf(!hasServers)('each client adds its user once, and signs tokens for it', async () => {

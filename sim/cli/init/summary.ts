@@ -4,10 +4,12 @@ import { counted } from '../../../reports/numbers.ts';
 import type { Palette } from '../../../reports/palette.ts';
 import { startUpLines } from '../../../reports/terminal/unhealthy.ts';
 import { absenceLines } from '../../../reports/words/absences.ts';
+import { asRequest, asWritten } from '../../http/requests/local-steps.ts';
 import type { RouteCoverage } from '../../learn/coverage.ts';
 import type { LearntRequest, ServiceKnowledge, SignIn } from '../../learn/knowledge.ts';
 import { isWrite } from '../../learn/requests/names.ts';
 import { titleOf } from '../../learn/routes/route.ts';
+import { listOf } from '../../learn/scenario/text.ts';
 import type { LearntService } from '../../learn/service.ts';
 import type { TrialResult } from '../../learn/trial.ts';
 import { mockText } from '../../project/draft/mocks.ts';
@@ -70,25 +72,42 @@ export function summaryOf(summary: LearntService, { palette, columns = columnsDe
   ];
 }
 
-function signInTrouble({ knowledge, tables }: TrialResult, { leftOut }: RouteCoverage): string[] {
-  const { account, refusals = [], isUnrepeatable, guarded } = knowledge?.signIn ?? {};
+function signInTrouble({ knowledge, tables, unset = [] }: TrialResult, { leftOut }: RouteCoverage): string[] {
+  const { account, refusals = [], isUnrepeatable, guarded, example } = knowledge?.signIn ?? {};
   const denied = leftOut.find(({ kind }) => kind === 'refused')?.routes.length ?? 0;
   const isOutside = account === 'missing' || (account === 'written' && guarded === undefined);
   if (!isUnrepeatable && !(isOutside && denied > 0)) return [];
   return [
     `could not sign in${denied > 0 ? `, and access to ${counted(denied, 'route')} was denied` : ''}`,
-    ...(refusals.length > 0 || account === 'written'
-      ? [...new Set(refusals)].slice(0, 3)
-      : ['No route for signing up or logging in was found.']
-    ).map((line) => `    ${line}`),
-    ...(tables === 0
-      ? []
-      : [
-          '  Describe the login under "workload", for an account from your seed data, and run skerry init again:',
-          '    setup:',
-          '      - { request: POST /login, json: { email: ann@example.com, password: secret }, capture: { token: $.token } }',
-          "    headers: { authorization: 'Bearer {token}' } # or an API key; cookies need neither this nor the capture",
-        ]),
+    ...[...new Set(refusals)].slice(0, 3).map((line) => `    ${line}`),
+    ...(tables === 0 || account === 'written' || (isUnrepeatable && !example) ? [] : signInAdvice(example, unset)),
+  ];
+}
+
+/** @param unset the variables that the program has read in vain */
+function signInAdvice(example: SignIn['example'], unset: readonly string[]): string[] {
+  const steps = example ?? [
+    {
+      sql: "insert into YOUR_SESSIONS (token) values ('{client}') returning token",
+      capture: { token: '$.token' },
+    },
+  ];
+  const { secret, by } = Object.assign({}, ...steps);
+  const wanted = unset.filter((name) => (by ? /CLIENT|AUD/ : /SECRET|JWT/).test(name)).slice(0, 3);
+  const hint = wanted.length > 0 ? ` It has looked for ${wanted.join(', ')}, which "env" lacks.` : '';
+  const seen = by
+    ? `The service has asked a provider for its keys, but accepted none of its tokens.${hint}`
+    : secret
+      ? `The service reads JSON Web Tokens, but accepted none that was signed with a value from "env".${hint}`
+      : example
+        ? 'Clients need an account from your seed data.'
+        : 'No route for logging in was found. Clients can add a session or an API key to the database.';
+  return [
+    `  ${seen}`,
+    '  Complete these lines under "workload", and run skerry init again:',
+    `    ${by || secret || !example ? 'login' : 'setup'}:`,
+    ...listOf(steps.map(asRequest)).map((line) => `      ${line}`),
+    "    headers: { authorization: 'Bearer {token}' } # or an API key; cookies need neither this nor a capture",
   ];
 }
 
@@ -97,9 +116,13 @@ function accountLines(signIn: SignIn | undefined): string[] {
   const { account, setup, login, adminHeaders, guarded } = signIn;
   const titles = (steps: readonly LearntRequest[]) =>
     steps.flatMap(({ route }) => (isWrite(route) ? titleOf(route) : [])).join(', then ');
+  const { secret, by } = Object.assign({}, ...login.map(({ step }) => asWritten(step)));
+  const signer = by ? `gets a token from ${by}` : secret && 'signs a token with a secret from "env"';
   if (account === 'own')
     return [
-      `each client signs up: ${titles(login)}`,
+      signer
+        ? `each client ${[signer, titles(login)].filter(Boolean).join(', then sends ')}`
+        : `each client signs up: ${titles(login)}`,
       ...(adminHeaders
         ? ['an administrator sends the requests that ordinary users are not allowed to send']
         : []),

@@ -1,6 +1,6 @@
-/** Performs the steps `sql` and `sign` of a scenario. They take no time and no random choices. */
+/** Performs the steps `sql` and `sign` of a scenario. */
 import type { ProcessHost } from '../../world/programs/process-host.ts';
-import { localUrls } from '../requests/local-steps.ts';
+import { localKindOf } from '../requests/local-steps.ts';
 import type { SignStep, SqlStep } from '../requests/notation.ts';
 import { signToken } from '../tokens.ts';
 
@@ -9,23 +9,25 @@ const { Response } = globalThis;
 
 /** A failure has the status 500, so that the set-up tries again: a service that has just started may still be creating its tables. */
 export async function performLocally(host: ProcessHost, url: string, body: string): Promise<Response> {
-  const isSql = url === localUrls.sql;
+  const isSql = localKindOf(url) === 'sql';
   try {
-    return new Response(JSON.stringify((isSql ? firstRow : signed)(host, JSON.parse(body))));
+    return new Response(JSON.stringify(await (isSql ? firstRow : signed)(host, JSON.parse(body))));
   } catch (error) {
     const what = isSql ? 'the statement has failed' : 'the token cannot be signed';
     return new Response(`${what}: ${(error as Error).message}`, { status: 500 });
   }
 }
 
-function firstRow({ run }: ProcessHost, { sql, service }: SqlStep): unknown {
+async function firstRow({ run, clock }: ProcessHost, { sql, service }: SqlStep): Promise<unknown> {
   const names = [...run.postgres.keys()];
   if (names.length === 0) throw new Error('the scenario has no Postgres');
   const database = run.postgres.get(service ?? names.join());
   if (database === undefined) throw new Error(`write service: ${names.join(', or service: ')}`);
-  return (database.queryNow(sql) as unknown[])[0] ?? {};
+  // The result arrives in a turn of the service, and the client must go on in one of its own.
+  const rows = await database.query(sql).finally(() => clock.sleep(0));
+  return (rows as unknown[])[0] ?? {};
 }
 
-const signed = ({ clock }: ProcessHost, { sign, secret, algorithm }: SignStep) => ({
-  token: signToken(sign, clock.now(), secret!, { alg: algorithm! }),
+const signed = ({ clock }: ProcessHost, { sign, secret, algorithm = 'HS256' }: SignStep) => ({
+  token: signToken(sign, clock.now(), secret!, { alg: algorithm }),
 });

@@ -2,28 +2,34 @@
  * The steps `sql` and `sign` take the form of requests, so that they are filled in, captured from and repeated like any other step.
  * Those with a URL of this scheme never leave their client: `client/local-steps.ts` performs them.
  */
-import { escapeTemplate } from '../template.ts';
-import type { SetUpStep, WrittenStep } from './notation.ts';
+import type { FullStep, SetUpStep, SignStep, SqlStep } from './notation.ts';
 
 export const localScheme = 'skerry:';
-export const localUrls = { sql: `${localScheme}sql`, sign: `${localScheme}sign` };
 /** Where a provider takes claims from a client, and answers with `{ token }`. */
 export const signPath = '/skerry/sign';
 
+/** The kind of step that a URL or the line of a request stands for. Undefined for an ordinary request. */
+export const localKindOf = (request: string): string | undefined =>
+  /\bskerry[:/](sql|sign)$/.exec(request)?.[1];
+
 /** Signing counts as a read, so a client that logs in again gets a new token first. */
-export function asRequest(step: SetUpStep): WrittenStep {
-  if (typeof step === 'string' || 'request' in step) return step;
+export function asRequest(step: SetUpStep): FullStep {
+  if (typeof step === 'string') return { request: step };
+  if ('request' in step) return step;
   if ('sql' in step) {
     const { capture = {}, ...json } = step;
-    return { request: `POST ${localUrls.sql}`, json, capture };
+    return { request: `POST ${localScheme}sql`, json, capture };
   }
-  const { sign, secret = '', algorithm = 'HS256', by, as = 'token' } = step;
-  const common = { capture: { [as]: '$.token' }, read: true };
-  return by === undefined
-    ? {
-        request: `POST ${localUrls.sign}`,
-        json: { sign, secret: escapeTemplate(secret), algorithm },
-        ...common,
-      }
-    : { request: `POST http://${by}${signPath}`, json: sign, ...common };
+  const { by, as = 'token', ...json } = step;
+  const url = by === undefined ? `${localScheme}sign` : `http://${by}${signPath}`;
+  return { request: `POST ${url}`, json, capture: { [as]: '$.token' }, read: true };
+}
+
+/** The inverse of `asRequest`. */
+export function asWritten(step: FullStep): FullStep | SqlStep | SignStep {
+  const { request, json, capture = {} } = step;
+  const [kind, [as], [, , by]] = [localKindOf(request), Object.keys(capture), request.split('/')];
+  if (kind === undefined) return step;
+  if (kind === 'sql') return { ...(json as SqlStep), ...(as && { capture }) };
+  return { ...(json as SignStep), ...(by && { by }), ...(as !== 'token' && { as }) };
 }

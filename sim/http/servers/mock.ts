@@ -19,7 +19,7 @@ import { signPath } from '../requests/local-steps.ts';
 import { fillJson, fillText } from '../template.ts';
 import { MockRecords } from './mock-records.ts';
 import type { MockFault, MockSpec, Route } from './notation.ts';
-import { OpenIdProvider, placesOf } from './openid.ts';
+import { issuerBehind, OpenIdProvider, placesOf } from './openid.ts';
 import { findRoute, parseBody } from './routes.ts';
 import { answer, serve, statusOf } from './serving.ts';
 import { type Mail, SmtpSession } from './smtp.ts';
@@ -171,6 +171,18 @@ class Mock {
     if (method === 'POST' && url === signPath && sender === undefined)
       return [404, { error: `${id} cannot sign tokens, because it has no issuer` }];
     if (this.#spec.host === undefined || sender === undefined) return [404, this.#noRoute(method, url)];
+    const issuer = issuerBehind(this.#spec.host, url);
+    if (issuer !== undefined) {
+      const refusal = { capability: `the provider ${issuer}`, instead: `add "issuer: ${issuer}" to ${id}` };
+      run.absences.note({
+        kind: 'provider',
+        name: issuer,
+        host: sender.host,
+        refusal,
+        task: sender.origin.task,
+      });
+      return [200, { id: 0 }];
+    }
     const path = withoutIds(url, (at) => `{id${at}}`);
     const name = `${method} ${this.#spec.host}${path}`;
     const instead = `add it to the routes of ${id}: "${method} ${path}": { json: … }`;

@@ -10,9 +10,11 @@ import { memoized } from '../../process/crypto/memo.ts';
 import { ByteStream } from '../../process/crypto/randomness.ts';
 import { socketBelow } from '../../process/tasks/calls.ts';
 import { mockCredentials } from '../../process/web/mock-certificate.ts';
+import { entriesOf, type Machines } from '../../scenario/machines/spec.ts';
 import type { ProcessHost } from '../../world/programs/process-host.ts';
 import { signPath } from '../requests/local-steps.ts';
 import { type Claims, signToken, tokenSeconds } from '../tokens.ts';
+import type { MockSpec } from './notation.ts';
 
 type Reply = [status: number, json: unknown, headers?: http.OutgoingHttpHeaders];
 type Fields = Readonly<Record<string, string | undefined>>;
@@ -34,7 +36,7 @@ const endpoints = {
 };
 
 /** Which endpoint of a provider a path stands for, if any. */
-export const endpointAt = (path: string) =>
+const endpointAt = (path: string) =>
   (Object.keys(endpoints) as (keyof typeof endpoints)[]).find((name) => endpoints[name].test(path));
 
 /** The host names and the port under which a provider answers. */
@@ -44,6 +46,23 @@ export function placesOf(issuer: string | undefined): { readonly hosts: string[]
   const usual = protocol === 'https:' ? 443 : 80;
   return { hosts: [hostname, ...(otherHosts[hostname] ?? [])], port: Number(port || usual) };
 }
+
+/** The provider whose discovery document, keys or verdict on a token a program asks for. Undefined for any other call. */
+export function issuerBehind(host: string, url: string): string | undefined {
+  const [isAsked, base] =
+    /^([^?]*?)\/(\.well-known\/(openid-configuration|jwks\.json)|jwks(\.json)?|(protocol\/openid-connect|oauth2\/v\d)\/certs|(oauth2\/v\d\/)?tokeninfo)($|\?)/.exec(
+      url,
+    ) ?? [];
+  const main = Object.keys(otherHosts).find((name) => otherHosts[name]!.includes(host));
+  return isAsked && `https://${main ?? host + base}`;
+}
+
+/** The mocks that have an issuer. */
+export const providersIn = (machines: Machines) =>
+  entriesOf(machines, 'mock').flatMap(([by, spec]) => {
+    const { issuer } = spec as MockSpec;
+    return issuer === undefined ? [] : [{ by, issuer }];
+  });
 
 const header = { alg: 'RS256', kid: 'skerry' } as const;
 const cached = { 'cache-control': 'public, max-age=86400' };
@@ -83,7 +102,7 @@ export class OpenIdProvider {
     const [scheme = '', credentials = ''] = request.headers.authorization?.split(' ') ?? [];
     const client = this.#host.sockets.nameOf(socketBelow(request.socket)!.remote.address)!;
     if (pathname === signPath) {
-      this.#users.set(client, body);
+      this.#users.set(client, Object(body.sign));
       return [200, { token: this.#sign(this.#userOf(client)) }];
     }
     switch (endpointAt(pathname)) {

@@ -3,6 +3,7 @@ import type { WorkloadContext } from '../../scenario/catalogue/content.ts';
 import type { CookieJar } from '../client/cookies.ts';
 import { parsed, type Received } from '../messages.ts';
 import { fill } from '../requests/fill.ts';
+import { localKindOf } from '../requests/local-steps.ts';
 import type { RequestTemplate } from '../requests/plan.ts';
 import { find } from '../responses/captures.ts';
 import { variablesIn } from '../template.ts';
@@ -131,7 +132,10 @@ export class Logins {
     let isUnfinished = false;
     for (const [at, { request, values }] of steps.entries()) {
       if (!isSource(at) && !(request.isRead ? at < last : isUnfinished)) continue;
-      const known = { ...values, ...variables.knownValues(host.id), ...identity.values };
+      // A token is signed with its earlier claims, since a later step may have captured another user under the same name.
+      const later =
+        localKindOf(request.url) === 'sign' ? {} : { ...variables.knownValues(host.id), ...identity.values };
+      const known = { ...values, ...later };
       const outgoing = fill(request, known, plan.target);
       const response = await sendUnrecorded(this.#user, identity, outgoing, `${host.id}.login`, true).catch(
         () => undefined,

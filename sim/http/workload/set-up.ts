@@ -5,7 +5,7 @@ import type { SetUpFailure } from '../../scenario/catalogue/content.ts';
 import { listens, send } from '../client/exchange.ts';
 import type { Outgoing, Received } from '../messages.ts';
 import { fill } from '../requests/fill.ts';
-import { localScheme, localUrls } from '../requests/local-steps.ts';
+import { localKindOf, localScheme } from '../requests/local-steps.ts';
 import type { RequestTemplate } from '../requests/plan.ts';
 import { find } from '../responses/captures.ts';
 import type { Bindings, Identity } from './memory.ts';
@@ -145,7 +145,7 @@ function missingCapture(
       : `it is ${response.status} ${excerptOf(response) || 'without a body'}`;
     return {
       path: [...path, 'capture', name],
-      message: `${query} matches nothing in ${url === localUrls.sql ? 'the first row of the result' : `the response to ${method} ${url}`}`,
+      message: `${query} matches nothing in ${localKindOf(url) === 'sql' ? 'the first row of the result' : `the response to ${method} ${url}`}`,
       hint,
     };
   }

@@ -310,7 +310,7 @@ export class RequestFields {
     const reference = this.referenceOf(path.length === 1 ? { path, name: 'id' } : field);
     const chosen = reference.isParameter && this.#session.knowledge.names.get(shapeOf(reference.path));
     if (chosen) return [chosen];
-    const madeUp = valuesFor({ ...field, column }).filter(
+    const madeUp = valuesFor({ ...field, column }, this.#session.probe.startMs).filter(
       (value) =>
         (path[0] === 'body' || typeof value !== 'object') && !(path.at(-1) === '0' && Array.isArray(value)),
     );

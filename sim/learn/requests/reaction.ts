@@ -30,6 +30,10 @@ export interface ServiceProbe {
   readonly columns: readonly Column[];
   /** The machines that may receive mail. */
   readonly mailboxes: readonly string[];
+  /** The mocks that sign tokens. */
+  readonly providers: readonly { readonly by: string; readonly issuer: string }[];
+  /** When its run has begun, in milliseconds since 1970. */
+  readonly startMs: number;
   /** What it has printed while it started. */
   readonly banner: string;
   /** Starts each table's ids at a different number, so that an id from one table is not valid in another by accident. */

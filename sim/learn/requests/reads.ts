@@ -20,6 +20,8 @@ export interface WatchedReads {
   readonly isParsed: boolean;
   /** Whether it has copied the body or gone through its keys. It may then want fields that it was not seen to look for. */
   readonly isEnumerated: boolean;
+  /** The claims that it has looked for in a token that skerry has signed. Undefined if it has taken no token apart. */
+  readonly claims: readonly string[] | undefined;
 }
 
 /** Properties that libraries read on any object to find out its type. They are not fields of the request. */
@@ -36,6 +38,7 @@ export class ReadWatcher implements ProgramInspector {
   #mismatches = new Map<string, (string[] | RegExp)[]>();
   #isParsed = false;
   #isEnumerated = false;
+  #claims: Map<string, RequestPlace> | undefined;
   /** The errors that would have ended the program. Wrong guesses cause many, and starting again is slow. */
   readonly uncaught: string[] = [];
 
@@ -60,7 +63,7 @@ export class ReadWatcher implements ProgramInspector {
     this.#after(thread.global.JSON, 'parse', (value, _, text) =>
       this.#body !== undefined && text?.length === this.#body.length && String(text) === this.#body
         ? this.#parsed(value)
-        : value,
+        : this.#ifToken(value, text),
     );
   }
 
@@ -68,6 +71,7 @@ export class ReadWatcher implements ProgramInspector {
   begin(body: string | undefined): void {
     [this.#body, this.#lookups, this.#mismatches] = [body, new Map(), new Map()];
     [this.#isParsed, this.#isEnumerated] = [false, false];
+    this.#claims = undefined;
     this.#issues.clear();
     for (const [, text] of body?.matchAll(/[:[]"([^"\\]{3,})"/g) ?? []) this.#mismatches.set(text!, []);
   }
@@ -79,6 +83,7 @@ export class ReadWatcher implements ProgramInspector {
       issues: [...this.#issues].flatMap(summaryOf),
       isParsed: this.#isParsed,
       isEnumerated: this.#isEnumerated,
+      claims: this.#claims && [...this.#claims.values()].map((path) => path[1]!),
     };
   }
 
@@ -141,9 +146,19 @@ export class ReadWatcher implements ProgramInspector {
     return this.#watched(value, ['body']);
   }
 
+  /** The header of a token begins with `alg`, and the claims that skerry signs begin with `iat`. */
+  #ifToken(value: unknown, text: unknown): unknown {
+    const start = typeof text === 'string' && text.slice(0, 7);
+    if (start === '{"alg":' || start === '{"iat":') this.#claims ??= new Map();
+    return start === '{"iat":' ? this.#watched(value, ['claims']) : value;
+  }
+
   #watched(value: unknown, path: RequestPlace): unknown {
     if (!isData(value) || this.#originals.has(value) || Object.isFrozen(value)) return value;
-    const [lookups, children] = [this.#lookups, new Map<unknown, unknown>()];
+    const [lookups, children] = [
+      (path[0] === 'claims' && this.#claims) || this.#lookups,
+      new Map<unknown, unknown>(),
+    ];
     // A field that the program has set itself need not be sent.
     const assigned = new Set<string | symbol>();
     const note = (key: string | symbol) => {

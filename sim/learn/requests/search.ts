@@ -149,7 +149,7 @@ export class RequestSearch {
         hinted !== undefined &&
         progressOf(next.seen) >= progressOf(seen) &&
         obstacleIn(next.seen).kind === obstacleIn(seen).kind &&
-        hintedValues(this.#vagueText(next.seen))[0] !== hinted.field.value;
+        hintedValues(this.#vagueText(next.seen), this.#session.probe.startMs)[0] !== hinted.field.value;
       if (change === undefined || next.works || isAnswered || this.#isFurther(next.seen, seen, change.field))
         [current, futile] = [next, 0];
       else [change.field.value, futile] = [change.before, futile + 1];
@@ -529,7 +529,10 @@ export class RequestSearch {
 
   /** Tries a suggested value in one field. A message such as "URL is not valid" says what is wanted, but not where. */
   #followHint(seen: Reaction): FieldChange | undefined {
-    const [value] = obstacleIn(seen).kind === 'invalid' ? hintedValues(this.#vagueText(seen)) : [];
+    const [value] =
+      obstacleIn(seen).kind === 'invalid'
+        ? hintedValues(this.#vagueText(seen), this.#session.probe.startMs)
+        : [];
     const field = this.fields.sent.find(
       (other) => String(other.value).endsWith('-{key}') && !other.tried.includes(value),
     );

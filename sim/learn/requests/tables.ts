@@ -26,6 +26,8 @@ const inPostgres = `select c.relname as table, c.oid::regclass::text as relation
     where conrelid = c.oid and conkey[1] = attnum limit 1) as references,
   concat((select string_agg(quote_literal(enumlabel), ' ' order by enumsortorder) from pg_enum where enumtypid = atttypid), ' ',
     (select string_agg(pg_get_constraintdef(oid), ' ') from pg_constraint where conrelid = c.oid and conkey = array[attnum]), ' ',
+    (select string_agg(split_part(split_part(pg_get_constraintdef(oid), '(' || attname || ')::text = ANY ', 2), ']', 1), ' ')
+      from pg_constraint where conrelid = c.oid and conkey <> array[attnum]), ' ',
     (select pg_get_expr(adbin, adrelid) from pg_attrdef where adrelid = c.oid and adnum = attnum)) as rules
   from pg_class c join pg_attribute on attrelid = c.oid and attnum > 0 and not attisdropped
   where relkind in ('r', 'p') and relpersistence <> 't' and relnamespace::regnamespace::text not in ('pg_catalog', 'information_schema')

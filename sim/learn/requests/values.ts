@@ -19,7 +19,10 @@ export interface ValueClues {
 export const someList = ['…'] as const;
 export const emailTemplate = 'user{key}@example.com';
 const passwords = ['Correct-horse-1!', 'Horse7Battery@', 'Horse7Batt'];
-// Runs begin on 1 January 2026, and services reject reservations for the past.
+/** Services reject reservations for the past, so dates lie this far after the start of a run: in June, unless the scenario has a `date`. */
+const daysAhead = 160;
+const dayAfter = (startMs: number, days: number) =>
+  new Date(startMs + days * 86_400_000).toISOString().slice(0, 10);
 const datesOn = (day: string) => [`${day}T12:00:00.000Z`, day, Date.parse(day)];
 
 type Guesses = readonly (readonly [RegExp, ...unknown[]])[];
@@ -65,19 +68,24 @@ const matching = (guesses: Guesses, text: string): unknown[] =>
   guesses.flatMap(([pattern, ...values]) => (pattern.test(text) ? values : []));
 
 /** The values that the words of a message suggest. */
-export const hintedValues = (message: string): unknown[] =>
+export const hintedValues = (message: string, startMs: number): unknown[] =>
   (
     message
       .toLowerCase()
       .match(/\b(url|domain|email|phone|colou?r|currency|country|date|amount|number)\b/g) ?? []
-  ).flatMap((word) => (word === 'date' ? datesOn('2026-06-10') : matching(byName, word)));
+  ).flatMap((word) => (word === 'date' ? datesOn(dayAfter(startMs, daysAhead)) : matching(byName, word)));
 
 /** The values to try for a field, the likeliest first. */
-export function valuesFor({ name, schema, column, complaints, mismatches }: ValueClues): unknown[] {
+export function valuesFor(
+  { name, schema, column, complaints, mismatches }: ValueClues,
+  startMs: number,
+): unknown[] {
   const words = wordsOf(name);
   const stem = words.replaceAll(' ', '-').padEnd(3, 'x');
   const isEnd = /\b(ends?|until|to|out|due|expir\w+)\b/.test(words);
-  const dates = datesOn(/birth|dob/.test(words) ? '1990-06-10' : isEnd ? '2026-06-11' : '2026-06-10');
+  const dates = datesOn(
+    /birth|dob/.test(words) ? '1990-06-10' : dayAfter(startMs, daysAhead + Number(isEnd)),
+  );
   const named = isPassword(name)
     ? passwords
     : [

@@ -1,5 +1,6 @@
 /** The text of a service's scenario, and of the file with what was learnt. */
 import { stringify } from 'yaml';
+import { asWritten } from '../../http/requests/local-steps.ts';
 import type { FullStep, RequestSettings } from '../../http/requests/notation.ts';
 import type { Database } from '../../project/reading/environment.ts';
 import { programName, type ServiceProject } from '../../project/reading/project.ts';
@@ -91,12 +92,13 @@ function databaseLines({ name, init, rejected, service, user, database, isEmbedd
   ]);
 }
 
-function stepLines(step: FullStep): string[] {
-  if (Object.keys(step).length === 1) return [inLine(step.request)];
+function stepLines(learnt: FullStep): string[] {
+  if (Object.keys(learnt).length === 1) return [inLine(learnt.request)];
+  const step = asWritten(learnt);
   return inLine(step).length > lineMax ? entries(step) : [inLine(step)];
 }
 
-const listOf = (steps: readonly FullStep[]): string[] =>
+export const listOf = (steps: readonly FullStep[]): string[] =>
   steps.flatMap((step) => stepLines(step).map((line, at) => `${at === 0 ? '-' : ' '} ${line}`));
 
 const indented = (lines: readonly string[]): string[] => lines.map((line) => `  ${line}`);

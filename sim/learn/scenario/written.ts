@@ -1,13 +1,15 @@
 /** What the owner's part of a scenario means for learning. */
 import { z } from 'zod';
+import { asRequest } from '../../http/requests/local-steps.ts';
 import {
   type FullStep,
   type RequestSettings,
   requestKeys,
-  type WrittenStep,
+  type SetUpStep,
 } from '../../http/requests/notation.ts';
 import { type DataMap, isMap } from '../../scenario/notation/source.ts';
-import type { LearntRequest, SignIn } from '../knowledge.ts';
+import type { SignIn } from '../knowledge.ts';
+import { learntStep } from '../sign-in/entry.ts';
 
 const withoutNulls = (map: unknown): DataMap =>
   Object.fromEntries(Object.entries(isMap(map) ? map : {}).filter(([, value]) => value !== null));
@@ -28,22 +30,16 @@ export const flowsIn = ({ requests = {} }: RequestSettings): Record<string, Full
   Object.fromEntries(
     Object.entries(requests).map(([name, written]) => [
       name,
-      [Object(written).flow ?? written].flat().map(fullStep),
+      [Object(written).flow ?? written].flat().map(asRequest),
     ]),
   );
-
-const fullStep = (written: WrittenStep): FullStep =>
-  typeof written === 'string' ? { request: written } : written;
 
 /** If the owner has written `setup` or `login`, clients sign in as the whole scenario says. Otherwise only the owner's headers are kept. */
 export function writtenSignIn(written: RequestSettings, earlier: RequestSettings): SignIn {
   const isWritten = written.setup !== undefined || written.login !== undefined;
   const { setup = [], login = [] } = isWritten ? { ...earlier, ...written } : {};
-  const requestsOf = (stage: string, steps: readonly WrittenStep[]): LearntRequest[] =>
-    steps.map(fullStep).map((step, at) => {
-      const [method = '', path = ''] = step.request.split(/[ ?]/);
-      return { id: `${method} ${path} #${stage}${at}`, route: { method, path }, step, read: [], changed: [] };
-    });
+  const requestsOf = (stage: string, steps: readonly SetUpStep[]) =>
+    steps.map((step, at) => learntStep(asRequest(step), stage + at));
   const headers = Object.entries({ ...(isWritten && earlier.headers), ...written.headers });
   return {
     account: isWritten ? 'written' : 'missing',

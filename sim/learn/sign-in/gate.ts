@@ -38,6 +38,8 @@ export class SessionGate {
   readonly #lookups = new Set<string>();
   /** The requests that give a CSRF token, as `{csrf}`. */
   readonly csrfRequests: LearntRequest[] = [];
+  /** The claims that guarded routes have looked for. Undefined until one has taken a JSON Web Token apart. */
+  claims: Set<string> | undefined;
 
   constructor(session: TrialSession) {
     this.#session = session;
@@ -217,15 +219,21 @@ export class SessionGate {
     return undefined;
   }
 
-  /** The first request that was refused without a session and gets through with these headers. */
-  async opened(headers: HeaderTemplates): Promise<FullStep | undefined> {
+  /**
+   * The first request that was refused without a session and gets through with these headers.
+   * @param sendsAll whether to go on after that one, to see more `claims`
+   */
+  async opened(headers: HeaderTemplates, sendsAll = false): Promise<FullStep | undefined> {
+    let first: FullStep | undefined;
     for (const { step } of this.#guards) {
       const seen = await this.#session.send({ ...step, headers: { ...step.headers, ...headers } });
+      if (seen.claims) this.claims = new Set([...(this.claims ?? []), ...seen.claims]);
       const hasGotFurther =
         (seen.response?.status ?? 500) < 500 || seen.lookups.some(([part]) => part === 'body');
-      if (!isUnauthorized(seen) && hasGotFurther && seen.response?.status !== 429) return step;
+      if (!isUnauthorized(seen) && hasGotFurther && seen.response?.status !== 429) first ??= step;
+      if (first !== undefined && !sendsAll) break;
     }
-    return undefined;
+    return first;
   }
 
   #lookedFor(part: string, pattern: RegExp): string[] {

@@ -1,6 +1,7 @@
 /** Gets accounts: one for each client if anybody may sign up, and that of an administrator if the service has one. */
 import { CookieJar } from '../../http/client/cookies.ts';
 import type { Received } from '../../http/messages.ts';
+import { localKindOf } from '../../http/requests/local-steps.ts';
 import type { FullStep } from '../../http/requests/notation.ts';
 import { escapeTemplate } from '../../http/template.ts';
 import type { LearntRequest, SignIn } from '../knowledge.ts';
@@ -11,8 +12,10 @@ import type { TrialSession } from '../requests/session.ts';
 import { addSources, addWrittenSources, capturableValues } from '../requests/sources.ts';
 import { replaced } from '../requests/values.ts';
 import { type ServiceRoute, titleOf } from '../routes/route.ts';
+import { type Entry, learntFrom, withCapture } from './entry.ts';
 import { type Credential, cookiesOf, type SessionGate } from './gate.ts';
 import { fetchMail } from './mail.ts';
+import { PasswordlessSearch } from './passwordless.ts';
 import { type ProjectPasswords, seededAccounts } from './seeded-accounts.ts';
 
 /** Patterns for the words of a route, the likeliest first. */
@@ -37,26 +40,6 @@ const entrancesMax = 3;
 
 type Identity = SignIn['identity'];
 
-/** A way to sign in: steps that end with a session. */
-interface Entry {
-  readonly steps: LearntRequest[];
-  readonly renewal: LearntRequest[];
-  readonly credential: Credential;
-  readonly identity: Identity;
-}
-
-export const learntFrom = (
-  route: ServiceRoute,
-  { step, seen }: Pick<RequestAttempt, 'step' | 'seen'>,
-  role?: string,
-): LearntRequest => ({
-  id: role === undefined ? titleOf(route) : `${titleOf(route)} #${role}`,
-  route,
-  step,
-  read: seen.read,
-  changed: seen.changed,
-});
-
 const identityIn = ({ json, form }: FullStep): Identity =>
   Object.fromEntries(capturableValues(json ?? form).map(({ steps, value }) => [steps.at(-1), value]));
 
@@ -80,11 +63,18 @@ export class SignInSearch {
     const { signIn } = session;
 
     if (signIn.account === 'written') return this.#checkWritten();
+    const [logIn] = this.#routesFor('logIn');
+    const json = { email: 'ann@example.com', password: 'secret' };
+    if (logIn) signIn.example = [{ request: `POST ${logIn.path}`, json, capture: { token: '$.token' } }];
     let admin = gate.isClosed
       ? ((await this.#signUp('firstAdmin')) ?? (await this.#seededAdmin(passwords)))
       : undefined;
     const adminJar = session.jar;
     let user = await this.#signUp('signUp');
+    if (user === undefined && gate.isClosed) {
+      const found = await new PasswordlessSearch(session, gate, this.#responses).run();
+      [user, admin] = [found.user, admin ?? found.admin];
+    }
     const guest = user && (await this.#signUpGuest(user));
     if (user !== undefined && guest === undefined) {
       // Many products let only their first user sign up.
@@ -146,7 +136,11 @@ export class SignInSearch {
     const at = steps.findLastIndex(({ route }) =>
       entrances.logIn.some((pattern) => pattern.test(routeWords(route))),
     );
-    if (at >= 0) Object.assign(signIn, { renewal: steps.slice(at), identity: identityIn(steps[at]!.step) });
+    if (at >= 0)
+      Object.assign(signIn, {
+        renewal: steps.slice(at).filter(({ step }) => !localKindOf(step.request)),
+        identity: identityIn(steps[at]!.step),
+      });
   }
 
   #routesFor(purpose: keyof typeof entrances): ServiceRoute[] {
@@ -392,8 +386,10 @@ export class SignInSearch {
   }
 
   /** The steps that make a further account, which clients can follow, invite or pay. Undefined if there can be none. */
-  #signUpGuest({ steps }: Entry): Promise<LearntRequest[] | undefined> {
-    return this.#repeat(
+  async #signUpGuest({ steps }: Entry): Promise<LearntRequest[] | undefined> {
+    const { values } = this.#session;
+    const { id_token = '' } = values;
+    const guest = await this.#repeat(
       steps.map((request) => {
         const { capture: { token, ...capture } = {}, ...step } = replaced(request.step, 'client', 'guest');
         return {
@@ -404,11 +400,15 @@ export class SignInSearch {
         };
       }),
     );
+    if (id_token) values.id_token = id_token;
+    return guest;
   }
 
   /** Adds the last step first: among equal sources the first is chosen, and the tokens from the login are the valid ones. */
   #addSources(steps: readonly LearntRequest[], origin: 'self' | 'guest'): void {
-    for (const request of steps.toReversed().filter(({ route }) => isWrite(route))) {
+    const mayAddUser = ({ route, step }: LearntRequest) =>
+      isWrite(route) || localKindOf(step.request) === 'sql';
+    for (const request of steps.toReversed().filter(mayAddUser)) {
       const response = this.#responses.get(request);
       if (response === undefined) continue;
       addSources(this.#session.knowledge, request, response, origin);
@@ -418,7 +418,3 @@ export class SignInSearch {
 }
 
 const tokenOf = (role: 'user' | 'admin'): string => (role === 'user' ? 'token' : 'admin_token');
-
-export function withCapture(step: FullStep, capture: Readonly<Record<string, string>>): FullStep {
-  return Object.keys(capture).length === 0 ? step : { ...step, capture: { ...step.capture, ...capture } };
-}

@@ -1,5 +1,6 @@
 /** Adds mocks for the outside hosts and mail servers that a service calls during its trial. */
 import { mailConnectionEvent } from '../../http/servers/mock.ts';
+import { placesOf } from '../../http/servers/openid.ts';
 import type { Absence } from '../../world/programs/absences.ts';
 import type { World } from '../../world/world.ts';
 
@@ -16,6 +17,8 @@ export interface DraftMock {
   readonly name: string;
   readonly absence: Pick<Absence, 'kind' | 'name'>;
   readonly routes: readonly string[];
+  /** Set if the host has turned out to be an OpenID Connect provider. */
+  readonly issuer?: string | undefined;
 }
 
 /** Adds what a run shows to `calls`. */
@@ -35,7 +38,7 @@ export function watchOutsideCalls(world: World, calls: OutsideCalls): void {
 const retriesMax = 6;
 
 export const needsMock = ({ kind, name }: Absence, knownHosts: readonly string[]): boolean =>
-  ['host', 'mail'].includes(kind) && !knownHosts.includes(name);
+  ['host', 'mail', 'provider'].includes(kind) && !knownHosts.includes(name);
 
 /**
  * Repeats a trial until it shows no further hosts. A mock that is never reached is dropped again: its host speaks another protocol.
@@ -56,14 +59,25 @@ export async function tryWithMocks<Trial extends { readonly outside?: OutsideCal
     if (outside === undefined) return { ...trial, mocks };
     active.push(...new Set(outside.active));
     mocks = mocks.map((mock) => withRoutes(mock, outside));
+    const knownBefore = known.length;
     let next = [...mocks];
     for (const absence of outside.absences) {
       if (!needsMock(absence, known)) continue;
       known.push(absence.name);
-      next.push({ name: nameFor(absence, [...taken, ...next.map(({ name }) => name)]), absence, routes: [] });
+      const { hosts } = placesOf(absence.kind === 'provider' ? absence.name : undefined);
+      next = next.map((mock) =>
+        hosts.includes(mock.absence.name) ? { ...mock, issuer: absence.name } : mock,
+      );
+      if (absence.kind !== 'provider')
+        next.push({
+          name: nameFor(absence, [...taken, ...next.map(({ name }) => name)]),
+          absence,
+          routes: [],
+        });
     }
-    if (next.length === mocks.length) next = next.filter(({ name }) => active.includes(name));
-    if (next.length === mocks.length || retries === retriesMax) return { ...trial, mocks };
+    const isComplete = known.length === knownBefore;
+    if (isComplete) next = next.filter(({ name }) => active.includes(name));
+    if ((isComplete && next.length === mocks.length) || retries === retriesMax) return { ...trial, mocks };
     mocks = next;
   }
 }
@@ -91,10 +105,11 @@ function nameFor({ kind, name: host }: Absence, taken: readonly string[]): strin
 /** The section `machines` of the learnt file. Empty without mocks. */
 export const mocksText = (mocks: readonly DraftMock[]): string =>
   mocks
-    .flatMap(({ name, absence, routes }, at) => [
+    .flatMap(({ name, absence, routes, issuer }, at) => [
       ...(at === 0 ? ['machines:'] : []),
       `  ${name}:`,
       `    ${absence.kind === 'mail' ? 'smtp' : 'host'}: ${absence.name}`,
+      ...(issuer === undefined ? [] : [`    issuer: ${issuer}`]),
       '    faults: {} # without this line, some calls fail',
       ...(routes.length > 0
         ? ['    routes: # in your scenario, add the json response that the service expects from each']
@@ -107,13 +122,14 @@ export const mocksText = (mocks: readonly DraftMock[]): string =>
 /** Reads the mocks back from that section. */
 export const mocksIn = (machines: unknown): DraftMock[] =>
   Object.entries(Object(machines)).map(([name, entry]) => {
-    const { host, smtp, routes = {} } = Object(entry);
+    const { host, smtp, issuer, routes = {} } = Object(entry);
     return {
       name,
       absence: { kind: host ? 'host' : 'mail', name: String(host ?? smtp) },
       routes: Object.keys(routes),
+      issuer,
     };
   });
 
-export const mockText = ({ name, absence }: DraftMock): string =>
-  `${name}: a mock of ${absence.kind === 'mail' ? 'the mail server at localhost:' : ''}${absence.name}`;
+export const mockText = ({ name, absence, issuer }: DraftMock): string =>
+  `${name}: a mock of ${absence.kind === 'mail' ? 'the mail server at localhost:' : ''}${issuer ?? absence.name}`;

@@ -13,6 +13,7 @@ export interface Absence {
    * - `host`: nothing answers for the outside host `name`
    * - `mail`: no mail server listens on the port `name` of localhost
    * - `route`: a mock has made up its answer to `name`, such as `POST api.stripe.com/v1/charges`
+   * - `provider`: a mock has been asked for the keys of the OpenID Connect provider `name`, but has no `issuer`
    * - `power-loss`: the SQLite database at the path `name` never loses what was committed
    * - `step`: the part `name` of a command under `run` was left out
    * - `build`: the program `name` is older than its source
@@ -24,6 +25,7 @@ export interface Absence {
     | 'host'
     | 'mail'
     | 'route'
+    | 'provider'
     | 'power-loss'
     | 'step'
     | 'build'

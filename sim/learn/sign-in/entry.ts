@@ -1,0 +1,38 @@
+/** The steps with which a client signs in. */
+import { localKindOf } from '../../http/requests/local-steps.ts';
+import type { FullStep } from '../../http/requests/notation.ts';
+import type { LearntRequest, SignIn } from '../knowledge.ts';
+import type { RequestAttempt } from '../requests/search.ts';
+import { type ServiceRoute, titleOf } from '../routes/route.ts';
+import type { Credential } from './gate.ts';
+
+/** A way to sign in: steps that end with a session. */
+export interface Entry {
+  readonly steps: LearntRequest[];
+  readonly renewal: LearntRequest[];
+  readonly credential: Credential;
+  readonly identity: SignIn['identity'];
+}
+
+export const learntFrom = (
+  route: ServiceRoute,
+  { step, seen }: Pick<RequestAttempt, 'step' | 'seen'>,
+  role?: string,
+): LearntRequest => ({
+  id: role === undefined ? titleOf(route) : `${titleOf(route)} #${role}`,
+  route,
+  step,
+  read: seen.read,
+  changed: seen.changed,
+});
+
+/** A step that was not found by trying a route. `sql` and `sign` pass for reads, so that they are not taken for a sign-up to test. */
+export function learntStep(step: FullStep, role: string): LearntRequest {
+  const kind = localKindOf(step.request);
+  const [method = '', path = ''] = kind === undefined ? step.request.split(/[ ?]/) : ['GET', kind];
+  return { id: `${method} ${path} #${role}`, route: { method, path }, step, read: [], changed: [] };
+}
+
+export function withCapture(step: FullStep, capture: Readonly<Record<string, string>>): FullStep {
+  return Object.keys(capture).length === 0 ? step : { ...step, capture: { ...step.capture, ...capture } };
+}

@@ -1,0 +1,201 @@
+/** Signs in without a password: with tokens that are signed with a secret of the scenario, or by the mock of a provider. */
+import { CookieJar } from '../../http/client/cookies.ts';
+import type { Received } from '../../http/messages.ts';
+import { asRequest } from '../../http/requests/local-steps.ts';
+import type { SetUpStep, SignStep } from '../../http/requests/notation.ts';
+import { variablesIn } from '../../http/template.ts';
+import type { LearntRequest } from '../knowledge.ts';
+import { isLogout, routeWords } from '../requests/names.ts';
+import type { Reaction } from '../requests/reaction.ts';
+import { RequestSearch } from '../requests/search.ts';
+import type { TrialSession } from '../requests/session.ts';
+import { replaced } from '../requests/values.ts';
+import { titleOf } from '../routes/route.ts';
+import { type Entry, learntFrom, learntStep, withCapture } from './entry.ts';
+import type { Credential, SessionGate } from './gate.ts';
+import { adminValue, claimsFor, clientEmail, insertion, settingsLike, userTables } from './user-rows.ts';
+
+const triedMax = { secrets: 5, audiences: 3, routes: 4, attempts: 6 };
+const identity = { email: clientEmail };
+
+/** It looks like the token of a provider, so a service that expects one goes to fetch that provider's keys. */
+const bait = [{ alg: 'RS256', kid: 'skerry' }, { iat: 1, exp: 5e9, sub: 'bait' }, 'unsigned']
+  .map((part) => Buffer.from(JSON.stringify(part)).toString('base64url'))
+  .join('.');
+
+export class PasswordlessSearch {
+  readonly #session: TrialSession;
+  readonly #gate: SessionGate;
+  readonly #responses: Map<LearntRequest, Received>;
+  /** The tables to add a user to, and `undefined` for a service that needs no row. */
+  readonly #tables: readonly (string | undefined)[];
+  #users = 0;
+
+  /** @param responses gets those of the steps that are sent */
+  constructor(session: TrialSession, gate: SessionGate, responses: Map<LearntRequest, Received>) {
+    this.#session = session;
+    this.#gate = gate;
+    this.#responses = responses;
+    this.#tables = [...userTables(session.probe.columns), undefined];
+  }
+
+  /** Leaves the session signed in as the user. If nothing works, the `example` of its `signIn` has the steps that came closest. */
+  async run(): Promise<{ readonly user?: Entry; readonly admin?: Entry }> {
+    const session = this.#session;
+    session.jar = new CookieJar();
+    // The gate notes whether the service takes a token apart.
+    await this.#gate.credentialOf(bait);
+    const secrets = this.#gate.claims ? settingsLike(session.probe.env, /SECRET|(KEY|JWT|TOKEN)$/) : [];
+    for (const secret of secrets.slice(0, triedMax.secrets)) {
+      const found = await this.#withSecret(secret);
+      if (found !== undefined) return found;
+    }
+    if (this.#gate.claims) {
+      const [table] = this.#tables;
+      const sign = claimsFor(this.#gate.claims, table ? { id: 1 } : {}, table, session.probe.env, false);
+      session.signIn.example = [...this.#rowSteps(table, false, sign), { sign, secret: 'YOUR_SECRET' }];
+    }
+    const user = await this.#withProvider();
+    return user ? { user } : {};
+  }
+
+  async #withSecret(secret: string): Promise<{ readonly user: Entry; readonly admin?: Entry } | undefined> {
+    const [gate, { env, columns }] = [this.#gate, this.#session.probe];
+    gate.claims = new Set();
+    await this.#perform([{ sign: {}, secret }]);
+    // Libraries only look at the time of a token whose signature is right.
+    if (!(await gate.credentialOf('{token}')) && !gate.claims.has('exp')) return undefined;
+    for (const table of this.#tables) {
+      const rights = columns.filter((column) => column.table === table && adminValue(column));
+      const stepsFor = (row: Record<string, unknown>, isAdmin: boolean): SetUpStep[] => {
+        const names = [...gate.claims!, ...rights.slice(0, 1).map(({ name }) => name)];
+        const sign = claimsFor(names, row, table, env, isAdmin);
+        return [...this.#rowSteps(table, isAdmin, sign), { sign, secret }];
+      };
+      const row = await this.#addUser(table, false);
+      let credential: Credential | undefined;
+      // Each claim that is there lets the service get as far as the next one.
+      for (let known = -1; row !== undefined && known < gate.claims.size; ) {
+        known = gate.claims.size;
+        await this.#perform(stepsFor(row, false).slice(-1));
+        credential = await gate.credentialOf('{token}');
+        if (credential !== undefined) await gate.opened(credential.headers, true);
+      }
+      if (row === undefined || credential === undefined) continue;
+      const adminRow = (rights.length > 0 || gate.claims.has('role')) && (await this.#addUser(table, true));
+      const adminSteps = adminRow ? replaced(stepsFor(adminRow, true), 'client', 'skerry-admin') : [];
+      const admin = await this.#perform(
+        adminSteps.map((step) => ('sign' in Object(step) ? { ...Object(step), as: 'admin_token' } : step)),
+        'admin',
+      );
+      const steps = await this.#perform(stepsFor(row, false));
+      const entry = { renewal: [], credential, identity };
+      if (steps)
+        return { user: { ...entry, steps }, ...(admin?.length && { admin: { ...entry, steps: admin } }) };
+    }
+    return undefined;
+  }
+
+  /** Without a mock of a provider, this only makes the service ask for one. The trial then begins again with that mock. */
+  async #withProvider(): Promise<Entry | undefined> {
+    const session = this.#session;
+    const { env, providers } = session.probe;
+    session.values.id_token = bait;
+    if (providers.length === 0) return this.#exchange([]);
+    const audiences = settingsLike(env, /AUD(IENCE)?$|(CLIENT|APP|PROJECT)_?IDS?$/).slice(
+      0,
+      triedMax.audiences,
+    );
+    for (const { by, issuer } of providers) {
+      session.signIn.example = [{ sign: { aud: 'YOUR_CLIENT_ID' }, by }];
+      // The issuers of Auth0 end in a slash.
+      for (const named of [{}, { iss: issuer.replace(/\/?$/, '/') }] as SignStep['sign'][])
+        for (const sign of audiences.length > 0 ? audiences.map((aud) => ({ aud, ...named })) : [named]) {
+          const entry = await this.#asUserOf({ sign, by });
+          if (entry !== undefined) return entry;
+        }
+    }
+    return undefined;
+  }
+
+  async #asUserOf(sign: SignStep): Promise<Entry | undefined> {
+    // Most services add the row of a new user themselves.
+    for (const table of [undefined, ...this.#tables.slice(0, -1)]) {
+      const steps = await this.#perform([...this.#rowSteps(table, false), sign]);
+      const credential = steps && (await this.#gate.credentialOf('{token}'));
+      if (credential !== undefined) return { steps: steps!, renewal: [], credential, identity };
+    }
+    return this.#exchange((await this.#perform([{ ...sign, as: 'id_token' }])) ?? []);
+  }
+
+  /** Looks for a route that starts a session when it gets `{id_token}`, or that redirects to the provider and back. */
+  async #exchange(before: LearntRequest[]): Promise<Entry | undefined> {
+    const session = this.#session;
+    const routes = session.knowledge.routes
+      .filter((route) => route.method === 'POST' || (route.method === 'GET' && before.length > 0))
+      .filter((route) => !route.path.includes('{') && !isLogout(route))
+      .filter((route) => /auth|log ?in|sign ?in|session|sso|oidc/.test(routeWords(route)))
+      .sort((left, right) => titleOf(left).length - titleOf(right).length);
+    for (const route of routes.slice(0, triedMax.routes)) {
+      session.onRoute(titleOf(route));
+      session.jar = new CookieJar();
+      let credential: Credential | undefined;
+      const found = await new RequestSearch(route, session, {
+        preferences: (name) => (/token$|credential|jwt/i.test(name) ? ['{id_token}'] : []),
+        accepts: async (seen: Reaction) => {
+          credential = await this.#gate.credentialIn(seen, 'token');
+          return credential !== undefined;
+        },
+      }).run(triedMax.attempts);
+      const [signing] = session.signIn.example ?? [];
+      if (before.length > 0 && found.seen.read.length + found.seen.written.length === 0 && found.seen.claims)
+        session.signIn.example = [
+          { ...Object(signing), as: 'id_token' },
+          { ...found.step, capture: { token: '$.token' } },
+        ];
+      if (credential === undefined || before.length === 0) continue;
+      const login = learntFrom(
+        route,
+        { ...found, step: withCapture(found.step, credential.capture) },
+        'user',
+      );
+      this.#responses.set(login, found.seen.response!);
+      return {
+        steps: [...before, login],
+        renewal: route.method === 'POST' ? [login] : [],
+        credential,
+        identity,
+      };
+    }
+    return undefined;
+  }
+
+  /** The statement for a table, if there is one. It captures the columns that the claims use. */
+  #rowSteps(table: string | undefined, isAdmin: boolean, claims?: object): SetUpStep[] {
+    if (table === undefined) return [];
+    const used = variablesIn(claims).filter((name) => name.startsWith('user_'));
+    const capture = Object.fromEntries(used.map((name) => [name, `$.${name.slice('user_'.length)}`]));
+    return [{ sql: insertion(table, this.#session.probe.columns, isAdmin), capture }];
+  }
+
+  /** Returns the new row, whose columns are then variables. Undefined if the table refuses it. */
+  async #addUser(table: string | undefined, isAdmin: boolean): Promise<Record<string, unknown> | undefined> {
+    const steps = await this.#perform(this.#rowSteps(table, isAdmin));
+    const row = steps && Object(this.#responses.get(steps[0]!)?.body);
+    for (const column in row) this.#session.values[`user_${column}`] = row[column];
+    return row;
+  }
+
+  /** Takes steps as a new client, unless they only sign. Undefined if one fails. */
+  async #perform(steps: readonly SetUpStep[], role = 'user'): Promise<LearntRequest[] | undefined> {
+    const session = this.#session;
+    if (steps.some((step) => !('secret' in Object(step)))) session.values.client = `new${++this.#users}`;
+    const requests = steps.map((step) => learntStep(asRequest(step), role));
+    for (const request of requests) {
+      const { response } = await session.perform(request);
+      if (response?.answer.kind !== 'success') return undefined;
+      this.#responses.set(request, response);
+    }
+    return requests;
+  }
+}

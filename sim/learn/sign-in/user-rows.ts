@@ -1,0 +1,94 @@
+/** Makes up the row of a user, and the claims that a service reads in that user's token. Experiments decide what is kept. */
+import type { SignStep } from '../../http/requests/notation.ts';
+import { escapeTemplate } from '../../http/template.ts';
+import { nounOf } from '../requests/names.ts';
+import type { Column } from '../requests/tables.ts';
+
+export const clientEmail = '{client}@example.com';
+const tablesMax = 2;
+
+/** The tables that may hold the users. The more foreign keys lead to one, the likelier it is. */
+export function userTables(columns: readonly Column[]): string[] {
+  const isAboutUsers = ({ table, name }: Column) =>
+    nounOf(name) === 'email' || /(user|member|account|customer)$/.test(nounOf(table));
+  const scoreOf = (table: string) =>
+    columns.filter(({ references }) => references === table).length + 100 * Number(nounOf(table) === 'user');
+  return [...new Set(columns.filter(isAboutUsers).map(({ table }) => table))]
+    .sort((left, right) => scoreOf(right) - scoreOf(left))
+    .slice(0, tablesMax);
+}
+
+const quoted = (name: string): string => (/^(?!user$)[a-z_]+$/.test(name) ? name : `"${name}"`);
+const isMighty = (option: unknown): boolean => /admin/i.test(String(option));
+
+/** The SQL that gives a user the most rights in this column, if it is about rights. */
+export function adminValue({ name, type, options }: Column): string | undefined {
+  const mighty = options.filter(isMighty);
+  const option = mighty.find((text) => /super/i.test(String(text))) ?? mighty[0];
+  if (type === 'boolean') return isMighty(name) ? 'true' : undefined;
+  return (option ?? (name === 'role' && options.length < 2)) ? `'${option ?? 'admin'}'` : undefined;
+}
+
+function userValue({ name, type, isRequired, references, options }: Column): string | undefined {
+  if (nounOf(name) === 'email') return `'${clientEmail}'`;
+  const isConfirmation = /verified|confirmed|active$/i.test(name);
+  if (type === 'boolean') return isConfirmation ? 'true' : isRequired ? 'false' : undefined;
+  if (/^(timestamp|date)/.test(type)) return isRequired || isConfirmation ? 'now()' : undefined;
+  if (!isRequired) return undefined;
+  if (references !== null) return `(select id from ${quoted(references)} limit 1)`;
+  if (options.length > 0) return `'${options.find((option) => !isMighty(option)) ?? options[0]}'`;
+  if (type === 'uuid') return "md5('{client}')::uuid";
+  return /json|\[\]/.test(type) ? "'{}'" : /char|text/.test(type) ? "'{client}'" : '1';
+}
+
+/** The statement that adds the user `{client}`. It fills in what the table requires. */
+export function insertion(table: string, columns: readonly Column[], isAdmin: boolean): string {
+  const given = columns.flatMap((column) => {
+    const value = column.table === table && ((isAdmin && adminValue(column)) || userValue(column));
+    return value ? [{ name: quoted(column.name), value }] : [];
+  });
+  const [names, values] = [given.map(({ name }) => name), given.map(({ value }) => value)];
+  const content = given.length > 0 ? `(${names.join(', ')}) values (${values.join(', ')})` : 'default values';
+  return `insert into ${quoted(table)} ${content} returning *`;
+}
+
+/** The values of the variables whose names match. */
+export const settingsLike = (env: Readonly<Record<string, string>>, pattern: RegExp): string[] => [
+  ...new Set(
+    Object.entries(env).flatMap(([name, value]) =>
+      pattern.test(name) && value ? escapeTemplate(value) : [],
+    ),
+  ),
+];
+
+/**
+ * A value for each claim that has a likely one. `{user_COLUMN}` stands for a column of the user's row.
+ * @param row empty if the user has none
+ */
+export function claimsFor(
+  names: Iterable<string>,
+  row: Readonly<Record<string, unknown>>,
+  table: string | undefined,
+  env: Readonly<Record<string, string>>,
+  isAdmin: boolean,
+): SignStep['sign'] {
+  const columns = Object.keys(row).filter((column) => row[column] !== null);
+  const inRow = (noun: string) =>
+    columns.filter((name) => nounOf(name) === noun).map((name) => `{user_${name}}`)[0];
+  const subject = nounOf(table ?? 'user');
+  const id = inRow('id') ?? inRow(`${subject}id`) ?? '{client}';
+  const role = inRow('role') ?? (isAdmin ? 'admin' : 'user');
+  const usual: Readonly<Record<string, unknown>> = {
+    ...{ sub: id, id, uid: id, userId: id, [`${subject}id`]: id, email: clientEmail, username: '{client}' },
+    ...{ role, roles: [role], user: { id, email: clientEmail, role }, type: 'access', tokenType: 'access' },
+    ...{ iss: settingsLike(env, /ISS(UER)?$/)[0], aud: settingsLike(env, /AUD(IENCE)?$/)[0] },
+  };
+  const likely = (name: string) =>
+    (name === 'roles' ? undefined : inRow(nounOf(name))) ??
+    usual[name] ??
+    Object.entries(usual).find(([other]) => nounOf(other) === nounOf(name))?.[1];
+  const claims = [...names].map((name) => [name, likely(name)]).filter(([, value]) => value !== undefined);
+  // A handler that the trial has not reached may be the first to ask who the user is.
+  const namesUser = JSON.stringify(claims).includes(JSON.stringify(id));
+  return { ...(!namesUser && { sub: id, id, userId: id }), ...Object.fromEntries(claims) };
+}
