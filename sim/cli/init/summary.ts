@@ -80,7 +80,9 @@ function signInTrouble({ knowledge, tables, unset = [] }: TrialResult, { leftOut
   return [
     `could not sign in${denied > 0 ? `, and access to ${counted(denied, 'route')} was denied` : ''}`,
     ...[...new Set(refusals)].slice(0, 3).map((line) => `    ${line}`),
-    ...(tables === 0 || account === 'written' || (isUnrepeatable && !example) ? [] : signInAdvice(example, unset)),
+    ...(tables === 0 || account === 'written' || (isUnrepeatable && !example)
+      ? []
+      : signInAdvice(example, unset)),
   ];
 }
 

@@ -1,5 +1,5 @@
 /** Finds the routes that refuse anonymous clients, and how the service expects a client to present its session. */
-import { partsOfCookie } from '../../http/client/cookies.ts';
+import { CookieJar, partsOfCookie } from '../../http/client/cookies.ts';
 import type { Received } from '../../http/messages.ts';
 import type { FullStep } from '../../http/requests/notation.ts';
 import { find } from '../../http/responses/captures.ts';
@@ -80,6 +80,8 @@ export class SessionGate {
       if (await this.adaptHeaders(step, seen)) seen = await session.send(step);
       hasWritten ||= isWrite(route) && hasWorked(seen);
       this.#noteCsrfRequest(route, step, seen);
+      // A redirect to a provider may have signed the stranger in.
+      if (session.probe.providers.length > 0 && this.csrfRequests.length === 0) session.jar = new CookieJar();
       if (isUnauthorized(seen) && !aboutSessions.test(routeWords(route)))
         this.#guards.push({ route, step, seen });
     }

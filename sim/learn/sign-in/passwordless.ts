@@ -63,8 +63,8 @@ export class PasswordlessSearch {
     const [gate, { env, columns }] = [this.#gate, this.#session.probe];
     gate.claims = new Set();
     await this.#perform([{ sign: {}, secret }]);
-    // Libraries only look at the time of a token whose signature is right.
-    if (!(await gate.credentialOf('{token}')) && !gate.claims.has('exp')) return undefined;
+    // Libraries only look at the claims of a token whose signature is right.
+    if (!(await gate.credentialOf('{token}')) && gate.claims.size === 0) return undefined;
     for (const table of this.#tables) {
       const rights = columns.filter((column) => column.table === table && adminValue(column));
       const stepsFor = (row: Record<string, unknown>, isAdmin: boolean): SetUpStep[] => {
@@ -111,7 +111,7 @@ export class PasswordlessSearch {
       // The issuers of Auth0 end in a slash.
       for (const named of [{}, { iss: issuer.replace(/\/?$/, '/') }] as SignStep['sign'][])
         for (const sign of audiences.length > 0 ? audiences.map((aud) => ({ aud, ...named })) : [named]) {
-          const entry = await this.#asUserOf({ sign, by });
+          const entry = await this.#asUserOf({ sign: { sub: '{client}', ...sign }, by });
           if (entry !== undefined) return entry;
         }
     }

@@ -1,0 +1,96 @@
+/** `skerry init` signs in to services that have no passwords. */
+import { readFileSync, symlinkSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { parse } from 'yaml';
+import { hintedValues } from '../../sim/learn/requests/values.ts';
+import { workplace } from '../cli/skerry.ts';
+import { hasPackages, inPackages, withoutPackages } from '../packages/installed.ts';
+import { releaseTest } from '../release.ts';
+import { hasServers } from '../services/servers.ts';
+
+const { folder, write, start } = workplace('built');
+
+/** @param guard the body of a function that returns the user of a `token` */
+async function init(name: string, guard: string, routes: string, files: Readonly<Record<string, string>>) {
+  const server = `import express from 'express';
+    import * as jose from 'jose';
+    const app = express().use(express.json());
+    const userOf = async (token) => { ${guard} };
+    app.use(async (req, res, next) => {
+      req.user = await userOf(req.get('authorization')?.slice(7)).catch(() => undefined);
+      req.user || req.path === '/login' ? next() : res.sendStatus(401);
+    });
+    ${routes}
+    app.listen(3000);`;
+  for (const [file, text] of Object.entries({
+    'package.json': '{ "type": "module" }',
+    'server.js': server,
+    ...files,
+  }))
+    write(join(name, file), text);
+  symlinkSync(inPackages('node_modules'), join(folder, name, 'node_modules'), 'dir');
+  const { out } = await start(['init'], {}, name).ended;
+  return { out, ...parse(readFileSync(join(folder, name, 'skerry.learnt.yaml'), 'utf8')) };
+}
+
+const note = "app.post('/notes', (req, res) => res.json({}));";
+
+describe.skipIf(!hasPackages)(`skerry init (${withoutPackages})`, { timeout: 120_000 }, () => {
+  test.skipIf(!hasServers)(
+    'adds users and an administrator, and signs the claims that are read',
+    async () => {
+      const { out, workload } = await init(
+        'secret',
+        `const { payload } = await jose.jwtVerify(token, Buffer.from(process.env.SIGNING_KEY), { issuer: process.env.ISSUER });
+      return (await db.query('select * from member where id = $1 and epoch = $2', [payload.memberId, payload.epoch])).rows[0];`,
+        `import pg from 'pg';
+      const db = new pg.Pool({ connectionString: process.env.DATABASE_URL });
+      ${note}
+      app.post('/rules', (req, res) => res.sendStatus(req.user.rank === 'admin' ? 201 : 403));`,
+        {
+          '.env.example': 'OTHER_SECRET=wrong\nSIGNING_KEY=right\nISSUER=us',
+          'schema.sql': `create table member (id serial primary key, nick text not null unique, epoch int default 7,
+          rank varchar(9) check (rank is null or (epoch > 0 and rank in ('admin', 'helper'))))`,
+        },
+      );
+      expect(out).toContain('2 of 2 writes work');
+      expect(workload.login).toMatchObject([
+        { sql: "insert into member (nick) values ('{client}') returning *" },
+        { sign: { iss: 'us', memberId: '{user_id}', epoch: '{user_epoch}' }, secret: 'right' },
+      ]);
+    },
+  );
+
+  test('mocks the provider whose keys the service fetches, and exchanges its token for a session', async () => {
+    const { out, machines, workload } = await init(
+      'provider',
+      'return sessions.has(token);',
+      `const [sessions, issuer] = [new Set(), 'https://shop.eu.auth0.com/'];
+      const keys = jose.createRemoteJWKSet(new URL(issuer + '.well-known/jwks.json'));
+      app.post('/login', (req, res) => jose.jwtVerify(req.body.idToken, keys, { issuer, audience: process.env.CLIENT_ID }).then(
+        ({ payload }) => sessions.add(payload.sub) && res.json({ accessToken: payload.sub }),
+        () => res.sendStatus(401),
+      ));
+      ${note}`,
+      { '.env.example': 'CLIENT_ID=shop' },
+    );
+    expect(out).toContain('each client gets a token from auth, then sends POST /login');
+    expect(machines).toMatchObject({ auth: { issuer: 'https://shop.eu.auth0.com' } });
+    expect(workload.login[0]).toEqual({
+      sign: { sub: '{client}', aud: 'shop', iss: 'https://shop.eu.auth0.com/' },
+      by: 'auth',
+      as: 'id_token',
+    });
+  });
+
+  releaseTest('shows how to sign a token if the scenario lacks the secret', async () => {
+    const guard = "return jose.jwtVerify(token, Buffer.from(process.env.JWT_SECRET ?? 'default'));";
+    const { out } = await init('unknown', guard, note, {});
+    expect(out).toMatch(/It has looked for JWT_SECRET.*\n.*\n +login:\n +- \{ sign: .*secret: YOUR_SECRET/);
+  });
+});
+
+test('made-up dates lie after the date on which runs begin', () => {
+  expect(hintedValues('invalid date', Date.UTC(2031, 0, 1))).toContain('2031-06-10');
+});
