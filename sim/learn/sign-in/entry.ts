@@ -1,7 +1,7 @@
 /** The steps with which a client signs in. */
 import { localKindOf } from '../../http/requests/local-steps.ts';
 import type { FullStep } from '../../http/requests/notation.ts';
-import type { LearntRequest, SignIn } from '../knowledge.ts';
+import { type LearntRequest, type SignIn, unobserved } from '../knowledge.ts';
 import type { RequestAttempt } from '../requests/search.ts';
 import { type ServiceRoute, titleOf } from '../routes/route.ts';
 import type { Credential } from './gate.ts';
@@ -16,7 +16,7 @@ export interface Entry {
 
 export const learntFrom = (
   route: ServiceRoute,
-  { step, seen }: Pick<RequestAttempt, 'step' | 'seen'>,
+  { step, seen, fields = [], missed = [] }: Pick<RequestAttempt, 'step' | 'seen'> & Partial<RequestAttempt>,
   role?: string,
 ): LearntRequest => ({
   id: role === undefined ? titleOf(route) : `${titleOf(route)} #${role}`,
@@ -24,13 +24,15 @@ export const learntFrom = (
   step,
   read: seen.read,
   changed: seen.changed,
+  fields,
+  missed: [...missed],
 });
 
 /** A step that was not found by trying a route. `sql` and `sign` pass for reads, so that they are not taken for a sign-up to test. */
 export function learntStep(step: FullStep, role: string): LearntRequest {
   const kind = localKindOf(step.request);
   const [method = '', path = ''] = kind === undefined ? step.request.split(/[ ?]/) : ['GET', kind];
-  return { id: `${method} ${path} #${role}`, route: { method, path }, step, read: [], changed: [] };
+  return { id: `${method} ${path} #${role}`, route: { method, path }, step, ...unobserved() };
 }
 
 export function withCapture(step: FullStep, capture: Readonly<Record<string, string>>): FullStep {

@@ -6,7 +6,6 @@ import type { SetUpStep, SignStep } from '../../http/requests/notation.ts';
 import { variablesIn } from '../../http/template.ts';
 import type { LearntRequest } from '../knowledge.ts';
 import { isLogout, routeWords } from '../requests/names.ts';
-import type { Reaction } from '../requests/reaction.ts';
 import { RequestSearch } from '../requests/search.ts';
 import type { TrialSession } from '../requests/session.ts';
 import { replaced } from '../requests/values.ts';
@@ -63,8 +62,9 @@ export class PasswordlessSearch {
     const [gate, { env, columns }] = [this.#gate, this.#session.probe];
     gate.claims = new Set();
     await this.#perform([{ sign: {}, secret }]);
+    await gate.credentialOf('{token}');
     // Libraries only look at the claims of a token whose signature is right.
-    if (!(await gate.credentialOf('{token}')) && gate.claims.size === 0) return undefined;
+    if (gate.claims.size === 0) return undefined;
     for (const table of this.#tables) {
       const rights = columns.filter((column) => column.table === table && adminValue(column));
       const stepsFor = (row: Record<string, unknown>, isAdmin: boolean): SetUpStep[] => {
@@ -102,16 +102,17 @@ export class PasswordlessSearch {
     const { env, providers } = session.probe;
     session.values.id_token = bait;
     if (providers.length === 0) return this.#exchange([]);
-    const audiences = settingsLike(env, /AUD(IENCE)?$|(CLIENT|APP|PROJECT)_?IDS?$/).slice(
-      0,
-      triedMax.audiences,
-    );
+    const ids = settingsLike(env, /AUD(IENCE)?$|(CLIENT|APP|PROJECT)_?IDS?$/);
+    const audiences = ids.length > 0 ? ids.slice(0, triedMax.audiences).map((aud) => ({ aud })) : [{}];
     for (const { by, issuer } of providers) {
       session.signIn.example = [{ sign: { aud: 'YOUR_CLIENT_ID' }, by }];
       // The issuers of Auth0 end in a slash.
-      for (const named of [{}, { iss: issuer.replace(/\/?$/, '/') }] as SignStep['sign'][])
-        for (const sign of audiences.length > 0 ? audiences.map((aud) => ({ aud, ...named })) : [named]) {
-          const entry = await this.#asUserOf({ sign: { sub: '{client}', ...sign }, by });
+      for (const iss of [undefined, issuer.replace(/\/?$/, '/')])
+        for (const audience of audiences) {
+          const entry = await this.#asUserOf({
+            sign: { sub: '{client}', ...audience, ...(iss && { iss }) },
+            by,
+          });
           if (entry !== undefined) return entry;
         }
     }
@@ -142,13 +143,13 @@ export class PasswordlessSearch {
       let credential: Credential | undefined;
       const found = await new RequestSearch(route, session, {
         preferences: (name) => (/token$|credential|jwt/i.test(name) ? ['{id_token}'] : []),
-        accepts: async (seen: Reaction) => {
+        accepts: async (seen) => {
           credential = await this.#gate.credentialIn(seen, 'token');
           return credential !== undefined;
         },
       }).run(triedMax.attempts);
       const [signing] = session.signIn.example ?? [];
-      if (before.length > 0 && found.seen.read.length + found.seen.written.length === 0 && found.seen.claims)
+      if (before.length > 0 && variablesIn(found.step).includes('id_token'))
         session.signIn.example = [
           { ...Object(signing), as: 'id_token' },
           { ...found.step, capture: { token: '$.token' } },

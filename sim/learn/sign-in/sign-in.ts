@@ -145,7 +145,7 @@ export class SignInSearch {
 
   #routesFor(purpose: keyof typeof entrances): ServiceRoute[] {
     const routes = this.#session.knowledge.routes
-      .filter((route) => !this.#session.knowledge.obstacles.has(titleOf(route)))
+      .filter((route) => !this.#session.knowledge.obstacles.has(titleOf(route)) && !route.sameAs)
       .filter(
         (route) =>
           purpose === 'confirm' || (route.method === 'POST' && isWrite(route) && !route.path.includes('{')),
