@@ -210,8 +210,12 @@ const layers: readonly Layer[] = [
   },
   {
     name: 'sim/http on Node',
-    at: [/^sim\/http\/client\/(connections|fetch|on-machine)\.ts$/, /^sim\/http\/servers\/(?!notation)/],
+    at: [
+      /^sim\/http\/client\/(connections|fetch|local-steps|on-machine)\.ts$/,
+      /^sim\/http\/servers\/(?!notation)/,
+    ],
     mayImport: [
+      'jws',
       'letterparser',
       'sim/world/programs/path-ids.ts',
       'sim/http',

@@ -28,7 +28,7 @@ export interface Scenario {
   /** Additional servers of the first role that are not members at the start. Default: 0. */
   readonly spares?: number;
   readonly options: OptionValues;
-  /** When runs begin: a day, or a time with its zone, in ISO 8601. Default: 1 January 2026 in UTC. */
+  /** When runs begin: a day or a time in UTC, written as in ISO 8601. Default: 1 January 2026. */
   readonly date?: string;
   /** The length of the safety phase, in which faults occur. */
   readonly durationUs: number;

@@ -20,7 +20,7 @@ test.skipIf(!hasServers)(
       db: { service: 'postgres', init: join(folder, 'schema.sql') },
       cache: { service: 'redis', init: join(folder, 'seed.js') },
     } as const;
-    await assertBody('a date', { machines, date: '2031-05-06T14:00:00+02:00', seeds: 1 }, async (world) => {
+    await assertBody('a date', { machines, date: '2031-05-06T12:00:00Z', seeds: 1 }, async (world) => {
       await world.sleep('1s');
       const rows = await world.query<{ now: string }[]>(
         'db',

@@ -1,8 +1,8 @@
 /** Performs the steps `sql` and `sign` of a scenario. */
 import type { ProcessHost } from '../../world/programs/process-host.ts';
 import { localKindOf } from '../requests/local-steps.ts';
-import type { SignStep, SqlStep } from '../requests/notation.ts';
-import { signToken } from '../tokens.ts';
+import type { SignStep, StatementStep } from '../requests/notation.ts';
+import { signToken } from '../servers/tokens.ts';
 
 // Node loads this class when it is first used, which must not happen during a run.
 const { Response } = globalThis;
@@ -18,7 +18,7 @@ export async function performLocally(host: ProcessHost, url: string, body: strin
   }
 }
 
-async function firstRow({ run, clock }: ProcessHost, { sql, service }: SqlStep): Promise<unknown> {
+async function firstRow({ run, clock }: ProcessHost, { sql, service }: StatementStep): Promise<unknown> {
   const names = [...run.postgres.keys()];
   if (names.length === 0) throw new Error('the scenario has no Postgres');
   const database = run.postgres.get(service ?? names.join());

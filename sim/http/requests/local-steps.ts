@@ -2,7 +2,7 @@
  * The steps `sql` and `sign` take the form of requests, so that they are filled in, captured from and repeated like any other step.
  * Those with a URL of this scheme never leave their client: `client/local-steps.ts` performs them.
  */
-import type { FullStep, SetUpStep, SignStep, SqlStep } from './notation.ts';
+import type { FullStep, SetUpStep, SignStep, StatementStep } from './notation.ts';
 
 export const localScheme = 'skerry:';
 /** Where a provider takes claims from a client, and answers with `{ token }`. */
@@ -26,10 +26,10 @@ export function asRequest(step: SetUpStep): FullStep {
 }
 
 /** The inverse of `asRequest`. */
-export function asWritten(step: FullStep): FullStep | SqlStep | SignStep {
+export function asWritten(step: FullStep): FullStep | StatementStep | SignStep {
   const { request, json, capture = {} } = step;
   const [kind, [as], [, , by]] = [localKindOf(request), Object.keys(capture), request.split('/')];
   if (kind === undefined) return step;
-  if (kind === 'sql') return { ...(json as SqlStep), ...(as && { capture }) };
+  if (kind === 'sql') return { ...(json as StatementStep), ...(as && { capture }) };
   return { ...(json as SignStep), ...(by && { by }), ...(as !== 'token' && { as }) };
 }

@@ -242,10 +242,10 @@ export interface FullStep extends StepOptions {
 
 export type WrittenStep = string | FullStep;
 
-export type SqlStep = Readonly<z.output<typeof sqlStep>>;
+export type StatementStep = Readonly<z.output<typeof sqlStep>>;
 export type SignStep = Readonly<z.output<typeof signStep>>;
 /** What `setup` and `login` consist of. */
-export type SetUpStep = WrittenStep | SqlStep | SignStep;
+export type SetUpStep = WrittenStep | StatementStep | SignStep;
 
 /** It has either `request` or `flow`. */
 export interface WrittenFlow extends StepOptions {

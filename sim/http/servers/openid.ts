@@ -13,8 +13,8 @@ import { mockCredentials } from '../../process/web/mock-certificate.ts';
 import { entriesOf, type Machines } from '../../scenario/machines/spec.ts';
 import type { ProcessHost } from '../../world/programs/process-host.ts';
 import { signPath } from '../requests/local-steps.ts';
-import { type Claims, signToken, tokenSeconds } from '../tokens.ts';
 import type { MockSpec } from './notation.ts';
+import { type Claims, signToken, tokenSeconds } from './tokens.ts';
 
 type Reply = [status: number, json: unknown, headers?: http.OutgoingHttpHeaders];
 type Fields = Readonly<Record<string, string | undefined>>;

@@ -306,10 +306,10 @@ const atLeast = map({
 
 const date = text(40).transform(
   whenValid((value, context) => {
-    const isValid = z.union([z.iso.date(), z.iso.datetime({ offset: true })]).safeParse(value).success;
+    const isValid = z.union([z.iso.date(), z.iso.datetime({ precision: 0 })]).safeParse(value).success;
     if (isValid && value.startsWith('20')) return value;
     const message = `"${value}" is not a date between the years 2000 and 2099`;
-    const hint = 'write 2026-11-03, or 2026-11-03T09:00:00Z with a time zone';
+    const hint = 'write 2026-11-03, or 2026-11-03T09:00:00Z for a time in UTC';
     return reject(context, { code: 'invalid-value', expected: ['date'], message, hint });
   }),
 );

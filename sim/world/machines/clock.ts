@@ -9,10 +9,14 @@ import { invariant } from '../../kernel/invariant.ts';
 
 /** The true wall-clock time at the start of a run whose scenario has no `date`: 2026-01-01T00:00:00Z, in microseconds since 1970. */
 export const epochUs = Date.UTC(2026, 0, 1) * 1000;
-/** When runs begin, for the `date` of a scenario. */
-export const startUsOf = (date: string | undefined): number =>
-  date === undefined ? epochUs : Date.parse(date) * 1000;
 const million = 1_000_000;
+
+/** When runs begin, for the `date` of a scenario. */
+export function startUsOf(date: string | undefined): number {
+  if (date === undefined) return epochUs;
+  const [year = 0, month = 1, ...rest] = date.match(/\d+/g)!.map(Number);
+  return Date.UTC(year, month - 1, ...rest) * 1000;
+}
 
 /** The whole microseconds that a clock gains in `us` at a rate of `ppm`. */
 const gainUs = (us: number, ppm: number): number => Math.floor((us * ppm) / million);
