@@ -190,7 +190,7 @@ workload: { requests: { post-likes: null } }
       requests: {
         'post-likes': { request: 'POST /likes', json: {} },
         'post-doors': { request: 'POST /doors', json: { word: 'friend' }, capture: { room: '$.way.in' } },
-        'put-room': 'PUT /rooms/{room}',
+        'put-room': { request: 'PUT /rooms/{room}', json: {} },
       },
     });
     expect(text()).toBe(scenario);
