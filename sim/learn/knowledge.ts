@@ -1,5 +1,5 @@
 /** What has been learnt about a service. It is plain data, so learning can go on in another run or another worker. */
-import type { FullStep } from '../http/requests/notation.ts';
+import type { FullStep, SetUpStep } from '../http/requests/notation.ts';
 import type { ServiceRoute } from './routes/route.ts';
 
 export interface ServiceKnowledge {
@@ -58,6 +58,8 @@ export interface SignIn {
   identity: Readonly<Record<string, unknown>>;
   /** Set if the steps have worked once, but not for all clients of a new run. */
   isUnrepeatable?: true;
+  /** If clients cannot sign in: the steps that the owner most likely has to complete. */
+  example?: readonly SetUpStep[];
   /** The service's responses to the failed attempts to sign in. */
   readonly refusals: string[];
 }
@@ -108,7 +110,7 @@ export interface SentField {
   readonly alternatives?: readonly unknown[] | undefined;
 }
 
-export interface RouteBug {
+interface RouteBug {
   /** Completes the sentence "The request …". */
   readonly what: string;
   /** The request that has shown it, as a line of a scenario. */

@@ -4,6 +4,7 @@
  */
 import { CookieJar } from '../http/client/cookies.ts';
 import type { Received } from '../http/messages.ts';
+import { localScheme } from '../http/requests/local-steps.ts';
 import type { FullStep } from '../http/requests/notation.ts';
 import { find } from '../http/responses/captures.ts';
 import { fillJson, variablesIn } from '../http/template.ts';
@@ -40,9 +41,9 @@ import { replaced } from './requests/values.ts';
 import { shapeOf } from './routes/paths.ts';
 import { type ServiceRoute, titleOf } from './routes/route.ts';
 import { isRequestTo, routeOf, withSourceVariables } from './scenario/workload.ts';
+import { learntFrom, withCapture } from './sign-in/entry.ts';
 import { SessionGate, tokensIn } from './sign-in/gate.ts';
 import { fetchMail } from './sign-in/mail.ts';
-import { learntFrom, withCapture } from './sign-in/sign-in.ts';
 
 /** A route that has not worked yet. */
 interface Setback {
@@ -390,7 +391,9 @@ export class Learner {
     if (isTolerable && (!(request.logsOut || mayLockOut) || (await session.renew()))) {
       session.values.key = key;
       await this.#keep(request, response);
-      return isLasting(session, request) || response.changesCookies ? session.save() : session.undo();
+      return isLasting(session, request, attempt.seen) || response.changesCookies
+        ? session.save()
+        : session.undo();
     }
     knowledge.obstacles.set(request.id, { kind: 'locks-out' });
     session.undo();
@@ -418,7 +421,7 @@ export class Learner {
     const { jar } = session;
     session.jar = new CookieJar();
     for (const request of account === 'own' ? setup : [])
-      if (request.step.capture) await session.perform(request);
+      if (request.step.capture && !request.step.request.includes(localScheme)) await session.perform(request);
     session.jar = jar;
     if (await session.renew()) return;
     if (

@@ -4,6 +4,7 @@ import { unguarded } from '../guards/guards.ts';
 import { runGuarded } from '../harness/guarded.ts';
 import { bodyText, type Outgoing } from '../http/messages.ts';
 import type { RequestSettings } from '../http/requests/notation.ts';
+import { providersIn } from '../http/servers/openid.ts';
 import { variablesIn } from '../http/template.ts';
 import type { Heartbeat } from '../kernel/heartbeat.ts';
 import type { Loaded } from '../load/load.ts';
@@ -185,6 +186,8 @@ export class ServiceTrial {
       const probe: ServiceProbe = {
         ...{ env, columns, target: origin, banner: machine.output.stdout.join('\n') },
         mailboxes,
+        providers: providersIn(scenario.machines),
+        startMs: machine.world.programs.startUs / 1000,
         spreadIds: async () => postgres && world.query(postgres, spreadSequences).catch(() => {}),
         save: () => sender.save(),
         undo: () => sender.undo(),
