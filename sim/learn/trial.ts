@@ -229,6 +229,7 @@ export class ServiceTrial {
         };
         [found, this.#route, this.#interruption] = [{}, undefined, undefined];
         if (stage === 'learning') run.world.programs.inspectors.push(current.watcher, current.finder);
+        run.world.programs.accesses.isFollowing = true;
         if (stage === 'learning') watchSymptoms(run.world, this.#symptoms);
         watchOutsideCalls(run.world, this.#outside);
         return usual.start(run);

@@ -47,7 +47,6 @@ export function watchSymptoms(world: World, symptoms: Symptoms): void {
       symptoms.unreached.push({ ...address, entry: world.machine(machine).entry, variable });
     },
   });
-  accesses.isFollowing = true;
   accesses.subscribe((access) => {
     const { store, error, task, writes } = access;
     const isOfRequest = task.operation !== undefined;
