@@ -391,9 +391,7 @@ export class Learner {
     if (isTolerable && (!(request.logsOut || mayLockOut) || (await session.renew()))) {
       session.values.key = key;
       await this.#keep(request, response);
-      return isLasting(session, request, attempt.seen) || response.changesCookies
-        ? session.save()
-        : session.undo();
+      return isLasting(request, attempt.seen) || response.changesCookies ? session.save() : session.undo();
     }
     knowledge.obstacles.set(request.id, { kind: 'locks-out' });
     session.undo();

@@ -36,7 +36,7 @@ export async function rehearse(session: TrialSession): Promise<void> {
     if (request.logsOut) await session.renew();
     if (!hasWorked(seen) && !(isLogout(request.route) && seen.response?.answer.kind === 'success'))
       return obstacleIn(seen).detail;
-    if (isLasting(session, request, seen)) session.save();
+    if (isLasting(request, seen)) session.save();
     // The request works, but its response may lack some values. Forget only the requests that need those.
     const lost = sources.filter(
       (source) => source.request === request.id && find(source.capture, seen.response!) === undefined,
@@ -74,17 +74,12 @@ export async function rehearse(session: TrialSession): Promise<void> {
   }
 }
 
-/** Whether the effects of a request must stay: it changes the session, others use its response, or it adds to a list from which they choose. */
-export const isLasting = (
-  { knowledge }: TrialSession,
-  { id, route, step, logsOut }: LearntRequest,
-  seen: Reaction,
-): boolean =>
+/** Whether the effects of a request must stay: it changes the session, or it may add to a list from which other requests choose. */
+export const isLasting = ({ route, step, logsOut }: LearntRequest, { changed, updated }: Reaction): boolean =>
   !isWrite(route) ||
   logsOut === true ||
   step.capture !== undefined ||
-  knowledge.sources.some(({ request }) => request === id || knowledge.requests.get(request)?.after === id) ||
-  (route.method === 'POST' && !isRemoval(route) && seen.updated.length === 0);
+  (!isRemoval(route) && changed.some((table) => !updated.includes(table)));
 
 /** Leaves out a route, and the requests that need it. */
 export function forget(knowledge: TrialSession['knowledge'], id: string, obstacle: Obstacle): void {
