@@ -34,6 +34,8 @@ export interface Answer {
   readonly label?: string;
   /** The machine that was asked, if the client had a choice. */
   readonly by?: string;
+  /** Set for a success whose content suggests a refusal, such as `{ "ok": false }`. It is still compared like any other success. */
+  readonly isDoubtful?: true;
 }
 
 interface Ended {
@@ -45,6 +47,10 @@ const byType = { ok: 'success', fail: 'unavailable', info: 'none' } as const;
 
 /** For an operation whose workload does not classify answers, the kind follows from its type. */
 export const answerOf = ({ type, answer }: Ended): AnswerKind => answer?.kind ?? byType[type];
+
+/** Whether a write has worked. Learning a service and searching it for races both go by this: a doubtful success must have changed data. */
+export const isWorking = (answer: Answer, hasChangedData: boolean): boolean =>
+  answer.kind === 'success' && (hasChangedData || !answer.isDoubtful);
 
 /** Whether the system could not work properly, so that the operation may or may not have taken effect. */
 export const isServerFailure = (kind: AnswerKind): boolean => kind === 'error' || kind === 'unavailable';

@@ -3,7 +3,14 @@
  * state of machines hold during a run. They know nothing of the simulator, so they can also judge histories and clusters
  * of other systems.
  */
-export { type Answer, type AnswerKind, answerOf, isServerFailure, isThrottled } from './answers.ts';
+export {
+  type Answer,
+  type AnswerKind,
+  answerOf,
+  isServerFailure,
+  isThrottled,
+  isWorking,
+} from './answers.ts';
 export {
   type Availability,
   type ClientGap,

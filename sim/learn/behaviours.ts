@@ -6,9 +6,9 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { FullStep } from '../http/requests/notation.ts';
 import { asText } from '../http/template.ts';
-import type { LearntRequest, SentField } from './knowledge.ts';
+import type { LearntRequest, SentField, ServiceKnowledge } from './knowledge.ts';
 import { withFields } from './requests/fields.ts';
-import { isWrite, wordsOf } from './requests/names.ts';
+import { freeName, isWrite } from './requests/names.ts';
 import { effectsOf, hasWorked, type Reaction } from './requests/reaction.ts';
 import type { RequestPlace } from './requests/reads.ts';
 import { type RequestAttempt, RequestSearch } from './requests/search.ts';
@@ -53,7 +53,7 @@ export class BehaviourSearch {
     if (!hasWorked(await session.attempt(request))) return session.undo();
     this.#found.push({ request, seen: await session.attempt(request) });
     for (const behaviour of this.#found) {
-      await this.#tryFields(behaviour);
+      while (await this.#tryFields(behaviour));
       if (isWrite(request.route)) await this.#tryValues(behaviour);
     }
     const twin = session.knowledge.requests.get(`${request.id} #2`);
@@ -61,19 +61,24 @@ export class BehaviourSearch {
     session.undo();
   }
 
-  async #tryFields(behaviour: Behaviour): Promise<void> {
+  /** Returns whether fields have joined the request, after which its handler may miss others. */
+  async #tryFields(behaviour: Behaviour): Promise<boolean> {
     const [session, { request }] = [this.#session, behaviour];
-    const { ambient } = session.knowledge;
     const quiet: RequestAttempt[] = [];
     for (const path of request.missed) {
       const name = path.join('.');
-      if (ambient.has(name) || this.#tried.has(name) || this.#tried.size >= limits.fields) continue;
+      const isOfMiddleware = isReadEverywhere(session.knowledge, path);
+      if (
+        this.#tried.has(name) ||
+        this.#tried.size >= limits.fields ||
+        (isOfMiddleware && !isWrite(request.route))
+      )
+        continue;
       this.#tried.add(name);
       const found = await this.#tryField(behaviour, path);
       const isOther = found !== undefined && (await this.#differs(found.seen, behaviour));
-      if (!isOther && this.#isReadEverywhere(name)) ambient.add(name);
-      else if (found === undefined) continue;
-      else if (!isWrite(request.route)) {
+      if (found === undefined || (isOfMiddleware && !isOther)) continue;
+      if (!isWrite(request.route)) {
         // Other parameters of a read only select among the same data.
         if (found.seen.read.some((table) => !behaviour.seen.read.includes(table)))
           this.#add(request, found, path.at(-1)!);
@@ -92,6 +97,7 @@ export class BehaviourSearch {
       else quiet.push(found);
     }
     if (quiet.length > 0) await this.#merge(request, quiet);
+    return quiet.length > 0;
   }
 
   /** A cache that has filled or expired in the meantime also changes the statements, so a difference must hold when both are sent now. */
@@ -206,28 +212,27 @@ export class BehaviourSearch {
     );
   }
 
-  /** Whether middleware must be reading a field: most requests have missed it, and a read is among them. */
-  #isReadEverywhere(name: string): boolean {
-    const all = [...this.#session.knowledge.requests.values()].filter(({ id }) => !id.includes(' #'));
-    const some = all.filter(({ missed }) => missed.some((path) => path.join('.') === name));
-    return some.length > Math.max(2, all.length / 2) && some.some(({ route }) => !isWrite(route));
-  }
-
   #extend(request: LearntRequest, { step, fields, missed, seen: { read, changed } }: RequestAttempt): void {
     request.plainStep ??= request.step;
     Object.assign(request, { step, read, changed, fields: joined(request.fields, fields) });
-    // The loop over the missed fields goes on with these.
     request.missed.push(...missed.filter((path) => !this.#tried.has(path.join('.'))));
   }
 
   #add(from: LearntRequest, found: RequestAttempt, feature: string): void {
     const { requests } = this.#session.knowledge;
-    const id = `${this.#request.id} #with ${wordsOf(feature)}`;
+    const id = freeName(`${this.#request.id} #with ${feature}`, requests.keys());
     const request = { ...from, id, feature, isAuxiliary: false, missed: [] };
     this.#extend(request, found);
     requests.set(id, { ...request, plainStep: undefined });
     this.#found.push({ request: requests.get(id)!, seen: found.seen });
   }
+}
+
+/** Whether middleware must be reading a field: most requests have missed it, and a read is among them. */
+export function isReadEverywhere({ requests }: ServiceKnowledge, field: RequestPlace): boolean {
+  const all = [...requests.values()].filter(({ id }) => !id.includes(' #'));
+  const some = all.filter(({ missed }) => missed.some((path) => isDeepStrictEqual(path, field)));
+  return some.length > Math.max(2, all.length / 2) && some.some(({ route }) => !isWrite(route));
 }
 
 const joined = (fields: readonly SentField[], later: readonly SentField[]): SentField[] => [

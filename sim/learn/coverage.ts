@@ -1,6 +1,7 @@
 /** Which routes of a service work, and why the others are left out. */
 
 import type { FullStep } from '../http/requests/notation.ts';
+import { isReadEverywhere } from './behaviours.ts';
 import type { Obstacle, ServiceKnowledge } from './knowledge.ts';
 import { isLogout, isWrite } from './requests/names.ts';
 import { type ServiceRoute, titleOf } from './routes/route.ts';
@@ -42,10 +43,12 @@ export function coverageOf(knowledge: ServiceKnowledge, written: readonly FullSt
   );
   const isWritten = (route: ServiceRoute) => written.some((step) => isRequestTo(route, step));
   const included = [...entrances, ...neededRequests(knowledge).requests.map(({ route }) => titleOf(route))];
-  const kindOf = (route: ServiceRoute) =>
-    working.includes(route)
-      ? 'no-data'
-      : (obstacles.get(titleOf(route))?.kind ?? (route.sameAs ? 'duplicate' : 'time'));
+  const kindOf = (route: ServiceRoute): Obstacle['kind'] => {
+    if (working.includes(route)) return 'no-data';
+    const first = routes.find((other) => titleOf(other) === route.sameAs);
+    const inherited = first && (working.includes(first) ? 'duplicate' : kindOf(first));
+    return obstacles.get(titleOf(route))?.kind ?? inherited ?? 'time';
+  };
   const others = routes
     .filter((route) => !included.includes(titleOf(route)) && !isWritten(route))
     .sort((left, right) => Number(isWrite(right)) - Number(isWrite(left)));
@@ -69,17 +72,19 @@ function unsentIn(knowledge: ServiceKnowledge, written: readonly FullStep[]): Ro
     .toSorted((left, right) => Number(isWrite(right)) - Number(isWrite(left)))
     .flatMap((route) => {
       const some = requests.filter((request) => titleOf(request.route) === titleOf(route));
-      const sent = JSON.stringify([
-        some.map(({ step }) => step),
-        written.filter((step) => isRequestTo(route, step)),
-      ]);
+      const has = (steps: readonly FullStep[], name: string) =>
+        new RegExp(`["?&[]${name.replace(/\W/g, '.')}(\\\\?"|[=[\\]])`, 'i').test(JSON.stringify(steps));
+      const ofOwner = written.filter((step) => isRequestTo(route, step));
+      const isSent = (path: readonly string[]) =>
+        has(ofOwner, path.at(-1)!) ||
+        some.some(
+          ({ fields, step }) =>
+            has([step], path.at(-1)!) &&
+            fields.some((field) => path.every((key, at) => field.path[at] === key)),
+        );
       const names = some
         .flatMap(({ missed }) => missed)
-        .filter(
-          (path) =>
-            !knowledge.ambient.has(path.join('.')) &&
-            !new RegExp(`["?&[]${path.at(-1)!.replace(/\W/g, '.')}(\\\\?"|[=[\\]])`, 'i').test(sent),
-        )
+        .filter((path) => !isSent(path) && !isReadEverywhere(knowledge, path))
         .map(([part, ...keys]) => `${{ query: '?', headers: 'header ' }[part!] ?? ''}${keys.join('.')}`);
       return names.length === 0 ? [] : [[titleOf(route), [...new Set(names)]] as const];
     });
@@ -93,7 +98,7 @@ export function testsWrite({ requests, signIn }: ServiceKnowledge, { leftOut }: 
   const denied = leftOut.find(({ kind }) => kind === 'refused')?.routes.filter(isWrite) ?? [];
   const writes = [...requests.values()].filter(({ route }) => isWrite(route));
   if (signIn?.account === 'missing' && denied.length > writes.length) return false;
-  const hasOthers = leftOut.some(({ kind, routes }) => kind !== 'duplicate' && routes.some(isWrite));
+  const hasOthers = leftOut.some(({ routes }) => routes.some((route) => isWrite(route) && !route.sameAs));
   const entrances = hasOthers ? (signIn?.login ?? []).map(({ route }) => titleOf(route)) : [];
   return writes.some(
     ({ id, route, read, changed }) =>

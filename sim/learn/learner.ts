@@ -98,7 +98,7 @@ export class Learner {
     const entrances = [...setup, ...login].map(({ route }) => titleOf(route));
     // The router may not show these.
     for (const step of [...this.#given.written, ...this.#given.earlier])
-      if (!routes.some((route) => isRequestTo(route, step)))
+      if (!routes.some((route) => isRequestTo(route, step, /./)))
         routes.push(...routeOf(step, this.#session.probe.mailboxes));
     // Routes that an earlier run gave up on are not tried again, unless they only lacked a value from another request.
     const open = routes
@@ -230,8 +230,9 @@ export class Learner {
     const setback = this.#setbacks.get(title);
     if (route.encoding?.kind === 'multipart') return void obstacles.set(title, { kind: 'upload' });
     if (obstacles.get(title)?.kind === 'locks-out') return;
-    // The other mount point may have another guard.
-    if (route.sameAs !== undefined && obstacles.get(route.sameAs)?.kind !== 'refused') return;
+    // Only if the first mount point has failed in a way for which its middleware may be to blame is this one worth trying.
+    const { kind = 'invalid' } = obstacles.get(route.sameAs ?? '') ?? {};
+    if (route.sameAs !== undefined && !['refused', 'missing', 'error'].includes(kind)) return;
     if (setback === undefined) {
       const fields = new RequestFields(route, this.#session);
       if (!isPatient || !fields.sent.some(fields.isDangling)) await this.#learn(route);
@@ -342,12 +343,13 @@ export class Learner {
     const isMalformed =
       complaintsIn(attempt.seen).some(({ subjects }) => subjects.length > 0) &&
       attempt.seen.read.length === 0;
-    if (!isWrite(route) || isMalformed || hasWorked(attempt.seen) || ['upload', 'unsupported'].includes(kind))
-      return;
+    const mayLackData = isWrite(route) ? !['upload', 'unsupported'].includes(kind) : kind === 'missing';
+    if (!mayLackData || isMalformed || hasWorked(attempt.seen)) return;
     session.onRoute(titleOf(route));
     session.save();
     let found = await afterAnotherWrite(session, route, attempt, helpers);
-    if (!setback.hasTriedOtherThings) found ??= await withOtherThings(session, attempt.step);
+    if (!setback.hasTriedOtherThings && isWrite(route))
+      found ??= await withOtherThings(session, attempt.step);
     setback.hasTriedOtherThings = true;
     if (found === undefined) return session.undo();
     const missed = new RequestSearch(route, session, { base: found }).missedIn(found.seen, found.step);

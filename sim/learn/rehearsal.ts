@@ -67,8 +67,7 @@ export async function rehearse(session: TrialSession): Promise<void> {
     if (request.step !== step && (await problemOf(request)) === undefined) continue;
     request.step = step;
     const later = new Set(requests.slice(requests.indexOf(request)).map(({ id }) => id));
-    const helped =
-      isWrite(route) && !hasWorked(failed.seen) && (await afterAnotherWrite(session, route, failed, later));
+    const helped = !hasWorked(failed.seen) && (await afterAnotherWrite(session, route, failed, later));
     if (helped) [request.step, request.after] = [helped.step, helped.after];
     else forget(knowledge, request.id, { kind: 'unrepeatable', detail });
   }

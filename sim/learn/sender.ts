@@ -55,8 +55,8 @@ export class RequestSender {
   #stores: ReturnType<typeof trackChanges> | undefined;
   /** The length of the log of accesses when the stores were last in the saved state. */
   #savedAt = 0;
-  /** By route: how many of its requests have kept a connection. */
-  readonly #keepers = new Map<string, number>();
+  /** How often each route has kept a connection, or has been followed by a crash. */
+  readonly #incidents = new Map<string, number>();
   #count = 0;
   /** Whether the service has answered with 429. */
   wasThrottled = false;
@@ -114,9 +114,9 @@ export class RequestSender {
   undo(): boolean {
     const { log } = this.#machine.world.programs.accesses;
     if (this.#stores === undefined || changedBy(log.slice(this.#savedAt)).length === 0) return false;
-    const isUndone = this.#stores.undo();
+    this.#stores.undo();
     this.save();
-    return isUndone;
+    return true;
   }
 
   /** The connections that earlier requests still hold. */
@@ -144,23 +144,26 @@ export class RequestSender {
     await this.#asClient((sender) => listens(sender, this.#target, patienceMs));
   }
 
-  /** One request may keep a connection on purpose, so only the second of its route counts. */
-  async #leakOf(operation: string): Promise<string | undefined> {
-    const find = () => this.#kept.find((kept) => kept.operation === operation);
-    const kept = find();
-    if (kept === undefined) return undefined;
-    const route = guessRoute({ name: kept.request });
-    const count = this.#keepers.set(route, (this.#keepers.get(route) ?? 0) + 1).get(route)!;
-    await this.#world
-      .until(() => find() === undefined, { within: count === 2 ? patienceMs : timeoutMs })
-      .catch(() => {});
-    const { isInTransaction } = find() ?? {};
+  /** A single incident may be intended, or be the work of a timer. */
+  #isSecond(incident: string, { method, url }: Outgoing): boolean {
+    const key = `${incident} ${guessRoute({ name: `${method} ${new URL(url).pathname}` })}`;
+    return this.#incidents.set(key, (this.#incidents.get(key) ?? 0) + 1).get(key) === 2;
+  }
+
+  async #leakOf(operation: string, request: Outgoing): Promise<string | undefined> {
+    const keptAfter = async (within: number) => {
+      const find = () => this.#kept.find((kept) => kept.operation === operation);
+      if (find()) await this.#world.until(() => !find(), { within }).catch(() => {});
+      return find();
+    };
+    const isSuspect = (await keptAfter(timeoutMs)) !== undefined && this.#isSecond('leak', request);
+    const { isInTransaction, service } = (await keptAfter(isSuspect ? patienceMs : 1)) ?? {};
     // Its locks would block other requests, and the pool may give it to one of them.
     if (isInTransaction) await this.#restart();
-    if (count !== 2 || isInTransaction === undefined) return undefined;
+    if (!isSuspect || service === undefined) return undefined;
     return isInTransaction
-      ? `leaves a transaction open on ${kept.service}`
-      : `does not return its connection to ${kept.service}`;
+      ? `leaves a transaction open on ${service}`
+      : `does not return its connection to ${service}`;
   }
 
   async #sendOnce(request: Outgoing, jar: CookieJar): Promise<Reaction> {
@@ -188,9 +191,10 @@ export class RequestSender {
     const hasEnded = !machine.up || machine.boots !== boots;
     const crash = watcher.crash ?? (hasEnded ? 'the process ends' : undefined);
     if (hasEnded) await this.#restart();
+    const isToBlame =
+      crash !== undefined && !lacks && (response === undefined || this.#isSecond('crash', request));
     const bug =
-      (await this.#leakOf(operation)) ??
-      (crash && !lacks && response === undefined ? `crashes the service: ${crash}` : undefined);
+      (await this.#leakOf(operation, request)) ?? (isToBlame ? `crashes the service: ${crash}` : undefined);
     const log = accesses.log.slice(logged).filter(({ task }) => task.operation === operation);
     const local = (names: readonly string[]) =>
       names

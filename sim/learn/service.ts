@@ -1,11 +1,10 @@
 /** Learns the service in the working directory: starts it, finds out what each route can do, and writes that down for its scenario. */
-import { rmSync } from 'node:fs';
 import { performWatched } from '../harness/watched.ts';
 import type { RequestSettings } from '../http/requests/notation.ts';
 import { type Loaded, loadScenario } from '../load/load.ts';
 import { chooseMigrations } from '../project/draft/choose-migrations.ts';
 import { obstacleTo, withEngines } from '../project/draft/engines.ts';
-import { mocksIn, mocksText, tryWithMocks } from '../project/draft/mocks.ts';
+import { tryWithMocks } from '../project/draft/mocks.ts';
 import { tryWithRepairs } from '../project/draft/repairs.ts';
 import type { TriedDraft } from '../project/draft/tried.ts';
 import { type RouteFates, troubleOf } from '../project/draft/trouble.ts';
@@ -26,7 +25,7 @@ import { titleOf } from './routes/route.ts';
 import { ScenarioFiles } from './scenario/files.ts';
 import { machinesText, workloadText } from './scenario/text.ts';
 import { workloadOf } from './scenario/workload.ts';
-import { flowsIn, settingsOf, writtenSignIn } from './scenario/written.ts';
+import { changedRequests, earlierSteps, flowsIn, settingsOf, writtenSignIn } from './scenario/written.ts';
 import { passwordsInProject } from './sign-in/seeded-accounts.ts';
 import type { TrialResult } from './trial.ts';
 import type { TrialJob } from './trial-job.ts';
@@ -87,7 +86,12 @@ export async function readService(
   findStart: () => NodeCommand | UsageError,
 ): Promise<ServiceDraft> {
   const files = await ScenarioFiles.read(file);
-  const { model = 'self', run, type = 'http' } = Object(files.written.workload);
+  const {
+    requests,
+    run,
+    type = 'http',
+    model = requests && !files.wasLearnt ? 'none' : 'self',
+  } = Object(files.written.workload);
   const hasProgram = Object.values(machinesIn(files)).some((entry) => 'run' in entry);
   if (
     model !== 'self' ||
@@ -98,11 +102,13 @@ export async function readService(
   )
     throw new UsageError(
       `${file} does not send a list of requests to a program under "model: self", so learnt requests cannot be added to it`,
-      'Copy its machines to a new file, and name that: skerry init api.yaml',
+      model === 'none'
+        ? 'Write model: self under "workload".'
+        : 'Copy its machines to a new file, and name that: skerry init api.yaml',
     );
   const written = settingsOf(files.written);
   if (written === undefined) {
-    await files.writeLearnt(mocksText(mocksIn(files.earlier.machines)));
+    await files.writeLearnt();
     const loading = await loadScenario(file);
     if (!loading.ok) throw badScenarios(loading.problems);
   }
@@ -140,11 +146,14 @@ export async function learnService(
   if (trial === undefined) return { problems };
   const { knowledge = noKnowledge() } = trial;
   const flows = flowsIn(written);
-  const coverage = coverageOf(knowledge, Object.values(flows).flat());
-  const isDeleted = (name: string) => Object(files.written.workload).requests?.[name] === null;
-  const workload = workloadOf(knowledge, flows, isDeleted);
+  const changed = changedRequests(files.written, earlier);
+  const coverage = coverageOf(
+    knowledge,
+    [...Object.values(flows), ...Object.values(changed).map(({ steps }) => steps)].flat(),
+  );
+  const workload = workloadOf(knowledge, flows, changed);
   // A trial that was cut short must not replace the result of one that was not.
-  const isLate = coverage.leftOut.some(({ kind }) => kind === 'time');
+  const isLate = trial.isLate === true || coverage.leftOut.some(({ kind }) => kind === 'time');
   const [before, now] = [earlier, workload].map(({ requests = {} }) => Object.keys(requests).length) as [
     number,
     number,
@@ -152,11 +161,12 @@ export async function learnService(
   const keepsWorkload =
     before > 0 &&
     (knowledge.signIn === undefined || knowledge.signIn.isUnrepeatable || (isLate && before > now));
+  const keepsAll = keepsWorkload || trial.port === undefined;
+  // The owner may have changed a part of a learnt mock, which then needs the rest.
+  const kept = files.earlierMocks.filter(({ name }) => keepsAll || name in Object(files.written.machines));
   await files.writeLearnt(
-    mocksText(keepsWorkload ? mocksIn(files.earlier.machines) : (trial.mocks ?? [])),
-    keepsWorkload || trial.port === undefined
-      ? undefined
-      : workloadText(`http://${trial.entry}:${trial.port}`, workload, coverage, written),
+    [...new Map([...kept, ...(trial.mocks ?? [])].map((mock) => [mock.name, mock])).values()],
+    keepsAll ? undefined : workloadText(`http://${trial.entry}:${trial.port}`, workload, coverage, written),
   );
   const isReady = testsWrite(knowledge, coverage) && !knowledge.signIn?.isUnrepeatable;
   // A later draft would be a mere guess again, so machines that were watched stay once they start.
@@ -229,7 +239,7 @@ async function tryDrafts(
     await writeDraft({ ...draft, project: chosen.project });
     const { madeUp, databases } = chosen.project;
     if (madeUp && !databases.some(({ init }) => init.includes(draft.files.schemaFile)))
-      rmSync(draft.files.schemaFile, { force: true });
+      await draft.files.writeSchema(undefined);
     return chosen;
   } finally {
     channel.close();
@@ -255,7 +265,7 @@ async function loadDraft(draft: ServiceDraft, listener: LearningListener): Promi
     );
     await writeDraft({ ...draft, project: { ...project, databases: [...databases, ...further] } });
   }
-  await draft.files.writeLearnt(mocksText(mocksIn(draft.files.earlier.machines)));
+  await draft.files.writeLearnt();
   const loading = await loadScenario(draft.files.file, { set: settingsForTrial(draft.files) });
   if (!loading.ok) throw badScenarios(loading.problems);
   return loading.loaded;
@@ -282,11 +292,7 @@ async function tryDraft(
 ): Promise<Omit<TriedDraft<TrialResult>, 'project'>> {
   const { files, written, earlier } = draft;
   await writeDraft(draft);
-  // The owner may have changed a part of a learnt mock, which then needs the rest.
-  const adopted = mocksIn(files.earlier.machines).filter(
-    ({ name }) => name in Object(files.written.machines),
-  );
-  await files.writeLearnt(mocksText(adopted));
+  await files.writeLearnt();
   const set = settingsForTrial(files);
   const loading = await loadScenario(files.file, { set });
   if (!loading.ok) return { problems: loading.problems };
@@ -295,16 +301,16 @@ async function tryDraft(
     target: written.target ?? (draft.project && `http://${programName}`),
     signIn: writtenSignIn(written, earlier),
     written: Object.values(flowsIn(written)).flat(),
-    earlier: Object.values(flowsIn(earlier)).flat(),
+    earlier: earlierSteps(files.written, earlier),
     pools: earlier.variables ?? {},
     passwords: passwordsInProject(),
   };
   let knowledge = noKnowledge();
   const trial = await tryWithMocks(
     Object.keys(loading.loaded.scenario.machines),
-    adopted,
+    files.earlierMocks,
     async (mocks, knownHosts) => {
-      await files.writeLearnt(mocksText(mocks));
+      await files.writeLearnt(mocks);
       const result = await tryInWorker({ ...given, knowledge, knownHosts });
       knowledge = result.knowledge ?? knowledge;
       return result;

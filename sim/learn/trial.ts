@@ -61,6 +61,8 @@ export interface TrialResult extends StartResult {
   readonly knowledge?: ServiceKnowledge;
   /** Whether the requests that were learnt have run into a rate limit. */
   readonly isThrottled?: boolean;
+  /** Whether the time ran out before learning was complete. */
+  readonly isLate?: boolean;
 }
 
 export interface TrialProgress {
@@ -111,10 +113,12 @@ export class ServiceTrial {
     const { knowledge } = this.#plan;
     const learnt = await this.#persist('learning');
     if (this.#isSigningIn) knowledge.signIn = undefined;
+    const isLate = this.#interruption === 'time';
     const isRehearsed = knowledge.requests.size > 0 && this.#interruption !== 'mock';
     const result = isRehearsed ? await this.#persist('rehearsal') : learnt;
     return {
       ...result,
+      isLate,
       outside: this.#outside,
       symptoms: this.#symptoms,
       ...(result.port !== undefined && { knowledge }),

@@ -10,7 +10,7 @@ import { basesOf, extend } from '../scenario/notation/extends.ts';
 import { type Draft, isMap, readValue, Source } from '../scenario/notation/source.ts';
 import { readYaml } from '../scenario/notation/yaml.ts';
 import type { ProblemDetails } from '../scenario/problem.ts';
-import { builtInFolder, builtInScenarios } from './scenario-files.ts';
+import { builtInFolder, builtInScenarios, learntFileOf } from './scenario-files.ts';
 
 const isModule = (file: string): boolean => /\.[cm]?[jt]s$/.test(file);
 const isPath = (name: string): boolean =>
@@ -32,15 +32,30 @@ export async function readDraft(file: string, extending: readonly string[] = [])
  * Adds what a draft inherits. If that fails, the result is empty and has the problems.
  * @param folder where its relative paths start
  * @param chain the real paths of its file and of those that extend it
+ * @param names the bases to add; by default, all
  */
-export async function withBases(draft: Draft, folder: string, chain: readonly string[] = []): Promise<Draft> {
-  let result = draft;
-  for (const name of basesOf(draft).reverse()) result = await withBase(result, name, folder, chain);
-  return result;
+export async function withBases(
+  draft: Draft,
+  folder: string,
+  chain: readonly string[] = [],
+  names = basesOf(draft),
+): Promise<Draft> {
+  const [name, ...later] = names;
+  if (name === undefined) return draft;
+  if (later.length === 0) return withBase(draft, name, folder, chain);
+  // The bases are merged first, so that a `null` removes a key from all of them.
+  let bases: Draft = { source: draft.source.over(draft.source, {}), problems: [] };
+  for (const other of names.toReversed()) bases = await withBase(bases, other, folder, chain);
+  return bases.problems.length > 0
+    ? { ...bases, problems: [...draft.problems, ...bases.problems] }
+    : extend(draft, bases, (path) => path);
 }
 
-/** Puts one base below a draft. */
-export async function withBase(
+/** The bases of a scenario file other than its learnt file. */
+export const writtenBases = (draft: Draft, file: string): string[] =>
+  basesOf(draft).filter((name) => resolve(dirname(file), name) !== resolve(learntFileOf(file)));
+
+async function withBase(
   draft: Draft,
   name: string,
   folder: string,

@@ -1,6 +1,7 @@
 /** Learns what a request reads and writes, whether it has any effect, and what it takes to undo it. */
 
 import { groupBy } from '../check/collections.ts';
+import { isWorking } from '../check/index.ts';
 import { entriesOf } from '../scenario/machines/spec.ts';
 import { guessRoute } from '../world/programs/accesses.ts';
 import {
@@ -382,6 +383,8 @@ export class Profiler {
       (key) => !routine.includes(key),
     );
     const changed = [...new Set([...telling.map(({ place }) => place), ...keys])];
+    const { answer } = call!.operation;
+    if (answer !== undefined && !call!.isRead && !isWorking(answer, changed.length > 0)) return undefined;
     const appended = changed.filter((place) =>
       telling.every((change) => change.place !== place || change.before === undefined),
     );

@@ -127,7 +127,8 @@ describe.skipIf(!hasPackages)(`skerry init (${withoutPackages})`, { timeout: 240
       route('get', '/shelves', () => row('select count(*) from shelf'));
       route('post', '/shelves/:id/orders', async (req) => {
         const { speed, promo, signature } = req.body;
-        if (!['slow', 'fast'].includes(speed) || (signature !== undefined && signature !== 'secret')) return 400;
+        if (!['slow', 'fast'].includes(speed)) return { error: 'speed is required' };
+        if (signature !== undefined && signature !== 'secret') return 400;
         if (!(await row('select from shelf where id = $1 and not is_locked', req.params.id))) return 409;
         if (promo && (await row('select from voucher where code = $1', promo))) await row('delete from voucher where code = $1', promo);
         if (req.get('x-once')) await row('insert into log values ($1)', req.get('x-once'));

@@ -3,7 +3,11 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeEach, expect, test } from 'vitest';
+import { noKnowledge } from '../../sim/learn/knowledge.ts';
 import { ScenarioFiles } from '../../sim/learn/scenario/files.ts';
+import { workloadText } from '../../sim/learn/scenario/text.ts';
+import { workloadOf } from '../../sim/learn/scenario/workload.ts';
+import { changedRequests, flowsIn } from '../../sim/learn/scenario/written.ts';
 import { readService } from '../../sim/learn/service.ts';
 import { readDraft } from '../../sim/load/drafts.ts';
 import { findScenarios } from '../../sim/load/scenario-files.ts';
@@ -27,34 +31,35 @@ test.each([
     '# mine\nextends: ./skerry.learnt.yaml\nschema:   1 # odd\nmachines: {api: ./a.js}\n',
   ],
   ['schema: 1\r\nname: a\r\n', 'extends: ./skerry.learnt.yaml\r\nschema: 1\r\nname: a\r\n'],
+  ['  schema: 1\n', '  extends: ./skerry.learnt.yaml\n  schema: 1\n'],
   ['{ schema: 1 }', '{ extends: ./skerry.learnt.yaml, schema: 1 }'],
   ['extends: ./base.yaml # why\n', 'extends: ["./skerry.learnt.yaml", "./base.yaml"] # why\n'],
-  ['extends:\n  - ./base.yaml\nname: a\n', 'extends:\n  ["./skerry.learnt.yaml", "./base.yaml"]\nname: a\n'],
+  ['extends:\n- ./base.yaml\nname: a\n', 'extends: ["./skerry.learnt.yaml", "./base.yaml"]\nname: a\n'],
   ['extends: skerry.learnt.yaml\n', 'extends: skerry.learnt.yaml\n'],
 ])('the only change to %j is what it extends', async (before, after) => {
   writeFileSync('base.yaml', 'name: base');
   writeFileSync('skerry.yaml', before);
   for (const _ of ['first', 'again']) {
-    await (await read()).writeLearnt('');
+    await (await read()).writeLearnt();
     expect(text()).toBe(after);
   }
 });
 
 test('the scenario and its own base override what was learnt, which is no scenario itself', async () => {
-  writeFileSync('base.yaml', `${machines('./a.js')}workload: { keys: 2 }`);
+  writeFileSync('base.yaml', `${machines('./a.js')}workload: { keys: 2, requests: { a: GET /base } }`);
   writeFileSync(
     'skerry.yaml',
-    'extends: ./base.yaml\nworkload: { requests: { a: null, b: { json: { n: 2 } } } }',
+    'extends: ./base.yaml\nworkload: { requests: { a: null, b: { json: { n: 2 } }, c: { stale: 1s } } }',
   );
   const files = await read();
   expect(files.hasMachines).toBe(true);
   await files.writeLearnt(
-    '',
-    'workload: { keys: 8, requests: { a: GET /, b: { request: PUT /, json: { n: 1, m: 1 } } } }',
+    [],
+    'workload: { keys: 8, requests: { a: GET /, b: { request: PUT /, json: { n: 1, m: 1 } }, c: GET /c } }',
   );
   expect(Object((await readDraft('skerry.yaml')).source.root).workload).toEqual({
     keys: 2,
-    requests: { b: { request: 'PUT /', json: { n: 2, m: 1 } } },
+    requests: { b: { request: 'PUT /', json: { n: 2, m: 1 } }, c: { request: 'GET /c', stale: '1s' } },
   });
   expect((await findScenarios(['.'])).files).toEqual(['base.yaml', 'skerry.yaml']);
 });
@@ -80,14 +85,14 @@ test.each([
 });
 
 test('the earlier requests survive a draft, and a learnt file with a merge conflict is no obstacle', async () => {
-  await (await read()).writeLearnt('', 'workload:\n  requests: { a: GET / }\n');
+  await (await read()).writeLearnt([], 'workload:\n  requests: { a: GET / }\n');
   await (await read()).writeMachines(machines('./a.js'));
   expect((await read()).earlier.workload).toEqual({ requests: { a: 'GET /' } });
   writeFileSync('skerry.learnt.yaml', '<<<<<<< HEAD\nworkload: {\n=======\n');
   expect((await read()).earlier).toEqual({});
 });
 
-test.each(['{ model: kv }', '{ run: ./visitor.js }'])(
+test.each(['{ model: kv }', '{ requests: { a: GET / } }', '{ run: ./visitor.js }'])(
   'a scenario with the workload %s is left alone',
   async (workload) => {
     writeFileSync('skerry.yaml', `${machines('./a.js')}workload: ${workload}`);
@@ -97,3 +102,38 @@ test.each(['{ model: kv }', '{ run: ./visitor.js }'])(
     expect(text()).not.toContain('extends');
   },
 );
+
+test('a draft keeps the earlier mocks, and never breaks the scenario or replaces a schema that somebody else wrote', async () => {
+  writeFileSync('skerry.learnt.yaml', 'machines: { pay: { host: api.pay.com } }');
+  writeFileSync('skerry.schema.sql', 'mine');
+  writeFileSync('skerry.yaml', 'machines:\nname: a\n');
+  const files = await read();
+  await files.writeMachines(machines('./a.js'));
+  for (const sql of ['other', undefined]) await files.writeSchema(sql);
+  expect(readFileSync('skerry.schema.sql', 'utf8')).toBe('mine');
+  expect(Object.keys(Object((await readDraft('skerry.yaml')).source.root).machines)).toEqual(['pay', 'app']);
+  writeFileSync('skerry.yaml', '{ name: a }');
+  await expect((await read()).writeMachines(machines('./a.js'))).rejects.toThrow('machines cannot be added');
+  expect(text()).toBe('{ name: a }');
+});
+
+test('a request that the owner changes or removes stays in the learnt file, even if it is not learnt again', () => {
+  const earlier = { requests: { a: 'GET /a', b: 'GET /b', c: 'GET /c' } };
+  const changed = changedRequests({ workload: { requests: { a: null, b: { weight: 2 } } } }, earlier);
+  expect(Object.keys(workloadOf(noKnowledge(), {}, changed).requests)).toEqual(['a', 'b']);
+});
+
+test('a target with a path applies to the requests of the owner, but not to learnt ones', () => {
+  const written = { target: 'http://lb:80/api/', requests: { mine: 'GET /a' } };
+  expect(flowsIn(written)).toEqual({ mine: [{ request: 'GET /api/a' }] });
+  const learnt = {
+    headers: {},
+    variables: {},
+    setup: [],
+    login: [],
+    requests: { b: [{ request: 'GET /api/b' }] },
+  };
+  expect(workloadText('http://app:80', learnt, { working: [], leftOut: [], unsent: [] }, written)).toContain(
+    'b: GET http://lb/api/b',
+  );
+});

@@ -55,6 +55,9 @@ export function summaryOf(
           'without migrations, Prisma can generate the schema as SQL: npx prisma migrate diff --from-empty --to-schema prisma/schema.prisma --script --output schema.sql',
         ]
       : []),
+    ...(trial.isLate && !coverage.leftOut.some(({ kind }) => kind === 'time')
+      ? ['the time ran out before all optional fields were tried: raise --budget']
+      : []),
     ...(trial.isThrottled
       ? ['the service\'s rate limit will reject many requests: raise it under "env"']
       : []),
@@ -159,7 +162,7 @@ function routeLines(
   cut: (line: string) => string,
 ): string[] {
   const doubt = palette.doubt('?');
-  const duplicates = leftOut.find(({ kind }) => kind === 'duplicate')?.routes ?? [];
+  const duplicates = all.filter((route) => route.sameAs !== undefined && !working.includes(route));
   const routes = all.filter((route) => !duplicates.includes(route));
   if (routes.length === 0)
     return [
@@ -198,7 +201,8 @@ function routeLines(
         ]
       : []),
     ...leftOut
-      .filter(({ kind }) => kind !== 'no-data' && kind !== 'duplicate')
+      .map((group) => ({ ...group, routes: group.routes.filter((route) => !duplicates.includes(route)) }))
+      .filter(({ kind, routes: some }) => kind !== 'no-data' && some.length > 0)
       .flatMap(({ kind, reason, routes: some }) => [
         `${doubt} ${some.length} left out because ${reason}${kind === 'time' ? ': raise --budget' : some.length > shown ? ', such as' : ''}`,
         ...some.slice(0, kind === 'time' ? 0 : shown).map((route) => {

@@ -40,27 +40,30 @@ export function classify(request: Outgoing, response: Response): Received['answe
   if (status >= 400) return { kind: byStatus[status] ?? (status < 500 ? 'rejected' : 'error'), label };
   if (reportsOnlyErrors(request, response)) return { kind: 'failed', label: `${status} with errors` };
   return {
-    kind: request.model === undefined && status === 200 && saysNo(response.body) ? 'declined' : 'success',
+    kind: 'success',
     label,
+    ...(request.model === undefined && saysNo(response.body) && { isDoubtful: true }),
   };
 }
 
-/** Whether the envelope of a result says that the request was refused. A body with an `id` is a resource, which may be in a failed state. */
+/** Whether the envelope of a result seems to say that the request was refused. A body with an id is a resource, which may be in a failed state. */
 function saysNo(body: unknown): boolean {
-  const { id, success, ok, status, statusCode, code, message, msg, data } = Object(body);
+  const { success, ok, status, statusCode, code, message, msg, data } = Object(body);
+  const isResource = ({ id, _id, uuid }: Readonly<Record<string, unknown>>) =>
+    (id ?? _id ?? uuid) !== undefined;
+  if (isResource(Object(body))) return false;
   // GraphQL has the errors of a mutation in its payload.
-  const payloads = [body, ...(Array.isArray(data) ? [] : Object.values(Object(data)))].map(Object);
+  const payloads = [body, ...Object.values(Object(data))].map(Object).filter((part) => !isResource(part));
   return (
-    id === undefined &&
-    ([success, ok, status].some((flag) => [false, 'error', 'fail'].includes(flag)) ||
-      [statusCode, status, code].some((number) => number >= 400 && number < 600 && (message ?? msg)) ||
+    [success, ok, status].some((flag) => [false, 'error', 'fail'].includes(flag)) ||
+    [statusCode, status, code].some((number) => number >= 400 && number < 600 && (message ?? msg)) ||
+    ((success ?? ok) !== true &&
       payloads.some(
-        (part, at) =>
-          part.id === undefined &&
-          (part.error ||
-            part.errorCode ||
-            /Error$/.test(part.__typename) ||
-            (part.errors?.length > 0 && (at > 0 || !data))),
+        (part) =>
+          part.error ||
+          /[^0]/.test(part.errorCode ?? '') ||
+          part.errors?.length > 0 ||
+          /Error$/.test(part.__typename),
       ))
   );
 }

@@ -54,7 +54,7 @@ export async function afterAnotherWrite(
     .filter(({ id }) => !tried.has(id));
   for (const helper of helpers) {
     tried.add(helper.id);
-    for (const variant of [helper.step, ...variantsOf(session, helper)]) {
+    for (const variant of [helper.step, ...(isWrite(route) ? variantsOf(session, helper) : [])]) {
       session.undo();
       session.startAfresh();
       await session.perform({ ...helper, step: variant });

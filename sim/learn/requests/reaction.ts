@@ -1,4 +1,5 @@
 /** What a service has done with one request, and what that means. */
+import { isWorking } from '../../check/index.ts';
 import type { CookieJar } from '../../http/client/cookies.ts';
 import type { Outgoing, Received } from '../../http/messages.ts';
 import type { Obstacle } from '../knowledge.ts';
@@ -44,7 +45,7 @@ export interface ServiceProbe {
   spreadIds(): Promise<unknown>;
   /** Makes the present state of its databases, files and mocks the saved one. */
   save(): void;
-  /** Returns them to the saved state, and says whether that has undone anything. What the program has in memory stays. */
+  /** Returns them to the saved state, as far as that is possible, and says whether they had changed. What the program has in memory stays. */
   undo(): boolean;
   /** @throws Interrupted */
   send(request: Outgoing, jar: CookieJar): Promise<Reaction>;
@@ -67,13 +68,13 @@ export const effectsOf = ({ changed }: Pick<Reaction, 'changed'>): string[] =>
 const locationOf = ({ response }: Reaction): string =>
   response !== undefined && response.status >= 300 ? (response.headers.get('location') ?? '') : '';
 
-/**
- * Whether a request has worked. As in a run, `classify` must call its response a success. A redirect, or a statement that has failed,
- * leaves that in doubt unless data has changed.
- */
-export const hasWorked = (seen: Reaction): boolean =>
-  seen.response?.answer.kind === 'success' &&
-  (effectsOf(seen).length > 0 || (seen.response.status < 300 && seen.errors.length === 0));
+/** Whether a request has worked, as a run decides it. While its input is a guess, a redirect or a failed statement also raises doubt. */
+export function hasWorked(seen: Reaction): boolean {
+  if (seen.response === undefined) return false;
+  const { answer, status } = seen.response;
+  const isDoubtful = status >= 300 || seen.errors.length > 0;
+  return isWorking({ ...answer, ...(isDoubtful && { isDoubtful }) }, effectsOf(seen).length > 0);
+}
 
 const asksForSession =
   /unauthori[sz]ed|unauthenticated|forbidden|not (currently )?(logged|signed|authori|authenti)|must be (logged|signed)|authori[sz]ation (header|token)|no (auth\w* )?token|access denied|jwt m/i;

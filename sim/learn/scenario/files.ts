@@ -5,9 +5,10 @@
 import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 import { type Document, type Node, parse, parseDocument, type YAMLMap } from 'yaml';
-import { withBase } from '../../load/drafts.ts';
+import { withBases, writtenBases } from '../../load/drafts.ts';
 import { learntFileOf } from '../../load/scenario-files.ts';
 import { writeWhole } from '../../modules/whole-file.ts';
+import { type DraftMock, mocksIn, mocksText } from '../../project/draft/mocks.ts';
 import { basesOf } from '../../scenario/notation/extends.ts';
 import { type DataMap, isMap } from '../../scenario/notation/source.ts';
 import { readYaml } from '../../scenario/notation/yaml.ts';
@@ -26,6 +27,8 @@ export class ScenarioFiles {
   written: DataMap = {};
   /** What the learnt file had before. Empty if it cannot be read, as after a merge conflict. */
   readonly earlier: DataMap;
+  /** Whether the scenario has extended the learnt file before. A new one counts. */
+  wasLearnt = false;
   #text: string;
   #learntWorkload: string;
   /** A copy of the section `machines` is kept here for as long as it is a draft with which no write has worked. */
@@ -50,19 +53,18 @@ export class ScenarioFiles {
         `${file} is not a scenario`,
         'Delete it, or name another file: skerry init api.yaml',
       );
-    const bases = basesOf(draft);
-    const others = bases.filter((name) => name.replace(/^\.\//, '') !== files.learntFile);
-    for (const name of others.toReversed()) draft = await withBase(draft, name, '.');
+    const others = writtenBases(draft, file);
+    files.wasLearnt = others.length < basesOf(draft).length;
+    draft = await withBases(draft, '.', [], others);
     if (draft.problems.length > 0) throw badScenarios(draft.problems);
     files.written = draft.source.root as DataMap;
-    if (others.length === bases.length)
-      files.#text = extending(files.#text, [`./${files.learntFile}`, ...others]);
+    if (!files.wasLearnt) files.#text = extending(files.#text, [`./${files.learntFile}`, ...others]);
     return files;
   }
 
   /** Whether the scenario has `machines` that must stay as they are, because a person has written them or they have worked. */
   get hasMachines(): boolean {
-    return this.written.machines !== undefined && this.#draft === undefined;
+    return Object.keys(Object(this.written.machines)).length > 0 && this.#draft === undefined;
   }
 
   get #draft(): string | undefined {
@@ -76,18 +78,25 @@ export class ScenarioFiles {
   /** Writes the section `machines`, as a draft that a later call may replace. */
   async writeMachines(section: string): Promise<void> {
     const draft = this.#draft;
-    const rest = this.#text.replace(/(?<!\n)$/, '\n');
-    this.#text = draft === undefined ? rest + section : this.#text.replace(draft, () => section);
+    const rest = this.#text.replace(/^machines: *(\{ *\})?\s*$(?!\s+\S+:)/m, '').replace(/(?<!\n)$/, '\n');
+    const text = draft === undefined ? rest + section : this.#text.replace(draft, () => section);
+    if (readYaml(text, this.file).problems.length > 0)
+      throw new UsageError(
+        `machines cannot be added to ${this.file}`,
+        'Begin each of its top-level keys on a line of its own, without indentation.',
+      );
+    this.#text = text;
     this.written = { ...this.written, ...parse(section) };
     await write(this.#draftFile, section);
-    await this.writeLearnt('');
+    await this.writeLearnt();
   }
 
-  async writeSchema(sql: string): Promise<void> {
-    await write(
-      this.schemaFile,
-      `-- The tables that your start command created when skerry init watched it.\n${sql}`,
-    );
+  /** Saves the tables that a watched command has created, or removes them again. A file that somebody else has written stays. */
+  async writeSchema(sql: string | undefined): Promise<void> {
+    const head = '-- The tables that your start command created when skerry init watched it.\n';
+    if (existsSync(this.schemaFile) && !textOf(this.schemaFile).startsWith(head)) return;
+    if (sql === undefined) rmSync(this.schemaFile, { force: true });
+    else await write(this.schemaFile, head + sql);
   }
 
   /** From now on, the machines are the owner's. */
@@ -95,11 +104,26 @@ export class ScenarioFiles {
     rmSync(this.#draftFile, { force: true });
   }
 
-  /** Takes the text of two sections. By default the workload stays, so that an interruption loses nothing. */
-  async writeLearnt(mocks: string, workload = this.#learntWorkload): Promise<void> {
+  /** The mocks that were learnt before, except for hosts that the owner now mocks under another name. */
+  get earlierMocks(): DraftMock[] {
+    const ofOwner = mocksIn(this.written.machines);
+    return mocksIn(this.earlier.machines).filter(
+      ({ name, absence }) =>
+        !ofOwner.some((other) => other.name !== name && other.absence.name === absence.name),
+    );
+  }
+
+  /**
+   * By default, what was learnt before stays, so that an interruption loses nothing.
+   * @param workload the text of that section
+   */
+  async writeLearnt(
+    mocks: readonly DraftMock[] = this.earlierMocks,
+    workload = this.#learntWorkload,
+  ): Promise<void> {
     const head = `# What skerry init has learnt for ${this.file}. It writes this file afresh each time, so make your changes there.\n`;
     this.#learntWorkload = workload;
-    await write(this.learntFile, `${head}schema: 1\n${mocks}${workload}`);
+    await write(this.learntFile, `${head}schema: 1\n${mocksText(mocks)}${workload}`);
     if (this.#text !== textOf(this.file)) await write(this.file, this.#text);
   }
 }
@@ -109,11 +133,12 @@ function extending(text: string, bases: readonly string[]): string {
   const document: Document = parseDocument(text);
   const { items, flow } = document.contents as YAMLMap<Node>;
   const value = bases.length === 1 ? bases[0] : `[${bases.map((name) => JSON.stringify(name)).join(', ')}]`;
-  const [from, to] = (document.get('extends', true) as Node | undefined)?.range ?? [];
+  const old = items.find(({ key }) => String(key) === 'extends');
+  const [from, to] = [old?.key.range?.[0], (old?.value as Node | undefined)?.range?.[1]];
   if (from !== undefined)
-    return text.slice(0, from) + text.slice(from, to).replace(/.*\S/s, value!) + text.slice(to);
+    return text.slice(0, from) + text.slice(from, to).replace(/.*\S/s, `extends: ${value}`) + text.slice(to);
   const at = items[0]?.key.range?.[0] ?? text.indexOf('{') + 1;
-  const separator = flow ? ', ' : (/\r?\n/.exec(text)?.[0] ?? '\n');
+  const separator = flow ? ', ' : (/\r?\n/.exec(text)?.[0] ?? '\n') + / *$/.exec(text.slice(0, at))![0];
   return `${text.slice(0, at)}extends: ${value}${separator}${text.slice(at)}`;
 }
 

@@ -8,6 +8,7 @@ import { type NodeCommand, schemaLine } from '../../project/reading/scripts.ts';
 import type { RouteCoverage } from '../coverage.ts';
 import { titleOf } from '../routes/route.ts';
 import type { LearntWorkload } from './workload.ts';
+import { basePathOf, prefixed } from './written.ts';
 
 /** A step that would be longer gets a line for each of its keys. */
 const lineMax = 110;
@@ -51,7 +52,10 @@ export function workloadText(
   { leftOut, unsent }: RouteCoverage,
   written: RequestSettings,
 ): string {
-  const flows = Object.entries(requests).flatMap(([name, steps]) => {
+  // The paths are whole, so they must not follow a target that has a path of its own.
+  const whole = prefixed(basePathOf(written) === '' ? '' : new URL(written.target!).origin);
+  const flows = Object.entries(requests).flatMap(([name, relative]) => {
+    const steps = relative.map(whole);
     const lines = steps.length > 1 ? listOf(steps) : stepLines(steps[0]!);
     return lines.length > 1 ? section(`${inLine(name)}:`, lines) : `${inLine(name)}: ${lines[0]}`;
   });
@@ -65,8 +69,8 @@ export function workloadText(
       `target: ${target}`,
       ...section('headers:', entries(Object.fromEntries(ofLearner))),
       ...section('variables: # so that an update can change what it stores', entries(variables)),
-      ...section('setup: # once, before the clients begin', written.setup ? [] : listOf(setup)),
-      ...section('login: # once for each client', written.login ? [] : listOf(login)),
+      ...section('setup: # once, before the clients begin', written.setup ? [] : listOf(setup.map(whole))),
+      ...section('login: # once for each client', written.login ? [] : listOf(login.map(whole))),
       ...section('requests:', flows),
       ...section(
         'leftOut: # the routes that are not tested, and why',

@@ -15,6 +15,11 @@ export interface LearntWorkload {
   readonly requests: Readonly<Record<string, readonly FullStep[]>>;
 }
 
+/** The learnt requests that the owner changes, by name: as they were learnt, and as they are sent. A removed one has no `steps`. */
+export type ChangedRequests = Readonly<
+  Record<string, { readonly earlier: FullStep[]; readonly steps: readonly FullStep[] }>
+>;
+
 const nameOf = ({ variable, origin, resource, field }: ValueSource): string =>
   !/^v\d+$/.test(variable)
     ? variable
@@ -32,11 +37,18 @@ export function routeOf(step: FullStep, others: readonly string[]): ServiceRoute
     : [];
 }
 
-/** Whether a step that the user has written goes to a route. */
-export function isRequestTo({ method, path, operation = '' }: ServiceRoute, step: FullStep): boolean {
+/**
+ * Whether a step goes to a route.
+ * @param value what a literal segment must have to pass for a parameter. By default a word does not, since `/users/me` may be another route
+ */
+export function isRequestTo(
+  { method, path, operation = '' }: ServiceRoute,
+  step: FullStep,
+  value = /\d/,
+): boolean {
   const [parts, others] = [`${method} ${path}`, lineOf(step)].map((line) => shapeOf(line).split('/'));
   const fits = (part: string, at: number) =>
-    part === others![at] || (part === '{}' && /\d/.test(others![at]!));
+    part === others![at] || (part === '{}' && value.test(others![at]!));
   return (
     parts!.length === others!.length &&
     parts!.every(fits) &&
@@ -94,10 +106,10 @@ function requestName({ route, feature }: LearntRequest): string {
 export function workloadOf(
   knowledge: ServiceKnowledge,
   written: LearntWorkload['requests'],
-  isDeleted: (name: string) => boolean,
+  changed: ChangedRequests,
 ): LearntWorkload {
   const writtenSteps = Object.values(written).flat();
-  const wanted = variablesIn(writtenSteps);
+  const wanted = variablesIn([writtenSteps, Object.values(changed).flatMap(({ steps }) => steps)]);
   const { setup = [], login = [], renewal = [], headers = {} } = knowledge.signIn ?? {};
   const { requests, sources } = neededRequests(knowledge, wanted);
   const names = new Map<string, string>();
@@ -149,24 +161,28 @@ export function workloadOf(
     };
     // Also list the write by itself, where it collides with more requests than inside a flow. The flow is still needed if the write
     // captures values: a run would find the precondition too late for other requests to use them.
-    const standsAlone = chain.length === 2 && isWrite(request.route) && !request.isAuxiliary;
+    const standsAlone = chain.length === 2 && !request.isAuxiliary;
     if (standsAlone) add(requestName(request), [plain]);
     if (!standsAlone || capture !== undefined)
       add(chain.slice(-2).map(requestName).join('-then-'), chain.map(stepOf));
   }
-  // The owner removes a request with `null`, which needs it to be there. Drop the flows that depend on it instead.
+  // The owner can only change or remove a request that is there.
+  for (const [name, { earlier }] of Object.entries(changed)) flows[name] ??= earlier;
+  // Drop the flows that depend on a removed one.
   const capturedBy = (steps: readonly FullStep[]) =>
     steps.flatMap(({ capture = {} }) => Object.keys(capture));
   const captured = capturedBy(Object.values(flows).flat());
   for (let doomed = ['']; doomed.length > 0; ) {
-    const sent = Object.keys(flows).filter((name) => !isDeleted(name));
+    const sent = Object.keys(flows).filter((name) => changed[name]?.steps.length !== 0);
     const kept = capturedBy([
       ...[...setup, ...login].map(stepOf),
       ...writtenSteps,
       ...sent.flatMap((name) => flows[name]!),
     ]);
-    doomed = sent.filter((name) =>
-      variablesIn(flows[name]).some((variable) => captured.includes(variable) && !kept.includes(variable)),
+    doomed = sent.filter(
+      (name) =>
+        !(name in changed) &&
+        variablesIn(flows[name]).some((variable) => captured.includes(variable) && !kept.includes(variable)),
     );
     for (const name of doomed) delete flows[name];
   }

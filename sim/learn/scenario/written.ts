@@ -7,9 +7,12 @@ import {
   requestKeys,
   type SetUpStep,
 } from '../../http/requests/notation.ts';
+import { fillJson, variablesIn } from '../../http/template.ts';
+import { mergePatch } from '../../scenario/notation/extends.ts';
 import { type DataMap, isMap } from '../../scenario/notation/source.ts';
 import type { SignIn } from '../knowledge.ts';
 import { learntStep } from '../sign-in/entry.ts';
+import type { ChangedRequests } from './workload.ts';
 
 const withoutNulls = (map: unknown): DataMap =>
   Object.fromEntries(Object.entries(isMap(map) ? map : {}).filter(([, value]) => value !== null));
@@ -25,12 +28,41 @@ export function settingsOf({ workload }: DataMap): RequestSettings | undefined {
   return z.object(requestKeys).safeParse(settings).success ? settings : undefined;
 }
 
-/** The steps of each entry of `requests`. */
-export const flowsIn = ({ requests = {} }: RequestSettings): Record<string, FullStep[]> =>
+/** Puts a prefix before the path of a step, unless it has a whole URL. */
+export const prefixed =
+  (prefix: string) =>
+  (step: FullStep): FullStep => ({ ...step, request: step.request.replace(/^(\S+ )(?=\/)/, `$1${prefix}`) });
+
+/** The path that the target adds to each request, such as `/api`. */
+export const basePathOf = ({ target = '' }: RequestSettings): string =>
+  target.replace(/^\w+:\/\/[^/]*|\/$/g, '');
+
+/** @param scenario what the owner has written */
+export function changedRequests(scenario: DataMap, earlier: RequestSettings): ChangedRequests {
+  const changes = Object(Object(scenario.workload).requests);
+  const complete = settingsOf(scenario)?.requests ?? {};
+  return Object.fromEntries(
+    Object.entries(flowsIn(earlier))
+      .filter(([name]) => name in changes && !(name in complete))
+      .map(([name, steps]) => {
+        const patched = (step: FullStep) => mergePatch(structuredClone(Object(step)), changes[name]);
+        return [
+          name,
+          { earlier: steps, steps: changes[name] === null ? [] : steps.map((step) => Object(patched(step))) },
+        ];
+      }),
+  );
+}
+
+/** The steps of each entry of `requests`, with whole paths. */
+export const flowsIn = ({ requests = {}, ...settings }: RequestSettings): Record<string, FullStep[]> =>
   Object.fromEntries(
     Object.entries(requests).map(([name, written]) => [
       name,
-      [Object(written).flow ?? written].flat().map(asRequest),
+      [Object(written).flow ?? written]
+        .flat()
+        .map(asRequest)
+        .map(prefixed(basePathOf(settings))),
     ]),
   );
 
@@ -39,19 +71,28 @@ export function writtenSignIn(written: RequestSettings, earlier: RequestSettings
   const isWritten = written.setup !== undefined || written.login !== undefined;
   const { setup = [], login = [] } = isWritten ? { ...earlier, ...written } : {};
   const requestsOf = (stage: string, steps: readonly SetUpStep[]) =>
-    steps.map((step, at) => learntStep(asRequest(step), stage + at));
+    steps.map((step, at) => learntStep(prefixed(basePathOf(written))(asRequest(step)), stage + at));
   const headers = Object.entries({ ...(isWritten && earlier.headers), ...written.headers });
   return {
     account: isWritten ? 'written' : 'missing',
     setup: requestsOf('setup', setup),
     login: requestsOf('login', login),
     headers: Object.fromEntries(headers.map(([name, value]) => [name, String(value)])),
-    variables: Object.fromEntries(
-      Object.entries(written.variables ?? {}).map(([name, pool]) => [
-        name,
-        Array.isArray(pool) ? pool[0] : pool.min,
-      ]),
-    ),
+    variables: firstValuesOf(written),
     ...{ renewal: [], identity: {}, refusals: [] },
   };
 }
+
+/** The steps that were learnt before, those that the owner has changed first. A variable that alternates has its first value. */
+export function earlierSteps(scenario: DataMap, earlier: RequestSettings): FullStep[] {
+  const changed = Object.values(changedRequests(scenario, earlier)).flatMap(({ steps }) => steps);
+  const values = firstValuesOf(earlier);
+  return [...changed, ...Object.values(flowsIn(earlier)).flat()].map((step) =>
+    variablesIn(step).some((name) => name in values) ? (fillJson(step, values) as FullStep) : step,
+  );
+}
+
+const firstValuesOf = ({ variables = {} }: RequestSettings) =>
+  Object.fromEntries(
+    Object.entries(variables).map(([name, pool]) => [name, Array.isArray(pool) ? pool[0] : pool.min]),
+  );

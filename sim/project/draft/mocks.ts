@@ -43,16 +43,16 @@ export const needsMock = ({ kind, name }: Absence, knownHosts: readonly string[]
 /**
  * Repeats a trial until it shows no further hosts. A mock that is never reached is dropped again: its host speaks another protocol.
  * @param taken the names of the other machines
- * @param kept mocks that stay in any case
+ * @param earlier the mocks to begin with. Those among them that the service no longer calls are not in the result's `mocks`
  * @param attempt gets the hosts that have been dealt with, or undefined on the last attempt
  */
 export async function tryWithMocks<Trial extends { readonly outside?: OutsideCalls }>(
   taken: readonly string[],
-  kept: readonly DraftMock[],
+  earlier: readonly DraftMock[],
   attempt: (mocks: readonly DraftMock[], knownHosts: readonly string[] | undefined) => Promise<Trial>,
 ): Promise<Trial & { readonly mocks: readonly DraftMock[] }> {
-  const [known, active] = [kept.map(({ absence }) => absence.name), kept.map(({ name }) => name)];
-  let mocks = [...kept];
+  const [known, active] = [earlier.map(({ absence }) => absence.name), [] as string[]];
+  let mocks = [...earlier];
   for (let retries = 0; ; retries += 1) {
     const trial = await attempt(mocks, retries < retriesMax ? known : undefined);
     const { outside } = trial;
@@ -76,8 +76,11 @@ export async function tryWithMocks<Trial extends { readonly outside?: OutsideCal
         });
     }
     const isComplete = known.length === knownBefore;
-    if (isComplete) next = next.filter(({ name }) => active.includes(name));
-    if ((isComplete && next.length === mocks.length) || retries === retriesMax) return { ...trial, mocks };
+    const isActive = ({ name }: DraftMock) => active.includes(name);
+    const isEarlier = ({ name }: DraftMock) => earlier.some((other) => other.name === name);
+    if (isComplete) next = next.filter((mock) => isActive(mock) || isEarlier(mock));
+    if ((isComplete && next.length === mocks.length) || retries === retriesMax)
+      return { ...trial, mocks: mocks.filter((mock) => isActive(mock) || !isEarlier(mock)) };
     mocks = next;
   }
 }

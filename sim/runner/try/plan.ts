@@ -1,13 +1,12 @@
 /** Turns a scenario and the arguments of `skerry try` into a workload. The scenario needs nothing but its machines. */
 import { existsSync, readFileSync } from 'node:fs';
-import { basename, dirname } from 'node:path';
+import { dirname } from 'node:path';
 import { requestIssues } from '../../http/requests/issues.ts';
 import { type RequestSettings, requestKeys } from '../../http/requests/notation.ts';
-import { readDraft, withBase } from '../../load/drafts.ts';
+import { readDraft, withBases, writtenBases } from '../../load/drafts.ts';
 import { type Loaded, loadScenario } from '../../load/load.ts';
 import { learntFileOf } from '../../load/scenario-files.ts';
 import { hintFor } from '../../scenario/nearest.ts';
-import { basesOf } from '../../scenario/notation/extends.ts';
 import { check } from '../../scenario/notation/issues.ts';
 import { type DataMap, type Draft, isMap } from '../../scenario/notation/source.ts';
 import { readYaml } from '../../scenario/notation/yaml.ts';
@@ -92,11 +91,13 @@ export async function planTry(file: string, requests: readonly string[]): Promis
 /** The scenario with all that it extends, except a learnt file that has not been written yet. */
 async function draftOf(file: string): Promise<Draft> {
   if (!/\.ya?ml$/.test(file)) return readDraft(file);
-  let draft = readYaml(readFileSync(file, 'utf8'), file);
-  const unwritten = existsSync(learntFileOf(file)) ? undefined : basename(learntFileOf(file));
-  for (const name of basesOf(draft).toReversed())
-    if (basename(name) !== unwritten) draft = await withBase(draft, name, dirname(file));
-  return draft;
+  const draft = readYaml(readFileSync(file, 'utf8'), file);
+  return withBases(
+    draft,
+    dirname(file),
+    [],
+    existsSync(learntFileOf(file)) ? undefined : writtenBases(draft, file),
+  );
 }
 
 function entryOf(text: string, listed: readonly string[]): NonNullable<RequestSettings['requests']>[string] {

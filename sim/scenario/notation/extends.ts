@@ -28,13 +28,23 @@ export function extend(draft: Draft, base: Draft, relocate: (path: string) => st
   // Removing the nemesis must not bring in the default one, which an empty list of faults prevents.
   if (changes.nemesis === null) inherited.faults ??= [];
   relocatePrograms(inherited, relocate);
+  // A key can only be added to the long form of a request or a flow.
+  const [requests, patches] = [inherited, changes].map(({ workload }) => Object(Object(workload).requests));
+  for (const [name, patch] of Object.entries(patches))
+    if (
+      isMap(patch) &&
+      !('request' in patch || 'flow' in patch) &&
+      name in requests &&
+      !isMap(requests[name])
+    )
+      requests[name] = { [Array.isArray(requests[name]) ? 'flow' : 'request']: requests[name] };
   return {
     source: draft.source.over(base.source, mergePatch(inherited, structuredClone(changes))),
     problems: [...draft.problems, ...base.problems],
   };
 }
 
-function mergePatch(inherited: SourceData | undefined, changes: SourceData): SourceData {
+export function mergePatch(inherited: SourceData | undefined, changes: SourceData): SourceData {
   // The keys of one distribution make no sense in another.
   if (!isMap(inherited) || !isMap(changes) || Object.hasOwn(changes, 'dist')) return changes;
   for (const [key, value] of Object.entries(changes)) {
