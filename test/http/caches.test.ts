@@ -241,3 +241,12 @@ describe('a write that stores what is there', () => {
     expect((await sweepOf(scenarioOf({ ...service, json }))).verdict).toBe('passed');
   });
 });
+
+test('a write that only answers { ok: false } has not worked, and the fields that nothing sends are named', async () => {
+  const workload = { unsent: { 'PUT /price': ['currency'] } };
+  const lines = await linesAfter(
+    scenarioOf({ read: 'return load();', write: 'return { ok: false };', count: 1, workload }),
+  );
+  expect(lines).toContain('collisions of change, for lack of a state in which to send them');
+  expect(lines).toContain('read by a handler, but never sent: currency in PUT /price');
+});

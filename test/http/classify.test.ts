@@ -1,5 +1,6 @@
 /** What responses mean. */
 import { expect, test } from 'vitest';
+import { isWorking } from '../../sim/check/index.ts';
 import { classify } from '../../sim/http/responses/classify.ts';
 
 const rest = { method: 'POST', url: 'http://api/', headers: {} };
@@ -39,6 +40,20 @@ test.each([
   ['a result of JSON-RPC', rest, { jsonrpc: '2.0', result: 1, id: 1 }, 'success'],
 ])('with the status 200: %s', (_, request, body, kind) => {
   expect(classify(request, { status: 200, headers: new Headers(), body }).kind).toBe(kind);
+});
+
+test.each([
+  [{ success: false }, true],
+  [{ statusCode: 500, message: 'duplicate key' }, true],
+  [{ error: 'sold out' }, true],
+  [{ data: { book: { __typename: 'SoldOutError' } } }, true],
+  [{ success: true, errors: ['row 3'] }, false],
+  [{ errorCode: '0' }, false],
+  [{ _id: 7, status: 'error' }, false],
+])('a success with the body %j is doubtful: %s', (body, isDoubtful) => {
+  const answer = classify(rest, { status: 201, headers: new Headers(), body });
+  expect(answer.kind).toBe('success');
+  expect([isWorking(answer, false), isWorking(answer, true)]).toEqual([!isDoubtful, true]);
 });
 
 const ofModel = (more: object = {}) => ({

@@ -78,7 +78,8 @@ export class ScenarioFiles {
   /** Writes the section `machines`, as a draft that a later call may replace. */
   async writeMachines(section: string): Promise<void> {
     const draft = this.#draft;
-    const rest = this.#text.replace(/^machines: *(\{ *\})?\s*$(?!\s+\S+:)/m, '').replace(/(?<!\n)$/, '\n');
+    // If the section is there, it is empty.
+    const rest = this.#text.replace(/^machines:.*\n?/m, '').replace(/(?<!\n)$/, '\n');
     const text = draft === undefined ? rest + section : this.#text.replace(draft, () => section);
     if (readYaml(text, this.file).problems.length > 0)
       throw new UsageError(
