@@ -45,7 +45,7 @@ export interface LearningOptions {
   readonly budgetMs: number;
   /** A command, or the absolute path of a HAR file. */
   readonly record: string | undefined;
-  /** The command that the user has named as the start of the service. It is watched if it cannot be simulated. */
+  /** The command or file that the user has named as the start of the service. A command is watched if it cannot be simulated. */
   readonly start?: string | undefined;
 }
 
@@ -177,7 +177,8 @@ async function withRecording(
   const { files, project: guess } = draft;
   const command = (guess?.refusal && named) ?? source;
   if (command === undefined) return { draft };
-  const purpose = guess === undefined ? 'requests' : command === source ? 'both' : 'start';
+  const hasProgram = guess === undefined || (named !== undefined && !guess.refusal);
+  const purpose = hasProgram ? 'requests' : command === source ? 'both' : 'start';
   let watched: ServiceProject | undefined;
   try {
     const { recorded, start } = await record(
@@ -197,7 +198,7 @@ async function withRecording(
     if (start?.schema !== undefined) await files.writeSchema(start.schema);
     const next = { ...draft, project: withEngines(watched, machinesIn(files)) };
     return purpose === 'start'
-      ? withRecording(next, { record: source, budgetMs: 0 }, listener)
+      ? withRecording(next, { record: source, start: named, budgetMs: 0 }, listener)
       : { draft: next, recorded };
   } finally {
     // The stand-in for the program must not stay in the file.

@@ -1,6 +1,7 @@
 /** Clients sign in without a password: with the steps `sql` and `sign`, and through a mock of an OpenID Connect provider. */
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { issuerBehind } from '../../sim/http/servers/openid.ts';
 import { hasPackages, inPackages, withoutPackages } from '../packages/installed.ts';
 import { projectOf } from '../process/projects.ts';
 import { hasServers } from '../services/servers.ts';
@@ -59,6 +60,22 @@ test.each([
   });
 });
 
+test.each([
+  ['id.com/auth/.well-known/openid-configuration', 'http://id.com/auth'],
+  ['id.com/realms/shop/protocol/openid-connect/certs', 'http://id.com/realms/shop'],
+  ['id.com/.well-known/jwks.json?a', 'http://id.com'],
+  ['id.com/auth/keys', 'http://id.com'],
+  ['id.com/oauth2/default/v1/keys', 'http://id.com/oauth2/default'],
+  ['id.com/tenant/discovery/v2.0/keys', 'http://id.com/tenant/v2.0'],
+  ['oauth2.googleapis.com/tokeninfo?id_token=a', 'https://accounts.google.com'],
+  ['www.googleapis.com/robot/v1/metadata/x509/securetoken@system', 'https://securetoken.google.com'],
+  ['api.com/user/keys', undefined],
+  ['api.com/oauth/token', undefined],
+])('a call to %s points to the provider %s', (address, issuer) => {
+  const [host, url] = address.split(/(?<=\.com)/);
+  expect(issuerBehind('http', host!, url!)).toBe(issuer);
+});
+
 test('an issuer must be a URL', async () => {
   const machines = { google: { issuer: 'accounts.google.com' } };
   expect(await problemOf({ machines })).toMatchObject({ path: 'machines.google.issuer' });
@@ -77,7 +94,7 @@ test.skipIf(!hasPackages)(
       {
         machines: {
           api: { run: inPackages('web/relying-party.js'), env: { ISSUER: issuer } },
-          google: { issuer: 'https://accounts.google.com' },
+          google: { issuer: 'https://accounts.google.com', port: 8080 },
           keycloak: { issuer },
         },
         duration: '2s',

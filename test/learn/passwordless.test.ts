@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { hintedValues } from '../../sim/learn/requests/values.ts';
+import { insertion, userTables } from '../../sim/learn/sign-in/user-rows.ts';
 import { workplace } from '../cli/skerry.ts';
 import { hasPackages, inPackages, withoutPackages } from '../packages/installed.ts';
 import { releaseTest } from '../release.ts';
@@ -49,14 +50,14 @@ describe.skipIf(!hasPackages)(`skerry init (${withoutPackages})`, { timeout: 120
       ${note}
       app.post('/rules', (req, res) => res.sendStatus(req.user.rank === 'admin' ? 201 : 403));`,
         {
-          '.env.example': 'OTHER_SECRET=wrong\nSIGNING_KEY=right\nISSUER=us',
+          '.env.example': `${[...'ABCDE'].map((name) => `${name}_SECRET=${name}\n`).join('')}SIGNING_KEY=right\nISSUER=us`,
           'schema.sql': `create table member (id serial primary key, nick text not null unique, epoch int default 7,
           rank varchar(9) check (rank is null or (epoch > 0 and rank in ('admin', 'helper'))))`,
         },
       );
       expect(out).toContain('2 of 2 writes work');
       expect(workload.login).toMatchObject([
-        { sql: "insert into member (nick) values ('{client}') returning *" },
+        { sql: `insert into member ("nick") values ('{client}') returning *` },
         { sign: { iss: 'us', memberId: '{user_id}', epoch: '{user_epoch}' }, secret: 'right' },
       ]);
     },
@@ -89,6 +90,20 @@ describe.skipIf(!hasPackages)(`skerry init (${withoutPackages})`, { timeout: 120
     const { out } = await init('unknown', guard, note, {});
     expect(out).toMatch(/It has looked for JWT_SECRET.*\n.*\n +login:\n +- \{ sign: .*secret: YOUR_SECRET/);
   });
+});
+
+test('the row of a user keeps its schema, quotes its columns and is active, and is only added to Postgres', () => {
+  const table = { store: 'postgres', table: 'users', relation: 'auth.users', type: 'boolean' } as const;
+  const rest = { isRequired: true, references: null, options: [], samples: [] };
+  const columns = ['order', 'is_inactive', 'unverified', 'verified'].map((name) => ({
+    ...table,
+    ...rest,
+    name,
+  }));
+  expect(insertion('users', columns, false)).toBe(
+    'insert into auth.users ("order", "is_inactive", "unverified", "verified") values (false, false, false, true) returning *',
+  );
+  expect(userTables(columns.map((column) => ({ ...column, store: 'sqlite' })))).toEqual([]);
 });
 
 test('made-up dates lie after the date on which runs begin', () => {

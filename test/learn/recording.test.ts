@@ -123,6 +123,7 @@ test('a handler that tests call without a socket is recorded once, and not what 
       new Response(null, { headers: { vary: 'origin' } });
       const body = await request.json();
       new Request('https://payments.example/charges');
+      Response.json({ code: 'stub' });
       return new Response(Response.json(body).body);
     };
     for (const code of 'ab') handle(new Request('http://localhost/' + code, { method: 'POST', body: JSON.stringify({ code }) }));`;
@@ -170,9 +171,10 @@ describe('the programs of a watched command', () => {
       watched(1, 'dev.js'),
       watched(2, 'migrate.js', { connected, ended: { status: 0, atMs: 5 } }),
       watched(3, 'node_modules/vite/bin.js', { listened }),
-      watched(4, 'jobs.js', { ancestors: [1] }),
+      watched(4, 'jobs.js', { ancestors: [1], connected }),
       watched(5, 'api.js --fast', { ancestors: [1], connected, listened }),
       watched(6, 'thumbnails.js', { ancestors: [1, 5] }),
+      watched(7, 'build.js --watch', { ancestors: [1] }),
     )!;
     expect(found.program).toMatchObject({ run: './api.js', args: ['--fast'] });
     expect(Object.entries(found.workers!)).toMatchObject([['jobs', { run: './jobs.js' }]]);
@@ -193,12 +195,22 @@ describe('the programs of a watched command', () => {
       MAILER: 'hunter',
       ADMIN_PASS: 'north',
       WORKERS: '4',
+      ...{ ADMIN_PASSWORD_PROD: '123456', DB_PASSPHRASE: 'north', TOKEN_TTL: '60', NODE_APP_INSTANCE: '2' },
     };
-    const found = projectFor(watched(1, 'api.js --key=hunter', { connected, listened, env }))!;
+    const found = projectFor(
+      watched(1, 'api.js --key=hunter --token=north --pin 1234 --in north', { connected, listened, env }),
+    )!;
     expect(found.program.env).toEqual({
       ...{ A: 'postgres://postgres@db:5432/postgres', B: 'db:5432', C: '5432', D: 'db' },
       ...{ REGION: 'north', WORKERS: '4', MAILER: 'made-up', ADMIN_PASS: 'made-up' },
+      ...{
+        ADMIN_PASSWORD_PROD: 'made-up',
+        DB_PASSPHRASE: 'made-up',
+        TOKEN_TTL: '60',
+        NODE_APP_INSTANCE: '2',
+      },
     });
+    expect(found.program.args.join(' ')).toBe('--key=made-up --token=made-up --pin made-up --in north');
     expect(JSON.stringify(found)).not.toContain('hunter');
     // This server was the first to use its database, so it needs no copy of the schema.
     expect(found.databases[0]!.init).toEqual([]);
@@ -256,13 +268,11 @@ describe.skipIf(!canIsolate || !hasServers || !hasPackages)(
     });
 
     test('that needs a real shell is watched until it has settled, and gives the programs and the schema', async () => {
-      project(
-        'script',
-        `import pg from 'pg'; await new pg.Pool({ connectionString: process.env.STORE }).query('table notes');`,
-      );
+      const query = `import pg from 'pg'; await new pg.Pool({ connectionString: process.env.STORE }).query('table notes');`;
+      project('script', query);
       symlinkSync(inPackages('node_modules'), join(folder, 'script/node_modules'));
       write('script/local.conf', 'STORE=postgres://ann:hunter@localhost:5544/notes');
-      write('script/jobs.js', 'setInterval(() => {}, 1000);');
+      write('script/jobs.js', `${query} setInterval(() => {}, 1000);`);
       write(
         'script/dev.sh',
         `set -a; . ./local.conf; psql "$STORE" -c 'create table notes (id int)'; node jobs.js & node server.js`,

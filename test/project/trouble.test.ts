@@ -2,8 +2,9 @@
 import { expect, onTestFinished, test } from 'vitest';
 import { troubleLines } from '../../reports/words/trouble.ts';
 import { tryWithRepairs } from '../../sim/project/draft/repairs.ts';
+import { holderOf } from '../../sim/project/draft/symptoms.ts';
 import type { StartResult } from '../../sim/project/draft/tried.ts';
-import { type RouteFates, troubleOf } from '../../sim/project/draft/trouble.ts';
+import { keepsData, type RouteFates, troubleOf } from '../../sim/project/draft/trouble.ts';
 import type { ServiceProject } from '../../sim/project/reading/project.ts';
 import { workplace } from '../cli/skerry.ts';
 
@@ -22,12 +23,19 @@ test('a missing table explains failed routes, even if most are only refused for 
   const fates = { rejected: 20, failures: ['500 no'] };
   expect(troubleWith(noTable('postgres'), fates)?.cure).toEqual({ db: { init: ['./a.sql', 'npm run up'] } });
   expect(troubleWith(noTable('sqlite'))?.cure).toEqual({ app: { run: 'npm run up && node ./api.js' } });
+  expect(['npm run db:setup', 'npm run migrate'].map(keepsData)).toEqual([false, true]);
 });
 
 test('a refused connection names its variable, and the database only if it is one', () => {
   expect(troubleWith(refusedAt('STORE', 'postgres://a:secret@localhost:5433/b'))?.cure).toEqual({
     app: { env: { STORE: 'postgres://postgres@db:5432/postgres' } },
   });
+  expect(troubleWith(refusedAt('REDIS_URL', 'localhost:5433/0,password=hunter'))?.cure).toMatchObject({
+    app: { env: { REDIS_URL: 'cache:6379/0' } },
+  });
+  const env = { DB_USER: 'postgres', OTHER: 'postgres://postgres@db/postgres', DB_HOST: 'postgres' };
+  expect(holderOf(env, { host: 'postgres' })?.[0]).toBe('DB_HOST');
+  expect(holderOf(env, { host: 'db' })?.[0]).toBe('OTHER');
   expect(troubleLines(troubleWith(refusedAt('SEARCH', 'http://localhost:5433'))!, 'a.yaml')).toEqual([
     'no route works, because nothing listens on port 5433',
     '    500 no',
@@ -37,7 +45,8 @@ test('a refused connection names its variable, and the database only if it is on
 
 test('an error that names an unset variable asks for it, and any other is quoted', () => {
   const failures = ['500 Error: REGION is not set'];
-  expect(troubleWith({ unset: ['REGION', 'DEBUG'] }, { failures })?.cure).toEqual({
+  const telemetry = refusedAt('METRICS', 'localhost:5433');
+  expect(troubleWith({ unset: ['REGION', 'DEBUG'], ...telemetry }, { failures })?.cure).toEqual({
     app: { env: { REGION: 'us-east-1' } },
   });
   expect(troubleWith({})).toMatchObject({ detail: '500 no', cause: { kind: 'error' } });

@@ -7,7 +7,9 @@ import * as openid from 'openid-client';
 const issuer = process.env.ISSUER;
 const keys = createRemoteJWKSet(new URL(`${issuer}/protocol/openid-connect/certs`));
 const discover = () =>
-  openid.discovery(new URL(issuer), 'shop', 'secret', undefined, { execute: [openid.allowInsecureRequests] });
+  openid.discovery(new URL(issuer), 'my-shop', 'secret', openid.ClientSecretBasic('secret'), {
+    execute: [openid.allowInsecureRequests],
+  });
 const checks = { pkceCodeVerifier: openid.randomPKCECodeVerifier(), expectedState: 's', expectedNonce: 'n' };
 
 const routes = {

@@ -48,7 +48,7 @@ export const init: Command = {
     ['skerry init "npm run api"', `${defaultScenario} for the service that this command starts`],
     ['skerry init stores/ledger', 'a new protocol: ledger.yaml, ledger.ts and ledger.test.ts in stores'],
   ],
-  details: `For a service, it reads package.json, the code, the Compose file, .env.example and migrations, but copies nothing from .env. \
+  details: `For a service, it reads package.json, the code, the Compose file, .env.example and migrations, but copies no secrets from .env. \
 It then runs the service in a simulation, signs in, and finds out what each route can do. The requests go into a file of their own, which the scenario extends. \
 Run it again whenever the service changes: it never changes machines that you have written or that have worked.`,
   run: initCommand,
@@ -71,7 +71,8 @@ async function initCommand(given: ParsedArgs, { terminal }: CommandContext): Pro
       if (found instanceof UsageError && !isWatched) throw found;
       return found;
     };
-    return initService({ folder, file, findStart }, terminal, { budgetMs, record, start });
+    const named = start ?? (/\.ya?ml$/.test(path ?? '') ? undefined : path);
+    return initService({ folder, file, findStart }, terminal, { budgetMs, record, start: named });
   };
   const missing = (message: string) =>
     new UsageError(message, 'Specify its entry file: skerry init src/main.ts');

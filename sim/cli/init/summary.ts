@@ -98,7 +98,11 @@ function signInTrouble({ knowledge, tables, unset = [] }: TrialResult, { leftOut
     ...[...new Set(refusals)].slice(0, 3).map((line) => `    ${line}`),
     ...(tables === 0 || account === 'written' || (isUnrepeatable && !example)
       ? []
-      : signInAdvice(example, unset)),
+      : example || tables
+        ? signInAdvice(example, unset)
+        : [
+            '  No route for logging in was found. Put a session or an API key from your seed data under "headers" in "workload".',
+          ]),
   ];
 }
 

@@ -1,13 +1,16 @@
 /** What can be wrong with the requests of a scenario as a whole. */
 
 import { entryNamedBy } from '../../scenario/hosts.ts';
+import { postgresPrimaries } from '../../scenario/invariants.ts';
 import { jsonPathProblem } from '../../scenario/json-path.ts';
+import type { Machines } from '../../scenario/machines/spec.ts';
 import { unknownName } from '../../scenario/notation/issues.ts';
 import { needsSelfModel } from '../../scenario/notation/workload-model.ts';
 import type { Issue } from '../../scenario/problem.ts';
 import type { WorkloadSpec } from '../../scenario/scenario.ts';
 import { isComparedSerially } from '../../scenario/serial.ts';
 import { escapeHint, templateProblem } from '../template.ts';
+import { localKindOf } from './local-steps.ts';
 import type { RequestSettings } from './notation.ts';
 import {
   builtInVariables,
@@ -18,7 +21,7 @@ import {
 } from './plan.ts';
 
 /** @param machines the names that requests may use, without numbers */
-export function requestIssues(spec: WorkloadSpec, machines: readonly string[]): Issue[] {
+export function requestIssues(spec: WorkloadSpec, machines: readonly string[], entries?: Machines): Issue[] {
   const settings: RequestSettings = spec.settings ?? {};
   const malformed = [...keyIssues(settings, spec), ...shapeIssues(settings)];
   if (malformed.length > 0) return malformed;
@@ -30,6 +33,17 @@ export function requestIssues(spec: WorkloadSpec, machines: readonly string[]): 
   }
   return [
     ...planIssues(plan, machines),
+    ...[...plan.setup, ...plan.login]
+      .filter(({ url }) => localKindOf(url) === 'sql' && entries && postgresPrimaries(entries).length === 0)
+      .map(({ path }): Issue => {
+        const hint = 'with SQLite, add the rows in your seed data';
+        return {
+          path,
+          code: 'unsupported',
+          message: 'sql cannot run, because the scenario has no Postgres',
+          hint,
+        };
+      }),
     ...[...steps, ...plan.observe].flatMap((step) => designIssues(step, spec)),
   ];
 }

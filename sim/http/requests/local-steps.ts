@@ -12,6 +12,10 @@ export const signPath = '/skerry/sign';
 export const localKindOf = (request: string): string | undefined =>
   /\bskerry[:/](sql|sign)$/.exec(request)?.[1];
 
+/** What messages call a request. */
+export const stepTitle = ({ method, url }: { readonly method: string; readonly url: string }): string =>
+  localKindOf(url) ? `the step "${localKindOf(url)}"` : `${method} ${url}`;
+
 /** Signing counts as a read, so a client that logs in again gets a new token first. */
 export function asRequest(step: SetUpStep): FullStep {
   if (typeof step === 'string') return { request: step };

@@ -88,8 +88,10 @@ class Mock {
     const { http, net } = this.#modules;
     const web = serve(http, (...exchange) => this.#handle(...exchange));
     const usualPorts = host === undefined ? [] : [443, ...mailPorts];
-    for (const at of new Set([port, smtp ?? port, issuerPort, ...usualPorts])) {
-      const isWeb = [port, issuerPort, 443].includes(at);
+    // The step `sign` knows only the name of a provider.
+    const signPort = issuer === undefined ? port : 80;
+    for (const at of new Set([port, smtp ?? port, issuerPort, signPort, ...usualPorts])) {
+      const isWeb = [port, issuerPort, signPort, 443].includes(at);
       const isSecure =
         at === issuerPort && issuer !== undefined ? /^https/i.test(issuer) : tlsPorts.includes(at);
       const accept = (plain: Socket) => {
@@ -171,7 +173,7 @@ class Mock {
     if (method === 'POST' && url === signPath && sender === undefined)
       return [404, { error: `${id} cannot sign tokens, because it has no issuer` }];
     if (this.#spec.host === undefined || sender === undefined) return [404, this.#noRoute(method, url)];
-    const issuer = issuerBehind(this.#spec.host, url);
+    const issuer = issuerBehind('encrypted' in socket ? 'https' : 'http', this.#spec.host, url);
     if (issuer !== undefined) {
       const refusal = { capability: `the provider ${issuer}`, instead: `add "issuer: ${issuer}" to ${id}` };
       run.absences.note({

@@ -1,9 +1,10 @@
 /**
  * The endpoints of an OpenID Connect provider (OpenID Connect Core 1.0 §3.1 and §5.3, Discovery 1.0 §4). It accepts every application
- * and asks for no password. Its codes are signed tokens, so it keeps no sessions that a saved state would have to restore.
+ * and asks for no password. Its codes are signed tokens, so all it remembers is the user as whom each client has last signed in.
  */
 import { createPrivateKey, createPublicKey } from 'node:crypto';
 import type http from 'node:http';
+import querystring from 'node:querystring';
 import jws from 'jws';
 import { rsaSecret } from '../../process/crypto/keys.ts';
 import { memoized } from '../../process/crypto/memo.ts';
@@ -48,13 +49,16 @@ export function placesOf(issuer: string | undefined): { readonly hosts: string[]
 }
 
 /** The provider whose discovery document, keys or verdict on a token a program asks for. Undefined for any other call. */
-export function issuerBehind(host: string, url: string): string | undefined {
-  const [isAsked, base] =
-    /^([^?]*?)\/(\.well-known\/(openid-configuration|jwks\.json)|jwks(\.json)?|(protocol\/openid-connect|oauth2\/v\d)\/certs|(oauth2\/v\d\/)?tokeninfo)($|\?)/.exec(
-      url,
-    ) ?? [];
-  const main = Object.keys(otherHosts).find((name) => otherHosts[name]!.includes(host));
-  return isAsked && `https://${main ?? host + base}`;
+export function issuerBehind(scheme: string, host: string, url: string): string | undefined {
+  const [path = ''] = url.split('?');
+  const isAsked = /discovery|certificates|keys/.test(endpointAt(path) ?? '') || path.endsWith('/tokeninfo');
+  // Other APIs have keys and certificates, too.
+  if (!isAsked || !/auth|openid|discovery|jwk|x509|tokeninfo/.test(path)) return undefined;
+  const mains = Object.keys(otherHosts).filter((name) => otherHosts[name]!.includes(host));
+  const main = mains.find((name) => path.includes(`/${name.split('.')[0]}@`)) ?? mains[0];
+  const belowIssuer =
+    /\/discovery(?=\/.*keys$)|(\/(\.well-known|protocol\/openid-connect|(oauth2\/)?v\d(?!\/jwks)|auth(?=\/keys)))?\/[^/]+$/g;
+  return main ? `https://${main}` : `${scheme}://${host}${path.replace(belowIssuer, '')}`;
 }
 
 /** The mocks that have an issuer. */
@@ -118,7 +122,7 @@ export class OpenIdProvider {
         const [name = client] = /^basic$/i.test(scheme)
           ? String(Buffer.from(credentials, 'base64')).split(':')
           : [];
-        return this.#grant({ client_id: name, ...fields });
+        return this.#grant({ client_id: querystring.unescape(name.replaceAll('+', ' ')), ...fields });
       }
       case 'claims': {
         const claims = verified(fields.id_token ?? fields.access_token ?? credentials);

@@ -3,7 +3,7 @@ import type { WorkloadContext } from '../../scenario/catalogue/content.ts';
 import type { CookieJar } from '../client/cookies.ts';
 import { parsed, type Received } from '../messages.ts';
 import { fill } from '../requests/fill.ts';
-import { localKindOf } from '../requests/local-steps.ts';
+import { localKindOf, stepTitle } from '../requests/local-steps.ts';
 import type { RequestTemplate } from '../requests/plan.ts';
 import { find } from '../responses/captures.ts';
 import { variablesIn } from '../template.ts';
@@ -141,8 +141,7 @@ export class Logins {
         () => undefined,
       );
       const hasWorked = response !== undefined && isSuccess(response);
-      if (!hasWorked)
-        failure ??= `${outgoing.method} ${outgoing.url} got ${response?.answer.label ?? 'no response'}`;
+      if (!hasWorked) failure ??= `${stepTitle(outgoing)} got ${response?.answer.label ?? 'no response'}`;
       if (response === undefined || response.status > 500) return failure;
       const captured = hasWorked ? this.#capture(request, response, identity) : false;
       const hasLoggedIn = hasWorked && !request.isRead && (captured || identity.jar.cookies.length > 0);

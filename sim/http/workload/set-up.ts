@@ -5,7 +5,7 @@ import type { SetUpFailure } from '../../scenario/catalogue/content.ts';
 import { listens, send } from '../client/exchange.ts';
 import type { Outgoing, Received } from '../messages.ts';
 import { fill } from '../requests/fill.ts';
-import { localKindOf, localScheme } from '../requests/local-steps.ts';
+import { localKindOf, localScheme, stepTitle } from '../requests/local-steps.ts';
 import type { RequestTemplate } from '../requests/plan.ts';
 import { find } from '../responses/captures.ts';
 import type { Bindings, Identity } from './memory.ts';
@@ -84,10 +84,7 @@ export async function sendInOrder(
     const { path, capture } = request;
     const values = { ...variables.knownValues(host.id), ...variables.firstValues(request, host) };
     const outgoing = fill(request, values, plan.target);
-    const [asked, label] = [
-      `${outgoing.method} ${outgoing.url}`,
-      isShared ? request.name : `${host.id}.${request.name}`,
-    ];
+    const [asked, label] = [stepTitle(outgoing), isShared ? request.name : `${host.id}.${request.name}`];
     const response = await sendUnrecorded(user, identity, outgoing, label).catch((error: Error) => error);
     if (!('status' in response)) return { path, message: `${asked} got no response: ${response.message}` };
     if (!isSuccess(response)) {
@@ -145,7 +142,7 @@ function missingCapture(
       : `it is ${response.status} ${excerptOf(response) || 'without a body'}`;
     return {
       path: [...path, 'capture', name],
-      message: `${query} matches nothing in ${localKindOf(url) === 'sql' ? 'the first row of the result' : `the response to ${method} ${url}`}`,
+      message: `${query} matches nothing in ${localKindOf(url) === 'sql' ? 'the first row of the result' : `the response to ${stepTitle({ method, url })}`}`,
       hint,
     };
   }

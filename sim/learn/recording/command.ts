@@ -71,7 +71,13 @@ export async function recordCommand(
     const waitMs = quietMs[server === undefined ? 'none' : isOfProject(server) ? 'ofProject' : 'other'];
     return Date.now() > Math.min(statSync(processLog).mtimeMs + waitMs, sinceMs + startMsMax);
   };
-  const wait = (child: ChildProcess) => statusOf(child, purpose === 'start' ? hasSettled : undefined);
+  // A command that has ended by itself has left nothing running, though a process that it has killed could not note its end.
+  let hasPrograms = false;
+  const wait = async (child: ChildProcess) => {
+    const status = await statusOf(child, purpose === 'start' ? hasSettled : undefined);
+    hasPrograms = status === null && purpose !== 'requests';
+    return status;
+  };
   try {
     for (const file of [log, processLog]) writeFileSync(file, '');
     writeFileSync(preload, preloadText(log, processLog, true));
@@ -94,7 +100,7 @@ export async function recordCommand(
       inherited: { PGHOST: 'localhost', ...env },
       ...(typeof isolated === 'object' && isolated),
     };
-    return { exchanges: exchangesOf(linesOf(log)), start: purpose === 'requests' ? undefined : start };
+    return { exchanges: exchangesOf(linesOf(log)), start: hasPrograms ? start : undefined };
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
@@ -238,6 +244,8 @@ async function statusOf(child: ChildProcess, isDone?: (sinceMs: number) => boole
   const sinceMs = Date.now();
   const timer = setInterval(() => isDone?.(sinceMs) && stop(), 500);
   const status = await new Promise<number | null>((done) => child.on('close', done));
+  // The shell may have left processes in the background.
+  stop();
   clearInterval(timer);
   for (const listener of usual) process.on('SIGINT', listener);
   process.off('SIGINT', stop).off('SIGTERM', stop);

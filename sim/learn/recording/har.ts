@@ -34,28 +34,30 @@ const entrySchema = z.object({
   response: z.object({ status: z.number().min(200).max(399), headers, content }),
 });
 
-/** Parses HAR entries, skipping failed requests, pages, assets and invalid entries. */
+/** Parses HAR entries, skipping failed requests, pages, assets and invalid entries. Of several with the same id, the last counts. */
 export const exchangesOf = (entries: readonly unknown[]): RecordedExchange[] =>
-  entries.flatMap((entry) => {
-    const { request, response } = entrySchema.safeParse(entry).data ?? {};
-    if (request === undefined || response === undefined) return [];
-    const { method, url, postData } = request;
-    const { text = '', encoding } = response.content ?? {};
-    const result = parsed(encoding === 'base64' ? Buffer.from(text, 'base64').toString() : text);
-    const isData = /json/.test(response.content?.mimeType ?? '') || result instanceof Object;
-    if (method === 'GET' && (!isData || /\.map$|(manifest|\/_next\/.*)(\.json)?$/.test(url))) return [];
-    const type = request.headers['content-type'] ?? postData?.mimeType ?? '';
-    const body = postData?.text
-      ? parseBody(postData.text, type)
-      : Object.fromEntries(postData?.params.map(({ name, value }) => [name, value]) ?? []);
-    return {
-      method,
-      url,
-      headers: { ...request.headers, 'content-type': type },
-      body,
-      response: { headers: response.headers, body: result },
-    };
-  });
+  [...new Map(entries.map((entry, at) => [Object(entry)._skerryId ?? at, entry])).values()].flatMap(
+    (entry) => {
+      const { request, response } = entrySchema.safeParse(entry).data ?? {};
+      if (request === undefined || response === undefined) return [];
+      const { method, url, postData } = request;
+      const { text = '', encoding } = response.content ?? {};
+      const result = parsed(encoding === 'base64' ? Buffer.from(text, 'base64').toString() : text);
+      const isData = /json/.test(response.content?.mimeType ?? '') || result instanceof Object;
+      if (method === 'GET' && (!isData || /\.map$|(manifest|\/_next\/.*)(\.json)?$/.test(url))) return [];
+      const type = request.headers['content-type'] ?? postData?.mimeType ?? '';
+      const body = postData?.text
+        ? parseBody(postData.text, type)
+        : Object.fromEntries(postData?.params.map(({ name, value }) => [name, value]) ?? []);
+      return {
+        method,
+        url,
+        headers: { ...request.headers, 'content-type': type },
+        body,
+        response: { headers: response.headers, body: result },
+      };
+    },
+  );
 
 /** @throws UsageError the file cannot be read, or is not a HAR file */
 export async function readHar(file: string): Promise<RecordedExchange[]> {

@@ -67,9 +67,12 @@ function observeProcess(load: Require, log: string): void {
   };
 }
 
-/** For tests that call a handler without a socket. A `Response` answers the `Request` that was last made in its asynchronous context. */
+/**
+ * For tests that call a handler without a socket. A `Response` answers the `Request` that was last made in its asynchronous context.
+ * An earlier one may be the stub of an outgoing call, so each has the id of its request, and the last one counts.
+ */
 function observeHandlers(load: Require, log: string): void {
-  const { appendFileSync } = load('node:fs');
+  const [{ appendFileSync }, { randomUUID }] = [load('node:fs'), load('node:crypto')];
   const current = new (load('node:async_hooks').AsyncLocalStorage)();
   const pairs = (headers: Headers) => [...headers].map(([name, value]) => ({ name, value }));
   // What comes through a socket is recorded there.
@@ -82,7 +85,10 @@ function observeHandlers(load: Require, log: string): void {
     if (isServed || source?.method || (open && new URL(open.url).host !== new URL(url).host)) return;
     const text =
       typeof init?.body === 'string' || init?.body instanceof URLSearchParams ? String(init.body) : '';
-    current.enterWith({ request: { method, url, headers: pairs(headers), postData: { text } } });
+    current.enterWith({
+      _skerryId: randomUUID(),
+      request: { method, url, headers: pairs(headers), postData: { text } },
+    });
   };
   const answered = (response: Response, text: unknown) => {
     const [context, { status, headers }] = [current.getStore(), response];
@@ -90,8 +96,11 @@ function observeHandlers(load: Require, log: string): void {
     if (!context?.request || status >= 400 || (typeof text !== 'string' && (text || status === 200)))
       return response;
     const answer = { status, headers: pairs(headers), content: { text: text ?? '' } };
-    appendFileSync(log, `${JSON.stringify({ request: context.request, response: answer })}\n`);
-    context.request = undefined;
+    try {
+      appendFileSync(log, `${JSON.stringify({ ...context, response: answer })}\n`);
+    } catch {
+      // The recording is over.
+    }
     return response;
   };
   const { json } = Response;

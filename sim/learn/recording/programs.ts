@@ -1,5 +1,6 @@
 /** Takes the programs of a service, their variables and their databases from what a command has really started. */
 import { spawnSync } from 'node:child_process';
+import { existsSync } from 'node:fs';
 import { parse, sep } from 'node:path';
 import { quote } from 'shell-quote';
 import { isInPackage, relativePath } from '../../paths.ts';
@@ -34,12 +35,13 @@ export interface WatchedStart {
   readonly firstLoginMs?: number | undefined;
 }
 
-/** What shells, package managers and watchers tell their children. */
+/** What Node, shells, package managers and watchers tell their children. */
 const ofTools =
-  /^(p?npm_|(PNPM|YARN|BERRY|COREPACK|TURBO|TSX|TS_NODE|WATCH_REPORT|SKERRY|NODE_(?!ENV$)[A-Z]+)(_|$)|(INIT_CWD|NODE|PATH|HOME|USER|TERM|(OLD)?PWD|SHLVL|_|(FORCE_)?COLOR|EDITOR|TMPDIR)$)/;
+  /^(p?npm_|(PNPM|YARN|BERRY|COREPACK|TURBO|TSX|TS_NODE|WATCH_REPORT|SKERRY|NODE_(OPTIONS|CHANNEL|UNIQUE|TLS|TEST|RUN|COMPILE|V8|NO|EXTRA|DEBUG))(_|$)|(INIT_CWD|NODE|PATH|HOME|USER|TERM|(OLD)?PWD|SHLVL|_|(FORCE_)?COLOR|EDITOR|TMPDIR)$)/;
 
-/** Such values are never copied, since even a number or a word from the code may be the real one. */
-const confidential = /SECRET|(KEY|TOKEN|PASS(WORD)?|PWD|PIN|SALT)$/;
+/** Such values are never copied, since even a number or a word from the code may be the real one. A setting such as TOKEN_TTL is no secret. */
+const confidential =
+  /SECRET|(KEY|TOKEN|PASS(W(OR)?D|PHRASE|CODE)?|PWD|PIN|SALT|CREDENTIAL)S?(?![A-Z])(?!.*(TTL|EXPIR|LENGTH|ROUNDS|PREFIX|ENABLED))/i;
 
 export const isOfProject = ({ argv: [file = ''] }: WatchedProcess): boolean =>
   file.startsWith(workspaceAround(process.cwd()) + sep) && !isInPackage(file);
@@ -47,7 +49,7 @@ export const isOfProject = ({ argv: [file = ''] }: WatchedProcess): boolean =>
 const databasesOf = ({ connected }: WatchedProcess, { ports }: Pick<WatchedStart, 'ports'>) =>
   connected.flatMap(({ port }) => ports.get(port) ?? []);
 
-/** The programs that still run, the server first; none without a server. Launchers and the children of programs do not count. */
+/** The programs that still run, the server first; none without a server. Launchers, children of programs, and workers without a database do not count. */
 export function programsIn(start: Pick<WatchedStart, 'processes' | 'ports'>): WatchedProcess[] {
   const running = start.processes.filter(({ ended, argv }) => ended === undefined && argv.length > 0);
   const isBusy = (watched: WatchedProcess) => watched.listened || databasesOf(watched, start).length > 0;
@@ -60,15 +62,17 @@ export function programsIn(start: Pick<WatchedStart, 'processes' | 'ports'>): Wa
     .filter((watched, _, all) => !all.some((other) => isBelow(watched, other) && weightOf(other) > 0))
     .sort((left, right) => weightOf(right) - weightOf(left));
   const server = programs.find(({ listened }) => listened);
-  return server ? [server, ...programs.filter((other) => other !== server && weightOf(other) > 0)] : [];
+  return server
+    ? [server, ...programs.filter((other) => other !== server && databasesOf(other, start).length > 0)]
+    : [];
 }
 
-/** Whether the repository has a text already. Without Git, that is whether the code, package.json or the command has it. */
+/** Whether a text is a path that the command names, or is in the repository already. Without Git, the code or package.json must have it. */
 export function isTracked(text: string, command: string): boolean {
   const { status } = spawnSync('git', ['grep', '-qwF', '-f', '-', '--', ':/'], { input: text });
   const isKnown = status === 0 || status === 1;
   return (
-    command.includes(text) ||
+    (command.includes(text) && existsSync(text)) ||
     (isKnown ? status === 0 : (sourceText('.') + textIn('package.json')).includes(text))
   );
 }
@@ -131,9 +135,11 @@ export function projectOf(
     );
     const words = [
       ...['node', ...preloads.flatMap(({ way, specifier }) => [`--${way}`, local(specifier)]), local(file!)],
-      ...args.map((word) =>
-        word.replace(/^(--[\w-]+=)?(.*)/s, (_, option = '', value) => option + simulated('', value, watched)),
-      ),
+      ...args.map((word, at) => {
+        const [, option, value = ''] = /^(?:(--[\w-]+)=)?(.*)/s.exec(word)!;
+        const before = word.startsWith('-') ? undefined : /^--[\w-]+$/.exec(args[at - 1] ?? '')?.[0];
+        return (option ? `${option}=` : '') + simulated(option ?? before ?? '', value, watched);
+      }),
     ];
     const line = words.map((word) => (/^[\w./:=@-]+$/.test(word) ? word : quote([word]))).join(' ');
     return folder === process.cwd() ? line : `cd ${quote([relativePath('.', folder)])} && ${line}`;
@@ -142,7 +148,9 @@ export function projectOf(
     // The guess has set the variables of the client library in case there is no URL.
     const hasUrl = Object.values(watched.env).some((value) => settingOf('', value) === 'postgres url');
     const isNeedless = (name: string) =>
-      ofTools.test(name) || (hasUrl && /^PG(HOST|USER|DATABASE)$/.test(name));
+      ofTools.test(name) ||
+      (name === 'NODE_PATH' && watched.env[name]!.includes('node_modules')) ||
+      (hasUrl && /^PG(HOST|USER|DATABASE)$/.test(name));
     const env = Object.entries(watched.env).filter(
       ([name, value]) =>
         !isNeedless(name) && (value !== start.inherited[name] || guess.variables.includes(name)),

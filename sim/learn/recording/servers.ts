@@ -28,6 +28,8 @@ export class ThrowawayServers {
   firstLoginMs: number | undefined;
   /** The port and the program of the first real Postgres. */
   #postgres: { readonly port: number; readonly command: string } | undefined;
+  /** Resolves once the users and databases of all logins so far exist. */
+  #admitted = Promise.resolve();
   readonly #cleanUps: (() => void)[] = [];
   readonly #onFailure: (error: Error) => void;
 
@@ -38,11 +40,11 @@ export class ThrowawayServers {
 
   /** @param others further ports on which the project expects its databases */
   async start(
-    { scenario: { machines }, catalogue }: Loaded,
+    { scenario: { machines, date }, catalogue }: Loaded,
     others: ReadonlyMap<number, string>,
   ): Promise<void> {
     this.#startMocks(entriesOf(machines, 'mock').map(([, spec]) => spec as MockSpec));
-    const context = { machines, catalogue, folder: process.cwd() };
+    const context = { machines, date, catalogue, folder: process.cwd() };
     for (const { name, spec, engine } of await planServices(context)) {
       const port = Number(spec.settings.port ?? kinds[spec.service].dialect.port);
       if (spec.service === 'postgres' && engine.command) this.#postgres ??= { port, command: engine.command };
@@ -125,7 +127,8 @@ export class ThrowawayServers {
             bytes.length > 8 &&
             bytes.readInt32BE(0) === bytes.length &&
             bytes.readInt32BE(4) === protocolVersion;
-          this.#turn(isLogin ? () => this.#admit(server, spec, bytes, pass) : pass);
+          if (isLogin) void this.#admit(server, spec, bytes).then(() => this.#turn(pass));
+          else this.#turn(pass);
         });
         socket.on('close', () => this.#turn(() => connection.reset()));
       }),
@@ -133,27 +136,31 @@ export class ThrowawayServers {
   }
 
   /** Creates the user and the database that a start-up message names, the latter as a copy of the scenario's if nobody is using that. */
-  #admit(server: Server, spec: ServiceSpec, message: Buffer, done: () => void): void {
+  #admit(server: Server, spec: ServiceSpec, message: Buffer): Promise<void> {
     const pairs = [...message.toString('utf8', 8).matchAll(/([^\0]+)\0([^\0]*)\0/g)];
     const { user = '', database = user } = Object.fromEntries(pairs.map(([, key, value]) => [key, value]));
     const isKnown = user === this.login?.user && database === this.login?.database;
     this.login = { user, database };
     this.firstLoginMs ??= Date.now();
-    if (isKnown) return void done();
+    if (isKnown) return this.#admitted;
     const [role, copy, original] = [user, database, spec.database ?? 'postgres'].map(
       (name) => `"${name.replaceAll('"', '""')}"`,
     );
-    const session = new ServiceSession(server, kinds.postgres.dialect, {
-      ...spec,
-      user: 'postgres',
-      database: 'template1',
-    });
-    session.request({ text: `create role ${role} superuser login` }, () => {});
-    session.request({ text: `create database ${copy} template ${original}` }, () => {});
-    session.request({ text: `create database ${copy}` }, () => {
-      session.close();
-      done();
-    });
+    const create = (done: () => void) => {
+      const session = new ServiceSession(server, kinds.postgres.dialect, {
+        ...spec,
+        user: 'postgres',
+        database: 'template1',
+      });
+      session.request({ text: `create role ${role} superuser login` }, () => {});
+      session.request({ text: `create database ${copy} template ${original}` }, () => {});
+      session.request({ text: `create database ${copy}` }, () => {
+        session.close();
+        done();
+      });
+    };
+    this.#admitted = this.#admitted.then(() => new Promise((done) => this.#turn(() => create(done))));
+    return this.#admitted;
   }
 
   #turn(task: () => void): void {

@@ -2,7 +2,10 @@
 import type { SqliteDatabase } from '../../world/programs/sqlite-databases.ts';
 
 export interface Column {
+  readonly store: 'postgres' | 'sqlite';
   readonly table: string;
+  /** The table's name as written in SQL, with its schema if it needs one. */
+  readonly relation: string;
   readonly name: string;
   /** As it was declared: `character varying(3)`. */
   readonly type: string;
@@ -17,10 +20,10 @@ export interface Column {
 }
 
 type Row = Readonly<Record<string, unknown>>;
-/** `relation` is the table's name as written in SQL. `rules` is SQL text from which the options are extracted. */
-type Declared = Omit<Column, 'options' | 'samples'> & { readonly relation: string; readonly rules: string };
+/** `rules` is SQL text from which the options are extracted. */
+type Declared = Omit<Column, 'options' | 'samples'> & { readonly rules: string };
 
-const inPostgres = `select c.relname as table, c.oid::regclass::text as relation, attname as name,
+const inPostgres = `select 'postgres' as store, c.relname as table, c.oid::regclass::text as relation, attname as name,
   format_type(atttypid, atttypmod) as type, attnotnull and not atthasdef and attidentity = '' as "isRequired",
   (select relname from pg_constraint join pg_class r on r.oid = confrelid
     where conrelid = c.oid and conkey[1] = attnum limit 1) as references,
@@ -33,7 +36,7 @@ const inPostgres = `select c.relname as table, c.oid::regclass::text as relation
   where relkind in ('r', 'p') and relpersistence <> 't' and relnamespace::regnamespace::text not in ('pg_catalog', 'information_schema')
   order by c.relname, attnum`;
 
-const inSqlite = `select t.name as "table", '"' || replace(t.name, '"', '""') || '"' as relation, c.name, lower(c.type) as type,
+const inSqlite = `select 'sqlite' as store, t.name as "table", '"' || replace(t.name, '"', '""') || '"' as relation, c.name, lower(c.type) as type,
   c."notnull" and c.dflt_value is null and not c.pk as isRequired, k."table" as "references", t.sql as rules
   from sqlite_master t join pragma_table_info(t.name) c left join pragma_foreign_key_list(t.name) k on k."from" = c.name
   where t.type = 'table' and t.name not like 'sqlite%' and t.sql not like 'create virtual%'`;
@@ -57,7 +60,7 @@ async function withSamples(
   const rows = new Map<string, Row[]>();
   for (const relation of new Set(columns.map((column) => column.relation)))
     rows.set(relation, (await query(`select * from ${relation} limit 3`).catch(() => [])) as Row[]);
-  return columns.map(({ relation, rules, ...column }) => ({
+  return columns.map(({ rules, ...column }) => ({
     ...column,
     options: [
       ...[...rules.matchAll(/(?<!\) )>(=?) \(?([1-9]\d*)/g)].map(
@@ -65,7 +68,7 @@ async function withSamples(
       ),
       ...[...rules.matchAll(/'([a-z][\w -]*)'(?!::regclass)/gi)].map(([, text]) => text!),
     ],
-    samples: rows.get(relation)!.map((row) => row[column.name]),
+    samples: rows.get(column.relation)!.map((row) => row[column.name]),
   }));
 }
 

@@ -15,6 +15,12 @@ import type { Credential, SessionGate } from './gate.ts';
 import { adminValue, claimsFor, clientEmail, insertion, settingsLike, userTables } from './user-rows.ts';
 
 const triedMax = { secrets: 5, audiences: 3, routes: 4, attempts: 6 };
+/** The likeliest first. */
+const secretNames = [
+  /JWT.*(SECRET|KEY$)|JWT$/,
+  /(TOKEN|\bAUTH|SIGN|SESSION|APP).*(SECRET|KEY$)|^SECRET/,
+  /SECRET|(KEY|TOKEN)$/,
+];
 const identity = { email: clientEmail };
 
 /** It looks like the token of a provider, so a service that expects one goes to fetch that provider's keys. */
@@ -44,7 +50,7 @@ export class PasswordlessSearch {
     session.jar = new CookieJar();
     // The gate notes whether the service takes a token apart.
     await this.#gate.credentialOf(bait);
-    const secrets = this.#gate.claims ? settingsLike(session.probe.env, /SECRET|(KEY|JWT|TOKEN)$/) : [];
+    const secrets = this.#gate.claims ? settingsLike(session.probe.env, ...secretNames) : [];
     for (const secret of secrets.slice(0, triedMax.secrets)) {
       const found = await this.#withSecret(secret);
       if (found !== undefined) return found;

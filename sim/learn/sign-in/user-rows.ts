@@ -7,10 +7,11 @@ import type { Column } from '../requests/tables.ts';
 export const clientEmail = '{client}@example.com';
 const tablesMax = 2;
 
-/** The tables that may hold the users. The more foreign keys lead to one, the likelier it is. */
+/** The tables that may hold the users, and that the step `sql` can reach. The more foreign keys lead to one, the likelier it is. */
 export function userTables(columns: readonly Column[]): string[] {
-  const isAboutUsers = ({ table, name }: Column) =>
-    nounOf(name) === 'email' || /(user|member|account|customer)$/.test(nounOf(table));
+  const isAboutUsers = ({ store, table, name }: Column) =>
+    store === 'postgres' &&
+    (nounOf(name) === 'email' || /(user|member|account|customer)$/.test(nounOf(table)));
   const scoreOf = (table: string) =>
     columns.filter(({ references }) => references === table).length + 100 * Number(nounOf(table) === 'user');
   return [...new Set(columns.filter(isAboutUsers).map(({ table }) => table))]
@@ -18,7 +19,11 @@ export function userTables(columns: readonly Column[]): string[] {
     .slice(0, tablesMax);
 }
 
-const quoted = (name: string): string => (/^(?!user$)[a-z_]+$/.test(name) ? name : `"${name}"`);
+/** If several schemas have a table of this name, the one that needs no schema is meant. */
+const relationOf = (table: string, columns: readonly Column[]): string =>
+  columns
+    .flatMap((column) => (column.store === 'postgres' && column.table === table ? column.relation : []))
+    .sort((left, right) => left.length - right.length)[0]!;
 const isMighty = (option: unknown): boolean => /admin/i.test(String(option));
 
 /** The SQL that gives a user the most rights in this column, if it is about rights. */
@@ -29,13 +34,16 @@ export function adminValue({ name, type, options }: Column): string | undefined 
   return (option ?? (name === 'role' && options.length < 2)) ? `'${option ?? 'admin'}'` : undefined;
 }
 
-function userValue({ name, type, isRequired, references, options }: Column): string | undefined {
+function userValue(
+  { name, type, isRequired, references, options }: Column,
+  columns: readonly Column[],
+): string | undefined {
   if (nounOf(name) === 'email') return `'${clientEmail}'`;
-  const isConfirmation = /verified|confirmed|active$/i.test(name);
+  const isConfirmation = /(?<!un|not_?)(verified|confirmed)|(?<!in|not_?)active$/i.test(name);
   if (type === 'boolean') return isConfirmation ? 'true' : isRequired ? 'false' : undefined;
   if (/^(timestamp|date)/.test(type)) return isRequired || isConfirmation ? 'now()' : undefined;
   if (!isRequired) return undefined;
-  if (references !== null) return `(select id from ${quoted(references)} limit 1)`;
+  if (references !== null) return `(select id from ${relationOf(references, columns)} limit 1)`;
   if (options.length > 0) return `'${options.find((option) => !isMighty(option)) ?? options[0]}'`;
   if (type === 'uuid') return "md5('{client}')::uuid";
   return /json|\[\]/.test(type) ? "'{}'" : /char|text/.test(type) ? "'{client}'" : '1';
@@ -43,20 +51,26 @@ function userValue({ name, type, isRequired, references, options }: Column): str
 
 /** The statement that adds the user `{client}`. It fills in what the table requires. */
 export function insertion(table: string, columns: readonly Column[], isAdmin: boolean): string {
+  const relation = relationOf(table, columns);
   const given = columns.flatMap((column) => {
-    const value = column.table === table && ((isAdmin && adminValue(column)) || userValue(column));
-    return value ? [{ name: quoted(column.name), value }] : [];
+    const value =
+      column.store === 'postgres' &&
+      column.relation === relation &&
+      ((isAdmin && adminValue(column)) || userValue(column, columns));
+    return value ? [{ name: `"${column.name}"`, value }] : [];
   });
   const [names, values] = [given.map(({ name }) => name), given.map(({ value }) => value)];
   const content = given.length > 0 ? `(${names.join(', ')}) values (${values.join(', ')})` : 'default values';
-  return `insert into ${quoted(table)} ${content} returning *`;
+  return `insert into ${relation} ${content} returning *`;
 }
 
-/** The values of the variables whose names match. */
-export const settingsLike = (env: Readonly<Record<string, string>>, pattern: RegExp): string[] => [
+/** The values of the variables whose names match, in the order of the patterns. */
+export const settingsLike = (env: Readonly<Record<string, string>>, ...patterns: RegExp[]): string[] => [
   ...new Set(
-    Object.entries(env).flatMap(([name, value]) =>
-      pattern.test(name) && value ? escapeTemplate(value) : [],
+    patterns.flatMap((pattern) =>
+      Object.entries(env).flatMap(([name, value]) =>
+        pattern.test(name) && value ? escapeTemplate(value) : [],
+      ),
     ),
   ),
 ];

@@ -94,6 +94,7 @@ function createBindings(user: FileUser, host: ProcessHost, project: Pick<Project
 
 const callerOf = (host: ProcessHost, { process, loop }: FileUser): Caller => ({
   nowMs: () => loop.clock.now(),
+  startMs: host.run.startUs / 1000,
   cwd: () => process.cwd(),
   umask: () => process.umask(),
   owner: () => ({ uid: process.getuid?.() ?? 0, gid: process.getgid?.() ?? 0 }),

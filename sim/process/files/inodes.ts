@@ -5,8 +5,9 @@ import type { StoredFile } from '../../world/disk/stored-file.ts';
 
 const { S_IFDIR, S_IFLNK, S_IFMT, S_IFREG } = constants;
 
-/** When the files of a project were written: before any run. */
-const installedMs = Date.UTC(2025, 11, 1);
+/** When the files of a project were written, unless that is less than a month before the run begins. */
+const usuallyInstalledMs = Date.UTC(2025, 11, 1);
+const monthMs = 31 * 86_400_000;
 
 /** As inotify tells it. `name` is that of an entry of the folder, or undefined for the watched file itself. */
 export type WatchListener = (event: 'rename' | 'change', name: string | undefined) => void;
@@ -22,24 +23,26 @@ export class Inode {
   mode: number;
   uid = 0;
   gid = 0;
-  accessedMs = installedMs;
-  changedMs = installedMs;
-  bornMs = installedMs;
+  accessedMs: number;
+  changedMs: number;
+  bornMs: number;
+  readonly #installedMs: number;
   /** Where a symbolic link points. */
   target = '';
   /** Whether the file has ever had a second name. */
   isLinked = false;
   readonly listeners = new Set<WatchListener>();
 
-  constructor(number: number, file: StoredFile, mode: number) {
+  constructor(number: number, file: StoredFile, mode: number, installedMs = usuallyInstalledMs) {
     this.number = number;
     this.file = file;
     this.mode = mode;
+    this.accessedMs = this.changedMs = this.bornMs = this.#installedMs = installedMs;
   }
 
   /** Kept with the content, so that undoing a change restores both. */
   get modifiedMs(): number {
-    return this.file.modifiedMs ?? installedMs;
+    return this.file.modifiedMs ?? this.#installedMs;
   }
 
   set modifiedMs(ms: number) {
@@ -73,10 +76,14 @@ export class InodeTable {
   readonly consulted = new Set(['/']);
   readonly #inodes = new WeakMap<StoredFile, Inode>();
   #last = 1;
+  #installedMs = usuallyInstalledMs;
 
-  static of(files: StoredFiles): InodeTable {
-    if (!InodeTable.#tables.has(files)) InodeTable.#tables.set(files, new InodeTable());
-    return InodeTable.#tables.get(files)!;
+  /** @param startMs when the run begins */
+  static of(files: StoredFiles, startMs: number): InodeTable {
+    const table = InodeTable.#tables.get(files) ?? new InodeTable();
+    InodeTable.#tables.set(files, table);
+    table.#installedMs = Math.min(usuallyInstalledMs, startMs - monthMs);
+    return table;
   }
 
   /** @param isFolder whether a file that has no inode yet gets the inode of a folder */
@@ -84,7 +91,7 @@ export class InodeTable {
     let inode = this.#inodes.get(file);
     if (inode === undefined) {
       this.#last += 1;
-      inode = new Inode(this.#last, file, isFolder ? S_IFDIR | 0o755 : S_IFREG | 0o644);
+      inode = new Inode(this.#last, file, isFolder ? S_IFDIR | 0o755 : S_IFREG | 0o644, this.#installedMs);
       this.#inodes.set(file, inode);
     }
     return inode;

@@ -32,6 +32,8 @@ export interface ExistingPath extends ResolvedPath {
 export interface Caller {
   /** The wall clock. */
   nowMs(): number;
+  /** When the run began. */
+  readonly startMs: number;
   cwd(): string;
   umask(): number;
   owner(): { readonly uid: number; readonly gid: number };
@@ -55,7 +57,7 @@ export class FileTree {
 
   constructor(files: StoredFiles, project: Pick<Project, 'find'>, caller: Caller) {
     this.#files = files;
-    this.#table = InodeTable.of(files);
+    this.#table = InodeTable.of(files, caller.startMs);
     this.#project = project;
     this.#caller = caller;
     this.#repair();

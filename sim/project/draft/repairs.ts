@@ -12,7 +12,7 @@ import {
 import type { ServiceProject } from '../reading/project.ts';
 import { migrationCommands } from '../reading/scripts.ts';
 import type { StartResult, TriedDraft } from './tried.ts';
-import { afterMigration } from './trouble.ts';
+import { afterMigration, keepsData } from './trouble.ts';
 
 /** Many programs report only the first thing that is missing, so several repairs may be needed. */
 const repairsMax = 6;
@@ -56,7 +56,7 @@ function repairsOf(draft: TriedDraft): ServiceProject[] {
   const { program } = project;
   if (cause?.kind === 'tables')
     return (cause.store === 'sqlite' ? migrationCommands() : [])
-      .filter((command) => !program.run.includes(command))
+      .filter((command) => keepsData(command) && !program.run.includes(command))
       .map((command) => ({ ...project, program: { ...program, run: afterMigration(command, program.run) } }));
   const address = cause?.kind === 'address' && Object.values(cure ?? {}).find(({ env }) => env)?.env;
   const isLocal = port === undefined && health?.listened.some(({ address }) => address === '127.0.0.1');

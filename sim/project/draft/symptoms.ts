@@ -23,16 +23,18 @@ export interface Symptoms {
 const lacksTable = ({ error, store }: Access): boolean =>
   error?.code === '42P01' || (store === 'sqlite' && String(error?.message).startsWith('no such table'));
 
-/** The variable whose value has a host or a port as one of its parts. */
-const holderOf = (
+/** The variable whose value has a host or a port in an address. A mere word may also be a driver or a user, so then the name decides. */
+export const holderOf = (
   env: object,
   { host, port }: Pick<Unreached, 'host' | 'port'>,
 ): Unreached['variable'] =>
-  Object.entries(env).find(([, value]) =>
-    String(value)
-      .toLowerCase()
-      .split(/[:/@,?= ]/)
-      .includes(host ?? String(port)),
+  Object.entries(env).find(
+    ([name, value]) =>
+      (!/^[a-z]+$/i.test(value) || /HOST|ADDR|SERVER|ENDPOINT|UR[LI]/i.test(name)) &&
+      String(value)
+        .toLowerCase()
+        .split(/[\w+]+:\/\/(?:[^/]*@)?|\/[^,? ]*|[:@,?= ]/)
+        .includes(host ?? String(port)),
   );
 
 /** Adds what a run shows to `symptoms`. */

@@ -34,6 +34,9 @@ export type WrittenMachines = Readonly<
 /** "Nearly all" are at least this many times as many as the others. */
 const majority = 3;
 
+/** A migration in `run` is repeated at every restart, so it must not be one that may start from scratch. */
+export const keepsData = (migration: string): boolean => !/\b(setup|init|reset)$/.test(migration);
+
 export const afterMigration = (migration: string, run: string): string =>
   `${migration} && ${isCommand(run) ? run : `node ${run.includes(' ') ? JSON.stringify(run) : run}`}`;
 
@@ -58,7 +61,9 @@ export function troubleOf(
     const name = store === 'sqlite' ? entry : databases.find(({ service }) => service === store)!.name;
     const { run = '', init = [] } = machines[name]!;
     const steps = [init].flat();
-    const migration = migrations(store).find((command) => !run.includes(command) && !steps.includes(command));
+    const migration = migrations(store)
+      .filter((command) => store !== 'sqlite' || keepsData(command))
+      .find((command) => !run.includes(command) && !steps.includes(command));
     const step = migration ?? 'npm run migrate';
     const change = store === 'sqlite' ? { run: afterMigration(step, run) } : { init: [...steps, step] };
     return {
@@ -77,9 +82,9 @@ export function troubleOf(
       ? name.length > 3
       : health?.unset?.some((other) => other.name === name && other.isMentioned),
   );
-  // The diagnosis of a failed start names variables and outside hosts already.
+  // A variable that is named is a likelier cause than most addresses, and the diagnosis of a failed start names outside hosts already.
   const addresses = unreached.filter(
-    (address) => hasStarted || (!unsupported && named.length === 0) || serviceOf(address),
+    (address) => serviceOf(address) || (named.length === 0 && (hasStarted || !unsupported)),
   );
   const address = addresses.find(serviceOf) ?? addresses.find(({ variable }) => variable) ?? addresses[0];
   if (address !== undefined && (serviceOf(address) || failures.length > rejected || !hasStarted))

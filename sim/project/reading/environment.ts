@@ -60,7 +60,8 @@ export function pointedAt({ name, service, user, database }: Database, address: 
   const [, scheme, port, path] = /^(?:([\w+]+):\/\/(?:.*@)?)?[^:/?]*(:\d+)?(\/[^?]*)?/.exec(address)!;
   const place = name + (scheme || port ? `:${usualPorts[service]}` : '');
   if (/^\d+$/.test(address)) return String(usualPorts[service]);
-  if (service === 'redis') return `${scheme ? 'redis://' : ''}${place}${path ?? ''}`;
+  if (service === 'redis')
+    return `${scheme ? 'redis://' : ''}${place}${/^\/\d+/.exec(path ?? '')?.[0] ?? ''}`;
   if (scheme === undefined) return place + (path ? `/${database}` : '');
   const schema = /[?&](schema=\w+)/.exec(address)?.[1];
   return `${scheme === 'postgresql' ? scheme : service}://${user}@${place}/${database}${schema ? `?${schema}` : ''}`;

@@ -20,6 +20,7 @@ import type { KeptConnection } from '../../world/programs/accesses.ts';
 import type { Forwarded } from '../../world/programs/deployments.ts';
 import type { Gate } from '../interruption.ts';
 import type { MachineKind } from '../machines/kind.ts';
+import type { Machines } from '../machines/spec.ts';
 import type { Issue, Path } from '../problem.ts';
 import type { WorkloadSpec } from '../scenario.ts';
 import type { SerialSupport } from './serial-support.ts';
@@ -90,7 +91,7 @@ interface WorkloadNotation {
    * The mistakes that the schemas of the keys cannot find.
    * @param roles the names of the system's roles
    */
-  check(spec: WorkloadSpec, roles: readonly string[]): Issue[];
+  check(spec: WorkloadSpec, roles: readonly string[], machines?: Machines): Issue[];
   /** The workload that a valid section describes. */
   configure(spec: WorkloadSpec): ConfiguredWorkload;
 }

@@ -250,7 +250,8 @@ class Resolver {
       ...(consistency && { consistency }),
       ...(ignore && { ignore }),
     };
-    const issues = system && workloadIssues(spec, this.#catalogue, Object.keys(system.roles));
+    const issues =
+      system && workloadIssues(spec, this.#catalogue, Object.keys(system.roles), this.#sections.machines);
     this.issues.push(...(issues ?? []));
     return { spec, info: issues?.length === 0 ? workloadOf(spec, this.#catalogue) : found };
   }

@@ -2,6 +2,7 @@
 import { serialEquivalenceCheck } from '../../check/index.ts';
 import { type Catalogue, entryOf } from '../catalogue/catalogue.ts';
 import type { ConfiguredWorkload, Workload } from '../catalogue/content.ts';
+import type { Machines } from '../machines/spec.ts';
 import type { Issue } from '../problem.ts';
 import type { WorkloadSpec } from '../scenario.ts';
 import { isComparedSerially, selfModel, serialKeys } from '../serial.ts';
@@ -30,11 +31,16 @@ export function workloadOf(spec: WorkloadSpec, { workloads }: Catalogue): Config
  * What is wrong with the section. `workloadOf` needs one without issues.
  * @param roles the names of the system's roles
  */
-export function workloadIssues(spec: WorkloadSpec, catalogue: Catalogue, roles: readonly string[]): Issue[] {
+export function workloadIssues(
+  spec: WorkloadSpec,
+  catalogue: Catalogue,
+  roles: readonly string[],
+  machines?: Machines,
+): Issue[] {
   const workload = entryOf('workload', catalogue.workloads, spec.type);
   const misplaced = misplacedKeys(workload, spec);
   if (misplaced.length > 0) return misplaced;
-  const issues = workload.notation?.check(spec, roles) ?? [];
+  const issues = workload.notation?.check(spec, roles, machines) ?? [];
   return issues.length > 0 ? issues : modelIssues(workloadOf(spec, catalogue), catalogue, spec);
 }
 
