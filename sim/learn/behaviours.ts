@@ -114,8 +114,12 @@ export class BehaviourSearch {
     const field = search.fields.add(path, true);
     if (field === undefined) return undefined;
     const { fields } = search;
+    // A name such as `requestId` only suggests a reference. If a made-up value makes the handler write more, it is none.
     const isUsable = async ({ works, seen: reaction }: RequestAttempt) =>
-      works && field.value !== undefined && !fields.isDangling(field) && this.#isHarmless(reaction);
+      works &&
+      field.value !== undefined &&
+      (!fields.isDangling(field) || effectsOf(reaction).length > effectsOf(seen).length) &&
+      this.#isHarmless(reaction);
     const countIn = ({ read }: Reaction, table: string) => read.filter((other) => other === table).length;
     let best: RequestAttempt | undefined;
     for (const limit of [1, attemptsMax[path[0] === 'body' ? 'body' : 'other']]) {

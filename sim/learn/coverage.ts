@@ -101,7 +101,7 @@ export function testsWrite({ requests, signIn }: ServiceKnowledge, { leftOut }: 
   const hasOthers = leftOut.some(({ routes }) => routes.some((route) => isWrite(route) && !route.sameAs));
   const entrances = hasOthers ? (signIn?.login ?? []).map(({ route }) => titleOf(route)) : [];
   return writes.some(
-    ({ id, route, read, changed }) =>
-      !isLogout(route) && !entrances.includes(id) && (changed.length > 0 || read.length === 0),
+    ({ id, route, read, changed, logsOut }) =>
+      !logsOut && !entrances.includes(id) && (changed.length > 0 || (read.length === 0 && !isLogout(route))),
   );
 }

@@ -8,12 +8,13 @@ import { localScheme } from '../http/requests/local-steps.ts';
 import type { FullStep } from '../http/requests/notation.ts';
 import { find } from '../http/responses/captures.ts';
 import { fillJson, variablesIn } from '../http/template.ts';
+import { guesses } from '../project/guesses.ts';
 import { BehaviourSearch } from './behaviours.ts';
 import type { LearntRequest } from './knowledge.ts';
-import { forget, isLasting } from './rehearsal.ts';
+import { isLasting } from './rehearsal.ts';
 import { complaintsIn } from './requests/complaints.ts';
 import { RequestFields } from './requests/fields.ts';
-import { isLogout, isRemoval, isWrite, nounOf, routeSubject, routeWords, wordsOf } from './requests/names.ts';
+import { isLogout, isRemoval, isWrite, nounOf, routeSubject, routeWords } from './requests/names.ts';
 import { afterAnotherWrite, withOtherThings, writesIn } from './requests/preconditions.ts';
 import {
   effectsOf,
@@ -67,10 +68,7 @@ export interface GivenRequests {
 const passesMax = 6;
 
 const creates = (route: ServiceRoute): boolean =>
-  isWrite(route) &&
-  route.method === 'POST' &&
-  !isRemoval(route) &&
-  !/\b(update|edit|set)\b/.test(routeWords(route));
+  isWrite(route) && route.method === 'POST' && !isRemoval(route) && !guesses.update.test(routeWords(route));
 
 /** The order in which routes are tried: creations, reads, other writes, removals, logout. Parents are created first and deleted last. */
 function rankOf(route: ServiceRoute): number {
@@ -192,7 +190,7 @@ export class Learner {
     // Without a database, there is no telling what a write has changed.
     return (
       changed.some((table) => ofAccounts.includes(table)) ||
-      (ofAccounts.length === 0 && /password|\b(me|user|account)\b/.test(routeWords(route)))
+      (ofAccounts.length === 0 && guesses.aboutAccount.test(routeWords(route)))
     );
   }
 
@@ -266,8 +264,9 @@ export class Learner {
     const title = titleOf(route);
     session.onRoute(title);
     if (isWrite(route)) session.startAfresh();
+    const refreshes = guesses.refresh.test(routeWords(route));
     // An earlier attempt may have used up the tokens of the session.
-    if (/refresh/.test(routeWords(route)) || isLogout(route)) await session.renew();
+    if (refreshes || isLogout(route)) await session.renew();
     if (await this.#tryGiven(route, this.#given.written)) return;
     let search = new RequestSearch(route, session);
     let attempt = await search.run();
@@ -281,16 +280,16 @@ export class Learner {
       attempt = await search.run();
     }
     const refresh = session.knowledge.sources.find(
-      ({ origin, capture }) => origin === 'self' && /refresh/i.test(capture),
+      ({ origin, capture }) => origin === 'self' && guesses.refresh.test(capture),
     );
-    const headers = /refresh/.test(routeWords(route))
-      ? refresh && { authorization: `Bearer {${refresh.variable}}` }
-      : adminHeaders;
-    if (headers !== undefined && isUnauthorized(attempt.seen) && !isLogout(route)) {
+    for (const headers of [
+      refreshes && refresh && { authorization: `Bearer {${refresh.variable}}` },
+      adminHeaders,
+    ]) {
+      if (!headers || !isUnauthorized(attempt.seen) || isLogout(route)) continue;
       search = new RequestSearch(route, session, { headers });
       attempt = await search.run();
     }
-    if (attempt.seen.response?.status === 503) await this.#checkAvailability();
     const isRedirect = isLogout(route) && attempt.seen.response?.answer.kind === 'success';
     const { fields } = search;
     const readsNothing =
@@ -385,12 +384,14 @@ export class Learner {
     session.capture(request, response);
     const { key } = session.values;
     const revokesToken = isRemoval(route) && session.sourcesIn(request.step).some(isSessionToken);
-    request.logsOut =
-      ((isLogout(route) || revokesToken) && signIn.guarded !== undefined) || !(await session.isSignedIn());
-    const mayLockOut = this.#mayLockOut(route, attempt.seen);
+    const isSignedOut = !(await session.isSignedIn());
     // Clients that share a session would end it for each other.
-    const isTolerable = !request.logsOut || (signIn.login.length > 0 && signIn.renewal.length > 0);
-    if (isTolerable && (!(request.logsOut || mayLockOut) || (await session.renew()))) {
+    const canLogInAgain = signIn.login.length > 0 && signIn.renewal.length > 0;
+    // A logout may leave the access token valid, and revoke only the others.
+    request.logsOut =
+      isSignedOut || (canLogInAgain && signIn.guarded !== undefined && (isLogout(route) || revokesToken));
+    const needsLogin = request.logsOut || this.#mayLockOut(route, attempt.seen);
+    if ((canLogInAgain || !isSignedOut) && (!needsLogin || (await session.renew()))) {
       session.values.key = key;
       await this.#keep(request, response);
       return isLasting(request, attempt.seen) || response.changesCookies ? session.save() : session.undo();
@@ -398,20 +399,6 @@ export class Learner {
     knowledge.obstacles.set(request.id, { kind: 'locks-out' });
     session.undo();
     await this.#recover();
-  }
-
-  /** Called after a 503. If a write that used to work gets one too, some request has turned on a maintenance mode or the like. */
-  async #checkAvailability(): Promise<void> {
-    const session = this.#session;
-    const [first, ...others] = writesIn(session).filter((write) => effectsOf(write).length > 0);
-    const response = others.length > 0 ? (await session.perform(first!)).response : undefined;
-    if (response?.status !== 503) return;
-    // The last write may be innocent, since a setting may only apply once a cache expires. Prefer one that the response mentions.
-    const named = others.findLast(({ route }) =>
-      wordsOf(response.text).split(' ').includes(routeSubject(route)),
-    );
-    forget(session.knowledge, (named ?? others.at(-1)!).id, { kind: 'locks-out' });
-    throw new Interrupted('damage');
   }
 
   async #recover(): Promise<void> {
@@ -436,13 +423,13 @@ export class Learner {
   #renewedBy({ route, step }: LearntRequest, response: Received): Record<string, string> {
     const session = this.#session;
     const spent = session.sourcesIn(step).filter(isSessionToken);
-    const usesCookie = session.sourcesIn(step).length === 0 && /refresh|renew/.test(routeWords(route));
+    const usesCookie = session.sourcesIn(step).length === 0 && guesses.refresh.test(routeWords(route));
     if (spent.length === 0 && !usesCookie) return {};
     const lastName = (capture: string) =>
       nounOf(
         capture
           .split('.')
-          .slice(/\.token$/.test(capture) ? -2 : -1)
+          .slice(capture.endsWith('.token') ? -2 : -1)
           .join(),
       );
     const renewed = spent.flatMap(({ variable, capture }) =>
@@ -463,9 +450,11 @@ export class Learner {
     knowledge.obstacles.delete(id);
     this.#addGivenSources(request, response);
     if (!isWrite(route)) return this.#noteRead(request, response);
-    if (isRemoval(route) || request.logsOut || step.capture !== undefined) return;
+    // Whatever a route is called, this status says that it has created something.
+    const isCreated = response.status === 201 && response.body !== null;
+    if ((isRemoval(route) && !isCreated) || request.logsOut || step.capture !== undefined) return;
     const isNew = request.changed.length > 0 || request.read.length === 0;
-    if (isNew && (creates(route) || session.sourcesIn(step).length === 0))
+    if (isNew && (isCreated || creates(route) || session.sourcesIn(step).length === 0))
       addSources(knowledge, request, response, 'created');
     // An action on an existing resource echoes its id, which must not be mistaken for the id of a new one.
     const needed = session.sourcesIn(step).map(({ variable }) => session.values[variable]);
@@ -479,7 +468,7 @@ export class Learner {
         source.isMain = false;
     const addresses = [
       ...capturableValues(step.json ?? step.form).map(({ value }) => value),
-      ...(/verif|confirm|send/.test(routeWords(route)) ? Object.values(signIn.identity) : []),
+      ...(guesses.sendsMail.test(routeWords(route)) ? Object.values(signIn.identity) : []),
     ];
     const address = addresses.map(String).find((value) => /@.*\./.test(value));
     const mail = address === undefined ? undefined : await fetchMail(session, address, id);
@@ -535,8 +524,7 @@ export class Learner {
   async #noteRead(request: LearntRequest, response: Received): Promise<void> {
     const session = this.#session;
     const isAboutSelf =
-      /\b(me|profile|session|current|user|whoami)$/.test(routeWords(request.route)) &&
-      !request.route.path.includes('{');
+      guesses.ownAccount.test(routeWords(request.route)) && !request.route.path.includes('{');
     const isData = !/^\s*</.test(response.text) && response.text !== 'OK' && response.text.length < 50_000;
     if (isData && typeof response.body === 'object' && !request.route.path.endsWith('}'))
       addSources(session.knowledge, request, response, isAboutSelf ? 'self' : 'listed');

@@ -28,7 +28,7 @@ import { forget, rehearse } from './rehearsal.ts';
 import { hasWorked, Interrupted, obstacleIn, type Reaction, type ServiceProbe } from './requests/reaction.ts';
 import { ReadWatcher } from './requests/reads.ts';
 import { TrialSession } from './requests/session.ts';
-import { postgresColumns, spreadSequences, sqliteColumns } from './requests/tables.ts';
+import { postgresColumns, spreadSequences, sqliteColumns, tableCount } from './requests/tables.ts';
 import { RouteFinder } from './routes/finder.ts';
 import { titleOf } from './routes/route.ts';
 import { isRequestTo } from './scenario/workload.ts';
@@ -176,12 +176,7 @@ export class ServiceTrial {
       const [postgres] = postgresPrimaries(scenario.machines);
       const columns =
         postgres === undefined ? [] : await postgresColumns((text) => world.query(postgres, text));
-      if (postgres !== undefined)
-        found.tables = new Set(
-          columns
-            .map(({ table }) => table)
-            .filter((name) => !/(?<!im|e)migration|^SequelizeMeta$/.test(name)),
-        ).size;
+      if (postgres !== undefined) found.tables = tableCount(columns);
       for (const database of machine.world.programs.sqlite.all)
         columns.push(...(await sqliteColumns(database)));
       const mailboxes = entriesOf(scenario.machines, 'mock').map(([name]) => name);

@@ -1,6 +1,6 @@
 /** What skerry guesses from the words of a URL. */
 import { expect, test } from 'vitest';
-import { namesLogout } from '../../sim/learn/requests/names.ts';
+import { guesses } from '../../sim/project/guesses.ts';
 import { withoutIds } from '../../sim/world/programs/path-ids.ts';
 
 test.each([
@@ -11,11 +11,11 @@ test.each([
   '/user_logout',
   '/trpc/auth.logoutAll',
   'sign out',
-])('%s is a logout', (name) => expect(namesLogout(name)).toBe(true));
+])('%s is a logout', (name) => expect(guesses.logout.test(name)).toBe(true));
 
 test.each(['/documents/1/sign-off', '/jobs/1/log-output', '/blog-outline', '/catalog/out'])(
   '%s is not a logout',
-  (name) => expect(namesLogout(name)).toBe(false),
+  (name) => expect(guesses.logout.test(name)).toBe(false),
 );
 
 test.each([

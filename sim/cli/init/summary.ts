@@ -15,6 +15,7 @@ import { cureLines, listOf } from '../../learn/scenario/text.ts';
 import type { LearntService } from '../../learn/service.ts';
 import type { TrialResult } from '../../learn/trial.ts';
 import { mockText } from '../../project/draft/mocks.ts';
+import { guesses } from '../../project/guesses.ts';
 import { isFile, workerScript } from '../../project/reading/scripts.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 
@@ -118,7 +119,8 @@ function signInAdvice(example: SignIn['example'], unset: readonly string[]): str
     },
   ];
   const { secret, by } = Object.assign({}, ...steps);
-  const wanted = unset.filter((name) => (by ? /CLIENT|AUD/ : /SECRET|JWT/).test(name)).slice(0, 3);
+  const names = by ? [guesses.clientId, guesses.audience] : [guesses.neededSecret];
+  const wanted = unset.filter((name) => names.some((guess) => guess.test(name))).slice(0, 3);
   const hint = wanted.length > 0 ? ` It has looked for ${wanted.join(', ')}, which "env" lacks.` : '';
   const seen = by
     ? `The service has asked a provider for its keys, but accepted none of its tokens.${hint}`

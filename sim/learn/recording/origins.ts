@@ -1,4 +1,6 @@
 /** Remembers the values of recorded responses, to tell where those of later requests came from. */
+
+import { guesses, wordsOf } from '../../project/guesses.ts';
 import type { RouteLink } from '../routes/route.ts';
 import type { RecordedExchange } from './har.ts';
 import { isIdName, isObject, type Vocabulary } from './vocabulary.ts';
@@ -31,15 +33,8 @@ export class RecordedValues {
       const name = nameOf(keys);
       const segment = keys[0] === 'parameters' ? route.split(`/{${name}}`)[0]!.split('/').at(-1) : undefined;
       // Small ids occur in many tables, so the name decides: `/shows/{id}` and `showId` both refer to a show.
-      const noun = (
-        segment ??
-        name
-          .replace(/_?ids?$/i, '')
-          .split(/_|(?=[A-Z])/)
-          .at(-1)!
-      )
-        .toLowerCase()
-        .replace(/(ie|e)?s$|y$/, '');
+      const lastWord = wordsOf(guesses.id.removedFrom(name)).split(' ').at(-1)!;
+      const noun = (segment ?? lastWord).toLowerCase().replace(/(ie|e)?s$|y$/, '');
       const isNamed = (origin: Origin) =>
         `${origin.route.split('/').at(-1)} ${origin.capture}`.toLowerCase().includes(noun);
       const rank = (origin: Origin) =>

@@ -1,5 +1,6 @@
 /** Turns recorded requests into routes, without their credentials and personal data. */
 import { unescape as decoded } from 'node:querystring';
+import { usualHeader } from '../requests/names.ts';
 import { parametersIn, shapeOf } from '../routes/paths.ts';
 import { type ServiceRoute, titleOf } from '../routes/route.ts';
 import type { RecordedExchange } from './har.ts';
@@ -14,10 +15,6 @@ export interface ServiceRecording {
 
 const places = ['parameters', 'query', 'headers', 'body'] as const;
 type Parts = Record<(typeof places)[number], unknown>;
-
-/** Headers that browsers and proxies add by themselves, or that the learner gets by signing in. */
-const usualHeader =
-  /^(accept|content-|sec-|if-(none|modified)|proxy-|cf-|x-(forwarded|real|request-id)|trace|sentry|upgrade)|^(host|connection|cookie|authorization|user-agent|origin|referer|cache-control|pragma|priority|dnt|te|baggage|transfer-encoding)$/;
 
 /** Adds what the recording shows to the routes that were found in the program, and appends the routes that only the recording has. */
 export function withRecording(

@@ -1,5 +1,6 @@
 /** Finds out from error messages which fields a service objects to. A wrong reading only costs another attempt. */
 import { parsed } from '../../http/messages.ts';
+import { fieldName, fieldNames, guesses } from '../../project/guesses.ts';
 import { plainText, type Reaction } from './reaction.ts';
 
 export interface FieldComplaint {
@@ -8,26 +9,11 @@ export interface FieldComplaint {
   readonly subjects: readonly (readonly string[])[];
 }
 
-/** The keys under which validators give the place of an error. */
-const placeKeys = ['instancePath', 'dataPath', 'path', 'field', 'property', 'param', 'pointer', 'loc'];
-/** Keys that belong to the error rather than to the request. */
-const envelope =
-  /^(_?errors?|messages?|msg|details?|issues|(field|form|validation)_?errors|validation|fields|properties|constraints|data|json|zodError|extensions|originalError|response|result|reason|cause|meta|error_?(message|description))$/i;
-const noise =
-  /^(stack(trace)?|timestamp|time|locations|url|method|instance|target|value|(request|trace|correlation)_?id)$/i;
-
-const name = String.raw`["'\x60]?[A-Za-z_][\w./[\]-]*["'\x60]?`;
-const names = `${name}(?:(?:, and |, or |, ?| and | or )${name})*`;
-const subjectPatterns = [
-  `unrecognized keys?(?:\\(s\\) in object)?: (${names})`,
-  `(?:null value in column|constraint failed:|argument|notNull Violation:) (?:\\w+\\.)?(${name})`,
-  `(?:missing|required|provide)(?: (?:an?|the|required|mandatory|valid|body|query|fields?|param\\w*|propert\\w+|keys?))*:? (?!at |in |for |to |when |type |and |or )(${names})`,
-  `(${names})(?: (?:fields?|query|param\\w*|property|header))* (?:must|should|cannot|can't|can not|(?:is |are )?(?:an? )?(?:required|missing|mandatory)|is not allowed|of required type)\\b`,
-  ` at ("[\\w.[\\]]+")`,
-  `^(${name}): (?:required|invalid|expected)`,
+/** How zod, the databases and their mappers name fields. */
+const toolPatterns = [
+  `unrecognized keys?(?:\\(s\\) in object)?: (${fieldNames})`,
+  `(?:null value in column|constraint failed:|argument|notNull Violation:) (?:\\w+\\.)?(${fieldName})`,
 ].map((pattern) => new RegExp(pattern, 'i'));
-const ordinaryWord =
-  /^(is|are|it|you|this|that|an?|the|all|one|some|have|be|and|or|at|error|fields?|input|request|string|number|array|required|missing|invalid|param\w*|propert\w+|arguments?|credentials|authentication)$/i;
 
 const stepsIn = (place: unknown): string[] =>
   [place]
@@ -42,9 +28,15 @@ function inSentence(text: string): FieldComplaint {
   // Ajv names the object and its missing property separately.
   const [, owner = '', missing] = /(\S*) ?(?:must|should) have required property '(.+?)'/.exec(text) ?? [];
   if (missing !== undefined) return { text, subjects: [[...stepsIn(owner), missing.replace(/^\./, '')]] };
-  const readings = subjectPatterns.map((pattern) =>
-    (pattern.exec(text)?.[1]?.split(/, and |, or |, ?| and | or /) ?? [])
-      .filter((word) => !ordinaryWord.test(word.replace(/\.$/, '')))
+  const matches = [
+    ...toolPatterns.map((pattern) => pattern.exec(text)),
+    ...[guesses.missingFields, guesses.faultyFields].map((guess) => guess.matchesIn(text)[0]),
+    / at ("[\w.[\]]+")/.exec(text),
+    guesses.labelledField.matchesIn(text)[0],
+  ];
+  const readings = matches.map((match) =>
+    (match?.[1]?.split(/, and |, or |, ?| and | or /) ?? [])
+      .filter((word) => !guesses.ordinaryWord.test(word))
       .map((word) =>
         stepsIn(
           word.replace(/^[A-Z]\w*\.(?=\w)/, '').replace(/^[A-Z](?=[a-z])/, (letter) => letter.toLowerCase()),
@@ -72,15 +64,18 @@ function inValue(value: unknown, keys: readonly string[], depth: number): FieldC
   // In the outermost object, `path` is the URL's path, and in a GraphQL error it points into the result. Neither names a field.
   const isWhole =
     depth === 0 || ['locations', 'statusCode', 'httpStatus', 'timestamp'].some((key) => key in error);
+  const placeKeys = guesses.errorPlace.values;
   const place = placeKeys.find((key) => error[key] !== undefined && !(isWhole && key === 'path'));
-  const entries = Object.entries(error).filter(([key]) => !noise.test(key) && !placeKeys.includes(key));
+  const entries = Object.entries(error).filter(
+    ([key]) => !guesses.noise.test(key) && !placeKeys.includes(key),
+  );
   if (place === undefined) {
     const hasMessage = isWhole || ['message', 'issues', 'details'].some((key) => key in error);
     return entries.flatMap(([key, part]) => {
       const isField =
-        !envelope.test(key) &&
+        !guesses.envelope.test(key) &&
         !(
-          /^(code|type|status|name)$/.test(key) &&
+          guesses.errorLabel.test(key) &&
           typeof part === 'string' &&
           (/^[A-Z]\w*$/.test(part) || inSentence(part).subjects.length > 0)
         ) &&

@@ -2,16 +2,17 @@
 
 import type { FullStep } from '../../http/requests/notation.ts';
 import { asText, escapeTemplate, variablesIn } from '../../http/template.ts';
+import { guesses, someList } from '../../project/guesses.ts';
 import type { LearntRequest, SentField } from '../knowledge.ts';
 import { flattened, type Schema } from '../routes/json-schema.ts';
 import { parametersIn, shapeOf } from '../routes/paths.ts';
 import type { ServiceRoute } from '../routes/route.ts';
-import { isOwnHeader, isPassword, isRemoval, nounOf, routeSubject, routeWords, subjectOf } from './names.ts';
+import { isRemoval, nounOf, routeSubject, routeWords, stemOf, subjectOf, usualHeader } from './names.ts';
 import type { RequestPlace } from './reads.ts';
 import type { TrialSession } from './session.ts';
 import { looksLikeReference, type ReferringField, sourcesFor, twinOf } from './sources.ts';
 import type { Column } from './tables.ts';
-import { emailTemplate, literal, replaced, someList, type ValueClues, valuesFor } from './values.ts';
+import { literal, replaced, type ValueClues, valuesFor } from './values.ts';
 
 export interface RequestField extends Omit<ValueClues, 'column'> {
   readonly path: RequestPlace;
@@ -122,7 +123,12 @@ export class RequestFields {
   /** Credentials come from signing in, and the body in a line cannot be taken apart. */
   canSend(path: RequestPlace): boolean {
     const [part, name = ''] = path;
-    if (part === 'headers') return !(name.toLowerCase() in this.#session.signIn.headers) && isOwnHeader(name);
+    if (part === 'headers')
+      return !(
+        name.toLowerCase() in this.#session.signIn.headers ||
+        usualHeader.test(name) ||
+        guesses.credentialHeader.test(name)
+      );
     const hasBody =
       (this.route.method !== 'GET' || this.route.encoding?.kind === 'trpc') &&
       !/^\S+ \S+ /.test(this.#base?.request ?? '');
@@ -169,21 +175,14 @@ export class RequestFields {
     const { route } = this;
     const isParameter = path[0] === 'parameters';
     const before = isParameter ? route.path.split(`{${name}}`)[0]! : (route.operation ?? route.path);
-    const owner = path.slice(1, -1).findLast((key) => !/^(0|input|data|where|ids)$/.test(key));
+    const owner = path.slice(1, -1).findLast((key) => key !== '0' && !guesses.inputWrapper.test(key));
     const foreign = this.#columnOf(name)?.references ?? this.#columnOf(`${name}Id`)?.references;
     const subject = subjectOf(owner ?? before);
-    const wanted = nounOf(name).replace(/id$/, '') || subject;
+    const wanted = stemOf(name) || subject;
     const named = this.#session.probe.columns.find(({ table }) => nounOf(table) === wanted)?.table;
     const tables = [foreign ?? named ?? this.tables[0] ?? []].flat();
     const link = route.links?.[path.join('.')];
-    return {
-      name,
-      isParameter,
-      link,
-      path: before,
-      subject,
-      tables,
-    };
+    return { name, isParameter, link, path: before, subject, tables };
   }
 
   /** Whether a field should refer to an existing resource, but has a made-up value. */
@@ -246,7 +245,7 @@ export class RequestFields {
         const isStored =
           !holdsFields(field.value) &&
           !looksLikeReference(this.referenceOf(field)) &&
-          !isPassword(field.name);
+          !guesses.password.test(field.name);
         const [value, choices] = [this.#valueOf(field), this.#choicesOf(field)];
         const others = [
           ...(typeof value === 'number' ? [value + 1, value - 1] : []),
@@ -267,7 +266,7 @@ export class RequestFields {
 
   #choicesOf({ name, value, schema, mismatches }: RequestField): readonly unknown[] {
     if (typeof value === 'boolean') return [!value];
-    if (value === 1 && /amount|credit|balance|stock|quantity/i.test(name)) return [100];
+    if (value === 1 && guesses.funds.test(name)) return guesses.funds.values;
     const guest = this.#guestValues.find((other) => other.replace('guest', '{key}') === value);
     const lists = [schema.enum, this.#columnOf(name)?.options, ...mismatches].filter(
       (list) => Array.isArray(list) && list.includes(value),
@@ -333,7 +332,7 @@ export class RequestFields {
     if (field === undefined || !holdsFields(field.value)) return field?.value;
     const entries = this.#childrenOf(field).map((child) => [child.name, this.#valueOf(child)]);
     if (field.value !== someList) return Object.fromEntries(entries);
-    const told = /(?:at least|>=|fewer than) ?(\d)\b/.exec(field.complaints.join())?.[1];
+    const told = guesses.listLength.matchesIn(field.complaints.join())[0]?.[1];
     const length = Math.min(9, Number(told ?? field.schema.minItems ?? 1) || 1);
     return entries.flatMap(([, element]) =>
       Array.from({ length }, (_, at) => replaced(element, 'key', `{key}${at || ''}`)),
@@ -365,20 +364,6 @@ export class RequestFields {
       return [{}];
     const preferred = this.#preferences(name);
     if (preferred.length > 0) return preferred;
-    // A generic API names a table in its path.
-    if (
-      path[0] === 'parameters' &&
-      /^(entity|collection|model|resource)$/.test(name) &&
-      this.#session.probe.columns.length > 0
-    )
-      return [
-        ...new Set(
-          this.#session.probe.columns.flatMap(({ table }) =>
-            /migration|admin|user|session/i.test(table) ? [] : [`${nounOf(table)}s`, table],
-          ),
-        ),
-        'items',
-      ];
     const reference = this.referenceOf(path.length === 1 ? { path, name: 'id' } : field);
     const chosen = reference.isParameter && this.#session.knowledge.names.get(shapeOf(reference.path));
     if (chosen) return [chosen];
@@ -389,55 +374,40 @@ export class RequestFields {
     const [ofAccount, referred] = [this.#accountValues(field), this.#referredValues(field, reference)];
     const isStructured = typeof madeUp[0] === 'object' || schema.enum !== undefined;
     if ((looksLikeReference(reference) || column?.references) && !isStructured) {
-      const ids = /id$/i.test(name)
+      const ids = guesses.id.test(name)
         ? schema.format === 'uuid' || /uuid|string/i.test(complaints.join() + schema.type)
           ? ['{uuid}', '1']
           : [1, '{uuid}']
         : [];
       return [...ofAccount.first, ...referred, ...ids, ...ofAccount.later, ...madeUp.slice(0, 4)];
     }
-    // The field may wrap the whole payload, as in `{ "article": { "title": … } }`.
-    const isWrapper =
-      path.length === 2 &&
-      path[0] === 'body' &&
-      schema.type === undefined &&
-      column === undefined &&
-      routeWords(this.route).split(' ').map(nounOf).includes(name);
-    const isAsked = /not.found|exist|unknown|uuid/i.test(complaints[0] ?? '');
-    const early = isAsked ? 1 : complaints.length > 0 ? 6 : 2;
-    return [
-      ...ofAccount.first,
-      ...(isWrapper && field.tried.length === 1 ? [{}] : []),
-      ...[...new Set(madeUp)].toSpliced(early, 0, ...ofAccount.later, ...referred),
-    ];
+    const early = guesses.unknownThing.test(complaints[0] ?? '') ? 1 : complaints.length > 0 ? 6 : 2;
+    return [...ofAccount.first, ...[...new Set(madeUp)].toSpliced(early, 0, ...ofAccount.later, ...referred)];
   }
 
   /** Candidate values from the clients' accounts, such as the password or email address: those to try first, and those to try later. */
   #accountValues({ name }: RequestField): Record<'first' | 'later', unknown[]> {
     const { knowledge, values } = this.#session;
     const identity = Object.entries(knowledge.signIn?.identity ?? {});
-    if (/csrf|xsrf|^authenticity/i.test(name) && 'csrf' in values) return { first: ['{csrf}'], later: [] };
-    if (isPassword(name)) {
-      const other = /confirm|repeat|2$/i.test(name)
-        ? this.sent.findLast((field) => isPassword(field.name))
+    if (guesses.csrf.test(name) && 'csrf' in values) return { first: ['{csrf}'], later: [] };
+    if (guesses.password.test(name)) {
+      const other = guesses.repetition.test(name)
+        ? this.sent.findLast((field) => guesses.password.test(field.name))
         : undefined;
-      const value = other?.value ?? identity.find(([key]) => isPassword(key))?.[1];
+      const value = other?.value ?? identity.find(([key]) => guesses.password.test(key))?.[1];
       return { first: value === undefined ? [] : [value], later: [] };
     }
     const mine = identity.flatMap(([key, value]) =>
-      /mail|username/i.test(key) && nounOf(name).endsWith(nounOf(key)) ? String(value) : [],
+      guesses.loginName.test(key) && nounOf(name).endsWith(nounOf(key)) ? String(value) : [],
     );
     const updatesSelf = /^P(UT|ATCH) [^{]*$/.test(`${this.route.method} ${this.route.path}`);
-    if (updatesSelf || /forg[oe]t|reset|resend|recover|verif|magic/.test(routeWords(this.route)))
-      return { first: mine, later: [] };
-    return {
-      first: [],
-      later: [
-        ...mine.map((value) => value.replace('{client}', 'guest')),
-        ...mine,
-        ...(/mail/i.test(name) ? [emailTemplate] : []),
-      ],
-    };
+    const ofGuest = mine.map((value) => value.replace('{client}', 'guest'));
+    return updatesSelf || guesses.sendsMail.test(routeWords(this.route))
+      ? { first: mine, later: ofGuest }
+      : {
+          first: [],
+          later: [...ofGuest, ...mine, ...(guesses.loginName.test(name) ? guesses.email.values : [])],
+        };
   }
 
   /** Values from responses, and then the keys of rows that the seeds have inserted. */
@@ -462,12 +432,12 @@ export class RequestFields {
         return [twin ?? [], source].flat().map(({ variable }) => `{${variable}}`);
       });
     const noun = nounOf(field.name);
-    const tables = [...reference.tables.map(nounOf), noun.replace(/id$/, '') || reference.subject];
+    const tables = [...reference.tables.map(nounOf), stemOf(field.name) || reference.subject];
     const seeded = probe.columns
       .filter(
         ({ table, name }) =>
           tables.includes(nounOf(table)) &&
-          /^(.*id|slug|code|sku|key)$/.test(nounOf(name)) &&
+          (guesses.id.test(name) || guesses.naturalKey.test(name)) &&
           (name === 'id' || noun.endsWith(nounOf(name))),
       )
       .flatMap(({ samples }) =>

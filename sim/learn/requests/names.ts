@@ -1,13 +1,7 @@
-/** Guesses from the names of routes and fields. They only decide what is tried; the service decides what works. */
-import type { ServiceRoute } from '../routes/route.ts';
+/** What the names of routes, fields and headers suggest. They only decide what is tried; the service decides what works. */
 
-/** `from account id` for `fromAccountId`. */
-export const wordsOf = (name: string): string =>
-  name
-    .replace(/([a-z\d])([A-Z])/g, '$1 $2')
-    .toLowerCase()
-    .replace(/[^a-z\d]+/g, ' ')
-    .trim();
+import { guesses, wordsOf } from '../../project/guesses.ts';
+import type { ServiceRoute } from '../routes/route.ts';
 
 /** A cache for `nounOf`. Each field is compared with each column, and a large application has a thousand columns. */
 const nouns = new Map<string, string>();
@@ -25,7 +19,8 @@ export function nounOf(name: string): string {
   return noun;
 }
 
-const verbs = /\b(create|add|new|update|edit|delete|remove|get|find|all|list|by id|one|many|my)\b/g;
+/** What a field is the id of: `show` for `showId`, and nothing for `id`. */
+export const stemOf = (name: string): string => nounOf(guesses.id.removedFrom(name));
 
 /** The words of a route's operation, or else of its path. */
 export const routeWords = ({ path, operation }: ServiceRoute): string =>
@@ -37,7 +32,7 @@ export const subjectOf = (path: string): string =>
     // In `post.like`, the router says more than the procedure.
     .replace(/\.[a-z]+$/, '')
     .split(/[/.]/)
-    .map((part) => (part.startsWith('{') ? '' : nounOf(wordsOf(part).replace(verbs, ''))))
+    .map((part) => (part.startsWith('{') ? '' : nounOf(guesses.verb.removedFrom(part))))
     .findLast(Boolean) ?? '';
 
 export const routeSubject = ({ path, operation }: ServiceRoute): string => subjectOf(operation ?? path);
@@ -46,17 +41,13 @@ export const isWrite = ({ method, encoding }: ServiceRoute): boolean =>
   encoding?.kind === 'graphql' ? /^\s*mutation\b/.test(encoding.document) : method !== 'GET';
 
 export const isRemoval = (route: ServiceRoute): boolean =>
-  route.method === 'DELETE' || /\b(delete|remove|destroy|revoke)\b/.test(routeWords(route));
+  route.method === 'DELETE' || guesses.removal.test(routeWords(route));
 
-export const isLogout = (route: ServiceRoute): boolean => namesLogout(routeWords(route));
+export const isLogout = (route: ServiceRoute): boolean => guesses.logout.test(routeWords(route));
 
-export const isPassword = (name: string): boolean => /password|^(pass|pwd?|passwd|passphrase)$/i.test(name);
-
-/** Whether a URL or the name of a route suggests a logout: `/auth/sign-out`, `logoutAll`. "Sign off" usually means approval. */
-export const namesLogout = (text: string): boolean =>
-  /(?<![a-z])(log[-_ ]?(out|off)|sign[-_ ]?out)(all)?(?![a-z])/i.test(
-    text.replace(/([a-z])([A-Z])/g, '$1 $2'),
-  );
+/** Whether a field, header or cookie may hold what a client presents to prove who it is. */
+export const isCredential = (name: string): boolean =>
+  guesses.credential.test(name) && !guesses.notCredential.test(name);
 
 /** The first of `stem`, `stem-2`, `stem-3` … that is not taken. */
 export function freeName(stem: string, taken: Iterable<string>): string {
@@ -66,8 +57,6 @@ export function freeName(stem: string, taken: Iterable<string>): string {
   return name;
 }
 
-/** Whether a header belongs to a request, unlike credentials and those that browsers and proxies add by themselves. */
-export const isOwnHeader = (name: string): boolean =>
-  !/^(accept|access-control-|content-|sec-|if-(none|modified|unmodified|range)|proxy-|cf-|x-(forwarded|real|request|correlation|client-ip|http-method)|trace|sentry|upgrade)|^(host|connection|cookie|authorization|user-agent|origin|referr?er|cache-control|pragma|priority|dnt|te|expect|range|forwarded|keep-alive|baggage|transfer-encoding)$|api-key|(auth|access|[cx]srf)-token/i.test(
-    name,
-  );
+/** The headers that browsers and proxies add by themselves, and the standard ones for credentials. */
+export const usualHeader =
+  /^(accept|access-control-|content-|sec-|if-(none|modified|unmodified|range)|proxy-|cf-|x-(forwarded|real|request|correlation|client-ip|http-method)|trace|sentry|upgrade)|^(host|connection|cookie|authorization|user-agent|origin|referr?er|cache-control|pragma|priority|dnt|te|expect|range|forwarded|keep-alive|baggage|transfer-encoding)$/i;

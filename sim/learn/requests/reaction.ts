@@ -2,6 +2,7 @@
 import { isWorking } from '../../check/index.ts';
 import type { CookieJar } from '../../http/client/cookies.ts';
 import type { Outgoing, Received } from '../../http/messages.ts';
+import { guesses } from '../../project/guesses.ts';
 import type { Obstacle } from '../knowledge.ts';
 import type { WatchedReads } from './reads.ts';
 import type { Column } from './tables.ts';
@@ -63,7 +64,7 @@ export class Interrupted extends Error {
 
 /** What a request has changed, apart from bookkeeping such as sessions and rate limits, which even a rejected request may update. */
 export const effectsOf = ({ changed }: Pick<Reaction, 'changed'>): string[] =>
-  changed.filter((name) => !/^sess(ions?$|:)|_session$|rate.?limit|throttl|^rl:|\.log$/i.test(name));
+  changed.filter((name) => !guesses.bookkeeping.test(name));
 
 const locationOf = ({ response }: Reaction): string =>
   response !== undefined && response.status >= 300 ? (response.headers.get('location') ?? '') : '';
@@ -76,8 +77,9 @@ export function hasWorked(seen: Reaction): boolean {
   return isWorking({ ...answer, ...(isDoubtful && { isDoubtful }) }, effectsOf(seen).length > 0);
 }
 
-const asksForSession =
-  /unauthori[sz]ed|unauthenticated|forbidden|not (currently )?(logged|signed|authori|authenti)|must be (logged|signed)|authori[sz]ation (header|token)|no (auth\w* )?token|access denied|jwt m/i;
+/** Like `hasWorked`, but a redirect passes even if no data has changed, as it does after a login or a logout. */
+export const hasPassed = (seen: Reaction): boolean =>
+  hasWorked(seen) || (seen.response?.answer.kind === 'success' && seen.response.status >= 300);
 
 /** Whether the service has turned the request away because of who has sent it. */
 export function isUnauthorized(seen: Reaction): boolean {
@@ -85,8 +87,8 @@ export function isUnauthorized(seen: Reaction): boolean {
   if (hasWorked(seen)) return false;
   return (
     [401, 403, 419].includes(status) ||
-    /log-?in|sign-?in/i.test(locationOf(seen)) ||
-    asksForSession.test(text)
+    guesses.logIn.test(locationOf(seen)) ||
+    guesses.asksForSession.test(text)
   );
 }
 
@@ -119,14 +121,13 @@ export function obstacleIn(seen: Reaction): Obstacle {
     status < 500 ? message && String(message) : (errors[0] ?? printed.find((line) => /Error\b/.test(line)));
   const detail =
     `${answer?.label ?? 'no response'} ${cause?.trim() ?? (locationOf(seen) || plainText(text))}`.trim();
-  if (/multipart|no files? |\bfiles?\W+(is )?(required|expected|should be provided)/i.test(detail))
-    return { kind: 'upload', detail };
+  if (guesses.upload.test(detail)) return { kind: 'upload', detail };
   if (isUnauthorized(seen)) return { kind: 'refused', detail };
   if (status >= 500) return { kind: 'error', detail };
   if (hasWorked(seen))
     return { kind: 'missing', detail: `${status}, but the request did not find or change any data` };
   return {
-    kind: answer?.kind === 'missing' || /not.(found|find)/i.test(text) ? 'missing' : 'invalid',
+    kind: answer?.kind === 'missing' || guesses.notFound.test(text) ? 'missing' : 'invalid',
     detail,
   };
 }

@@ -4,17 +4,18 @@
  */
 import type { FullStep } from '../../http/requests/notation.ts';
 import { fillText } from '../../http/template.ts';
+import { guesses, someList, wordsOf } from '../../project/guesses.ts';
 import type { HeaderTemplates, LearntRequest } from '../knowledge.ts';
 import { flattened, type Schema } from '../routes/json-schema.ts';
 import type { ServiceRoute } from '../routes/route.ts';
 import { complaintsIn, type FieldComplaint } from './complaints.ts';
 import { holdsFields, type Preferences, type RequestField, RequestFields } from './fields.ts';
-import { isPassword, isWrite, nounOf, routeSubject, wordsOf } from './names.ts';
+import { isWrite, nounOf, routeSubject } from './names.ts';
 import { effectsOf, hasWorked, isUnauthorized, obstacleIn, progressOf, type Reaction } from './reaction.ts';
 import type { RequestPlace } from './reads.ts';
 import type { TrialSession } from './session.ts';
 import { looksLikeReference, missedSource, twinOf } from './sources.ts';
-import { hintedValues, someList } from './values.ts';
+import { hintedValues } from './values.ts';
 
 export interface RequestAttempt extends Pick<LearntRequest, 'fields' | 'missed'> {
   readonly step: FullStep;
@@ -44,18 +45,12 @@ const attemptsMax = { write: 45, read: 10, needless: 16 };
 /** How many values are tried for a field that the service complains about. `futileMax` limits useless changes in a row. */
 const valuesMax = { required: 10, optional: 3 };
 const futileMax = 16;
-const unwanted =
-  /should not exist|not allowed(?! to)|unrecognized|unknown (key|field|arg|prop)|additional ?prop|not defined by type|does not exist in|no column named|of relation \S+ does not exist/i;
-/** Headers that belong to a single request, rather than to its client. */
-const requestHeader = /idempotency|^if-match$|^x-.*(?<!access|auth|srf)-token$/;
 const listMethod = /^(map|forEach|length|reduce|filter|some|every|join|0)$/;
 
 export class RequestSearch {
   readonly fields: RequestFields;
   readonly #session: TrialSession;
   readonly #options: RequestSearchOptions;
-  /** For each field that was added because of a complaint, that complaint. If it recurs, the name or place was wrong. */
-  readonly #reasons = new Map<RequestField, string>();
   #hasTriedForm = false;
 
   constructor(route: ServiceRoute, session: TrialSession, options: RequestSearchOptions = {}) {
@@ -153,7 +148,6 @@ export class RequestSearch {
         hinted === undefined &&
         (this.#repair(seen) ||
           this.#addLookedFor(seen) ||
-          this.#dropHyphens(seen) ||
           this.#referToMissed(seen) ||
           this.#addDeclared(seen));
       const change = isInformed ? undefined : (hinted ?? this.#changeOne(seen));
@@ -194,7 +188,9 @@ export class RequestSearch {
         !holdsFields(field.value) &&
         looksLikeReference(this.fields.referenceOf(field)),
     );
-    const usesBody = this.#lookups(seen).some(([part, name]) => part === 'body' || requestHeader.test(name!));
+    const usesBody = this.#lookups(seen).some(
+      ([part, name]) => part === 'body' || guesses.requestHeader.test(name!),
+    );
     const isUnread =
       seen.isParsed &&
       !seen.isEnumerated &&
@@ -236,9 +232,7 @@ export class RequestSearch {
 
   /** The fields that a message may be about. Path parameters are always present, so they cannot be reported as missing. */
   #suspectsOf(text: string): RequestField[] {
-    return this.fields.sent.filter(
-      ({ path }) => path[0] !== 'parameters' || !/required|missing|undefined/i.test(text),
-    );
+    return this.fields.sent.filter(({ path }) => path[0] !== 'parameters' || !guesses.absence.test(text));
   }
 
   /** The fields that are sent and that a complaint is about. */
@@ -280,20 +274,20 @@ export class RequestSearch {
     const old = new Set(fields.sent);
     for (const { text, subjects, culprits } of complaints) {
       if (this.#repairShape(text, seen)) continue;
-      if (unwanted.test(text) && culprits.length > 0) {
+      if (guesses.unwanted.test(text) && culprits.length > 0) {
         for (const field of culprits) field.value = undefined;
         continue;
       }
       for (const field of culprits) field.complaints.unshift(text);
       for (const end of subjects) {
         const field = this.#suspectsOf(text).find(({ path }) => endsWith(path, end));
-        if (field !== undefined && !old.has(field)) {
+        if (field === undefined) this.#addNamed(end, text, seen);
+        else if (!old.has(field)) {
           // Several complaints about a missing field describe it together.
           field.complaints.push(text);
           field.tried.length = 0;
           fields.change(field);
-        } else if (field === undefined || this.#isMisplaced(field, text, seen))
-          this.#addNamed(end, text, seen, field);
+        }
       }
       if (culprits.length === 1 && subjects.length < 2) blamed.add(culprits[0]!);
     }
@@ -321,7 +315,7 @@ export class RequestSearch {
   #repairShape(text: string, seen: Reaction): boolean {
     const { fields } = this;
     if (
-      /^[^.]*(expected|must be an?) array/i.test(text) &&
+      guesses.wantsList.test(text) &&
       fields.at(['body']) &&
       !fields.sent.some(({ path }) => path[0] === 'body') &&
       this.#lookups(seen).every(([part]) => part !== 'body') &&
@@ -342,27 +336,18 @@ export class RequestSearch {
     const isText = member !== undefined && member in String.prototype;
     if (path === undefined || isText || (member ?? list) === undefined) return false;
     // The undefined value may instead be a row that was not found because its key was missing.
-    if (list === undefined && (fields.isColumn(path.at(-1)!) || /\bid$/.test(wordsOf(path.at(-1)!))))
-      return false;
+    if (list === undefined && (fields.isColumn(path.at(-1)!) || guesses.id.test(path.at(-1)!))) return false;
     return (
       fields.add([...path, member === undefined || listMethod.test(member) ? '0' : member], true) !==
       undefined
     );
   }
 
-  #isMisplaced(field: RequestField, text: string, seen: Reaction): boolean {
-    const isLookedFor = this.#lookups(seen).some((path) => fieldKey(path) === fieldKey(field.path));
-    return (
-      this.#reasons.get(field) === text && !isLookedFor && /required|missing|empty|blank|null/i.test(text)
-    );
-  }
-
-  /** Adds a field that a message names. Messages often omit its place or spell it differently, so each candidate is tried in turn. */
-  #addNamed(end: RequestPlace, text: string, seen: Reaction, misplaced: RequestField | undefined): void {
+  /** Adds a field that a message names. Messages often omit its place or spell it differently, so it takes the likeliest that is new. */
+  #addNamed(end: RequestPlace, text: string, seen: Reaction): void {
     const { fields } = this;
     // With these statuses, a message such as "The ticket must be resolved first" is about state, not about a field.
-    if ([403, 404, 409].includes(seen.response?.status ?? 0) && !/required|missing/i.test(text)) return;
-    if (misplaced !== undefined) misplaced.value = undefined;
+    if ([403, 404, 409].includes(seen.response?.status ?? 0) && !guesses.absence.test(text)) return;
     const lookups = this.#lookups(seen);
     const isRooted = end.length > 1 && fields.at(end.slice(0, 1)) !== undefined;
     const mentioned = [...lookups, ...this.#declaredPaths()].filter(
@@ -383,23 +368,20 @@ export class RequestSearch {
     const isComplete =
       !seen.isEnumerated && lookups.some(([part]) => part === 'body') && owners[0] !== absent[0];
     const camel = end.map((key) => key.replace(/_([a-z])/g, (_, letter) => letter.toUpperCase()));
-    const guesses = /header/i.test(text)
-      ? [['headers', end.at(-1)!.toLowerCase()]]
-      : isComplete
-        ? []
-        : owners.flatMap((owner) => [
-            [...owner, ...end],
-            [...owner, ...camel],
-          ]);
+    // A field may itself be called "header".
+    const isHeader = guesses.header.test(text) && !guesses.header.test(end.at(-1)!);
+    const possible = [
+      ...(isHeader ? [['headers', end.at(-1)!.toLowerCase()]] : []),
+      ...(isComplete ? [] : owners).flatMap((owner) => [end, camel].map((keys) => [...owner, ...keys])),
+    ];
     const nested = end.length > 1 && fields.at(['body', end[0]!]) !== undefined ? [['body', ...end]] : [];
-    for (const path of isRooted ? [end] : [...nested, ...mentioned, ...guesses]) {
+    for (const path of isRooted ? [end] : [...nested, ...mentioned, ...possible]) {
       const dropped = fields.at(path);
       if (dropped !== undefined && !dropped.isRequired) {
         dropped.isRequired = true;
         return void fields.change(dropped);
       }
-      const field = fields.add(path, true, text);
-      if (field !== undefined) return void this.#reasons.set(field, text);
+      if (fields.add(path, true, text) !== undefined) return;
     }
   }
 
@@ -418,7 +400,7 @@ export class RequestSearch {
       .filter(
         (field) =>
           fields.isDangling(field) ||
-          (!isContent(field.path) && /-\{key\}$|^\{uuid\}$/.test(String(field.value))),
+          (!guesses.content.test(field.name) && /-\{key\}$|^\{uuid\}$/.test(String(field.value))),
       );
     const isInKey = ({ value }: RequestField) =>
       Number(seen.read.join().includes(fillText(String(value), values)));
@@ -428,19 +410,9 @@ export class RequestSearch {
     return first !== undefined;
   }
 
-  /** Removes the hyphens from all made-up names at once, since several of them may have to be valid identifiers. */
-  #dropHyphens({ response, errors }: Reaction): boolean {
-    const isAboutSigns = /syntax error|alphanumeric|special char/i.test([response?.text, ...errors].join());
-    const texts = isAboutSigns
-      ? this.fields.sent.filter(({ value }) => String(value).endsWith('-{key}'))
-      : [];
-    for (const field of texts) this.fields.set(field, String(field.value).replaceAll('-', ''));
-    return texts.length > 0;
-  }
-
   #addLookedFor(seen: Reaction): boolean {
     const lookups = this.#lookups(seen).filter(
-      ([part, name]) => part !== 'headers' || requestHeader.test(name!),
+      ([part, name]) => part !== 'headers' || guesses.requestHeader.test(name!),
     );
     // Middleware looks up many query parameters, so they are only tried if the request has no body fields.
     const parts = [
@@ -457,16 +429,13 @@ export class RequestSearch {
     const isMalformed =
       ['invalid', 'error'].includes(obstacleIn(seen).kind) && seen.response?.answer.kind !== 'conflict';
     if (!isAboutAccount && !isMalformed) return false;
-    const lacksPassword = isAboutAccount && !this.fields.sent.some(({ name }) => isPassword(name));
+    const lacksPassword = isAboutAccount && !this.fields.sent.some(({ name }) => guesses.password.test(name));
     const usual = lacksPassword
-      ? ['email', 'username', 'name', 'password'].map((name) => [
-          ...(this.fields.objects.at(-1)?.path ?? ['body']),
-          name,
-        ])
+      ? guesses.accountFields.values.map((name) => [...(this.fields.objects.at(-1)?.path ?? ['body']), name])
       : [];
     const isBare = !this.fields.sent.some(({ path, value }) => path[0] === 'body' && !holdsFields(value));
     const declared = this.#declaredPaths().filter(
-      (path) => isBare || /(id|name|title|password|email)$/i.test(path.at(-1)!),
+      (path) => isBare || guesses.oftenRequired.test(path.at(-1)!),
     );
     return (
       this.#addAll(declared.slice(0, 12)) ||
@@ -496,10 +465,10 @@ export class RequestSearch {
       .filter(
         ({ table, name, isRequired }) =>
           table === columns[0]!.table &&
-          ((onlyRequired && isRequired) || isContent([name])) &&
-          !/^id$|ed at$/.test(wordsOf(name)),
+          ((onlyRequired && isRequired) || guesses.content.test(name)) &&
+          !guesses.generatedColumn.test(name),
       )
-      .map(({ name }) => (isPassword(name) ? 'password' : name));
+      .map(({ name }) => (guesses.password.test(name) ? 'password' : name));
     return objects.slice(-1).flatMap(({ path }) => names.map((name) => [...path, name]));
   }
 
@@ -535,7 +504,10 @@ export class RequestSearch {
       field.tried.length -
       2 * Number(field.mismatches.length > 0) -
       2 * Number(isAboutThings && looksLikeReference(fields.referenceOf(field))) +
-      3 * Number(holdsFields(field.value) || isPassword(field.name) || field.schema.type !== undefined);
+      3 *
+        Number(
+          holdsFields(field.value) || guesses.password.test(field.name) || field.schema.type !== undefined,
+        );
     // Another user's address, or the like, is likelier than any further made-up value.
     for (const field of isAboutThings
       ? fields.sent.filter(({ value }) => String(value).includes('{key}'))
@@ -594,8 +566,3 @@ const fieldKey = (path: RequestPlace): string =>
 const endsWith = (path: RequestPlace, end: RequestPlace): boolean =>
   fieldKey(path.slice(1).slice(-end.length)) === fieldKey(end) ||
   (end.length > 1 && fieldKey(path) === fieldKey(end));
-
-const isContent = (path: RequestPlace): boolean =>
-  /\b(name|title|description|text|content|body|bio|amount|quantity|stock|balance)$/.test(
-    wordsOf(path.at(-1)!),
-  );

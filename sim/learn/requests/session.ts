@@ -7,7 +7,7 @@ import { planRequests } from '../../http/requests/plan.ts';
 import { find } from '../../http/responses/captures.ts';
 import { variablesIn } from '../../http/template.ts';
 import type { LearntRequest, ServiceKnowledge, SignIn, ValueSource } from '../knowledge.ts';
-import { hasWorked, isUnauthorized, type Reaction, type ServiceProbe } from './reaction.ts';
+import { hasPassed, hasWorked, isUnauthorized, type Reaction, type ServiceProbe } from './reaction.ts';
 import { literal } from './values.ts';
 
 export class TrialSession {
@@ -145,8 +145,7 @@ export class TrialSession {
   async performAll(requests: readonly LearntRequest[]) {
     for (const request of requests) {
       const seen = await this.perform(request);
-      const isRedirect = seen.response?.answer.kind === 'success' && seen.response.status >= 300;
-      if (!hasWorked(seen) && !isRedirect) return { request, seen };
+      if (!hasPassed(seen)) return { request, seen };
     }
     return undefined;
   }

@@ -1,10 +1,11 @@
 /** Finds the values in responses that other requests may need, and ranks them for a field. */
 import type { Received } from '../../http/messages.ts';
+import { guesses, wordsOf } from '../../project/guesses.ts';
 import { formatJsonPath } from '../../scenario/json-path.ts';
 import type { LearntRequest, ServiceKnowledge, ValueSource } from '../knowledge.ts';
 import { shapeOf } from '../routes/paths.ts';
 import type { RouteLink } from '../routes/route.ts';
-import { nounOf, routeSubject, subjectOf, wordsOf } from './names.ts';
+import { nounOf, routeSubject, stemOf, subjectOf } from './names.ts';
 import { effectsOf, obstacleIn, type Reaction } from './reaction.ts';
 import { replaced } from './values.ts';
 
@@ -26,10 +27,9 @@ export function capturableValues(value: unknown, steps: readonly string[] = []):
     .sort((left, right) => left.steps.length - right.steps.length);
 }
 
-const idName = /^(.*?) ?\b(?:id|ids|uuid|uid)$/;
-const keyName =
-  /\b(id|uuid|uid|slug|key|code|token|secret|hash|name|username|email|handle|sku|number|version|revision|ref|reference|identifier|alias)$/;
-const wrapper = /^(\*|data|items|results?|records|rows|docs|json|nodes?|edges|payload|attributes)$/;
+const keyNames = [guesses.id, guesses.naturalKey, guesses.issuedValue, guesses.otherKey];
+/** A reason phrase of HTTP, markup or a sentence. */
+const prose = /^(OK|Created|Accepted)$|[\n<]|^[A-Z]\w*\.? \w+ /;
 const sourcesMax = 24;
 
 function add(knowledge: ServiceKnowledge, source: Omit<ValueSource, 'variable'>): ValueSource {
@@ -49,31 +49,31 @@ export function addSources(
   origin: ValueSource['origin'],
 ): void {
   const { id, route } = request;
-  const isAccount = origin === 'self' || origin === 'guest' || /sign ?up|regist/.test(wordsOf(id));
+  const isAccount = origin === 'self' || origin === 'guest' || guesses.signUp.test(id);
   const subject = isAccount ? 'user' : routeSubject(route);
   // A read usually checks the session first, so the tables that it reads last are the most relevant.
   const touched = origin === 'listed' ? request.read.toReversed() : effectsOf(request);
   const tables = [touched.find((table) => nounOf(table) === subject) ?? touched[0] ?? []].flat();
   const common = { request: id, origin, path: route.operation ?? route.path, tables };
-  const nameOf = ({ steps }: ResponseValue) =>
-    wordsOf(steps.findLast((step) => !wrapper.test(step) && step !== route.operation) ?? 'id');
+  const isTelling = (step: string) =>
+    step !== '*' && step !== route.operation && !guesses.outputWrapper.test(step);
+  const nameOf = ({ steps }: ResponseValue) => steps.findLast(isTelling) ?? 'id';
   const leaves = capturableValues(body).filter(
     (leaf) =>
-      keyName.test(nameOf(leaf)) &&
-      !/^((request|trace|correlation) id|status code)$/.test(nameOf(leaf)) &&
-      !/^(OK|Created|Accepted)$|[\n<]|^[A-Z]\w*\.? \w+ /.test(String(leaf.value)),
+      keyNames.some((guess) => guess.test(nameOf(leaf))) &&
+      !guesses.noise.test(nameOf(leaf)) &&
+      !prose.test(String(leaf.value)),
   );
   const ownerOf = ({ steps }: ResponseValue) => steps.slice(0, -1).join('.');
-  const ids = leaves.filter((leaf) => idName.test(nameOf(leaf)));
+  const ids = leaves.filter((leaf) => guesses.id.test(nameOf(leaf)));
   const main =
-    leaves.find(
-      (leaf) => /^(id|uu?id|slug)$/.test(nameOf(leaf)) || nounOf(nameOf(leaf)) === `${subject}id`,
-    ) ?? leaves[0];
+    leaves.find((leaf) => guesses.mainKey.test(nameOf(leaf)) || nounOf(nameOf(leaf)) === `${subject}id`) ??
+    leaves[0];
   for (const leaf of leaves.slice(0, sourcesMax)) {
-    const owner = leaf.steps.slice(0, -1).findLast((step) => !wrapper.test(step) && step !== route.operation);
-    const [isId, stem] = idName.exec(nameOf(leaf)) ?? [];
-    const refersToOther = stem && !/^(public|object|document|external|inserted)$/.test(stem);
-    const resource = refersToOther ? nounOf(stem) : owner === undefined ? subject : nounOf(owner);
+    const [name, owner] = [nameOf(leaf), leaf.steps.slice(0, -1).findLast(isTelling)];
+    const isId = ids.includes(leaf);
+    const refersToOther = isId && stemOf(name) !== '' && !guesses.ownId.test(name);
+    const resource = refersToOther ? stemOf(name) : owner === undefined ? subject : nounOf(owner);
     const isMain =
       ownerOf(leaf) === ownerOf(main!) &&
       (!refersToOther || (leaf === main && ids.length === 1) || resource === subject);
@@ -81,7 +81,7 @@ export function addSources(
       ...common,
       capture: leaf.capture,
       resource,
-      field: isId ? 'id' : nounOf(nameOf(leaf)),
+      field: isId ? 'id' : nounOf(name),
       isMain,
     });
   }
@@ -175,21 +175,16 @@ export interface ReferringField {
 
 /** Whether a field seems to refer to something that must exist, so that a made-up value is unlikely to work. */
 export const looksLikeReference = ({ name, isParameter, link }: ReferringField): boolean =>
-  isParameter ||
-  link !== undefined ||
-  /\b(id|ids|uuid|token|hash|otp|version|revision|if match)$/.test(wordsOf(name));
+  isParameter || link !== undefined || guesses.id.test(name) || guesses.issuedValue.test(name);
 
-const people =
-  /(user|member|owner|author|assignee|recipient|receiver|sender|friend|customer|profile|follow\w*)$/;
 const originScores = { created: 2, mail: 2, guest: 1.2, self: 1, listed: 0 };
 
 /** The sources that may suit a field, the likeliest first. */
 export function sourcesFor(reference: ReferringField, sources: readonly ValueSource[]): ValueSource[] {
   const { name, subject, path, isParameter, tables, link } = reference;
   const noun = nounOf(name).replace('ifmatch', 'etag');
-  const [isId, stem] = idName.exec(wordsOf(name)) ?? [];
-  const wanted = isId ? nounOf(stem!) || subject : noun;
-  const isSecret = /(token|code|hash|otp)$/.test(noun);
+  const [isId, stem, isSecret] = [guesses.id.test(name), stemOf(name), guesses.code.test(noun)];
+  const wanted = isId ? stem || subject : noun;
   const routeStems = wordsOf(`${path} ${name}`)
     .split(' ')
     .map((word) => word.slice(0, 5));
@@ -212,7 +207,7 @@ export function sourcesFor(reference: ReferringField, sources: readonly ValueSou
       (other.endsWith(resource) ||
         resource.endsWith(other) ||
         resource.startsWith(other) ||
-        (resource === 'user' && people.test(other)));
+        (resource === 'user' && guesses.person.test(other)));
     const kinship =
       (resource === wanted
         ? 5
@@ -236,10 +231,13 @@ export function sourcesFor(reference: ReferringField, sources: readonly ValueSou
     )
       return 1;
     if (isId ? field === 'id' : noun.endsWith(field))
-      return kinship > 0 ? kinship + 6 : field === noun && !/^(id|name)$/.test(noun) ? 4 : 0;
+      return kinship > 0 ? kinship + 6 : field === noun && !guesses.commonKey.test(noun) ? 4 : 0;
     // `/shows/{show}` may take the id or any other key.
     return isMain &&
-      (field === 'id' || ((isParameter || resource === wanted) && !/token|version/.test(field))) &&
+      (field === 'id' ||
+        ((isParameter || resource === wanted) &&
+          !field.endsWith('token') &&
+          !guesses.issuedValue.test(field))) &&
       kinship > 0
       ? kinship + Number(field === 'id')
       : 0;
@@ -262,8 +260,7 @@ export function sourcesFor(reference: ReferringField, sources: readonly ValueSou
 /** A source of ids for the kind of resource that the service did not find, judging by its message or by what it read last. */
 export function missedSource(seen: Reaction, sources: readonly ValueSource[]): ValueSource | undefined {
   const { kind, detail = '' } = obstacleIn(seen);
-  if (kind !== 'missing' && !/unknown|no such|not exist|foreign key/i.test(detail + seen.errors.join()))
-    return undefined;
+  if (kind !== 'missing' && !guesses.unknownThing.test(detail + seen.errors.join())) return undefined;
   const nouns = wordsOf(
     `${/\w+_fkey/.exec(seen.errors.join())?.[0].split('_').reverse().join() ?? detail} ${seen.read.at(-1) ?? ''}`,
   )

@@ -1,9 +1,10 @@
 /** An update that always sends the same values soon stores what is there already. No read can be stale after that, so one of them must vary. */
 import { variablesIn } from '../../http/template.ts';
 import { freshVariables } from '../../http/workload/variables.ts';
+import { wordsOf } from '../../project/guesses.ts';
 import type { LearntRequest } from '../knowledge.ts';
 import { withFields } from './fields.ts';
-import { freeName, nounOf, wordsOf } from './names.ts';
+import { freeName, nounOf } from './names.ts';
 import { effectsOf, hasWorked, type Reaction } from './reaction.ts';
 import type { TrialSession } from './session.ts';
 

@@ -1,4 +1,6 @@
 /** The tables of a service's Postgres or SQLite, with their constraints and what the seeds have put there. */
+
+import { guesses } from '../../project/guesses.ts';
 import type { SqliteDatabase } from '../../world/programs/sqlite-databases.ts';
 
 export interface Column {
@@ -71,6 +73,10 @@ async function withSamples(
     samples: rows.get(column.relation)!.map((row) => row[column.name]),
   }));
 }
+
+/** Without the tables in which tools record their migrations. */
+export const tableCount = (columns: readonly Column[]): number =>
+  new Set(columns.map(({ table }) => table).filter((table) => !guesses.migrationsTable.test(table))).size;
 
 export const spreadSequences = `select setval(oid, nextval(oid) + 100 * row_number() over (order by relname))
   from pg_class where relkind = 'S'`;

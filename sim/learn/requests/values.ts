@@ -1,8 +1,8 @@
-/** Values to try for a field that is not a reference. Strings vary with `{key}`; numbers are small, so that stock runs out. */
+/** Values to try for a field that is not a reference. Strings vary with `{key}`. */
 import { sample, stringMatching } from 'fast-check';
 import { escapeTemplate } from '../../http/template.ts';
+import { fieldValues, guesses, someList, suggestedBy, wordsOf } from '../../project/guesses.ts';
 import type { Schema } from '../routes/json-schema.ts';
-import { isPassword, wordsOf } from './names.ts';
 import type { Column } from './tables.ts';
 
 export interface ValueClues {
@@ -15,96 +15,52 @@ export interface ValueClues {
   readonly mismatches: readonly (readonly string[] | RegExp)[];
 }
 
-/** As a value, it stands for a list with one element, which is a field of its own. */
-export const someList = ['…'] as const;
-export const emailTemplate = 'user{key}@example.com';
-const passwords = ['Correct-horse-1!', 'Horse7Battery@', 'Horse7Batt'];
 /** Services reject reservations for the past, so dates lie this far after the start of a run: in June, unless the scenario has a `date`. */
 const daysAhead = 160;
-const dayAfter = (startMs: number, days: number) =>
-  new Date(startMs + days * 86_400_000).toISOString().slice(0, 10);
-const datesOn = (day: string) => [`${day}T12:00:00.000Z`, day, Date.parse(day)];
 
-type Guesses = readonly (readonly [RegExp, ...unknown[]])[];
+/** Values for the names of types and formats in JSON Schema and SQL, which messages use too. */
+type ValuesByType = readonly (readonly [RegExp, ...unknown[]])[];
 
-const byName: Guesses = [
-  [
-    /^(is|has|can|allow|accept|agree)\b|\b(completed?|done|active|enabled|published|public|terms)$/,
-    true,
-    false,
-  ],
-  [/e ?mail( address)?$/, emailTemplate],
-  [/^(user ?name|login|handle|nick ?name)$/, 'tester{key}'],
-  [/\b(first|last|full|given|family|sur) ?name$/, 'Taylor'],
-  [/\b(callback url|redirect\b)/, '/'],
-  [/\b(url|uri|link|image|avatar|website|homepage|endpoint|href|photo)$/, 'https://example.com/{key}'],
-  [/\b(phone|mobile)\b/, '+14155552671', '4155552671'],
-  // Use long durations, because requests cannot collide over something that expires at once.
-  [/\b(ttl|timeout|ms|seconds|lease|expires in)\b/, 60_000, 3_600, 60],
-  [/\bcard( number)?$/, '4242424242424242'],
-  [/\b(stock|balance|capacity|inventory)\b/, 3, 100],
-  [
-    /\b(amount|quantity|qty|count|price|cost|total|seats|rating|score|number|points|cents|order|position|version|page|duration|days|lat|lng|l\w+itude)$/,
-    1,
-    100,
-    '1',
-  ],
-  [/^(age|limit|take|size)$/, 20],
-  [/\byear$/, 2025],
-  [/\b(cron|schedule)\b/, '0 3 1 6 *'],
-  [/\bcolou?r$/, '#336699'],
-  [/\bcurrency\b/, 'USD', 'usd'],
-  [/\bcountry\b/, 'US'],
-  [/\b(locale|language|lang)\b/, 'en'],
-  [/\btime ?zone$/, 'UTC'],
-  [/\b(zip|postal)/, '94103'],
-  [/\b(domain|host ?name)$/, '{key}.example.com'],
-  [/\bidempotency\b/, '{uuid}'],
-  [/^(meta ?data|settings|options|config|attributes|data|input|payload)$/, {}],
-  [/\b(ids|tags|items|list|lines|roles|permissions)$/, someList, []],
-];
+const matching = (types: ValuesByType, text: string): unknown[] =>
+  types.flatMap(([pattern, ...values]) => (pattern.test(text) ? values : []));
 
-const matching = (guesses: Guesses, text: string): unknown[] =>
-  guesses.flatMap(([pattern, ...values]) => (pattern.test(text) ? values : []));
+function datesFor(name: string, startMs: number): unknown[] {
+  const [birthday] = guesses.birthday.test(name) ? guesses.birthday.values : [];
+  const days = daysAhead + Number(guesses.endDate.test(name));
+  const day = birthday ?? new Date(startMs + days * 86_400_000).toISOString().slice(0, 10);
+  return [`${day}T12:00:00.000Z`, day, Date.parse(day)];
+}
+
+const valuesNamed = (name: string, startMs: number): readonly unknown[] =>
+  guesses.password.test(name)
+    ? guesses.password.values
+    : [
+        ...suggestedBy<unknown>(fieldValues, name),
+        ...(guesses.date.test(name) ? datesFor(name, startMs) : []),
+      ];
 
 /** The values that the words of a message suggest. */
 export const hintedValues = (message: string, startMs: number): unknown[] =>
-  (
-    message
-      .toLowerCase()
-      .match(/\b(url|domain|email|phone|colou?r|currency|country|date|amount|number)\b/g) ?? []
-  ).flatMap((word) => (word === 'date' ? datesOn(dayAfter(startMs, daysAhead)) : matching(byName, word)));
+  guesses.kindOfValue.matchesIn(message).flatMap(([word]) => valuesNamed(word, startMs));
 
 /** The values to try for a field, the likeliest first. */
 export function valuesFor(
   { name, schema, column, complaints, mismatches }: ValueClues,
   startMs: number,
 ): unknown[] {
-  const words = wordsOf(name);
-  const stem = words.replaceAll(' ', '-').padEnd(3, 'x');
-  const isEnd = /\b(ends?|until|to|out|due|expir\w+)\b/.test(words);
-  const dates = datesOn(
-    /birth|dob/.test(words) ? '1990-06-10' : dayAfter(startMs, daysAhead + Number(isEnd)),
-  );
-  const named = isPassword(name)
-    ? passwords
-    : [
-        ...matching(byName, words),
-        ...(/\b(date|time|at|deadline|dob)$|^(date|start|end|birth|check ?(in|out))/.test(words)
-          ? dates
-          : []),
-      ];
+  const stem = wordsOf(name).replaceAll(' ', '-').padEnd(3, 'x');
+  const [dates, named] = [datesFor(name, startMs), valuesNamed(name, startMs)];
+  const passwords = guesses.password.test(name) ? guesses.password.values : [];
   const texts = [...named.filter((value) => typeof value === 'string'), `${stem}-{key}`];
-  const byType: Guesses = [
+  const byType: ValuesByType = [
     [/array|\[\]|\blist\b|iterable/i, someList, []],
-    [/\be-?mail\b/i, emailTemplate],
+    [/\be-?mail\b/i, 'user{key}@example.com'],
     [/[ug]uid/i, '{uuid}'],
     [/\bur[li]\b/i, 'https://example.com/{key}'],
     [/^date\b(?!-)/, dates[1]],
     [/\bdate|timestamp|iso ?8601/i, ...dates],
-    [/\btime\b|hh:mm/i, isEnd ? '13:00' : '12:00'],
+    [/\btime\b|hh:mm/i, guesses.endDate.test(name) ? '13:00' : '12:00'],
     [/bool/i, true, false],
-    [/alpha|only.*letters|identifier|syntax/i, 'sample{key}', 'Sample', 'SAMPLE'],
     [
       /\b(big|small)?int(eger)?\b|number|numeric|decimal|float|double|\breal\b|positive/i,
       ...named.filter((value) => typeof value === 'number'),
@@ -117,7 +73,7 @@ export function valuesFor(
   const ofLength = (length: number) =>
     length > 500
       ? []
-      : isPassword(name)
+      : passwords.length > 0
         ? [passwords[0]!.padEnd(length, 'xK4').slice(0, length)]
         : [
             `${'sample'.padEnd(length, 'x')}{key}`,
@@ -126,19 +82,20 @@ export function valuesFor(
             '1'.repeat(length),
           ];
   const told = complaints.flatMap((whole) => {
-    const text = whole
-      .replace(/\b(received|got|but)\b[^,}]*/gi, '')
+    const text = guesses.rejectedValue
+      .removedFrom(whole)
       .replace(/\w+/g, (word) => (word === name ? '' : word));
     const bounds = (text.match(/(?<![[./])\b\d{1,9}\b/g) ?? []).slice(0, 2).map(Number);
-    const isLength = /char|length|long|short|string/i.test(text);
+    const isLength = guesses.textLength.test(text);
     return [
       ...adminFirst(optionsIn(whole)),
-      ...(isPassword(name) ? passwords : []),
+      ...passwords,
       ...(/\^/.test(text)
         ? []
         : bounds.flatMap((bound): unknown[] =>
             isLength ? ofLength(bound) : bound === 8601 ? [] : [bound, bound + 1],
           )),
+      ...(guesses.lettersOnly.test(text) ? guesses.lettersOnly.values : []),
       ...matching(byType, text),
       ...generated(/\^.*\$/.exec(whole)?.[0].replaceAll('\\\\', '\\')),
     ];
@@ -157,7 +114,7 @@ export function valuesFor(
     ...matching(byType, format ?? ''),
     ...(minLength > texts[0]!.length - 4 && named.length === 0 ? ofLength(minLength) : []),
     // Names must vary, so examples are only preferred for fields that take one of a fixed set of words.
-    ...(/\b(type|kind|status|state|role|mode|method|provider|strategy)$/.test(words) ? examples : []),
+    ...(guesses.category.test(name) ? examples : []),
     ...adminFirst(column?.options ?? []),
     ...matching(byType, String(schema.type ?? (named.includes(true) ? '' : (column?.type ?? '')))).slice(
       0,
@@ -187,7 +144,7 @@ export function valuesFor(
 /** Moves `admin` to the front: if a request may choose a role, that one opens the most routes. */
 const adminFirst = <T>(options: readonly T[]): T[] =>
   options.toSorted(
-    (left, right) => Number(/^admin$/i.test(String(right))) - Number(/^admin$/i.test(String(left))),
+    (left, right) => Number(guesses.admin.test(String(right))) - Number(guesses.admin.test(String(left))),
   );
 
 /** A template that gives exactly this value. */
@@ -197,13 +154,9 @@ export const literal = (value: unknown): unknown =>
 function optionsIn(text: string): unknown[] {
   const [, list = ''] =
     /"(?:options|values|allowedValues|valids|choices|enum)":\[(.*?)\]/.exec(text) ??
-    /(?:one of(?: the following)?(?: values)?|either|\b(?:allowed|valid) \w+(?: are|:)|(?:expected|must be)(?= \\?["'[(])|must be(?= \w+(?:,| or) ))(.*?)(?:received|\}|$)/i.exec(
-      text,
-    ) ??
+    guesses.choices.matchesIn(text)[0] ??
     [];
-  const options = (list.match(/[\w/-]+(?:[.:]\w+)*/g) ?? []).filter(
-    (word) => !/^(or|the|allowed|values)$/.test(word),
-  );
+  const options = (list.match(/[\w/-]+(?:[.:]\w+)*/g) ?? []).filter((word) => !guesses.filler.test(word));
   return options.slice(0, 3).map((word) => (/^-?\d+$/.test(word) ? Number(word) : word));
 }
 

@@ -1,4 +1,6 @@
 /** A route for each query and mutation that introspection shows (GraphQL specification, section 4). */
+
+import { guesses, wordsOf } from '../../project/guesses.ts';
 import type { Schema } from './json-schema.ts';
 import { bodyOf, mountPoints, type RouteReader } from './reader.ts';
 import type { ServiceRoute } from './route.ts';
@@ -34,7 +36,7 @@ export const graphql: RouteReader = {
   async read(service) {
     const routes: ServiceRoute[] = [];
     const seen = new Set<string>();
-    for (const path of mountPoints(service, /(graphql|gql)(\/\w+)?$/i, ['/graphql', '/api/graphql'])) {
+    for (const path of mountPoints(service, guesses.graphqlRoute, guesses.graphqlRoute.values)) {
       const schema = bodyOf(await service.ask('POST', path || '/', { query }))?.data?.__schema;
       // Some servers answer at every path.
       if (!schema || seen.has(JSON.stringify(schema))) continue;
@@ -65,9 +67,6 @@ const scalars: readonly (readonly [RegExp, Schema])[] = [
   [/./, { type: 'string' }],
 ];
 
-/** The fields that later requests need, that writes tend to change, or that tell of a failure. */
-const essential = /^(_?id|uuid|slug|jwt|success|ok|message|status|state|balance|field|error\w*)$|[tT]oken$/;
-
 class Types {
   readonly #types: ReadonlyMap<string, NamedType>;
   readonly #inputs = new Map<string, Schema>();
@@ -83,7 +82,7 @@ class Types {
   operation(kind: string, { name, type, args }: Field) {
     // The optional arguments of a query are mostly filters, which only make its document long.
     const used = args.filter(
-      (argument) => kind === 'mutation' || isRequired(argument) || /id$/i.test(argument.name),
+      (argument) => kind === 'mutation' || isRequired(argument) || guesses.id.test(argument.name),
     );
     const list = (write: (argument: Field) => string) =>
       used.length === 0 ? '' : `(${used.map(write).join(', ')})`;
@@ -130,9 +129,9 @@ class Types {
     );
     const leaves = usable.filter(({ type }) => /SCALAR|ENUM/.test(this.named(type)?.kind ?? ''));
     // An object without an id is a payload or a page, which wraps what matters.
-    const isWrapper = depth > 0 && !leaves.some(({ name }) => /^_?id$/.test(name));
+    const isWrapper = depth > 0 && !leaves.some(({ name }) => wordsOf(name) === 'id');
     const chosen = [leaves, isWrapper ? usable.filter((field) => !leaves.includes(field)) : []].flatMap(
-      (group) => group.filter(({ name }, index) => index < 3 || essential.test(name)),
+      (group) => group.filter(({ name }, index) => index < 3 || guesses.essentialField.test(name)),
     );
     for (const { name, type } of chosen) taken.set(name, written(type));
     return ` { ${chosen.map(({ name, type }) => name + this.#selection(type, depth - 1)).join(' ') || '__typename'} }`;

@@ -2,18 +2,16 @@
 import { readFileSync } from 'node:fs';
 import { parse } from 'yaml';
 import { unguarded } from '../../guards/guards.ts';
+import { guesses } from '../../project/guesses.ts';
 import { shapeOf } from './paths.ts';
 import { bodyOf, type RouteReader, type RunningService, readEach, type Untyped } from './reader.ts';
 import type { ServiceRoute } from './route.ts';
 import { defined, dereferenced, objectSchema } from './schemas.ts';
 
-const documentPath = /(openapi|swagger|[/-](docs?|specs?|oas|documentation))([-./](json|ya?ml))?$|-json$/i;
-const usualPaths = ['', '/api', '/docs'].flatMap((base) => [`${base}/openapi.json`, `${base}/swagger.json`]);
-const usualFiles = ['.', 'docs', 'api', 'spec', 'src', 'src/docs'].flatMap((folder) =>
+const documentsIn = (folder: string): string[] =>
   ['openapi', 'swagger'].flatMap((name) =>
     ['yaml', 'yml', 'json'].map((ending) => `${folder}/${name}.${ending}`),
-  ),
-);
+  );
 
 export const openApi: RouteReader = {
   name: 'its OpenAPI document',
@@ -47,10 +45,11 @@ const isDocument = (value: Untyped) =>
 async function documentOf({ ask, routes, objectsWith }: RunningService): Promise<unknown> {
   const paths = routes.flatMap(({ method, path }) => {
     const base = path.replace(/\/\*?$/, '');
-    if (!['GET', 'ALL'].includes(method) || !documentPath.test(base) || base.includes('{')) return [];
+    if (!['GET', 'ALL'].includes(method) || !guesses.documentRoute.test(base) || base.includes('{'))
+      return [];
     return path.endsWith('*') ? [base, `${base}/swagger-ui-init.js`] : [path];
   });
-  for (const path of new Set([...paths, ...usualPaths])) {
+  for (const path of new Set([...paths, ...guesses.documentPath.values])) {
     const [served] = readEach([bodyOf(await ask('GET', path))], (body) => {
       if (typeof body !== 'string') return [body];
       const options = /options = (\{.*?\n\});/s.exec(body)?.[1];
@@ -62,9 +61,9 @@ async function documentOf({ ask, routes, objectsWith }: RunningService): Promise
   const [held] = objectsWith('paths', 'info')
     .filter(isDocument)
     .sort((left, right) => size(right) - size(left));
+  const files = ['.', ...guesses.documentFolder.values].flatMap(documentsIn);
   return (
-    held ??
-    unguarded(() => readEach(usualFiles, (file) => parse(readFileSync(file, 'utf8')))).find(isDocument)
+    held ?? unguarded(() => readEach(files, (file) => parse(readFileSync(file, 'utf8')))).find(isDocument)
   );
 }
 
@@ -108,7 +107,7 @@ async function baseOf(documented: readonly ServiceRoute[], stated: string, { rou
   const probes = documented
     .filter(({ method, path }) => method === 'GET' && /^[^{]{2,}$/.test(path))
     .slice(0, 3);
-  for (const base of new Set([stated, best, '', '/api', '/api/v1', '/v1']))
+  for (const base of new Set([stated, best, '', ...guesses.apiPrefix.values]))
     for (const { path } of probes) if ((await ask('GET', base + path))?.status !== 404) return base;
   return stated;
 }

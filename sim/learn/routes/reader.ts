@@ -38,7 +38,11 @@ export const readEach = <T, R>(items: readonly T[], read: (item: T) => R | R[]):
   });
 
 /** Where a library may be mounted: the known paths that `hint` matches, then its usual paths, then all other mount points. */
-export function mountPoints({ routes }: RunningService, hint: RegExp, usual: readonly string[]): string[] {
+export function mountPoints(
+  { routes }: RunningService,
+  hint: Pick<RegExp, 'test'>,
+  usual: readonly string[],
+): string[] {
   const baseOf = ({ path }: ServiceRoute) => path.replace(/\/(\*|\{\w+\})?$/, '');
   const hinted = routes.map(baseOf).filter((path) => hint.test(path));
   const mounts = routes.filter(({ path }) => path.endsWith('*')).map(baseOf);

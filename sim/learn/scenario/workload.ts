@@ -1,8 +1,9 @@
 /** Turns what was learnt into the keys of a workload. */
 import type { FullStep } from '../../http/requests/notation.ts';
 import { variablesIn } from '../../http/template.ts';
+import { guesses, wordsOf } from '../../project/guesses.ts';
 import type { HeaderTemplates, LearntRequest, ServiceKnowledge, ValueSource } from '../knowledge.ts';
-import { freeName, isWrite, routeSubject, wordsOf } from '../requests/names.ts';
+import { freeName, isWrite, routeSubject } from '../requests/names.ts';
 import { shapeOf } from '../routes/paths.ts';
 import type { ServiceRoute } from '../routes/route.ts';
 
@@ -94,7 +95,7 @@ export function neededRequests({ requests, sources }: ServiceKnowledge, wanted: 
 /** `post-show-seats` for `POST /api/shows/{id}/seats`. */
 function requestName({ route, feature }: LearntRequest): string {
   const { method, path, operation, encoding } = route;
-  const parts = path.split('/').filter((part) => !/^(api|v\d+|)$/.test(part));
+  const parts = path.split('/').filter((part) => part !== '' && !guesses.apiPrefix.test(part));
   const words = parts.map((part, at) =>
     parts[at + 1]?.startsWith('{') ? routeSubject({ method, path: part }) : part.replace(/\{.*\}/, ''),
   );

@@ -3,8 +3,9 @@ import { CookieJar, partsOfCookie } from '../../http/client/cookies.ts';
 import type { Received } from '../../http/messages.ts';
 import type { FullStep } from '../../http/requests/notation.ts';
 import { find } from '../../http/responses/captures.ts';
+import { guesses } from '../../project/guesses.ts';
 import { type HeaderTemplates, type LearntRequest, unobserved } from '../knowledge.ts';
-import { isLogout, isRemoval, isWrite, routeWords } from '../requests/names.ts';
+import { isCredential, isLogout, isRemoval, isWrite, routeWords, usualHeader } from '../requests/names.ts';
 import { hasWorked, isUnauthorized, type Reaction } from '../requests/reaction.ts';
 import { RequestSearch } from '../requests/search.ts';
 import type { TrialSession } from '../requests/session.ts';
@@ -20,10 +21,7 @@ export interface Credential {
 }
 
 const surveyed = { reads: 30, writes: 12, guards: 8, attempts: 3 };
-const csrf = /csrf|xsrf/i;
-/** These routes respond to a wrong body as others do to an anonymous client, so a refusal from them proves nothing. */
-const aboutSessions =
-  /log ?in|sign ?(in|up)|regist|refresh|authenticat|token|verif|confirm|password|callback|webhook|setup|install|bootstrap|(create|init) admin|first user|oauth/;
+const { csrf, aboutSessions, ownAccount, logIn } = guesses;
 
 export const cookiesOf = ({ headers }: Received): string[] =>
   headers.getSetCookie().flatMap((header) => {
@@ -54,9 +52,8 @@ export class SessionGate {
     let hasWritten = false;
     const session = this.#session;
     const rank = (route: ServiceRoute) =>
-      // Try routes about sessions late, since a request to one may end a session.
-      Number(route.path.includes('{') || /sessions$/.test(route.path)) -
-      2 * Number(/\b(me|profile|user|account|csrf|login|current)$/.test(routeWords(route)));
+      Number(route.path.includes('{')) -
+      2 * Number([ownAccount, csrf, logIn].some((guess) => guess.test(routeWords(route))));
     const routes = session.knowledge.routes
       .filter((route) => !isRemoval(route) && !isLogout(route) && !route.sameAs)
       .sort((left, right) => rank(left) - rank(right));
@@ -75,7 +72,7 @@ export class SessionGate {
             !seen.lookups.some(([part, name]) => part === 'body' && csrf.test(name!))));
       // The first user of a service may be special, so none is created here.
       let { step, seen } = await new RequestSearch(route, session, { accepts }).run(
-        isWrite(route) && !/\busers?$/.test(routeWords(route)) ? surveyed.attempts : 1,
+        isWrite(route) && !guesses.users.test(routeWords(route)) ? surveyed.attempts : 1,
       );
       if (await this.adaptHeaders(step, seen)) seen = await session.send(step);
       hasWritten ||= isWrite(route) && hasWorked(seen) && seen.changed.length === 0;
@@ -87,11 +84,14 @@ export class SessionGate {
         this.#guards.push({ route, step, seen });
     }
     const lookups = this.#guards.map(({ seen }) => seen.lookups.map((path) => path.join('.')));
-    for (const field of lookups.flat().filter((name) => /^(body|query)\..*(key|token|jwt)$/i.test(name)))
+    // Middleware may also look for credentials in the body and the query.
+    for (const field of lookups
+      .flat()
+      .filter((name) => /^(body|query)\./.test(name) && name !== 'body.token'))
       if (
-        lookups.filter((some) => some.includes(field)).length > 2 &&
-        !csrf.test(field) &&
-        field !== 'body.token'
+        isCredential(field) &&
+        !guesses.id.test(field) &&
+        lookups.filter((some) => some.includes(field)).length > 2
       )
         session.knowledge.ambient.add(field);
     // Limit the number of guarded routes, keeping the first ones (reads) and the last three (writes).
@@ -143,13 +143,13 @@ export class SessionGate {
       }
     }
     const misses = ({ response }: Reaction) =>
-      response !== undefined &&
-      response.status >= 400 &&
-      /\borigin\b|_origin|csrf|xsrf|cross-site/i.test(response.text);
+      response !== undefined && response.status >= 400 && guesses.crossSite.test(response.text);
     if (!misses(seen)) return false;
     const origins = Object.values(probe.env).flatMap((value) => value.match(/https?:\/\/[\w.:-]+/g) ?? []);
     const candidates = [
-      ...('csrf' in values ? this.#lookedFor('headers', csrf).map((name) => ({ [name]: '{csrf}' })) : []),
+      ...('csrf' in values
+        ? this.#lookedFor('headers', csrf.test).map((name) => ({ [name]: '{csrf}' }))
+        : []),
       ...[...new Set([probe.target, ...origins, probe.target.replace(/\/\/[^:]*/, '//localhost')])].map(
         (origin) => ({ origin }),
       ),
@@ -172,7 +172,7 @@ export class SessionGate {
   async fetchCsrf(): Promise<LearntRequest[]> {
     // Some services give a token only to their users.
     for (const { route, step } of this.csrfRequests.length === 0 ? this.#guards : [])
-      if (/csrf|xsrf|\b(me|session)$/.test(routeWords(route)))
+      if (csrf.test(routeWords(route)) || ownAccount.test(routeWords(route)))
         this.#noteCsrfRequest(route, step, await this.#session.send(step));
     for (const request of this.csrfRequests) {
       const { response } = await this.#session.perform(request);
@@ -205,13 +205,12 @@ export class SessionGate {
 
   /** Tries a token in each place where the service may expect one. */
   async credentialOf(token: string): Promise<Credential | undefined> {
-    const secret =
-      /^(?!.*(csrf|xsrf|idempotency|websocket|authorization)).*(token|auth|key|jwt|session|secret)/i;
     const forms = [
       { authorization: `Bearer ${token}` },
-      ...this.#lookedFor('headers', secret).map((name) => ({ [name]: token })),
-      ...['Token ', 'JWT ', ''].map((scheme) => ({ authorization: scheme + token })),
-      ...this.#lookedFor('cookies', secret).map((name) => ({ cookie: `${name}=${token}` })),
+      ...this.#lookedFor('headers', isCustomCredential).map((name) => ({ [name]: token })),
+      ...guesses.tokenScheme.values.map((scheme) => ({ authorization: `${scheme} ${token}` })),
+      { authorization: token },
+      ...this.#lookedFor('cookies', isCredential).map((name) => ({ cookie: `${name}=${token}` })),
       { 'x-api-key': token },
     ];
     for (const headers of forms) {
@@ -238,20 +237,22 @@ export class SessionGate {
     return first;
   }
 
-  #lookedFor(part: string, pattern: RegExp): string[] {
+  #lookedFor(part: string, isWanted: (name: string) => boolean): string[] {
     return [...this.#lookups]
       .map((path) => path.split(' '))
-      .flatMap(([first, name]) => (first === part && pattern.test(name!) ? name! : []));
+      .flatMap(([first, name]) => (first === part && isWanted(name!) ? name! : []));
   }
 }
+
+const isCustomCredential = (header: string): boolean => isCredential(header) && !usualHeader.test(header);
 
 /** The captures of what may be the token of a session, the likeliest first. */
 export function tokensIn({ body, headers }: Received): string[] {
   const inBody = capturableValues(body).filter(
     ({ capture, value }) =>
       typeof value === 'string' &&
-      (/token|jwt|access|session|api_?key/i.test(capture) || /^(Bearer )?eyJ/.test(value)) &&
-      !/refresh|expir|type|csrf|verif|At$/i.test(capture),
+      (guesses.credential.test(capture) || /^(Bearer )?eyJ/.test(value)) &&
+      !guesses.notCredential.test(capture),
   );
   return [
     ...inBody
@@ -261,7 +262,7 @@ export function tokensIn({ body, headers }: Received): string[] {
       .slice(0, 3)
       .map(({ capture }) => capture),
     ...[...headers.keys()]
-      .filter((name) => /token|^authorization$/.test(name) && !csrf.test(name))
+      .filter((name) => name === 'authorization' || isCustomCredential(name))
       .map((name) => `header ${name}`),
   ];
 }
@@ -270,8 +271,9 @@ function csrfIn(response: Received): string | undefined {
   const leaf = capturableValues(response.body).find(
     ({ steps }) => steps.length < 3 && csrf.test(steps.join()),
   );
-  const [tag] = /name=["'][\w-]*csrf[\w-]*["'][^<>]*?(value|content)=["']/i.exec(response.text) ?? [];
-  const cookie = cookiesOf(response).find((name) => /^(csrf|xsrf)[_-]?token$/i.test(name));
+  const tags = response.text.match(/name=["'][\w-]+["'][^<>]*?(value|content)=["']/gi) ?? [];
+  const tag = tags.find(csrf.test);
+  const cookie = cookiesOf(response).find(guesses.csrfCookie.test);
   return (
     leaf?.capture ?? (tag ? `regex ${tag.replace(/[^\w "'=-]/g, '.')}([^"']+)` : cookie && `cookie ${cookie}`)
   );

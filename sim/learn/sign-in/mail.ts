@@ -1,5 +1,6 @@
 /** Reads the codes that a service sends by mail. */
 import type { Received } from '../../http/messages.ts';
+import { guesses } from '../../project/guesses.ts';
 import { type LearntRequest, unobserved } from '../knowledge.ts';
 import type { TrialSession } from '../requests/session.ts';
 import type { ServiceRoute } from '../routes/route.ts';
@@ -47,10 +48,14 @@ export async function fetchMail(
   return undefined;
 }
 
+/** Whether a field may take the code from a mail. */
+export const isCode = (name: string): boolean =>
+  (guesses.code.test(name) || guesses.naturalKey.test(name)) && !guesses.csrf.test(name);
+
 /** The capture for the token of a link, or for a code that stands alone. */
 function codeIn(text: string): string | undefined {
   const token = String.raw`([\w.~-]*[\w-])`;
-  const [inQuery] = /(?<=[?&;])\w*(token|code|hash|key|otp)(=|&#x3D;)/i.exec(text) ?? [];
+  const [inQuery] = [...text.matchAll(/(?<=[?&;])(\w+)(=|&#x3D;)/gi)].find(([, name]) => isCode(name!)) ?? [];
   const [inPath] = /\/[a-z-]+\/(?=[\w-]{20})(?=[\w-]*\d)/i.exec(text) ?? [];
   const patterns = [inQuery, inPath].flatMap((start) => (start === undefined ? [] : start + token));
   patterns.push(String.raw`(?:[ >"]|\\n)(\d{5,8}|(?=[\w-]*\d)[\w.-]{19,}[\w-])(?![\w@-])`);

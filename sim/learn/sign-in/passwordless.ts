@@ -4,8 +4,9 @@ import type { Received } from '../../http/messages.ts';
 import { asRequest } from '../../http/requests/local-steps.ts';
 import type { SetUpStep, SignStep } from '../../http/requests/notation.ts';
 import { variablesIn } from '../../http/template.ts';
+import { guesses } from '../../project/guesses.ts';
 import type { LearntRequest } from '../knowledge.ts';
-import { isLogout, routeWords } from '../requests/names.ts';
+import { isCredential, isLogout, routeWords } from '../requests/names.ts';
 import { RequestSearch } from '../requests/search.ts';
 import type { TrialSession } from '../requests/session.ts';
 import { replaced } from '../requests/values.ts';
@@ -16,11 +17,7 @@ import { adminValue, claimsFor, clientEmail, insertion, settingsLike, userTables
 
 const triedMax = { secrets: 5, audiences: 3, routes: 4, attempts: 6 };
 /** The likeliest first. */
-const secretNames = [
-  /JWT.*(SECRET|KEY$)|JWT$/,
-  /(TOKEN|\bAUTH|SIGN|SESSION|APP).*(SECRET|KEY$)|^SECRET/,
-  /SECRET|(KEY|TOKEN)$/,
-];
+const secretNames = [guesses.jwtSecret, guesses.signingSecret, guesses.secret];
 const identity = { email: clientEmail };
 
 /** It looks like the token of a provider, so a service that expects one goes to fetch that provider's keys. */
@@ -108,7 +105,7 @@ export class PasswordlessSearch {
     const { env, providers } = session.probe;
     session.values.id_token = bait;
     if (providers.length === 0) return this.#exchange([]);
-    const ids = settingsLike(env, /AUD(IENCE)?$|(CLIENT|APP|PROJECT)_?IDS?$/);
+    const ids = settingsLike(env, guesses.audience, guesses.clientId);
     const audiences = ids.length > 0 ? ids.slice(0, triedMax.audiences).map((aud) => ({ aud })) : [{}];
     for (const { by, issuer } of providers) {
       session.signIn.example = [{ sign: { aud: 'YOUR_CLIENT_ID' }, by }];
@@ -141,14 +138,14 @@ export class PasswordlessSearch {
     const routes = session.knowledge.routes
       .filter((route) => route.method === 'POST' || (route.method === 'GET' && before.length > 0))
       .filter((route) => !route.path.includes('{') && !isLogout(route))
-      .filter((route) => /auth|log ?in|sign ?in|session|sso|oidc/.test(routeWords(route)))
+      .filter((route) => guesses.tokenExchange.test(routeWords(route)))
       .sort((left, right) => titleOf(left).length - titleOf(right).length);
     for (const route of routes.slice(0, triedMax.routes)) {
       session.onRoute(titleOf(route));
       session.jar = new CookieJar();
       let credential: Credential | undefined;
       const found = await new RequestSearch(route, session, {
-        preferences: (name) => (/token$|credential|jwt/i.test(name) ? ['{id_token}'] : []),
+        preferences: (name) => (isCredential(name) ? ['{id_token}'] : []),
         accepts: async (seen) => {
           credential = await this.#gate.credentialIn(seen, 'token');
           return credential !== undefined;

@@ -2,8 +2,9 @@
 import { readdirSync } from 'node:fs';
 import { parseEnv } from 'node:util';
 import { foldersBelow, isFile, textIn } from '../../project/commands/files.ts';
-import { isPassword } from '../requests/names.ts';
+import { type Guess, guesses } from '../../project/guesses.ts';
 import type { ServiceProbe } from '../requests/reaction.ts';
+import { userTables } from './user-rows.ts';
 
 export interface SeededAccount {
   /** Its address and its user name, as far as they are known. */
@@ -18,25 +19,18 @@ export interface ProjectPasswords {
 }
 
 const passwordsIn = (text: string): string[] =>
-  [
-    ...text.matchAll(
-      /(?:password\w*["']?\s*(?:[:=]|\?\?|\|\|)|(?:hash|crypt|make|md5|sha|digest)\w*\()\s*["'`]([^"'`\s$][^"'`\s]{2,40})["'`]/gi,
-    ),
-    ...text.matchAll(
-      /(?:password\W{0,3}(?::|\bis\b)|password(?= [`'"])|(?:@[\w.]+|admin|`)\W{0,3}[/|](?= |`))[\s*`'"]*([^\s*`'",;()]{4,40})/gi,
-    ),
-  ].map(([, password]) => password!);
+  [guesses.passwordInCode, guesses.passwordInProse].flatMap((guess) =>
+    guess.matchesIn(text).map(([, password]) => password!),
+  );
 
 /** The passwords that the seeds and the README in the working directory mention. The database only has their hashes. */
 export function passwordsInProject(): ProjectPasswords {
-  const files = foldersBelow('.', 5)
-    .flatMap((folder) => readdirSync(folder).map((name) => `${folder}/${name}`))
-    .filter(
-      (file) =>
-        /(seed|fixture|migrat|admin|schema|init).*\.([cm]?[jt]s|sql|json)$|readme\.md$/i.test(file) &&
-        isFile(file),
-    )
-    .sort((left, right) => Number(/seed/i.test(right)) - Number(/seed/i.test(left)));
+  const all = foldersBelow('.', 5).flatMap((folder) =>
+    readdirSync(folder).map((name) => `${folder}/${name}`),
+  );
+  const files = [...all.filter(guesses.seedingFile.test), ...all.filter(guesses.accountsFile.test)].filter(
+    isFile,
+  );
   return {
     mentioned: [...new Set(files.slice(0, 200).flatMap((file) => passwordsIn(textIn(file))))],
     secrets: ['.env', '.env.local'].flatMap((file) => Object.values(parseEnv(textIn(file))).map(String)),
@@ -52,35 +46,37 @@ export function seededAccounts(
 ): SeededAccount[] {
   const isPublic = (text: string) =>
     !secrets.some((secret) => secret.startsWith(text)) || Object.values(env).includes(text);
-  const settings = Object.entries(env).filter(
-    ([name]) => !/DB|DATABASE|PG|POSTGRES|REDIS|SMTP|^E?MAIL/.test(name),
-  );
-  const valuesOf = (pattern: RegExp) =>
-    settings.flatMap(([name, value]) => (pattern.test(name) ? value : []));
-  const tables = new Set(
-    columns.filter(({ table, name }) => isPassword(name) || /users?$/i.test(table)).map(({ table }) => table),
-  );
+  const settings = Object.entries(env).filter(([name]) => !guesses.foreignLogin.test(name));
+  const valuesOf = (guess: Guess) => settings.flatMap(([name, value]) => (guess.test(name) ? value : []));
+  const tables = new Set([
+    ...columns.filter(({ name }) => guesses.password.test(name)).map(({ table }) => table),
+    ...userTables(columns).slice(0, 1),
+  ]);
   const rows = [...tables].flatMap((table) => {
     const all = columns.filter((column) => column.table === table);
     return all[0]!.samples.map((_, at) => ({
       names: all.flatMap(({ name, samples }) =>
-        /^(e_?mail\w*|user_?name|login|identifier)$/i.test(name) && typeof samples[at] === 'string'
+        (guesses.email.test(name) || guesses.userName.test(name)) && typeof samples[at] === 'string'
           ? (samples[at] as string)
           : [],
       ),
       isAdmin: all.some(({ name, samples }) =>
-        /admin|owner/i.test(samples[at] === true ? name : String(samples[at])),
+        guesses.admin.test(samples[at] === true ? name : String(samples[at])),
       ),
     }));
   });
   const accounts = [
-    valuesOf(/(ADMIN|OWNER|ROOT|AUTH|USER).*(EMAIL|USER(NAME)?|LOGIN)$/),
+    valuesOf(guesses.adminLogin),
     ...rows
       .sort((left, right) => Number(right.isAdmin) - Number(left.isAdmin))
       .map(({ names }) => names.filter((name) => !name.includes('@') || isPublic(name))),
   ];
   const known = [
-    ...new Set([...valuesOf(/PASS(WORD)?$/), ...passwordsIn(banner).filter(isPublic), ...mentioned]),
+    ...new Set([
+      ...valuesOf(guesses.passwordVariable),
+      ...passwordsIn(banner).filter(isPublic),
+      ...mentioned,
+    ]),
   ].slice(0, guessesMax.passwords);
   return accounts
     .filter(({ length }) => length > 0)

@@ -4,9 +4,10 @@ import type { Received } from '../../http/messages.ts';
 import { localKindOf } from '../../http/requests/local-steps.ts';
 import type { FullStep } from '../../http/requests/notation.ts';
 import { escapeTemplate } from '../../http/template.ts';
+import { type Guess, guesses } from '../../project/guesses.ts';
 import type { LearntRequest, SignIn } from '../knowledge.ts';
-import { isPassword, isWrite, routeWords } from '../requests/names.ts';
-import { effectsOf, hasWorked, obstacleIn, type Reaction } from '../requests/reaction.ts';
+import { isWrite, routeWords } from '../requests/names.ts';
+import { effectsOf, hasPassed, hasWorked, obstacleIn, type Reaction } from '../requests/reaction.ts';
 import { type RequestAttempt, RequestSearch, type RequestSearchOptions } from '../requests/search.ts';
 import type { TrialSession } from '../requests/session.ts';
 import { addSources, addWrittenSources, capturableValues } from '../requests/sources.ts';
@@ -14,27 +15,16 @@ import { replaced } from '../requests/values.ts';
 import { type ServiceRoute, titleOf } from '../routes/route.ts';
 import { type Entry, learntFrom, withCapture } from './entry.ts';
 import { type Credential, cookiesOf, type SessionGate } from './gate.ts';
-import { fetchMail } from './mail.ts';
+import { fetchMail, isCode } from './mail.ts';
 import { PasswordlessSearch } from './passwordless.ts';
 import { type ProjectPasswords, seededAccounts } from './seeded-accounts.ts';
 
-/** Patterns for the words of a route, the likeliest first. */
+/** What the routes for each purpose may be called, the likeliest first. */
 const entrances = {
-  firstAdmin: [
-    /\b(setup|install|bootstrap|(create|register|init) admin|first (register|user))( (admin|owner|user|account))?$/,
-  ],
-  signUp: [
-    /\b(sign ?up|regist(er|ration))( (email|local|user|account|customer account))?$/,
-    /\b((users?|accounts?|customers?|members?)( (create|new))?|join)$/,
-    /sign ?up|regist/,
-  ],
-  logIn: [
-    /\b(log ?in|sign ?in)( (email|local|user|password))?$/,
-    /\b(sessions?|tokens?|auth|authenticat(e|ions?)|auth local|credentials)$/,
-    /log ?in|sign ?in|authenticate|callback/,
-    /\bauth\w*( \w+)?$(?<!regist\w*|up|out)/,
-  ],
-  confirm: [/\b(verif|confirm|activat)/],
+  firstAdmin: [guesses.firstAdmin],
+  signUp: [guesses.signUp, guesses.users],
+  logIn: [guesses.logIn, guesses.newSession],
+  confirm: [guesses.confirmation],
 };
 const entrancesMax = 3;
 
@@ -134,7 +124,7 @@ export class SignInSearch {
       signIn.adminHeaders = replaced(signIn.headers, tokenOf('user'), `{${tokenOf('admin')}}`);
     const steps = signIn.login.length > 0 ? signIn.login : signIn.setup;
     const at = steps.findLastIndex(({ route }) =>
-      entrances.logIn.some((pattern) => pattern.test(routeWords(route))),
+      entrances.logIn.some((guess) => guess.test(routeWords(route))),
     );
     if (at >= 0)
       Object.assign(signIn, {
@@ -150,16 +140,11 @@ export class SignInSearch {
         (route) =>
           purpose === 'confirm' || (route.method === 'POST' && isWrite(route) && !route.path.includes('{')),
       )
-      .filter(
-        (route) =>
-          !/\b(refresh|resend|send|google|facebook|apple|social|2fa|mfa|totp|delete|update|ban|unlink|remove)\b/.test(
-            routeWords(route),
-          ),
-      )
+      .filter((route) => !guesses.notEntrance.test(routeWords(route)))
       .sort((left, right) => titleOf(left).length - titleOf(right).length);
     return [
       ...new Set(
-        entrances[purpose].flatMap((pattern) => routes.filter((route) => pattern.test(routeWords(route)))),
+        entrances[purpose].flatMap((guess) => routes.filter((route) => guess.test(routeWords(route)))),
       ),
     ].slice(0, entrancesMax);
   }
@@ -199,8 +184,8 @@ export class SignInSearch {
       // A service without a validator would also make an account without a password.
       const accepts = async (seen: Reaction, step: FullStep) =>
         this.#hasMadeAccount(seen) &&
-        (!seen.lookups.some((path) => isPassword(path.at(-1)!)) ||
-          Object.keys(identityIn(step)).some(isPassword));
+        (!seen.lookups.some((path) => guesses.password.test(path.at(-1)!)) ||
+          Object.keys(identityIn(step)).some(guesses.password.test));
       const found = await this.#search(route, { accepts, isAboutAccount: true });
       if (!found.works) {
         this.#noteRefusal(route, found.seen);
@@ -236,15 +221,16 @@ export class SignInSearch {
     const mail = address === undefined ? undefined : await fetchMail(session, String(address), signUp.id);
     const capture =
       mail?.capture ??
-      capturableValues(response.body).find((leaf) =>
-        /(verif|confirm|activat).*(token|code)|otp/i.test(leaf.capture),
+      capturableValues(response.body).find(
+        (leaf) =>
+          guesses.code.test(leaf.capture) &&
+          (guesses.confirmation.test(leaf.capture) || leaf.steps.at(-1) === 'otp'),
       )?.capture;
     if (capture === undefined) return [];
     const holder = mail?.request ?? signUp;
     const step = withCapture(holder.step, { code: capture });
     session.capture({ ...holder, step }, mail?.response ?? response);
-    const preferences = (name: string) =>
-      /^(?!.*csrf).*(token|code|hash|otp|key)$/i.test(name) ? ['{code}'] : [identity[name] ?? []].flat();
+    const preferences = (name: string) => (isCode(name) ? ['{code}'] : [identity[name] ?? []].flat());
     const accepts = async (seen: Reaction, sent: FullStep) =>
       JSON.stringify(sent).includes('{code}') &&
       seen.response?.answer.kind === 'success' &&
@@ -272,19 +258,15 @@ export class SignInSearch {
           credential = await gate.credentialIn(seen, tokenOf(role));
           return credential !== undefined;
         };
-        const valuesLike = (pattern: RegExp) =>
-          Object.entries(identity).flatMap(([name, value]) => (pattern.test(name) ? [value] : []));
+        const valuesLike = (guess: Guess) =>
+          Object.entries(identity).flatMap(([name, value]) => (guess.test(name) ? [value] : []));
         const preferences = (name: string) =>
-          isPassword(name)
-            ? valuesLike(/pass|pwd/i).slice(0, 1)
+          guesses.password.test(name)
+            ? valuesLike(guesses.password).slice(0, 1)
             : [
-                ...[identity[name] ?? []].flat(),
-                ...(/mail|user_?name|login|identi/i.test(name)
-                  ? valuesLike(/mail|user_?name/i)
-                  : /^strategy$/.test(name)
-                    ? ['local']
-                    : []),
-              ];
+                identity[name] ?? [],
+                guesses.loginName.test(name) ? valuesLike(guesses.loginName) : [],
+              ].flat();
         last = await this.#search(route, { preferences, accepts, isAboutAccount: true });
         if (credential === undefined) continue;
         const login = learntFrom(route, { ...last, step: withCapture(last.step, credential.capture) }, role);
@@ -321,9 +303,7 @@ export class SignInSearch {
   async #configuredKey(): Promise<Credential | undefined> {
     const session = this.#session;
     const { jar } = session;
-    const keys = Object.entries(session.probe.env).filter(([name]) =>
-      /(API|ADMIN|MASTER|AUTH|ACCESS)_?(KEY|TOKEN|SECRET)S?$/.test(name),
-    );
+    const keys = Object.entries(session.probe.env).filter(([name]) => guesses.apiKey.test(name));
     let credential: Credential | undefined;
     session.jar = new CookieJar();
     for (const key of new Set(
@@ -375,8 +355,7 @@ export class SignInSearch {
     session.jar = new CookieJar();
     for (const request of steps) {
       const seen = await session.perform(request);
-      if (!hasWorked(seen) && !(seen.response?.answer.kind === 'success' && seen.response.status >= 300))
-        break;
+      if (!hasPassed(seen)) break;
       done.push({ ...request });
       this.#responses.set(done.at(-1)!, seen.response!);
     }

@@ -1,6 +1,7 @@
 /** Makes up the row of a user, and the claims that a service reads in that user's token. Experiments decide what is kept. */
 import type { SignStep } from '../../http/requests/notation.ts';
 import { escapeTemplate } from '../../http/template.ts';
+import { type Guess, guesses } from '../../project/guesses.ts';
 import { nounOf } from '../requests/names.ts';
 import type { Column } from '../requests/tables.ts';
 
@@ -10,8 +11,7 @@ const tablesMax = 2;
 /** The tables that may hold the users, and that the step `sql` can reach. The more foreign keys lead to one, the likelier it is. */
 export function userTables(columns: readonly Column[]): string[] {
   const isAboutUsers = ({ store, table, name }: Column) =>
-    store === 'postgres' &&
-    (nounOf(name) === 'email' || /(user|member|account|customer)$/.test(nounOf(table)));
+    store === 'postgres' && (nounOf(name) === 'email' || guesses.users.test(table));
   const scoreOf = (table: string) =>
     columns.filter(({ references }) => references === table).length + 100 * Number(nounOf(table) === 'user');
   return [...new Set(columns.filter(isAboutUsers).map(({ table }) => table))]
@@ -24,12 +24,12 @@ const relationOf = (table: string, columns: readonly Column[]): string =>
   columns
     .flatMap((column) => (column.store === 'postgres' && column.table === table ? column.relation : []))
     .sort((left, right) => left.length - right.length)[0]!;
-const isMighty = (option: unknown): boolean => /admin/i.test(String(option));
+const isMighty = (option: unknown): boolean => guesses.admin.test(String(option));
 
 /** The SQL that gives a user the most rights in this column, if it is about rights. */
 export function adminValue({ name, type, options }: Column): string | undefined {
   const mighty = options.filter(isMighty);
-  const option = mighty.find((text) => /super/i.test(String(text))) ?? mighty[0];
+  const option = mighty.find((text) => guesses.superAdmin.test(String(text))) ?? mighty[0];
   if (type === 'boolean') return isMighty(name) ? 'true' : undefined;
   return (option ?? (name === 'role' && options.length < 2)) ? `'${option ?? 'admin'}'` : undefined;
 }
@@ -39,7 +39,7 @@ function userValue(
   columns: readonly Column[],
 ): string | undefined {
   if (nounOf(name) === 'email') return `'${clientEmail}'`;
-  const isConfirmation = /(?<!un|not_?)(verified|confirmed)|(?<!in|not_?)active$/i.test(name);
+  const isConfirmation = guesses.confirmedColumn.test(name);
   if (type === 'boolean') return isConfirmation ? 'true' : isRequired ? 'false' : undefined;
   if (/^(timestamp|date)/.test(type)) return isRequired || isConfirmation ? 'now()' : undefined;
   if (!isRequired) return undefined;
@@ -64,13 +64,11 @@ export function insertion(table: string, columns: readonly Column[], isAdmin: bo
   return `insert into ${relation} ${content} returning *`;
 }
 
-/** The values of the variables whose names match, in the order of the patterns. */
-export const settingsLike = (env: Readonly<Record<string, string>>, ...patterns: RegExp[]): string[] => [
+/** The values of the variables whose names match, in the order of the rows. */
+export const settingsLike = (env: Readonly<Record<string, string>>, ...rows: Guess[]): string[] => [
   ...new Set(
-    patterns.flatMap((pattern) =>
-      Object.entries(env).flatMap(([name, value]) =>
-        pattern.test(name) && value ? escapeTemplate(value) : [],
-      ),
+    rows.flatMap((row) =>
+      Object.entries(env).flatMap(([name, value]) => (row.test(name) && value ? escapeTemplate(value) : [])),
     ),
   ),
 ];
@@ -95,7 +93,7 @@ export function claimsFor(
   const usual: Readonly<Record<string, unknown>> = {
     ...{ sub: id, id, uid: id, userId: id, [`${subject}id`]: id, email: clientEmail, username: '{client}' },
     ...{ role, roles: [role], user: { id, email: clientEmail, role }, type: 'access', tokenType: 'access' },
-    ...{ iss: settingsLike(env, /ISS(UER)?$/)[0], aud: settingsLike(env, /AUD(IENCE)?$/)[0] },
+    ...{ iss: settingsLike(env, guesses.issuer)[0], aud: settingsLike(env, guesses.audience)[0] },
   };
   const likely = (name: string) =>
     (name === 'roles' ? undefined : inRow(nounOf(name))) ??

@@ -1,5 +1,6 @@
 /** Gives a program what it lacks to start or to answer at all: variables, tables, a database, or another address, name or user for one. */
 import { problemLines } from '../../scenario/problem.ts';
+import { guesses } from '../guesses.ts';
 import { preparations } from '../reading/databases.ts';
 import {
   type Database,
@@ -115,11 +116,11 @@ function withDatabase({ project, trial }: TriedDraft, database: Database): Servi
 function withVariables(draft: TriedDraft): ServiceProject[] {
   const { program, databases, unset, variables } = draft.project;
   const read = draft.trial?.unset ?? [];
-  const mentioned = new Set(complaintIn(draft).match(/\b[A-Z][A-Z\d]*_[A-Z\d_]+\b|\b(PORT|HOST|SECRET)\b/g));
+  const mentioned = new Set(guesses.variableInMessage.matchesIn(complaintIn(draft)).map(([name]) => name));
   const named = [...mentioned].filter((name) => read.includes(name) || variables.includes(name));
   // A library that lacks a key throws an error that names no variable, so also try the likely ones.
   const suspects = read.filter(
-    (name) => unset.includes(name) || /SECRET|^(APP_|API_|SERVER_)?HOST$/.test(name),
+    (name) => unset.includes(name) || guesses.neededSecret.test(name) || guesses.listeningHost.test(name),
   );
   const changesTo = (names: readonly string[]) =>
     names

@@ -5,6 +5,7 @@ import { parseEnv } from 'node:util';
 import { parse } from 'yaml';
 import { joinPath, relativePath } from '../../paths.ts';
 import { UsageError } from '../../usage-error.ts';
+import { guesses } from '../guesses.ts';
 import { type EnvironmentVariables, enclosingFolders, isFile } from './scripts.ts';
 
 export interface Container {
@@ -24,16 +25,17 @@ interface WrittenContainer {
 }
 
 const composeFiles = ['compose.yaml', 'compose.yml', 'docker-compose.yaml', 'docker-compose.yml'];
-const exampleFile =
-  /^\.?(env[._-](example|sample|template|dist)([._-](relational|postgres\w*|dev\w*|local))?|(example|sample)[._-]env)$/;
+
+/** The working directory, and the root of its workspace. */
+const projectFolders = (): string[] =>
+  enclosingFolders.filter((folder) => folder === '.' || isFile(`${folder}/package.json`));
 
 export function exampleVariables(): EnvironmentVariables {
-  const file = enclosingFolders
-    .filter((folder) => folder === '.' || isFile(`${folder}/package.json`))
+  const file = projectFolders()
     .flatMap((folder) =>
       readdirSync(folder)
         .sort()
-        .flatMap((name) => (exampleFile.test(name) ? joinPath(folder, name) : [])),
+        .flatMap((name) => (guesses.exampleFile.test(name) ? joinPath(folder, name) : [])),
     )
     .find(isFile);
   const written = parseEnv(file === undefined ? '' : readFileSync(file, 'utf8')) as EnvironmentVariables;
@@ -45,8 +47,7 @@ export function exampleVariables(): EnvironmentVariables {
  * @throws UsageError the file is no YAML
  */
 export function readContainers(known: EnvironmentVariables): Container[] {
-  const file = enclosingFolders
-    .filter((folder) => folder === '.' || isFile(`${folder}/package.json`))
+  const file = projectFolders()
     .flatMap((folder) => composeFiles.map((name) => joinPath(folder, name)))
     .find(isFile);
   if (file === undefined) return [];

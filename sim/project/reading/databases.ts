@@ -2,6 +2,7 @@
 
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { foldersBelow, manifestIn } from '../commands/files.ts';
+import { guesses } from '../guesses.ts';
 import type { Code } from './code.ts';
 import type { Container } from './compose.ts';
 import { type Database, settingOf, usualDatabases } from './environment.ts';
@@ -34,17 +35,6 @@ const mappers = [
   '@nestjs/typeorm',
   '@nestjs/sequelize',
 ];
-
-const schemaNames = [
-  'migrations',
-  'drizzle',
-  'schema.sql',
-  'init.sql',
-  'database.sql',
-  'db.sql',
-  'setup.sql',
-];
-const seedNames = ['seed.sql', 'seeds.sql'];
 
 export function findDatabases(
   code: Code,
@@ -87,14 +77,14 @@ function loginOf(env: EnvironmentVariables, code: Code): Pick<Database, 'user' |
 /** The values of `init` that may prepare the database, the likeliest first. */
 export function preparations(container: Container | undefined): string[][] {
   const mounted = (container?.initScripts ?? []).filter(hasSql).map(asRelative);
-  const folders = foldersBelow('.', 4).filter((folder) => !/\b(tests?|fixtures|examples?)\b/.test(folder));
+  const folders = foldersBelow('.', 4).filter((folder) => !guesses.notProgram.test(folder));
   const firstOf = (names: readonly string[]) =>
     names
       .flatMap((name) => folders.map((folder) => asRelative(`${folder}/${name}`)))
       .filter(hasSql)
       .slice(0, 1);
-  const [schema, command] = [firstOf(schemaNames), seedCommand()];
-  const seeds = command === undefined ? firstOf(seedNames) : [command];
+  const [schema, command] = [firstOf(guesses.schemaFile.values), seedCommand()];
+  const seeds = command === undefined ? firstOf(guesses.seedFile.values) : [command];
   const isNew = (path: string) => !mounted.some((known) => path.startsWith(known));
   const migrations = [
     ...migrationCommands().map((migration) => [...mounted, migration]),

@@ -1,4 +1,6 @@
 /** The environment variables that lead a program to simulated databases. */
+
+import { databaseSettings, guesses, suggestedBy, variableValues } from '../guesses.ts';
 import type { EnvironmentVariables } from './scripts.ts';
 
 export interface Database {
@@ -24,26 +26,14 @@ export const usualDatabases: Readonly<Record<Database['service'], Database>> = {
 };
 export const usualPorts = { postgres: 5432, redis: 6379 };
 
-const parts = {
-  url: /^(URL|URI|DSN|CONNECTION(_?(STRING|URL))?)$/,
-  host: /^HOST(_?NAME)?$/,
-  port: /^PORT$/,
-  user: /^USER(_?NAME)?$/,
-  password: /^(PASS(WORD)?|PWD)$/,
-  database: /^(NAME|DATABASE|DB|)$/,
-  dialect: /^(DIALECT|TYPE)$/,
-  client: /^CLIENT$/,
-  ssl: /^(SSL|TLS)$/,
-};
-
 /** What a variable says about a database, such as `postgres host`. Undefined if it is about something else. */
 export function settingOf(name: string, value = ''): string | undefined {
   if (/^postgres(ql)?:\/\//.test(value) || name === 'CONNECTION_STRING') return 'postgres url';
   if (/^rediss?:\/\//.test(value)) return 'redis url';
   // As in `DB_CONNECTION=postgres`, which chooses among the connections of a configuration.
   if (name.endsWith('_CONNECTION') && /^\w+$/.test(value)) return undefined;
-  const [, prefix, rest = ''] = /(?:^|_)(REDIS|POSTGRES(?:QL)?|PG|DATABASE|DB)_?(.*)$/.exec(name) ?? [];
-  const part = prefix && Object.entries(parts).find(([, pattern]) => pattern.test(rest))?.[0];
+  const [, prefix, rest = ''] = guesses.databaseVariable.matchesIn(name)[0] ?? [];
+  const part = prefix && suggestedBy(databaseSettings, rest)[0];
   return part && `${prefix === 'REDIS' ? 'redis' : 'postgres'} ${part}`;
 }
 
@@ -96,10 +86,7 @@ const settingsOf = ({ name, service, user = '', database = '' }: Database): Envi
         'postgres client': 'pg',
       };
 
-/** Variables for rate limits. They are raised, because simulated clients send more requests than the usual limits allow. */
-const requestLimit = /(RATE_?LIMIT|THROTTL).*_(MAX|LIMIT|POINTS|REQUESTS)$/;
-const mailHost = /(SMTP|MAIL)\w*_HOST$/;
-const secretName = /SECRET|(^|_)(KEY|TOKEN|PASSWORD)$/;
+const isSecret = (name: string): boolean => guesses.secret.test(name) || guesses.passwordVariable.test(name);
 /** Long enough for libraries that insist on 32 characters. */
 const madeUpSecret = 'made-up-by-skerry-for-simulations';
 
@@ -133,7 +120,7 @@ export function environmentOf(
     else if (reads.get(name) === 'is needed' && name !== 'NODE_ENV') unset.push(name);
   }
   // The simulated servers and clients do without TLS, on which programs tend to insist in production.
-  if (env.NODE_ENV === 'production' && /\b(ssl|secure)["']?:/.test(code)) env.NODE_ENV = 'development';
+  if (env.NODE_ENV === 'production' && guesses.tlsOption.test(code)) env.NODE_ENV = 'development';
   const isNamed = Object.keys(env).some((name) =>
     /^postgres (url|user)$/.test(settingOf(name, env[name]) ?? ''),
   );
@@ -151,37 +138,18 @@ const settingAmong = (databases: readonly Database[], name: string, example: str
   databases.map((database) => settingFor(database, name, example)).find((value) => value !== undefined);
 
 const madeUp = (name: string): string | undefined =>
-  name === 'PORT' ||
-  secretName.test(name) ||
-  /(SMTP|MAIL)\w*_(HOST|PORT|FROM|USER|PASS)$|EXPIRES_IN$/.test(name)
-    ? plausibleValue(name, undefined, [])
-    : undefined;
+  isSecret(name) || guesses.harmlessVariable.test(name) ? plausibleValue(name, undefined, []) : undefined;
 
 /** What a simulation needs, whatever the project's examples say. */
 export function override(name: string, given: string | undefined): string | undefined {
   if (name === 'HOST') return '0.0.0.0';
-  if (requestLimit.test(name)) return '10000';
+  // Simulated clients send more requests than the usual limits allow.
+  if (guesses.rateLimit.test(name)) return guesses.rateLimit.values[0];
   // The value is probably the name of a container. Replace it, because only a host with a domain gets a mock.
-  return mailHost.test(name) && given && !/^(localhost|[\w-]+\.[\w.-]+)$/.test(given)
-    ? 'smtp.example.com'
+  return guesses.mailHost.test(name) && given && !/^(localhost|[\w-]+\.[\w.-]+)$/.test(given)
+    ? guesses.mailHost.values[0]
     : undefined;
 }
-
-const byName: readonly (readonly [RegExp, string])[] = [
-  [mailHost, 'smtp.example.com'],
-  [/(SMTP|MAIL)\w*_PORT$/, '587'],
-  [/PORT$/, '3000'],
-  [/^((APP|API|SERVER|HTTP|LISTEN)_)?HOST$/, '0.0.0.0'],
-  [/^NODE_ENV$/, 'development'],
-  [/LEVEL$/, 'info'],
-  [/(URL|URI|ORIGINS?|ENDPOINT)$/, 'http://localhost:3000'],
-  [/(EMAIL|FROM|SENDER)$/, 'service@example.com'],
-  [/EXPIRES_IN$/, '1d'],
-  [/(ROUNDS|SIZE|MAX|LIMIT|COUNT)$/, '10'],
-  [/(AGE|TTL|TIMEOUT|SECONDS|MINUTES|DAYS|MS|EXPIR\w+)$/, '3600'],
-  [/ENABLED?|SECURE$/, 'false'],
-  [/REGION$/, 'us-east-1'],
-];
 
 /** A value for a variable that a program has rejected, or has not found. */
 export function plausibleValue(
@@ -191,12 +159,11 @@ export function plausibleValue(
 ): string {
   const ofDatabase = settingAmong(databases, name, rejected);
   if (ofDatabase !== undefined) return rejected ?? ofDatabase;
-  const usual = byName.find(([pattern]) => pattern.test(name))?.[1];
+  const usual = name === 'NODE_ENV' ? 'development' : suggestedBy(variableValues, name)[0];
   // Keys for encryption are mostly 32 bytes in hexadecimal.
-  if (usual === undefined && secretName.test(name))
+  if (usual === undefined && isSecret(name))
     return rejected === undefined ? madeUpSecret : '0123456789abcdef'.repeat(4);
-  const isPlaceholder = /^$|[<>]|\byour|change.?me/i.test(rejected ?? '');
-  return isPlaceholder ? (usual ?? 'made-up') : rejected!;
+  return !rejected || guesses.placeholder.test(rejected) ? (usual ?? 'made-up') : rejected;
 }
 
 function variablesRead(code: string): Map<string, 'is needed' | 'has a default'> {

@@ -4,6 +4,7 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { UsageError } from '../../usage-error.ts';
 import { foldersBelow } from '../commands/files.ts';
+import { guesses } from '../guesses.ts';
 import { Code } from './code.ts';
 import { exampleVariables, readContainers } from './compose.ts';
 import { findDatabases } from './databases.ts';
@@ -53,9 +54,9 @@ export function readProject(start: NodeCommand | UsageError): ServiceProject {
 function codeOf({ entry }: NodeCommand): Code {
   if (entry !== undefined) return new Code(entry);
   const files = foldersBelow(process.cwd(), 6).flatMap((folder) =>
-    readdirSync(folder).map((name) => join(folder, name)),
+    readdirSync(folder)
+      .filter((name) => !guesses.notProgram.test(name))
+      .map((name) => join(folder, name)),
   );
-  return new Code(
-    ...files.filter((file) => /(?<!\.(d|min|test|spec))\.[cm]?[jt]s$/.test(file) && isFile(file)),
-  );
+  return new Code(...files.filter((file) => /\.[cm]?[jt]s$/.test(file) && isFile(file)));
 }

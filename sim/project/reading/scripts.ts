@@ -9,6 +9,7 @@ import { UsageError } from '../../usage-error.ts';
 import { foldersBelow, isFile, manifestIn, sourceOf, textIn } from '../commands/files.ts';
 import { launchesOf } from '../commands/launches.ts';
 import { CommandError, NeedsShell } from '../commands/shell.ts';
+import { type Guess, guesses } from '../guesses.ts';
 
 export { isFile };
 
@@ -24,24 +25,6 @@ export interface NodeCommand {
   readonly env: EnvironmentVariables;
 }
 
-const startScripts = [
-  'start',
-  'start:prod',
-  'serve',
-  'server',
-  'start:server',
-  'start:api',
-  'start:dev',
-  'dev',
-  'develop',
-  'dev:server',
-  'dev:api',
-];
-const tool = '((db|database|prisma|drizzle|knex|typeorm|orm)[:-])?';
-const migrationScript = new RegExp(
-  `^${tool}migrat(e|ions?)([:-](up|run|latest|deploy|apply))?([:-](dev|prod|local))?$|^db[:-](push|setup|init|deploy)$`,
-);
-const seedScript = new RegExp(`^${tool}seeds?([:-](run|all|db|dev|up))?([:-](dev|relational|postgres|pg))?$`);
 /** For a project without a migration script: each tool's configuration file, and the command that usually goes with it. */
 const usualMigrations: readonly (readonly [stem: string, command: string])[] = [
   ['knexfile', 'knex migrate:latest'],
@@ -79,17 +62,15 @@ export function schemaLine(folder: string): string {
  */
 export function startProgram(): NodeCommand | UsageError | undefined {
   const { scripts = {}, main = 'index.js', dependencies = {} } = readManifest();
-  const commands = startScripts
+  const commands = ['start', ...guesses.startScript.values]
     .flatMap((name) => Object.keys(scripts).filter((script) => script.replace(/[-_]/, ':') === name))
     .map((name) => (name === 'start' ? 'npm start' : `npm run ${name}`));
   // npm starts server.js unless a script says otherwise. Other files must call `listen` or `serve`, since `main` may be a library.
   const usual = ['', 'src/'].flatMap((folder) =>
-    ['server', 'app', 'index', 'main'].flatMap((name) =>
-      ['js', 'mjs', 'ts'].map((end) => `${folder}${name}.${end}`),
-    ),
+    guesses.entryFile.values.flatMap((name) => ['js', 'mjs', 'ts'].map((end) => `${folder}${name}.${end}`)),
   );
   const servers = ['server.js', sourceOf(main, '.') ?? main, ...usual].filter((file) =>
-    (/server\.\w+$/.test(file) ? /./ : /\.listen\(|\bserve\(/).test(textIn(file)),
+    (guesses.serverFile.test(file) ? /./ : /\.listen\(|\bserve\(/).test(textIn(file)),
   );
   const hasPackages = Object.keys(dependencies).some((name) => name !== 'skerry');
   const others =
@@ -150,7 +131,7 @@ export function migrationCommands(): string[] {
     .flatMap((stem) => [`${stem}.ts`, `${stem}.js`].filter(isFile));
   return runnable([
     // Without an argument, these tools only print their help.
-    ...scriptsLike(migrationScript).map((command) =>
+    ...scriptsLike(guesses.migrationScript).map((command) =>
       /^(node-pg|db)-migrate$/.test(readManifest().scripts![command.slice('npm run '.length)]!)
         ? `${command} -- up`
         : command,
@@ -161,7 +142,7 @@ export function migrationCommands(): string[] {
     ...dataSources.map((file) => `typeorm migration:run -d ${file}`),
     ...siblingFolders().flatMap((folder) =>
       Object.keys(manifestIn(folder).scripts ?? {})
-        .filter((name) => migrationScript.test(name) || migrationScript.test(`db:${name}`))
+        .filter((name) => guesses.migrationScript.test(name) || guesses.migrationScript.test(`db:${name}`))
         .map((name) => `npm --prefix ${folder} run ${name}`),
     ),
   ]);
@@ -176,14 +157,14 @@ const siblingFolders = (): string[] =>
 
 export const seedCommand = (): string | undefined =>
   runnable([
-    ...scriptsLike(seedScript),
+    ...scriptsLike(guesses.seedScript),
     'prisma db seed',
     ...(existsSync('database/seeders') && isFile('ace.js') ? ['node ace db:seed'] : []),
   ])[0];
 
-const scriptsLike = (pattern: RegExp): string[] =>
+const scriptsLike = (guess: Guess): string[] =>
   Object.keys(readManifest().scripts ?? {})
-    .filter((name) => pattern.test(name))
+    .filter(guess.test)
     .map((name) => `npm run ${name}`);
 
 /** The commands that can be simulated. If several run the same programs, only the first is kept. */
@@ -217,6 +198,4 @@ function readManifest(): {
 
 /** The script that seems to start a background worker as a process of its own. */
 export const workerScript = (): string | undefined =>
-  Object.keys(readManifest().scripts ?? {}).find((name) =>
-    /^((start|dev)[-_:])?(worker|consumer|job|queue)s?([-_:](start|dev|prod))?$/.test(name),
-  );
+  Object.keys(readManifest().scripts ?? {}).find(guesses.workerScript.test);

@@ -1,9 +1,8 @@
 /** Finds the services in a repository with several packages. */
 import { readdirSync } from 'node:fs';
 import { textIn } from '../commands/files.ts';
+import { guesses } from '../guesses.ts';
 
-/** Folders that hold packages. */
-const shelves = ['apps', 'packages', 'services'];
 const framework = /"(express|fastify|koa|hono|restify|@hapi\/hapi|@nestjs\/core)"\s*:/;
 
 /** The folders near the working directory whose packages depend on a web framework. */
@@ -13,7 +12,7 @@ export function serviceFolders(): string[] {
       .filter((entry) => entry.isDirectory() && !/^(\.|node_modules$)/.test(entry.name))
       .map(({ name }) => (parent === '.' ? name : `${parent}/${name}`));
   const folders = inside('.')
-    .flatMap((folder) => (shelves.includes(folder) ? inside(folder) : [folder]))
+    .flatMap((folder) => (guesses.packagesFolder.values.includes(folder) ? inside(folder) : [folder]))
     .sort();
   const using = (pattern: RegExp) =>
     folders.filter((folder) => pattern.test(textIn(`${folder}/package.json`)));
