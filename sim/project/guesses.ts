@@ -147,6 +147,7 @@ export const guesses = {
   startScript: list('start:prod', 'serve', 'server', 'start:server', 'start:api', 'start:dev', 'dev', 'develop', 'dev:server', 'dev:api'),
   migrationScript: text(/^((db|database|prisma|drizzle|knex|typeorm|orm)[:-])?migrat(e|ions?)([:-](up|run|latest|deploy|apply))?([:-](dev|prod|local))?$|^db[:-](push|setup|init|deploy)$/, 'db:migrate'),
   seedScript: text(/^((db|database|prisma|drizzle|knex|typeorm|orm)[:-])?seeds?([:-](run|all|db|dev|up))?([:-](dev|postgres|pg))?$/, 'db:seed'),
+  resetScript: text(/\b(setup|init|reset)$/, 'db:setup'),
   workerScript: text(/^((start|dev)[-_:])?(worker|consumer|job|queue)s?([-_:](start|dev|prod))?$/, 'start:worker'),
   entryFile: list('server', 'app', 'index', 'main'),
   serverFile: text(/server\.\w+$/, 'server.js'),
@@ -158,6 +159,7 @@ export const guesses = {
 
   // Variables
   databaseVariable: text(/(?:^|_)(REDIS|POSTGRES(?:QL)?|PG|DATABASE|DB)_?(.*)$/, 'APP_DB_HOST'),
+  addressVariable: text(/HOST|ADDR|SERVER|ENDPOINT|UR[LI]/i, 'STORE_HOST'),
   rateLimit: text(/(RATE_?LIMIT|THROTTL).*_(MAX|LIMIT|POINTS|REQUESTS)$/, 'RATE_LIMIT_MAX', '10000'),
   secret: text(/SECRET|(KEY|TOKEN|JWT)$/, 'SIGNING_KEY'),
   jwtSecret: text(/JWT.*(SECRET|KEY$)|JWT$/, 'JWT_SECRET'),

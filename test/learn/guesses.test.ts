@@ -21,6 +21,8 @@ import { passwordsInProject, seededAccounts } from '../../sim/learn/sign-in/seed
 import { adminValue, claimsFor, insertion } from '../../sim/learn/sign-in/user-rows.ts';
 import type { Untyped } from '../../sim/process/node-library.ts';
 import { tryWithRepairs } from '../../sim/project/draft/repairs.ts';
+import { holderOf } from '../../sim/project/draft/symptoms.ts';
+import { keepsData } from '../../sim/project/draft/trouble.ts';
 import { guesses, someList } from '../../sim/project/guesses.ts';
 import { exampleVariables } from '../../sim/project/reading/compose.ts';
 import { preparations } from '../../sim/project/reading/databases.ts';
@@ -47,7 +49,7 @@ const db = { name: 'db', service: 'postgres', user: 'ann', database: 'shop', ini
 
 // Projects
 
-function inProject<T>(files: Readonly<Record<string, string>>, read: () => T): T {
+async function inProject(files: Readonly<Record<string, string>>, read: () => unknown): Promise<unknown> {
   const [before, root] = [process.cwd(), mkdtempSync(join(tmpdir(), 'skerry-guesses-'))];
   // The two folders above a project may be its workspace.
   const folder = join(root, 'projects', 'shop');
@@ -57,7 +59,7 @@ function inProject<T>(files: Readonly<Record<string, string>>, read: () => T): T
       writeFileSync(join(folder, file), text);
     }
     process.chdir(folder);
-    return read();
+    return await read();
   } finally {
     process.chdir(before);
     rmSync(root, { recursive: true });
@@ -259,6 +261,7 @@ const cases: Record<keyof typeof guesses, Case> = {
   startScript: [withScript(started), './task.js'],
   migrationScript: [withScript(migrationCommands), ['npm run db:migrate']],
   seedScript: [withScript(seedCommand), 'npm run db:seed'],
+  resetScript: [(name) => keepsData(`npm run ${name}`), false],
   workerScript: [withScript(workerScript), 'start:worker'],
   entryFile: [(name) => inProject({ [`src/${name}.js`]: 'app.listen(80)' }, started), './src/server.js'],
   serverFile: [(file) => inProject({ [file]: 'start()' }, started), './server.js'],
@@ -269,6 +272,7 @@ const cases: Record<keyof typeof guesses, Case> = {
   packagesFolder: [(folder) => inProject({ [`${folder}/api/package.json`]: '{ "dependencies": { "koa": "2" } }' }, serviceFolders), ['apps/api']],
 
   databaseVariable: [drafted, 'db'],
+  addressVariable: [(name) => holderOf({ DRIVER: 'postgres', [name]: 'postgres' }, { host: 'postgres' })?.[0], 'STORE_HOST'],
   rateLimit: [(name) => drafted(name, '5'), '10000'],
   secret: [whenRead, expect.stringMatching(/.{32}/)],
   jwtSecret: [signingWith, 'own'],
@@ -366,7 +370,7 @@ const cases: Record<keyof typeof guesses, Case> = {
   superAdmin: [(role) => adminValue(column('role', { options: ['user', 'admin', role] })), "'super_admin'"],
 
   id: [(name) => linked(name, { id: 7 }), '$.id'],
-  mainKey: [(name) => sourcesIn({ [name]: 'x7', author: { id: 7 } }).find(({ isMain }) => isMain)?.capture, '$.slug'],
+  mainKey: [(name) => sourcesIn({ code: 'done', data: { [name]: 'x7' } }).find(({ isMain }) => isMain)?.capture, '$.data.slug'],
   naturalKey: [echoed, '$.sku'],
   issuedValue: [echoed, '$.version'],
   otherKey: [echoed, '$.bookingReference'],
@@ -406,7 +410,7 @@ const cases: Record<keyof typeof guesses, Case> = {
 
   absence: [(message) => bodyFound(needing('slot', [409, message])), { slot: 'slot-{key}' }],
   unwanted: [(message) => bodyFound(({ body }) => ('note' in { ...body } ? [400, message] : 201), { required: ['note'] }), {}],
-  header: [async (message) => (await found(({ headers }) => (headers['x-tenant'] ? 201 : [400, message])))?.headers, { 'x-tenant': 'x-tenant-{key}' }],
+  header: [async (message) => (await found(({ headers }) => ('x-tenant' in { ...headers } ? 201 : [400, message])))?.headers, { 'x-tenant': 'x-tenant-{key}' }],
   wantsList: [(message) => bodyFound(({ body }) => (Array.isArray(body) ? 201 : [400, message])), [expect.anything()]],
   listLength: [(message) => bodyFound(({ body }) => (Array.isArray(body.options) && body.options.length > 1 ? 201 : [400, message])), { options: [expect.anything(), expect.anything()] }],
   textLength: [after, 'samplexxxxxx{key}'],

@@ -6,6 +6,7 @@ import { quote } from 'shell-quote';
 import { isInPackage, relativePath } from '../../paths.ts';
 import { preloadsOf, typeScriptHooks } from '../../process/node-arguments.ts';
 import { textIn, workspaceAround } from '../../project/commands/files.ts';
+import { guesses } from '../../project/guesses.ts';
 import {
   type Database,
   override,
@@ -176,9 +177,10 @@ export function projectOf(
   };
   const workers: Record<string, NodeCommand> = {};
   for (const worker of others) {
-    let name =
-      /^[a-z][a-z-]*[a-z]$/.exec(parse(worker.argv[0]!).name)?.[0].replace(/^(index|main|test)$/, 'worker') ??
-      'worker';
+    const stem = parse(worker.argv[0]!).name;
+    const isTelling =
+      /^[a-z][a-z-]*[a-z]$/.test(stem) && !['test', ...guesses.entryFile.values].includes(stem);
+    let name = isTelling ? stem : 'worker';
     while ([programName, ...databases.map((other) => other.name), ...Object.keys(workers)].includes(name))
       name = `other-${name}`;
     workers[name] = programFor(worker);

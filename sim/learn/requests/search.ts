@@ -191,6 +191,7 @@ export class RequestSearch {
     const usesBody = this.#lookups(seen).some(
       ([part, name]) => part === 'body' || guesses.requestHeader.test(name!),
     );
+    const vague = this.#vagueText(seen);
     const isUnread =
       seen.isParsed &&
       !seen.isEnumerated &&
@@ -198,7 +199,8 @@ export class RequestSearch {
       !this.#lookups(seen).some(([part]) => part === 'query') &&
       this.fields.route.encoding === undefined &&
       seen.response?.status !== 500 &&
-      this.#vagueText(seen) !== '';
+      vague !== '' &&
+      !guesses.wantsList.test(vague);
     return !mayBeOwnership && (isUnread || (isUnauthorized(seen) && !this.#options.accepts && !usesBody));
   }
 

@@ -151,11 +151,11 @@ const adminFirst = <T>(options: readonly T[]): T[] =>
 export const literal = (value: unknown): unknown =>
   JSON.parse(JSON.stringify(value), (_, part) => (typeof part === 'string' ? escapeTemplate(part) : part));
 
+/** Where zod, Ajv, Joi and others list the values that they allow. */
+const validatorOptions = /"(?:options|values|allowedValues|valids|choices|enum)":\[(.*?)\]/;
+
 function optionsIn(text: string): unknown[] {
-  const [, list = ''] =
-    /"(?:options|values|allowedValues|valids|choices|enum)":\[(.*?)\]/.exec(text) ??
-    guesses.choices.matchesIn(text)[0] ??
-    [];
+  const [, list = ''] = validatorOptions.exec(text) ?? guesses.choices.matchesIn(text)[0] ?? [];
   const options = (list.match(/[\w/-]+(?:[.:]\w+)*/g) ?? []).filter((word) => !guesses.filler.test(word));
   return options.slice(0, 3).map((word) => (/^-?\d+$/.test(word) ? Number(word) : word));
 }

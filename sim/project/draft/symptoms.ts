@@ -1,6 +1,7 @@
 /** Watches a trial for the facts that explain why a service fails as a whole. */
 import type { Access } from '../../world/programs/accesses.ts';
 import type { World } from '../../world/world.ts';
+import { guesses } from '../guesses.ts';
 
 /** An address at which a program has found nothing. */
 export interface Unreached {
@@ -30,7 +31,7 @@ export const holderOf = (
 ): Unreached['variable'] =>
   Object.entries(env).find(
     ([name, value]) =>
-      (!/^[a-z]+$/i.test(value) || /HOST|ADDR|SERVER|ENDPOINT|UR[LI]/i.test(name)) &&
+      (!/^[a-z]+$/i.test(value) || guesses.addressVariable.test(name)) &&
       String(value)
         .toLowerCase()
         .split(/[\w+]+:\/\/(?:[^/]*@)?|\/[^,? ]*|[:@,?= ]/)

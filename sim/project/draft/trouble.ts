@@ -1,6 +1,7 @@
 /** Finds the one cause for which a service does not start or nearly all its routes fail, and the change to its machines that cures it. */
 import type { Trouble } from '../../../reports/words/trouble.ts';
 import { isCommand } from '../../scenario/machines/command.ts';
+import { guesses } from '../guesses.ts';
 import {
   type Database,
   plausibleValue,
@@ -35,7 +36,7 @@ export type WrittenMachines = Readonly<
 const majority = 3;
 
 /** A migration in `run` is repeated at every restart, so it must not be one that may start from scratch. */
-export const keepsData = (migration: string): boolean => !/\b(setup|init|reset)$/.test(migration);
+export const keepsData = (migration: string): boolean => !guesses.resetScript.test(migration);
 
 export const afterMigration = (migration: string, run: string): string =>
   `${migration} && ${isCommand(run) ? run : `node ${run.includes(' ') ? JSON.stringify(run) : run}`}`;
