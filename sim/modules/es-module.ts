@@ -228,9 +228,9 @@ export class ForeignModule implements Importable {
   }
 
   namespace(): unknown {
-    const exports = this.#exports;
+    const exports = this.#exports as Record<string, unknown> & object;
     // Without `esModuleInterop`, a program may call what it imports with `* as`, so the namespace must be callable.
-    if (this.#isCompiled && typeof exports === 'function' && !('default' in exports)) {
+    if (this.#isCompiled && typeof exports === 'function' && !(exports.__esModule && 'default' in exports)) {
       this.#namespace ??= new Proxy(exports, {
         get: (_, key) => (key === 'default' ? exports : exports[key]),
       });

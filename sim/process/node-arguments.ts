@@ -23,6 +23,9 @@ export const typeScriptHooks =
   'tsx|ts-node|ts-node-maintained|esbuild-register|@swc-node/register|@swc/register|@poppinss/ts-exec';
 
 const needless = new RegExp(`^(${typeScriptHooks}|tsconfig-paths|source-map-support)(/|$)`);
+/** Whether a module that is preloaded or registered only does what a simulated process does anyway. */
+export const isNeedlessHook = (specifier: string): boolean => needless.test(specifier);
+
 const withValue =
   /^(-[repC]|--(require|import|eval|print|conditions|(experimental-)?loader|env-file(-if-exists)?|watch-path|input-type|title|disable-warning|inspect-port|unhandled-rejections|dns-result-order|max-http-header-size))$/;
 const notSimulated = /^(-C|--conditions|--(experimental-)?loader|--test|--unhandled-rejections)$/;

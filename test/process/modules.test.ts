@@ -222,7 +222,7 @@ describe('TypeScript', () => {
       'src/kinds/index.ts': "export { Shape } from './shape.js'; export enum Color { Red, Green }",
       'src/kinds/shape.ts': 'export interface Shape { sides: number }',
       'src/compiled.js': 'exports.__esModule = true; exports.default = "default";',
-      'src/callable.ts': 'export = () => "called";',
+      'src/callable.ts': 'export = Object.assign(() => "called", { default: "a format" });',
     });
     expect(await printedBy(join(folder, 'src/main.ts'))).toEqual([
       'Green { sides: 3 } default called true /src 11',

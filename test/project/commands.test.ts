@@ -166,6 +166,7 @@ describe('in a simulation', { timeout: 60_000 }, () => {
       'node_modules/ts-node/index.js': `throw new Error('the real one');`,
       'node_modules/esbuild/lib/main.js': `throw new Error('the real one');`,
       'main.js': `require('ts-node').register();
+        require('node:module').register('ts-node/esm');
         console.log('.ts' in require.extensions, eval(require('esbuild/lib/main').transformSync('1 as number', { loader: 'ts' }).code));`,
     });
     expect(await printedBy(join(folder, 'main.js'))).toEqual(['true 1']);

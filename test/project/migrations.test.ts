@@ -61,7 +61,12 @@ test.each([
     { a: { port: 80, tables: 0 }, b: { port: 80, tables: 1 } },
     ['b'],
   ],
-  ['migrations that fail do not give way to an empty database', { '': { port: 80, tables: 1 } }, ['a']],
+  ['migrations that fail give way to a service that creates its tables', { '': { port: 80, tables: 1 } }, []],
+  [
+    'migrations that fail do not give way to a service that creates only some tables',
+    { '': { port: 80, tables: 1, trouble: { cause: { kind: 'tables' } } } },
+    ['a'],
+  ],
   [
     'a service that migrates itself and then fails is diagnosed with an empty database',
     { a: { health: { stderr: ['relation "a" already exists'] } }, '': {} },

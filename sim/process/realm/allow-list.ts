@@ -189,10 +189,10 @@ export const modules: Readonly<Record<string, AllowListEntry>> = {
   'inspector/promises': inspector,
   module: {
     simulated: `_cache _extensions _initPaths _load _nodeModulePaths _pathCache _resolveFilename builtinModules createRequire
-      enableCompileCache findSourceMap flushCompileCache getCompileCacheDir getSourceMapsSupport globalPaths Module setSourceMapsSupport
-      syncBuiltinESMExports wrap wrapper`,
+      enableCompileCache findSourceMap flushCompileCache getCompileCacheDir getSourceMapsSupport globalPaths Module register
+      setSourceMapsSupport syncBuiltinESMExports wrap wrapper`,
     pure: 'isBuiltin SourceMap',
-    refused: `_debug _findPath _preloadModules _readPackage _resolveLookupPaths _stat findPackageJSON register registerHooks runMain
+    refused: `_debug _findPath _preloadModules _readPackage _resolveLookupPaths _stat findPackageJSON registerHooks runMain
       stripTypeScriptTypes`,
     instead: 'skerry loads TypeScript itself; start the program without other loaders and hooks',
   },

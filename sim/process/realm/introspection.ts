@@ -7,6 +7,7 @@ import { always } from '../../../protocols/assert.ts';
 import { unsupported } from '../../guards/unsupported.ts';
 import type { CommonJs } from '../../modules/commonjs.ts';
 import { commonJsNames } from '../../modules/sources.ts';
+import { isNeedlessHook } from '../node-arguments.ts';
 import { type NodeLibrary, nodeInternals, type Untyped } from '../node-library.ts';
 import { fileUrlsOf } from '../system/linux.ts';
 import { modules as allowList } from './allow-list.ts';
@@ -114,6 +115,13 @@ function moduleMembers(): object {
       enableCompileCache: () => ({ status: disabled }),
       flushCompileCache: nothing,
       getCompileCacheDir: nothing,
+    },
+    register(specifier: unknown) {
+      if (!isNeedlessHook(String(specifier)))
+        unsupported(
+          'module.register',
+          'skerry loads TypeScript itself; start the program without other loaders and hooks',
+        );
     },
     ...{ findSourceMap: nothing, setSourceMapsSupport: nothing },
     getSourceMapsSupport: () => ({ enabled: false, nodeModules: false, generatedCode: false }),

@@ -34,8 +34,6 @@ export async function chooseMigrations<Result extends StartResult>(
       init.length > 0
     )
       continue;
-    // If every migration failed, do not try an empty database: the tables of a session store or queue would be mistaken for the schema.
-    if (init.length === 0 && loaded === undefined) break;
     const databases = last.project.databases.map((found) =>
       found.name === postgres.name
         ? { ...found, init, rejected: postgres.init.filter((step) => !init.includes(step)) }
