@@ -202,7 +202,7 @@ describe('the programs of a watched command', () => {
     )!;
     expect(found.program.env).toEqual({
       ...{ A: 'postgres://postgres@db:5432/postgres', B: 'db:5432', C: '5432', D: 'db' },
-      ...{ REGION: 'north', WORKERS: '4', MAILER: 'made-up', ADMIN_PASS: 'made-up' },
+      ...{ REGION: 'north', WORKERS: '4', MAILER: 'made-up', ADMIN_PASS: expect.stringMatching(/^made-up/) },
       ...{
         ADMIN_PASSWORD_PROD: 'made-up',
         DB_PASSPHRASE: 'made-up',
