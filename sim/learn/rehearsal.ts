@@ -2,6 +2,7 @@
 import { find } from '../http/responses/captures.ts';
 import type { LearntRequest, Obstacle } from './knowledge.ts';
 import { isLogout, isRemoval, isWrite } from './requests/names.ts';
+import { afterAnotherWrite } from './requests/preconditions.ts';
 import { hasWorked, obstacleIn, type Reaction } from './requests/reaction.ts';
 import type { TrialSession } from './requests/session.ts';
 import { isSessionToken } from './requests/sources.ts';
@@ -25,11 +26,13 @@ export async function rehearse(session: TrialSession): Promise<void> {
     return;
   }
   const { requests, sources } = neededRequests(knowledge);
+  let last: Reaction | undefined;
   const problemOf = async (request: LearntRequest): Promise<string | undefined> => {
     session.undo();
     if (isWrite(request.route)) session.startAfresh();
     if (session.sourcesIn(request.step).some(isSessionToken)) await session.renew();
     const seen = await session.perform(request);
+    last = seen;
     if (request.logsOut) await session.renew();
     if (!hasWorked(seen) && !(isLogout(request.route) && seen.response?.answer.kind === 'success'))
       return obstacleIn(seen).detail;
@@ -55,13 +58,18 @@ export async function rehearse(session: TrialSession): Promise<void> {
     session.save();
     const detail = await problemOf(request);
     if (detail === undefined) continue;
-    // During learning, keys were longer. Or an optional field is to blame.
-    const { step, plainStep } = request;
+    // During learning, keys were longer, and other requests may have left data that this one needs. Or an optional field is to blame.
+    const { route, step } = request;
+    const failed = { step, seen: last! };
     request.step = replaced(step, 'key', '{key}xx');
     if ((await problemOf(request)) === undefined) continue;
-    request.step = plainStep ?? step;
-    if (request.step === step || (await problemOf(request)) !== undefined)
-      forget(knowledge, request.id, { kind: 'unrepeatable', detail });
+    request.step = request.plainStep ?? step;
+    if (request.step !== step && (await problemOf(request)) === undefined) continue;
+    request.step = step;
+    const later = new Set(requests.slice(requests.indexOf(request)).map(({ id }) => id));
+    const helped = !hasWorked(failed.seen) && (await afterAnotherWrite(session, route, failed, later));
+    if (helped) [request.step, request.after] = [helped.step, helped.after];
+    else forget(knowledge, request.id, { kind: 'unrepeatable', detail });
   }
 }
 

@@ -34,7 +34,9 @@ export async function varyStoredValue(
   // A flag is the likeliest to change what a request means.
   const changes = stored
     .sort((left, right) => Number(typeof left.value === 'boolean') - Number(typeof right.value === 'boolean'))
-    .flatMap((field) => field.alternatives!.map((other) => ({ field, other })));
+    .flatMap((field) => field.alternatives!.map((other) => ({ field, other })))
+    // The values of a pool are sent as they are, so a template can only give way to another.
+    .filter(({ field, other }) => variablesIn(field.value).length === 0 || variablesIn(other).length > 0);
   for (const { field, other } of changes.slice(0, attemptsMax)) {
     const stepWith = (value: unknown) => withFields(session, request, [{ ...field, value }]);
     const next = await session.attempt({ ...request, step: stepWith(other) });
