@@ -228,9 +228,10 @@ export class ForeignModule implements Importable {
   }
 
   namespace(): unknown {
-    const exports = this.#exports as Record<string, unknown> & object;
-    // Without `esModuleInterop`, a program may call what it imports with `* as`, so the namespace must be callable.
-    if (this.#isCompiled && typeof exports === 'function' && !(exports.__esModule && 'default' in exports)) {
+    const exports = this.#exports;
+    // Without `esModuleInterop`, `* as` gives the exports themselves, so a program may call a function or use inherited methods.
+    const isPlain = Object.getPrototypeOf(Object.getPrototypeOf(exports) ?? Object.prototype) === null;
+    if (this.#isCompiled && !isPlain && !(exports.__esModule && 'default' in exports)) {
       this.#namespace ??= new Proxy(exports, {
         get: (_, key) => (key === 'default' ? exports : exports[key]),
       });

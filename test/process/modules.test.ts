@@ -216,6 +216,8 @@ describe('TypeScript', () => {
       'src/main.ts': `import { Color, Shape } from '@app/kinds';
         import compiled from './compiled.js';
         import * as callable from 'src/callable';
+        import * as process from 'process';
+        process.on('warning', () => {});
         const shape: Shape = { sides: 3 };
         console.log(Color[1], shape, compiled, callable(), require.main === module, __dirname, \`a
         \${shape.sides}\`.length);`,

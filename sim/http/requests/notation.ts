@@ -51,7 +51,7 @@ const stepKeys = {
     .optional()
     .describe(
       'Variables to capture from the response for later requests. Each value is a JSONPath such as `$.user.token` or ' +
-        '`$.items[*].id`, `header Location`, `cookie session` or `regex value="(.*?)"`.',
+        '`$.items[*].id`, `header Location`, `cookie session` or `regex value="(.*?)"`. Of a list, the first 50 values are kept.',
     ),
   retries: whole(0, 10)
     .optional()

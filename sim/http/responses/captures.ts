@@ -20,6 +20,9 @@ export interface Found {
   readonly value: unknown;
 }
 
+/** So many elements of a list are remembered for later requests. Each is compared with all others, so a long list would take minutes. */
+export const capturedMax = 50;
+
 function partsOf(query: string): { readonly kind: string; readonly argument: string } {
   const [, kind = 'jsonpath', argument = query] = /^(header|cookie|regex|jsonpath) (.+)$/s.exec(query) ?? [];
   return { kind, argument: kind === 'jsonpath' ? argument.replace(/^"(.*)"$/, '$1') : argument };

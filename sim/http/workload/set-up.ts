@@ -7,7 +7,7 @@ import type { Outgoing, Received } from '../messages.ts';
 import { fill } from '../requests/fill.ts';
 import { localKindOf, localScheme, stepTitle } from '../requests/local-steps.ts';
 import type { RequestTemplate } from '../requests/plan.ts';
-import { find } from '../responses/captures.ts';
+import { capturedMax, find } from '../responses/captures.ts';
 import type { Bindings, Identity } from './memory.ts';
 import { isSuccess, type User } from './user.ts';
 
@@ -99,7 +99,7 @@ export async function sendInOrder(
     for (const [name, query] of Object.entries(capture)) {
       const all = find(query, response)!;
       identity.values[name] = all[0]!.value;
-      for (const { at } of isShared ? all : [])
+      for (const { at } of isShared ? all.slice(0, capturedMax) : [])
         memory.capture(name, { [name]: memory.referenceTo(label, at) });
     }
   }

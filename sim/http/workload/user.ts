@@ -12,7 +12,7 @@ import { bodyText, type Outgoing, type Received } from '../messages.ts';
 import { fill, type Template } from '../requests/fill.ts';
 import { isGraphQl, isReadRequest } from '../requests/graphql.ts';
 import type { RequestPlan, RequestTemplate } from '../requests/plan.ts';
-import { find } from '../responses/captures.ts';
+import { capturedMax, find } from '../responses/captures.ts';
 import { modelReply, wholeReply } from '../responses/replies.ts';
 import { variablesIn } from '../template.ts';
 import type { LoginResponse } from './expiry.ts';
@@ -283,7 +283,7 @@ export class User {
       );
     for (const { name, all } of found) {
       if (!(name in this.#identity.values)) {
-        for (const index of all.keys())
+        for (const index of all.slice(0, capturedMax).keys())
           this.memory.capture(name, { ...contextOf(request, bindings), ...together(index) });
       } else if (all.length > 0) this.#identity.renewed[name] = reference(all[0]!.at);
     }
