@@ -39,4 +39,3 @@ workload:
 
 # Once this passes, enable the next line to find partial or lost writes after a crash:
 # nemesis: { faults: [kill, restart, pause] }
-# skerry init recognises your edits by this line: 3wrWF4jgqNTobX3u3-4cgbd-s081YZOrVf1CECQ0U86cnGgX2r3O-y724XdLtWgwh4WkgHaRNB65iLea8YNu_AHch5KSUfw1t_X4vzCVZ

@@ -24,4 +24,3 @@ workload:
 
 # Once this passes, enable the next line to find partial or lost writes after a crash:
 # nemesis: { faults: [kill, restart, pause] }
-# skerry init recognises your edits by this line: 3wrWF4jgqNTobX3u3-kowbd-s081YZOrVf1r3O-y724XdLP9taRNB65iLea8WiH_AHch5KyG44RyGfVCgER_LiwmYz1

@@ -18,7 +18,7 @@ import { briefly, outcomeText, queryText } from '../words/statements.ts';
 import { unsupportedText } from '../words/unsupported.ts';
 
 /** What the programs have done for a request. */
-export interface Activity {
+export interface ProgramActivity {
   readonly statements: readonly TraceEventOf<'statement'>[];
   readonly printed: readonly { readonly host: string; readonly stream: string; readonly line: string }[];
 }
@@ -29,7 +29,7 @@ interface Message {
   readonly body: unknown;
 }
 
-export interface TriedRequest extends Activity {
+export interface TriedRequest extends ProgramActivity {
   readonly name: string;
   /** Whether `skerry run` would count its response as a success. */
   readonly ok: boolean;
@@ -63,7 +63,7 @@ export interface TryReport {
   readonly unreached?: string | undefined;
   /** Only if the start or the set-up has failed. The statements are those of the last request of the set-up that had any. */
   readonly programs?: readonly UnhealthyProgram[];
-  readonly setUp?: Activity;
+  readonly setUp?: ProgramActivity;
   /** What has ended the run early, such as a crash. */
   readonly end?: { readonly message: string } | { readonly reason: RunReason } | undefined;
   readonly unsupported?: Unsupported | undefined;
@@ -83,7 +83,7 @@ const endText = ({ end }: TryReport): string | undefined =>
   end && ('message' in end ? end.message : reasonText(end.reason));
 
 export function tryData(report: TryReport): object {
-  const plain = <Some extends Activity>(activity: Some) => ({
+  const plain = <Some extends ProgramActivity>(activity: Some) => ({
     ...activity,
     statements: activity.statements.map(
       ({ store, host, text, parameters, result, errorCode, isError, where }) => ({
@@ -146,7 +146,7 @@ export function tryLines(report: TryReport, style: Style): string[] {
 }
 
 /** A step that gets an error of the server is sent many times, so its output repeats. */
-function setUpLines({ statements, printed }: Activity, style: Style): string[] {
+function setUpLines({ statements, printed }: ProgramActivity, style: Style): string[] {
   const distinct = [...new Map(printed.map((entry) => [entry.line, entry])).values()];
   return [
     ...(statements.length > 0 ? [`  The last statements were those of ${statements[0]!.task.name}:`] : []),
@@ -179,7 +179,7 @@ function requestLines(tried: TriedRequest, target: string, style: Style): string
   ];
 }
 
-function activityLines({ statements, printed }: Activity, style: Style): string[] {
+function activityLines({ statements, printed }: ProgramActivity, style: Style): string[] {
   const { palette, columns } = style;
   const width = Math.max(0, ...statements.map(({ host }) => host.length));
   const hasSeveral = new Set(printed.map(({ host }) => host)).size > 1;

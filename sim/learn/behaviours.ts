@@ -6,6 +6,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { FullStep } from '../http/requests/notation.ts';
 import { asText } from '../http/template.ts';
+import { guesses } from '../project/guesses.ts';
 import type { LearntRequest, SentField, ServiceKnowledge } from './knowledge.ts';
 import { withFields } from './requests/fields.ts';
 import { freeName, isWrite } from './requests/names.ts';
@@ -170,11 +171,15 @@ export class BehaviourSearch {
         some.flatMap(({ fields }) => fields),
       );
     const dependents = this.#dependentsOf(request);
-    const failing = await this.#brokenBy(request, stepWith(attempts), [request, ...dependents]);
+    // A flag such as `banned` may change what a thing is, even if nothing fails.
+    const isSuspect = ({ fields }: RequestAttempt) =>
+      fields.some(({ path, value }) => value === true && !guesses.flag.test(path.at(-1)!));
+    const [plain, others] = [attempts.filter((attempt) => !isSuspect(attempt)), attempts.filter(isSuspect)];
+    const failing = await this.#brokenBy(request, stepWith(plain), [request, ...dependents]);
     const failingAnyway = await this.#brokenBy(request, request.step, failing);
     const broken = failing.filter((other) => !failingAnyway.includes(other));
-    const [kept, others]: [RequestAttempt[], RequestAttempt[]] = [[], []];
-    for (const attempt of attempts) {
+    const kept: RequestAttempt[] = [];
+    for (const attempt of plain) {
       const isFine =
         broken.length === 0 ||
         (await this.#brokenBy(request, stepWith([...kept, attempt]), broken)).length === 0;

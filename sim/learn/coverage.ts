@@ -24,7 +24,7 @@ const reasons: Readonly<Record<Obstacle['kind'], string>> = {
 
 export interface RouteCoverage {
   readonly working: readonly ServiceRoute[];
-  /** The largest group comes first. Within a group, the routes that write come first. */
+  /** The largest group comes first. Within a group, the routes that write come first, and those with the shortest paths, on which others tend to depend. */
   readonly leftOut: readonly {
     readonly kind: Obstacle['kind'];
     readonly reason: string;
@@ -33,6 +33,9 @@ export interface RouteCoverage {
   /** By the title of a route: the fields that its handler has read, and that no request sends. Routes that write come first. */
   readonly unsent: readonly (readonly [route: string, fields: readonly string[]])[];
 }
+
+const rankOf = (route: ServiceRoute): number =>
+  route.path.split('/').length + (route.method === 'POST' && isWrite(route) ? 0 : isWrite(route) ? 100 : 200);
 
 /** @param written the user's own requests, whose routes are never left out */
 export function coverageOf(knowledge: ServiceKnowledge, written: readonly FullStep[]): RouteCoverage {
@@ -51,7 +54,7 @@ export function coverageOf(knowledge: ServiceKnowledge, written: readonly FullSt
   };
   const others = routes
     .filter((route) => !included.includes(titleOf(route)) && !isWritten(route))
-    .sort((left, right) => Number(isWrite(right)) - Number(isWrite(left)));
+    .sort((left, right) => rankOf(left) - rankOf(right));
   const leftOut = Object.entries(reasons).map(([kind, reason]) => ({
     kind: kind as Obstacle['kind'],
     reason,

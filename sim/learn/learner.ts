@@ -185,11 +185,11 @@ export class Learner {
     return false;
   }
 
-  #mayLockOut(route: ServiceRoute, { changed }: Reaction): boolean {
+  #mayLockOut(route: ServiceRoute, seen: Reaction): boolean {
     const ofAccounts = this.#session.signIn.renewal.flatMap(({ read }) => read);
     // Without a database, there is no telling what a write has changed.
     return (
-      changed.some((table) => ofAccounts.includes(table)) ||
+      effectsOf(seen).some((table) => ofAccounts.includes(table)) ||
       (ofAccounts.length === 0 && guesses.aboutAccount.test(routeWords(route)))
     );
   }

@@ -3,7 +3,7 @@ import { find } from '../http/responses/captures.ts';
 import type { LearntRequest, Obstacle } from './knowledge.ts';
 import { isLogout, isRemoval, isWrite } from './requests/names.ts';
 import { afterAnotherWrite } from './requests/preconditions.ts';
-import { hasWorked, obstacleIn, type Reaction } from './requests/reaction.ts';
+import { effectsOf, hasWorked, obstacleIn, type Reaction } from './requests/reaction.ts';
 import type { TrialSession } from './requests/session.ts';
 import { isSessionToken } from './requests/sources.ts';
 import { replaced } from './requests/values.ts';
@@ -74,11 +74,11 @@ export async function rehearse(session: TrialSession): Promise<void> {
 }
 
 /** Whether the effects of a request must stay: it changes the session, or it may add to a list from which other requests choose. */
-export const isLasting = ({ route, step, logsOut }: LearntRequest, { changed, updated }: Reaction): boolean =>
+export const isLasting = ({ route, step, logsOut }: LearntRequest, seen: Reaction): boolean =>
   !isWrite(route) ||
   logsOut === true ||
   step.capture !== undefined ||
-  (!isRemoval(route) && changed.some((table) => !updated.includes(table)));
+  (!isRemoval(route) && effectsOf(seen).some((table) => !seen.updated.includes(table)));
 
 /** Leaves out a route, and the requests that need it. */
 export function forget(knowledge: TrialSession['knowledge'], id: string, obstacle: Obstacle): void {

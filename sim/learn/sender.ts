@@ -175,9 +175,9 @@ export class RequestSender {
     const outgoing = request.body === '{}' ? { ...request, body: '{ }' } : request;
     const operation = `trial.${++this.#count}`;
     const { onFailure } = absences;
-    let lacks: string | undefined;
+    let lacks: Reaction['lacks'];
     absences.onFailure = ({ refusal, name }) => {
-      lacks = refusal?.capability ?? name;
+      lacks = refusal ?? { capability: name, instead: 'add a mock for it' };
     };
     watcher.begin(bodyText(outgoing));
     const response = await this.#asClient((sender) => send({ ...sender, operation }, outgoing), jar).catch(

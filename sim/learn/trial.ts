@@ -63,6 +63,8 @@ export interface TrialResult extends StartResult {
   readonly isThrottled?: boolean;
   /** Whether the time ran out before learning was complete. */
   readonly isLate?: boolean;
+  /** What the learnt requests need that is not simulated, and how to supply it. */
+  readonly lacks?: readonly string[];
 }
 
 export interface TrialProgress {
@@ -95,6 +97,7 @@ export class ServiceTrial {
   /** Why the last run was abandoned. */
   #interruption: Interrupted['reason'] | undefined;
   #isSigningIn = false;
+  readonly #lacks = new Set<string>();
   readonly #symptoms: Symptoms = { unreached: [] };
 
   constructor(
@@ -119,6 +122,7 @@ export class ServiceTrial {
     return {
       ...result,
       isLate,
+      lacks: [...this.#lacks],
       outside: this.#outside,
       symptoms: this.#symptoms,
       ...(result.port !== undefined && { knowledge }),
@@ -194,6 +198,8 @@ export class ServiceTrial {
           const seen = await sender.send(request, jar);
           if (seen.bug !== undefined) this.#noteBug(request, seen);
           if (stage === 'learning') this.#checkInterruptions(machine);
+          else if (seen.lacks && hasWorked(seen))
+            this.#lacks.add(`${seen.lacks.capability}: ${seen.lacks.instead}`);
           return seen;
         },
       };

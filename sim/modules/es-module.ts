@@ -233,7 +233,7 @@ export class ForeignModule implements Importable {
     const isPlain = Object.getPrototypeOf(Object.getPrototypeOf(exports) ?? Object.prototype) === null;
     if (this.#isCompiled && !isPlain && !(exports.__esModule && 'default' in exports)) {
       this.#namespace ??= new Proxy(exports, {
-        get: (_, key) => (key === 'default' ? exports : exports[key]),
+        get: (_, key) => (key === 'default' ? exports : Reflect.get(exports, key)),
       });
     }
     this.#namespace ??= createNamespace(this, new Set(['default']));

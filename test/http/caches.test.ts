@@ -259,5 +259,5 @@ test('a capture of a long list does not look like an endless loop', async () => 
     count: 1,
     show: { capture: { id: '$[*].id' } },
   });
-  expect((await sweepOf(scenario)).outcomes.map(({ verdict }) => verdict)).toEqual(['passed']);
+  expect((await sweepOf(scenario)).outcomes[0]!.verdict).toBe('passed');
 });

@@ -48,6 +48,7 @@ describe.skipIf(!hasPackages)(`skerry init (${withoutPackages})`, { timeout: 240
       const trip = Joi.object({ leg: Joi.object({ from: Joi.date().iso().required(), by: Joi.valid('rail', 'air').required() }).required(), memo: Joi.string().min(30).required() });
       route('/joi', (body) => trip.validate(body).error?.message);
       route('/silent', (body) => !(Number.isInteger(body.weight) && ['dry', 'wet'].includes(body.sort)) && 'no');
+      route('/bracket', ({ plan }) => (plan !== 'duo') && { plan: 'It is not in the list (duo, trio)' });
       route('/vague', ({ target }) => !String(target).startsWith('https://') && 'The URL is not valid');
       route('/unchecked', (body) => void body.gift.note.trim());
       route('/hidden', (body) => z.object({ a: z.iso.date(), b: z.email(), c: z.string().min(9) }).safeParse(body).error && 'no');
@@ -56,7 +57,7 @@ describe.skipIf(!hasPackages)(`skerry init (${withoutPackages})`, { timeout: 240
       app.put('/settings', (req, res) => res.sendStatus(['dark', 'light'].includes(req.body.theme) ? 204 : 400));
       app.post('/liar', (_, res) => res.json({ success: false }));`,
     ).init();
-    expect(out, error).toContain('9 of 10 writes work');
+    expect(out, error).toContain('10 of 11 writes work');
     // An update with a fixed value would store what is there already.
     expect(workload.requests['put-settings'].json).toEqual({ theme: '{theme}' });
     expect(workload.variables).toEqual({ theme: ['dark', 'light'] });
@@ -110,7 +111,8 @@ describe.skipIf(!hasPackages)(`skerry init (${withoutPackages})`, { timeout: 240
     async () => {
       const { init } = service(
         'behaviours',
-        `import pg from 'pg';
+        `import { spawn } from 'node:child_process';
+      import pg from 'pg';
       const db = new pg.Pool({ connectionString: process.env.DATABASE_URL, max: 2, connectionTimeoutMillis: 500 });
       const row = async (sql, ...values) => (await db.query(sql, values)).rows[0];
       const api = express.Router();
@@ -124,6 +126,8 @@ describe.skipIf(!hasPackages)(`skerry init (${withoutPackages})`, { timeout: 240
       route('post', '/close', () => row('update setting set is_closed = true returning true as done'));
       route('post', '/vouchers', () => row('insert into voucher values (gen_random_uuid()) returning code'));
       route('post', '/shelves', ({ body }) => row('insert into shelf (label, is_locked) values ($1, $2) returning id', body.label, body.isLocked ?? false));
+      route('post', '/tags', ({ body, query }) => body._csrf ?? query.hidden ?? ([undefined, true].includes(body.hidden) ? row('insert into log values ($1) returning 1', body.hidden) : { error: 'hidden must be a boolean' }));
+      route('post', '/previews', () => setTimeout(() => spawn('xdg-open'), 5) && 204);
       route('get', '/shelves', () => row('select count(*) from shelf'));
       route('post', '/shelves/:id/orders', async (req) => {
         const { speed, promo, signature } = req.body;
@@ -147,6 +151,7 @@ describe.skipIf(!hasPackages)(`skerry init (${withoutPackages})`, { timeout: 240
         json: { speed: 'slow', ...json },
       });
       expect(workload.requests, out + error).toMatchObject({
+        'post-tags-with-hidden': { json: { hidden: true } },
         'post-close': { request: 'POST /v2/close' },
         'post-shelves-with-is-locked': { json: { isLocked: true } },
         'post-shelve-orders-with-promo': orders({ promo: '{voucher_code}' }),
@@ -157,7 +162,9 @@ describe.skipIf(!hasPackages)(`skerry init (${withoutPackages})`, { timeout: 240
       expect(workload.requests['post-shelves'].json).toEqual({ label: 'label-{key}' });
       expect(workload.unsent).toEqual({ 'POST /v2/shelves/{id}/orders': ['signature'] });
       expect(JSON.stringify(workload.requests)).not.toMatch(/v1|x-theme/);
-      expect(out).toContain('5 of 7 routes and 4 of 6 writes work');
+      expect(out).toContain('7 of 9 routes and 6 of 8 writes work');
+      expect(out).toContain('1 of these writes changed no database or file: POST /v2/previews');
+      expect(out).toContain('a request that works needs the command xdg-open: mock');
       expect(out).toMatch(
         /a bug: POST \/v2\/audits does not return its connection to db\n.*ReferenceError: audit is not/,
       );

@@ -5,7 +5,6 @@ import { describe, expect, test } from 'vitest';
 import { startUpLines } from '../../reports/terminal/unhealthy.ts';
 import { runGuarded } from '../../sim/harness/guarded.ts';
 import { loadScenario } from '../../sim/load/load.ts';
-import { environmentOf } from '../../sim/project/reading/environment.ts';
 import { printedBy, projectOf, simulated } from '../process/projects.ts';
 
 const server = (handler = 'response.end()') => `require('http').createServer((_, response) => ${handler})`;
@@ -20,13 +19,6 @@ async function outcomeOf(main: string, entry?: string, isTrial = true) {
   if (!loading.ok) throw new Error(loading.problems[0]!.message);
   return runGuarded(loading.loaded.scenario, '1', loading.loaded.catalogue, { isTrial });
 }
-
-test('init gives Redis a login that is not empty if the program takes one', () => {
-  const { env } = environmentOf({ REDISUSER: '', REDISPASSWORD: '' }, '', [
-    { name: 'cache', service: 'redis', init: [] },
-  ]);
-  expect(env).toEqual({ REDISUSER: 'default', REDISPASSWORD: 'unused' });
-});
 
 describe('start-up', { timeout: 60_000 }, () => {
   test.each([

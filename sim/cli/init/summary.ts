@@ -59,6 +59,9 @@ export function summaryOf(
     ...(trial.isLate && !coverage.leftOut.some(({ kind }) => kind === 'time')
       ? ['the time ran out before all optional fields were tried: raise --budget']
       : []),
+    ...(trial.lacks ?? []).map(
+      (lack) => `a request that works needs ${lack}; until then, skerry run stops there`,
+    ),
     ...(trial.isThrottled
       ? ['the service\'s rate limit will reject many requests: raise it under "env"']
       : []),
@@ -178,6 +181,12 @@ function routeLines(
   const features = [...requests.values()].flatMap(({ route, feature }) =>
     feature ? `${titleOf(route)} with ${feature}` : [],
   );
+  // Without any database, all data is in memory, and only a run can tell what changes it.
+  const isIdle = ({ route, id, changed }: LearntRequest) =>
+    isWrite(route) && id === titleOf(route) && changed.length === 0;
+  const idle = [...requests.values()].some(({ changed }) => changed.length > 0)
+    ? [...requests.values()].filter(isIdle)
+    : [];
   const shown = Math.max(1, Math.floor(examplesMax / leftOut.length));
   const shares = `${working.length} of ${counted(routes.length, 'route')} and ${workingWrites} of ${counted(writes!, 'write')} work`;
   return [
@@ -186,6 +195,13 @@ function routeLines(
       ? [
           cut(
             `${palette.good('✓')} ${counted(features.length, 'further request')} to reach other statements: ${features.join(', ')}`,
+          ),
+        ]
+      : []),
+    ...(idle.length > 0
+      ? [
+          cut(
+            `${doubt} ${idle.length} of these writes changed no database or file: ${idle.map(({ id }) => id).join(', ')}`,
           ),
         ]
       : []),

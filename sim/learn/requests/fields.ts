@@ -362,7 +362,8 @@ export class RequestFields {
       return [someList, ...(/object/.test(complaints.join()) ? [{}] : []), []];
     if (schema.properties !== undefined || (path.length === 1 && (schema.type ?? 'object') === 'object'))
       return [{}];
-    const preferred = this.#preferences(name);
+    const preferred =
+      guesses.csrf.test(name) && 'csrf' in this.#session.values ? ['{csrf}'] : this.#preferences(name);
     if (preferred.length > 0) return preferred;
     const reference = this.referenceOf(path.length === 1 ? { path, name: 'id' } : field);
     const chosen = reference.isParameter && this.#session.knowledge.names.get(shapeOf(reference.path));
@@ -387,9 +388,8 @@ export class RequestFields {
 
   /** Candidate values from the clients' accounts, such as the password or email address: those to try first, and those to try later. */
   #accountValues({ name }: RequestField): Record<'first' | 'later', unknown[]> {
-    const { knowledge, values } = this.#session;
+    const { knowledge } = this.#session;
     const identity = Object.entries(knowledge.signIn?.identity ?? {});
-    if (guesses.csrf.test(name) && 'csrf' in values) return { first: ['{csrf}'], later: [] };
     if (guesses.password.test(name)) {
       const other = guesses.repetition.test(name)
         ? this.sent.findLast((field) => guesses.password.test(field.name))

@@ -23,7 +23,7 @@ export interface Reaction extends WatchedReads {
   /** What the program has printed or thrown. */
   readonly printed: readonly string[];
   /** What it has needed that is not simulated. */
-  readonly lacks?: string | undefined;
+  readonly lacks?: { readonly capability: string; readonly instead: string } | undefined;
   /** See `RouteBug.what`. */
   readonly bug?: string | undefined;
 }
@@ -114,7 +114,7 @@ export const plainText = (text: string): string =>
 
 export function obstacleIn(seen: Reaction): Obstacle {
   const { response, lacks, errors, printed } = seen;
-  if (lacks !== undefined) return { kind: 'unsupported', detail: `it needs ${lacks}` };
+  if (lacks !== undefined) return { kind: 'unsupported', detail: `it needs ${lacks.capability}` };
   const { status = 500, text = '', answer } = response ?? {};
   const message = status === 200 ? Object(response?.body).errors?.[0]?.message : undefined;
   const cause =

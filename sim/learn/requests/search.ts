@@ -125,7 +125,14 @@ export class RequestSearch {
         propertiesOf([part], flattened(schema ?? {})),
       ),
     ].filter((path) => !text.includes(`"${path.at(-1)}":`) && !step.request.includes(`${path.at(-1)}=`));
-    const known = [...this.#ofRequest(seen.missed), ...declared].filter((path) => fields.canSend(path));
+    // Some frameworks look for each field in the body and in the query, and for the token of a session in several places.
+    const inBody = seen.lookups.filter(([part]) => part === 'body').map((path) => path.at(-1));
+    const known = [...this.#ofRequest(seen.missed), ...declared].filter(
+      (path) =>
+        fields.canSend(path) &&
+        !guesses.csrf.test(path.at(-1)!) &&
+        !(path[0] === 'query' && inBody.includes(path.at(-1))),
+    );
     const isOpaque =
       seen.isEnumerated &&
       ![...known, ...fields.sent.map(({ path }) => path)].some(([part]) => part === 'body');

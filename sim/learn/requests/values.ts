@@ -155,7 +155,12 @@ export const literal = (value: unknown): unknown =>
 const validatorOptions = /"(?:options|values|allowedValues|valids|choices|enum)":\[(.*?)\]/;
 
 function optionsIn(text: string): unknown[] {
-  const [, list = ''] = validatorOptions.exec(text) ?? guesses.choices.matchesIn(text)[0] ?? [];
+  // Whatever the wording, a list in brackets is likely to be that of the allowed values.
+  const [, list = ''] =
+    validatorOptions.exec(text) ??
+    guesses.choices.matchesIn(text)[0] ??
+    /\(([\w-]+(?:, [\w-]+)+)\)/.exec(text) ??
+    [];
   const options = (list.match(/[\w/-]+(?:[.:]\w+)*/g) ?? []).filter((word) => !guesses.filler.test(word));
   return options.slice(0, 3).map((word) => (/^-?\d+$/.test(word) ? Number(word) : word));
 }

@@ -1,5 +1,5 @@
 /** Starts a scenario once, without faults, sends some requests, and collects what each has done. */
-import type { Activity, TriedRequest, TryReport } from '../../../reports/commands/try.ts';
+import type { ProgramActivity, TriedRequest, TryReport } from '../../../reports/commands/try.ts';
 import { LoopError, whereItLoops } from '../../guards/endless-loop.ts';
 import { runGuarded } from '../../harness/guarded.ts';
 import { bodyText, parsed } from '../../http/messages.ts';
@@ -98,7 +98,7 @@ function triedOf({
   note,
   error,
   captured = {},
-}: Attempt): Omit<TriedRequest, keyof Activity> {
+}: Attempt): Omit<TriedRequest, keyof ProgramActivity> {
   const { request: sent, response } = note() ?? {};
   const { method, url, headers } = sent ?? request;
   const body = sent && bodyText(sent);
@@ -125,7 +125,10 @@ function triedOf({
 const statementsIn = (events: readonly TraceEvent[]): TraceEventOf<'statement'>[] =>
   events.filter((event) => event.type === 'statement');
 
-const activityIn = (events: readonly TraceEvent[], statements: Activity['statements']): Activity => ({
+const activityIn = (
+  events: readonly TraceEvent[],
+  statements: ProgramActivity['statements'],
+): ProgramActivity => ({
   statements,
   printed: events.flatMap((event) =>
     event.type === 'log' && (event.name === 'stdout' || event.name === 'stderr')
