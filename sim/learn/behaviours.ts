@@ -50,8 +50,8 @@ export class BehaviourSearch {
     const [session, request] = [this.#session, this.#request];
     session.startAfresh();
     session.save();
-    // The first time, a request may also fill caches.
-    if (!hasWorked(await session.attempt(request))) return session.undo();
+    // The first time, a request may also fill caches. It need not work again: a field may be what lets it create a second thing.
+    await session.attempt(request);
     this.#found.push({ request, seen: await session.attempt(request) });
     for (const behaviour of this.#found) {
       while (await this.#tryFields(behaviour));

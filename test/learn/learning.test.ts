@@ -49,6 +49,8 @@ describe.skipIf(!hasPackages)(`skerry init (${withoutPackages})`, { timeout: 240
       route('/joi', (body) => trip.validate(body).error?.message);
       route('/silent', (body) => !(Number.isInteger(body.weight) && ['dry', 'wet'].includes(body.sort)) && 'no');
       route('/bracket', ({ plan }) => (plan !== 'duo') && { plan: 'It is not in the list (duo, trio)' });
+      const taken = new Set();
+      route('/once', ({ room }) => (taken.has(room) ? 'taken' : void taken.add(room)));
       route('/vague', ({ target }) => !String(target).startsWith('https://') && 'The URL is not valid');
       route('/unchecked', (body) => void body.gift.note.trim());
       route('/hidden', (body) => z.object({ a: z.iso.date(), b: z.email(), c: z.string().min(9) }).safeParse(body).error && 'no');
@@ -57,10 +59,11 @@ describe.skipIf(!hasPackages)(`skerry init (${withoutPackages})`, { timeout: 240
       app.put('/settings', (req, res) => res.sendStatus(['dark', 'light'].includes(req.body.theme) ? 204 : 400));
       app.post('/liar', (_, res) => res.json({ success: false }));`,
     ).init();
-    expect(out, error).toContain('10 of 11 writes work');
+    expect(out, error).toContain('11 of 12 writes work');
     // An update with a fixed value would store what is there already.
     expect(workload.requests['put-settings'].json).toEqual({ theme: '{theme}' });
     expect(workload.variables).toEqual({ theme: ['dark', 'light'] });
+    expect(workload.requests['post-once'].json).toEqual({ room: 'room-{key}' });
     expect(workload.requests['post-flat'].json).toEqual({ slug: 'slug-{key}' });
     expect(workload.requests['post-silent'].json).toEqual({ weight: 1, sort: 'dry' });
     expect(workload.leftOut).toEqual({ 'no accepted input was found': ['POST /liar'] });

@@ -3,11 +3,11 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeEach, expect, test } from 'vitest';
-import { noKnowledge } from '../../sim/learn/knowledge.ts';
+import { noKnowledge, unobserved } from '../../sim/learn/knowledge.ts';
 import { ScenarioFiles } from '../../sim/learn/scenario/files.ts';
 import { workloadText } from '../../sim/learn/scenario/text.ts';
 import { workloadOf } from '../../sim/learn/scenario/workload.ts';
-import { changedRequests, flowsIn } from '../../sim/learn/scenario/written.ts';
+import { changedRequests, flowsIn, writtenSignIn } from '../../sim/learn/scenario/written.ts';
 import { readService } from '../../sim/learn/service.ts';
 import { readDraft } from '../../sim/load/drafts.ts';
 import { findScenarios } from '../../sim/load/scenario-files.ts';
@@ -136,4 +136,22 @@ test('a target with a path applies to the requests of the owner, but not to lear
   expect(workloadText('http://app:80', learnt, { working: [], leftOut: [], unsent: [] }, written)).toContain(
     'b: GET http://lb/api/b',
   );
+});
+
+test.each([
+  [{}, '{other_email}'],
+  [{ authorization: '{guest_token}' }, 'guest@example.com'],
+])('with the headers %j, a request for the guest names %s', (headers, email) => {
+  const knowledge = noKnowledge();
+  const step = { request: 'POST /members', json: { email: 'guest@example.com' }, headers };
+  knowledge.requests.set('a', {
+    id: 'a',
+    route: { method: 'POST', path: '/members' },
+    step,
+    ...unobserved(),
+  });
+  knowledge.signIn = { ...writtenSignIn({}, {}), identity: { email: '{client}@example.com' } };
+  const { requests, variables } = workloadOf(knowledge, {}, {});
+  expect(requests['post-members']![0]!.json).toEqual({ email });
+  expect(variables.other_email?.[0]).toBe(email.startsWith('{') ? 'c2@example.com' : undefined);
 });

@@ -68,7 +68,7 @@ export function workloadText(
       `keys: ${keys} # the number of different values for {key}`,
       `target: ${target}`,
       ...section('headers:', entries(Object.fromEntries(ofLearner))),
-      ...section('variables: # so that an update can change what it stores', entries(variables)),
+      ...section('variables: # the values that requests choose from', entries(variables)),
       ...section('setup: # once, before the clients begin', written.setup ? [] : listOf(setup.map(whole))),
       ...section('login: # once for each client', written.login ? [] : listOf(login.map(whole))),
       ...section('requests:', flows),

@@ -187,14 +187,32 @@ export function workloadOf(
     );
     for (const name of doomed) delete flows[name];
   }
+  const { requests: named, pools } = withOtherClients(flows, knowledge);
   const hasGuest = JSON.stringify([flows, written]).includes('guest');
+  const used = variablesIn([named, written]);
   return {
     headers,
-    variables: Object.fromEntries(
-      [...knowledge.pools].filter(([name]) => variablesIn([flows, written]).includes(name)),
-    ),
+    variables: Object.fromEntries([...knowledge.pools, ...pools].filter(([name]) => used.includes(name))),
     setup: setup.filter(({ isAuxiliary }) => hasGuest || !isAuxiliary).map(stepOf),
     login: login.map(stepOf),
-    requests: flows,
+    requests: named,
   };
+}
+
+/**
+ * Where a request only names the guest, as in adding a member, it may name another client instead. Unlike the guest, that one then sends
+ * requests of its own, so two members can collide.
+ */
+function withOtherClients(requests: LearntWorkload['requests'], { signIn }: ServiceKnowledge) {
+  let text = JSON.stringify(requests);
+  const pools = new Map<string, string[]>();
+  const guestActs = variablesIn(requests).some((name) => name.startsWith('guest'));
+  for (const [field, template] of Object.entries(guestActs ? {} : (signIn?.identity ?? {}))) {
+    const values = ['c2', 'c1', 'guest'].map((client) => String(template).replace('{client}', client));
+    if (values[0] === values[1]) continue;
+    const name = `other_${wordsOf(field).replaceAll(' ', '_')}`;
+    text = text.replaceAll(`:${JSON.stringify(values[2])}`, `:"{${name}}"`);
+    pools.set(name, values);
+  }
+  return { requests: JSON.parse(text) as LearntWorkload['requests'], pools };
 }
