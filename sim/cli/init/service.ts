@@ -63,7 +63,9 @@ export async function initService(
   }
   const learnt = await learnService(draft, options, listenerOn(terminal));
   if ('problems' in learnt) {
-    print(`Fix the error, in the project or in ${file}, and try again.`);
+    print(`Fix the error below, in the project or in ${file}, and try again.`);
+    if (draft.project?.databases.some(({ init }) => init.length > 0))
+      print('If the service creates its own tables, delete the "init" of its database.');
     throw badScenarios(learnt.problems);
   }
   const { trial, coverage, workload, isLate } = learnt;
