@@ -13,7 +13,7 @@ import { type Access, guessRoute } from '../world/programs/accesses.ts';
 import { trackChanges } from '../world/programs/changes.ts';
 import { changedBy, intersect, isSql } from '../world/programs/footprints.ts';
 import type { World } from '../world/world.ts';
-import { plainText, type Reaction } from './requests/reaction.ts';
+import { hasWorked, plainText, type Reaction } from './requests/reaction.ts';
 import type { ReadWatcher } from './requests/reads.ts';
 
 const timeoutMs = 2_000;
@@ -92,6 +92,9 @@ export class RequestSender {
       );
       seen = await this.#sendOnce(request, jar);
     }
+    // A request that has failed may never be sent again, and one kept connection does not prove a leak.
+    if (!hasWorked(seen) && this.#kept.some(({ operation }) => operation === this.#operation))
+      seen = { ...seen, bug: seen.bug ?? (await this.#sendOnce(request, jar)).bug };
     if (isLogged) unguarded(() => writeSync(2, logEntry(request, seen)));
     return seen;
   }
@@ -117,6 +120,11 @@ export class RequestSender {
     this.#stores.undo();
     this.save();
     return true;
+  }
+
+  /** The name of the latest request in the log of accesses. */
+  get #operation(): string {
+    return `trial.${this.#count}`;
   }
 
   /** The connections that earlier requests still hold. */
@@ -173,7 +181,8 @@ export class RequestSender {
     const [lengths, logged, { boots }] = [streams.map(({ length }) => length), accesses.log.length, machine];
     // The space lets the watcher tell this body from other empty objects that the program parses.
     const outgoing = request.body === '{}' ? { ...request, body: '{ }' } : request;
-    const operation = `trial.${++this.#count}`;
+    this.#count++;
+    const operation = this.#operation;
     const { onFailure } = absences;
     let lacks: Reaction['lacks'];
     absences.onFailure = ({ refusal, name }) => {

@@ -319,7 +319,7 @@ export class ServiceTrial {
     const { pathname, search } = new URL(url);
     const line = `${method} ${pathname}${search} ${bodyText(request) ?? ''}`.trim();
     const route = routes.find((other) => isRequestTo(other, { request: line }));
-    const title = route ? titleOf(route) : `${method} ${pathname}`;
+    const title = route ? (route.sameAs ?? titleOf(route)) : `${method} ${pathname}`;
     const detail = seen.response && !hasWorked(seen) ? obstacleIn(seen).detail : undefined;
     if (!bugs.has(title)) bugs.set(title, { what: seen.bug!, line, detail });
   }

@@ -12,7 +12,7 @@ import { SignInSearch } from '../../sim/learn/sign-in/sign-in.ts';
 import type { Untyped } from '../../sim/process/node-library.ts';
 
 /** A handler may set the fields of `seen`, such as the tables that it has changed. */
-export interface FakeRequest {
+interface FakeRequest {
   readonly body: Untyped;
   readonly headers: Untyped;
   readonly id: string | undefined;
