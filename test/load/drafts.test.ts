@@ -127,7 +127,8 @@ test.each([
   ['an unknown name', { 'a.yaml': 'extends: raft/chrun' }, 'a.yaml:1:10 unknown-name'],
   ['a cycle', { 'a.yaml': 'extends: ./b.yaml', 'b.yaml': '\nextends: ./a.yaml' }, 'b.yaml:2:10 conflict'],
   ['a base that is not a map', { 'a.yaml': 'extends: ./b.yaml', 'b.yaml': '[]' }, 'a.yaml:1:10 invalid-file'],
-  ['a list of bases', { 'a.yaml': `${base}extends: [a]` }, 'a.yaml:9:10 invalid-value'],
+  ['an unknown base in a list', { 'a.yaml': `${base}extends: [a]` }, 'a.yaml:9:10 unknown-name'],
+  ['a map of bases', { 'a.yaml': `${base}extends: { a: b }` }, 'a.yaml:9:10 invalid-value'],
   [
     'invalid YAML in the base',
     { 'a.yaml': 'extends: ./b.yaml', 'b.yaml': 'a: 1\na: 2' },
