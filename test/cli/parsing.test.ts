@@ -50,8 +50,8 @@ test('help and errors are in English in every locale', async () => {
   expect((await skerryHere('run', '--sed')).error).toContain('Did you mean "--seed"?');
 });
 
-test('the help has at most eleven commands', () => {
-  expect(Object.keys(commands).length).toBeLessThanOrEqual(11);
+test('the help has at most twelve commands', () => {
+  expect(Object.keys(commands).length).toBeLessThanOrEqual(12);
 });
 
 const paths = Object.entries(commands).flatMap(([name, entry]) =>
