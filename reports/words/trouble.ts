@@ -8,7 +8,8 @@ export interface Trouble {
   readonly cause:
     | {
         readonly kind: 'tables';
-        readonly store: string /** Whether the command in the cure is made up. */;
+        readonly store: string;
+        /** Whether the command in the cure is made up. */
         readonly isExample: boolean;
       }
     | {

@@ -172,6 +172,7 @@ describe.skipIf(!hasPackages)(`skerry init (${withoutPackages})`, { timeout: 240
         /a bug: POST \/v2\/audits does not return its connection to db\n.*ReferenceError: audit is not/,
       );
       expect(out).toContain('a bug: POST /v2/alarms crashes the service: RangeError: too loud');
+      expect(out).not.toContain('a bug: POST /v1');
       expect(out).toContain('read by a handler, but never sent: signature in POST /v2/shelves/{id}/orders');
     },
   );
