@@ -23,6 +23,7 @@ export * from './scenario/catalogue/content.ts';
 export type { Invocation, Reply, Session } from './scenario/catalogue/session.ts';
 export * from './scenario/hosts.ts';
 export * from './scenario/index.ts';
+export type { Interruption } from './scenario/interruption.ts';
 export { asRegression } from './scenario/regression.ts';
 export * from './search/comparison.ts';
 export type { Coverage, FileCoverage } from './search/coverage.ts';
@@ -41,6 +42,7 @@ export { type RunOptions, type RunSettings, simulate } from './search/simulate.t
 export { alternativesOf, faultFreeSeed } from './search/strategies/fault-free.ts';
 export { judgeSweep } from './search/sweep.ts';
 export type * from './search/sweep-result.ts';
+export type { RouteRow, TestedRoutes } from './search/tested-routes.ts';
 export type { FaultFacts, SourceLocation, TraceEvent, TraceEventOf } from './world/events.ts';
 export { epochUs } from './world/machines/clock.ts';
 export type { OperatorView } from './world/machines/membership.ts';

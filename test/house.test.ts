@@ -47,6 +47,7 @@ const interfaces = [
 const topLayers = [
   'harness',
   'project',
+  'routes',
   'findings',
   'load',
   'pages',

@@ -5,6 +5,7 @@ import type { CheckReport } from '../commands/check.ts';
 import type { JsonFinding, JsonSweep } from '../formats/json.ts';
 import type { FailureGroup } from '../groups.ts';
 import type { Status } from '../result.ts';
+import type { RouteSummary } from '../words/routes.ts';
 import type { TimedAction } from './cluster/actions.ts';
 import type { PageSetup } from './cluster/setup.ts';
 import type { CourseEntry, Lesson } from './lesson/lesson.ts';
@@ -48,6 +49,10 @@ export interface PageSweep extends JsonSweep {
   readonly notCompared: readonly string[];
   /** What a pass has covered, and what it has not. */
   readonly covered: readonly string[];
+  /** Empty unless it has tested a service with `model: self`. */
+  readonly table: readonly RouteSummary[];
+  /** Absent unless its lines were counted. */
+  readonly unexecuted?: readonly UnexecutedCode[];
   /** Each with its place in `PageData.runs`. */
   readonly findings: readonly (FailureGroup & { readonly run: number })[];
   /** What to do about an unexpected result. */
@@ -56,6 +61,17 @@ export interface PageSweep extends JsonSweep {
   readonly outcomes: readonly PageOutcome[];
   /** In milliseconds of real time. */
   readonly pace: { readonly median: number; readonly slowest: readonly Pick<Outcome, 'seed' | 'wallMs'>[] };
+}
+
+/** The lines of a file that have never run. */
+export interface UnexecutedCode {
+  readonly file: string;
+  readonly count: number;
+  readonly excerpts: readonly (readonly {
+    readonly line: number;
+    readonly text: string;
+    readonly hasRun: boolean;
+  }[])[];
 }
 
 export interface PageOutcome {

@@ -6,6 +6,7 @@ import { occurrenceText, standingText } from '../terminal/findings.ts';
 import { metricName, metricValue } from '../words/metrics.ts';
 import type { PageOutcome, PageSweep } from './data.ts';
 import { writeRoute } from './route.ts';
+import { RouteTable, Unexecuted } from './routes.tsx';
 import { CommandLine } from './text.tsx';
 
 /** Seeds that take this many times the median are worth a look. */
@@ -34,7 +35,9 @@ export function SweepView({ sweeps }: { readonly sweeps: readonly PageSweep[] })
           </>
         )}
       </h1>
-      <p class="about">Every square is one seed: one complete run. A cross means that it failed.</p>
+      {sweeps.some(({ table }) => table.length === 0) && (
+        <p class="about">Every square is one seed: one complete run. A cross means that it failed.</p>
+      )}
       {[...sweeps]
         .sort((left, right) => Number(isGood(left.status)) - Number(isGood(right.status)))
         .map((sweep) => (
@@ -45,17 +48,18 @@ export function SweepView({ sweeps }: { readonly sweeps: readonly PageSweep[] })
 }
 
 function Sweep({ sweep }: { readonly sweep: PageSweep }) {
-  const { scenario, status, seeds, outcomes, findings, reasons, medians, sometimes, advice } = sweep;
+  const { scenario, status, seeds, outcomes, findings, reasons, medians, sometimes, advice, table } = sweep;
   return (
     <section class={`sweep ${status}`} aria-label={scenario}>
       <h2>
         {scenario} <span class="status">{statusTexts[status]}</span>
       </h2>
+      {table.length === 0 && (
       <ol class="seeds" aria-label="Seeds">
         {outcomes.map((outcome) => (
           <Seed key={outcome.seed} outcome={outcome} />
         ))}
-      </ol>
+      </ol>)}
       {seeds > outcomes.length && <p class="faint">and {counted(seeds - outcomes.length, 'more seed')}</p>}
       {findings.length > 0 && (
         <ul>
@@ -72,6 +76,15 @@ function Sweep({ sweep }: { readonly sweep: PageSweep }) {
           ))}
         </ul>
       )}
+      {reasons.map(({ message }) => (
+        <p key={message} class="reason">
+          {message}
+        </p>
+      ))}
+      {advice.map((text) => (
+        <p key={text}>{text}</p>
+      ))}
+      {table.length > 0 && <RouteTable routes={table} />}
       {sweep.covered.map((line) => (
         <p key={line}>{line}</p>
       ))}
@@ -85,14 +98,7 @@ function Sweep({ sweep }: { readonly sweep: PageSweep }) {
           </ul>
         </>
       )}
-      {reasons.map(({ message }) => (
-        <p key={message} class="reason">
-          {message}
-        </p>
-      ))}
-      {advice.map((text) => (
-        <p key={text}>{text}</p>
-      ))}
+      {sweep.unexecuted && <Unexecuted files={sweep.unexecuted} />}
       {Object.keys(sometimes).length > 0 && (
         <ul class="sometimes">
           {Object.entries(sometimes).map(([name, count]) => (

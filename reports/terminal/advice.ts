@@ -1,7 +1,8 @@
 /** Advice for scenarios that proved nothing, or did not fail as expected. */
-import type { Outcome, SweepReason } from '../../sim/index.ts';
+import type { Outcome, Sweep, SweepReason } from '../../sim/index.ts';
 import type { Result } from '../result.ts';
 import { varyingAdvice } from '../words/covered.ts';
+import { initCommand, untestedAdvice } from '../words/routes.ts';
 
 /** With this many seeds, more seeds will not help. */
 const SEEDS_MANY = 1000;
@@ -23,7 +24,10 @@ const recoveryAdvice =
   'It succeeded earlier, so give it more attempts with more seeds or a longer recovery, and make sure that the workload does not ' +
   'use up what it needs, such as a stock or a quota.';
 
-function adviceOn(reason: SweepReason): string | undefined {
+function adviceOn(reason: SweepReason, sweep: Sweep): string | undefined {
+  if (reason.type === 'untested-routes') return untestedAdvice(reason.routes, sweep);
+  if (reason.type === 'never-succeeded' && reason.unknownRoute !== undefined)
+    return `If a route was renamed or removed, ${initCommand(sweep)} updates the requests that it has learnt. Change your own ones by hand.`;
   if (reason.type === 'never-worked' && reason.writes.length === 0)
     return `Add a request that writes. ${waiver}`;
   if (reason.type === 'never-changed') return varyingAdvice(reason.idleFields);
@@ -41,7 +45,7 @@ export function adviceFor(result: Result): string[] {
   const { medians, outcomes } = sweep;
   if (outcomes.length === 0) return ['Give it more time (--budget) or remove the limit.'];
   if (sweep.verdict === 'passed') return [missing(result)];
-  const unproven = new Set(sweep.reasons.flatMap((reason) => adviceOn(reason) ?? []));
+  const unproven = new Set(sweep.reasons.flatMap((reason) => adviceOn(reason, sweep) ?? []));
   if (unproven.size > 0) return [...unproven];
   const inconclusive = outcomes.filter(({ verdict }) => verdict === 'inconclusive');
   const isMistake = (reason: Outcome['reasons'][number]) =>

@@ -67,7 +67,10 @@ export function resultText(result: Result, style: Style): string {
     ...absenceLines(outcomes).map((text) => indented(text, style, style.palette.faint)),
     ...engineLimits(result.scenario).map((text) => indented(text, style, style.palette.doubt)),
     ...(explored === undefined ? [] : [indented(exploredText(explored), style)]),
-    ...(coverage === undefined ? [] : coverageLines(coverage, style)),
+    // Lines alone are only counted for a page.
+    ...(coverage === undefined || (coverage.operations.length === 0 && result.sweep.routes)
+      ? []
+      : coverageLines(coverage, style)),
   );
 }
 

@@ -2,15 +2,13 @@
 import type { Outcome, RaceCoverage } from '../../sim/index.ts';
 import { counted, duration } from '../numbers.ts';
 import type { Result } from '../result.ts';
+import { listed, routeLines } from './routes.ts';
 
-const namesMax = 6;
 const routesMax = 3;
 
-const listed = (names: readonly string[], most = namesMax): string =>
-  names.slice(0, most).join(', ') + (names.length > most ? `, and ${names.length - most} more` : '');
-
 /** A line that begins with `covered:`, followed by what was not. For other kinds of scenarios, at most a line about replicas that got no request. */
-export function coveredLines({ sweep: { outcomes }, scenario, findings, replay }: Result): string[] {
+export function coveredLines({ sweep, scenario, findings, replay }: Result): string[] {
+  const { outcomes } = sweep;
   const timings = outcomes.reduce(
     (sum, { seed, schedules = 1 }) => sum + (seed.endsWith('+timing') ? schedules : 0),
     0,
@@ -30,7 +28,7 @@ export function coveredLines({ sweep: { outcomes }, scenario, findings, replay }
   const distinct = [...new Map(coverages.map((coverage) => [coverage.part, coverage])).values()];
   const sum = (count: 'collisions' | 'faults') =>
     distinct.reduce((total, coverage) => total + coverage[count], 0);
-  const collided = new Set(distinct.flatMap((coverage) => coverage.collided)).size;
+  const collided = new Set(distinct.flatMap((coverage) => coverage.collided.map(String))).size;
   const idle = Object.keys(writes).filter((name) => !writes[name]);
   const all = Object.keys(writes).length + unreached.length;
   const merged = (part: 'bursts' | 'unlimited' | 'startUps'): Record<string, number> =>
@@ -61,9 +59,8 @@ export function coveredLines({ sweep: { outcomes }, scenario, findings, replay }
     `${collided} of ${counted(pairs, 'conflicting pair')} collided (${counted(sum('collisions'), 'collision')} in all)`,
     sum('faults') > 0 && `${counted(sum('faults'), 'fault')} during a request`,
   ];
-  const [leftOut = [], unsent = []] = ['leftOut', 'unsent'].map((key) =>
-    Object.entries((scenario.workload.settings?.[key] ?? {}) as Record<string, string[]>),
-  );
+  const { unsent = {}, routes } = scenario.workload.settings ?? {};
+  if (Array.isArray(routes) && routes.length === 0) return ['covered: nothing, since no route was selected'];
   const left = [
     distinct.length < parts && `${parts - distinct.length} of the ${parts} parts of the agenda`,
     collided < pairs && counted(pairs - collided, 'pair'),
@@ -87,7 +84,6 @@ export function coveredLines({ sweep: { outcomes }, scenario, findings, replay }
       'other bugs in collisions that already have an accepted finding',
     scenario.workload.settings?.run !== undefined &&
       'collisions of what the function only sends after its first 30 requests, such as the last unit of a limit',
-    leftOut.length === 0 && 'routes that the scenario does not request',
   ];
   // Without a database, all data is in memory, and a fresh start is cheap.
   const restarted = Object.values(scenario.machines).some(({ kind }) => kind === 'service')
@@ -103,8 +99,8 @@ export function coveredLines({ sweep: { outcomes }, scenario, findings, replay }
           `slow, since a program remembers them or sessions expire, so that it must restart for each experiment: ${listed(restarted)}`,
         ]
       : []),
-    ...leftOut.map(([reason, routes]) => `left out because ${reason}: ${listed(routes, routesMax)}`),
-    ...unsentLines(unsent),
+    ...routeLines(sweep),
+    ...unsentLines(Object.entries(unsent as Record<string, string[]>)),
   ];
 }
 

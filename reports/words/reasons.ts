@@ -4,6 +4,7 @@ import type { RunReason, SweepReason } from '../../sim/index.ts';
 import { counted, duration, grouped, moment, percent, virtual } from '../numbers.ts';
 import { idleFieldsText } from './covered.ts';
 import { locationText } from './locations.ts';
+import { untestedText } from './routes.ts';
 
 export function reasonText(reason: RunReason | SweepReason): string {
   switch (reason.type) {
@@ -47,6 +48,8 @@ export function reasonText(reason: RunReason | SweepReason): string {
         : `no write has worked: ${reason.writes.join(', ')} changed no data, called no mock, and changed no later response`;
     case 'never-changed':
       return `no write has changed anything, so no read could be stale: ${idleFieldsText(reason.idleFields)}`;
+    case 'untested-routes':
+      return untestedText(reason.routes);
     case 'never-collided':
       return 'no two requests that change something ever overlapped, so no race condition could occur';
     case 'missing-shards': {
@@ -66,13 +69,13 @@ export function reasonText(reason: RunReason | SweepReason): string {
     case 'nothing-happened':
       return 'nothing was requested, sent or asserted';
     case 'never-succeeded': {
-      const { f, attempts, isAfterFaults, lastAnswer, lastOutput } = reason;
+      const { f, attempts, isAfterFaults, lastAnswer, lastOutput, unknownRoute } = reason;
       const how = [
         counted(attempts, 'attempt'),
         ...(lastAnswer === undefined ? [] : [`last answer ${lastAnswer}`]),
         ...(lastOutput === undefined ? [] : [`the server said: ${lastOutput}`]),
       ];
-      return `"${f}" never succeeded${isAfterFaults ? ' after the faults' : ''} (${how.join(', ')})`;
+      return `"${f}" never succeeded${isAfterFaults ? ' after the faults' : ''} (${how.join(', ')})${unknownRoute ? `, and ${unknownRoute} is not among the routes of the service` : ''}`;
     }
     case 'never-read':
       return 'no read returned a value that was written';

@@ -3,13 +3,15 @@
  * races tend to be. So each field that the handler has missed is tried, and each other value of a field that it got. As in coverage-guided
  * fuzzing, what reaches other statements is kept as a request of its own. A field that makes no such difference joins the first request.
  */
+
 import { isDeepStrictEqual } from 'node:util';
 import type { FullStep } from '../http/requests/notation.ts';
 import { asText } from '../http/template.ts';
 import { guesses } from '../project/guesses.ts';
+import { isWrite } from '../routes/route.ts';
 import type { LearntRequest, SentField, ServiceKnowledge } from './knowledge.ts';
 import { withFields } from './requests/fields.ts';
-import { freeName, isWrite } from './requests/names.ts';
+import { freeName } from './requests/names.ts';
 import { effectsOf, hasWorked, type Reaction } from './requests/reaction.ts';
 import type { RequestPlace } from './requests/reads.ts';
 import { type RequestAttempt, RequestSearch } from './requests/search.ts';

@@ -1,14 +1,16 @@
 /** Which routes of a service work, and why the others are left out. */
 
 import type { FullStep } from '../http/requests/notation.ts';
+import { planRequests } from '../http/requests/plan.ts';
+import { lineOf, routesFor } from '../http/requests/routes.ts';
+import { isWrite, type ServiceRoute, titleOf } from '../routes/route.ts';
 import { isReadEverywhere } from './behaviours.ts';
 import type { Obstacle, ServiceKnowledge } from './knowledge.ts';
-import { isLogout, isWrite } from './requests/names.ts';
-import { type ServiceRoute, titleOf } from './routes/route.ts';
+import { isLogout } from './requests/names.ts';
 import { isRequestTo, neededRequests } from './scenario/workload.ts';
 
 /** Each completes the sentence "These routes were left out because …". */
-const reasons: Readonly<Record<Obstacle['kind'], string>> = {
+const reasons: Readonly<Record<Obstacle['kind'] | 'removed', string>> = {
   refused: 'access was denied',
   invalid: 'no accepted input was found',
   missing: 'they need something that no working request creates',
@@ -20,13 +22,14 @@ const reasons: Readonly<Record<Obstacle['kind'], string>> = {
   'no-data': 'they work, but show no stored data',
   duplicate: 'their handlers are tested under another path',
   time: 'the time ran out',
+  removed: 'your scenario removes their requests, or those that they need',
 };
 
 export interface RouteCoverage {
   readonly working: readonly ServiceRoute[];
   /** The largest group comes first. Within a group, the routes that write come first, and those with the shortest paths, on which others tend to depend. */
   readonly leftOut: readonly {
-    readonly kind: Obstacle['kind'];
+    readonly kind: keyof typeof reasons;
     readonly reason: string;
     readonly routes: readonly ServiceRoute[];
   }[];
@@ -37,8 +40,15 @@ export interface RouteCoverage {
 const rankOf = (route: ServiceRoute): number =>
   route.path.split('/').length + (route.method === 'POST' && isWrite(route) ? 0 : isWrite(route) ? 100 : 200);
 
-/** @param written the user's own requests, whose routes are never left out */
-export function coverageOf(knowledge: ServiceKnowledge, written: readonly FullStep[]): RouteCoverage {
+/**
+ * @param written the user's own requests, whose routes are never left out
+ * @param sent all steps of the finished scenario. Default: whatever was learnt
+ */
+export function coverageOf(
+  knowledge: ServiceKnowledge,
+  written: readonly FullStep[],
+  sent?: readonly FullStep[],
+): RouteCoverage {
   const { routes, requests, obstacles, signIn } = knowledge;
   const entrances = [...(signIn?.setup ?? []), ...(signIn?.login ?? [])].map(({ route }) => titleOf(route));
   const working = routes.filter(
@@ -46,17 +56,25 @@ export function coverageOf(knowledge: ServiceKnowledge, written: readonly FullSt
   );
   const isWritten = (route: ServiceRoute) => written.some((step) => isRequestTo(route, step));
   const included = [...entrances, ...neededRequests(knowledge).requests.map(({ route }) => titleOf(route))];
-  const kindOf = (route: ServiceRoute): Obstacle['kind'] => {
+  const lines = planRequests({ observe: sent ?? [] }).observe.map(lineOf);
+  const requested = new Set(lines.flatMap((line) => routesFor(line, routes)));
+  const isRemoved = (route: ServiceRoute) =>
+    sent !== undefined &&
+    included.includes(titleOf(route)) &&
+    !entrances.includes(titleOf(route)) &&
+    !requested.has(route);
+  const kindOf = (route: ServiceRoute): keyof typeof reasons => {
+    if (isRemoved(route)) return 'removed';
     if (working.includes(route)) return 'no-data';
     const first = routes.find((other) => titleOf(other) === route.sameAs);
     const inherited = first && (working.includes(first) ? 'duplicate' : kindOf(first));
     return obstacles.get(titleOf(route))?.kind ?? inherited ?? 'time';
   };
   const others = routes
-    .filter((route) => !included.includes(titleOf(route)) && !isWritten(route))
+    .filter((route) => isRemoved(route) || (!included.includes(titleOf(route)) && !isWritten(route)))
     .sort((left, right) => rankOf(left) - rankOf(right));
   const leftOut = Object.entries(reasons).map(([kind, reason]) => ({
-    kind: kind as Obstacle['kind'],
+    kind: kind as keyof typeof reasons,
     reason,
     routes: others.filter((route) => kindOf(route) === kind),
   }));

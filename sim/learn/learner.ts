@@ -9,12 +9,14 @@ import type { FullStep } from '../http/requests/notation.ts';
 import { find } from '../http/responses/captures.ts';
 import { fillJson, variablesIn } from '../http/template.ts';
 import { guesses } from '../project/guesses.ts';
+import { shapeOf } from '../routes/paths.ts';
+import { isWrite, type ServiceRoute, titleOf } from '../routes/route.ts';
 import { BehaviourSearch } from './behaviours.ts';
 import type { LearntRequest } from './knowledge.ts';
 import { isLasting } from './rehearsal.ts';
 import { complaintsIn } from './requests/complaints.ts';
 import { RequestFields } from './requests/fields.ts';
-import { isLogout, isRemoval, isWrite, nounOf, routeSubject, routeWords } from './requests/names.ts';
+import { isLogout, isRemoval, nounOf, routeSubject, routeWords } from './requests/names.ts';
 import { afterAnotherWrite, withOtherThings, writesIn } from './requests/preconditions.ts';
 import {
   effectsOf,
@@ -39,8 +41,6 @@ import {
 } from './requests/sources.ts';
 import { varyStoredValue } from './requests/stored-values.ts';
 import { replaced } from './requests/values.ts';
-import { shapeOf } from './routes/paths.ts';
-import { type ServiceRoute, titleOf } from './routes/route.ts';
 import { isRequestTo, routeOf, withSourceVariables } from './scenario/workload.ts';
 import { learntFrom, withCapture } from './sign-in/entry.ts';
 import { SessionGate, tokensIn } from './sign-in/gate.ts';

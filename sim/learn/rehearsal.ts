@@ -1,13 +1,13 @@
 /** Repeats what was learnt in a new run, without watching the program. A request may have owed its success to an earlier attempt, or to the seed. */
 import { find } from '../http/responses/captures.ts';
+import { isWrite, titleOf } from '../routes/route.ts';
 import type { LearntRequest, Obstacle } from './knowledge.ts';
-import { isLogout, isRemoval, isWrite } from './requests/names.ts';
+import { isLogout, isRemoval } from './requests/names.ts';
 import { afterAnotherWrite } from './requests/preconditions.ts';
 import { effectsOf, hasWorked, obstacleIn, type Reaction } from './requests/reaction.ts';
 import type { TrialSession } from './requests/session.ts';
 import { isSessionToken } from './requests/sources.ts';
 import { replaced } from './requests/values.ts';
-import { titleOf } from './routes/route.ts';
 import { neededRequests } from './scenario/workload.ts';
 
 /** Forgets the requests that fail, and those that depend on them. */

@@ -12,6 +12,7 @@ import { preparations } from '../project/reading/databases.ts';
 import { usualDatabases } from '../project/reading/environment.ts';
 import { programName, readProject, type ServiceProject } from '../project/reading/project.ts';
 import { migrationCommands, type NodeCommand } from '../project/reading/scripts.ts';
+import { titleOf } from '../routes/route.ts';
 import { type DataMap, isMap } from '../scenario/notation/source.ts';
 import type { Problem } from '../scenario/problem.ts';
 import { badScenarios, UsageError } from '../usage-error.ts';
@@ -21,7 +22,6 @@ import type { Say } from './recording/command.ts';
 import { isTracked, projectOf } from './recording/programs.ts';
 import { record } from './recording/record.ts';
 import type { ServiceRecording } from './recording/routes.ts';
-import { titleOf } from './routes/route.ts';
 import { ScenarioFiles } from './scenario/files.ts';
 import { machinesText, workloadText } from './scenario/text.ts';
 import { workloadOf } from './scenario/workload.ts';
@@ -147,11 +147,10 @@ export async function learnService(
   const { knowledge = noKnowledge() } = trial;
   const flows = flowsIn(written);
   const changed = changedRequests(files.written, earlier);
-  const coverage = coverageOf(
-    knowledge,
-    [...Object.values(flows), ...Object.values(changed).map(({ steps }) => steps)].flat(),
-  );
   const workload = workloadOf(knowledge, flows, changed);
+  const ofOwner = [...Object.values(flows), ...Object.values(changed).map(({ steps }) => steps)].flat();
+  const learnt = Object.entries(workload.requests).flatMap(([name, steps]) => (name in changed ? [] : steps));
+  const coverage = coverageOf(knowledge, ofOwner, [...ofOwner, ...learnt]);
   // A trial that was cut short must not replace the result of one that was not.
   const isLate = trial.isLate === true || coverage.leftOut.some(({ kind }) => kind === 'time');
   const [before, now] = [earlier, workload].map(({ requests = {} }) => Object.keys(requests).length) as [

@@ -11,12 +11,14 @@ import type { Loaded } from '../load/load.ts';
 import { type DraftMock, needsMock, type OutsideCalls, watchOutsideCalls } from '../project/draft/mocks.ts';
 import { type Symptoms, watchSymptoms } from '../project/draft/symptoms.ts';
 import type { StartResult } from '../project/draft/tried.ts';
+import { RouteFinder } from '../routes/finder.ts';
+import { programAt } from '../routes/programs.ts';
+import { titleOf } from '../routes/route.ts';
 import type { Driver } from '../run/driver.ts';
 import { bodyDriver } from '../run/drivers/test-body/body-driver.ts';
 import type { TestWorld } from '../run/drivers/test-body/test-world.ts';
 import { healthOf } from '../run/judging/unhealthy.ts';
 import { faultFreeScenario } from '../scenario/fault-free.ts';
-import { entryNamedBy } from '../scenario/hosts.ts';
 import { postgresPrimaries } from '../scenario/invariants.ts';
 import { entriesOf, type Machines, type ProgramSpec } from '../scenario/machines/spec.ts';
 import type { Machine } from '../world/machines/machine.ts';
@@ -29,8 +31,6 @@ import { hasWorked, Interrupted, obstacleIn, type Reaction, type ServiceProbe } 
 import { ReadWatcher } from './requests/reads.ts';
 import { TrialSession } from './requests/session.ts';
 import { postgresColumns, spreadSequences, sqliteColumns, tableCount } from './requests/tables.ts';
-import { RouteFinder } from './routes/finder.ts';
-import { titleOf } from './routes/route.ts';
 import { isRequestTo } from './scenario/workload.ts';
 import { RequestSender } from './sender.ts';
 import { SessionGate } from './sign-in/gate.ts';
@@ -335,10 +335,8 @@ export class ServiceTrial {
 
 /** The entries that may be the service: the program that the target names, also through a balancer, or else all programs. */
 function programsBehind(target: string, machines: Machines): string[] {
-  const name = URL.canParse(target) ? entryNamedBy(new URL(target).hostname) : '';
-  const spec = machines[name];
-  if (spec?.kind === 'balancer') return programsBehind(String(spec.balancer), machines);
-  return spec?.kind === 'program' ? [name] : entriesOf(machines, 'program').map(([other]) => other);
+  const program = programAt(target, machines);
+  return program === undefined ? entriesOf(machines, 'program').map(([other]) => other) : [program];
 }
 
 const portsOf = ({ listened }: Machine): number[] =>

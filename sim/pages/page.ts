@@ -18,6 +18,7 @@ import type { PageData, PageHistory, PageRun, PageSweep } from '../../reports/pa
 import { fitted, slimmed } from '../../reports/page/excerpt.ts';
 import type { CourseEntry, Lesson } from '../../reports/page/lesson/lesson.ts';
 import { engineLimits } from '../../reports/words/engines.ts';
+import { routeSummaries } from '../../reports/words/routes.ts';
 import { catalogue as builtIn } from '../../scenarios/catalogue.ts';
 import { formatScenario, hostsOf, type Scenario, type Sweep, type System, systemOf } from '../index.ts';
 import { version } from '../installation.ts';
@@ -28,6 +29,7 @@ import { protocolsOf, runsProcesses, soleProtocol } from '../scenario/machines/s
 import { workloadOf } from '../scenario/notation/workload-model.ts';
 import { isOpen } from '../scenario/open.ts';
 import { bundleSimulator, type PageSimulator, pageText } from './page-simulator.ts';
+import { unexecutedIn } from './unexecuted.ts';
 
 /** More seeds are not drawn one by one. */
 const seedsDrawn = 2_000;
@@ -50,6 +52,7 @@ export async function sweepPage(results: readonly LoadedResult[]): Promise<strin
   const runs: PageRun[] = [];
   const sweeps = results.map(({ loaded, result }): PageSweep => {
     const places = new Map<string, number>();
+    const { files } = result.sweep.coverage ?? {};
     const findings = result.findings.flatMap((finding, at) =>
       finding.cause === undefined ? [] : { ...groupOf(result, finding), run: runs.length + at },
     );
@@ -70,6 +73,8 @@ export async function sweepPage(results: readonly LoadedResult[]): Promise<strin
           ...(places.has(seed) && { run: places.get(seed)! }),
         })),
       findings,
+      table: routeSummaries(result),
+      ...(files?.length && { unexecuted: unexecutedIn(files) }),
       covered:
         statusOf(result) === 'passed' ? [...coveredLines(result), ...engineLimits(result.scenario)] : [],
       notCompared: omissionLines(result.sweep.outcomes),

@@ -102,6 +102,9 @@ export async function agendaOf(given: TestedSystem): Promise<Agenda> {
   const system = { ...given, scenario: steadyScenario(given.scenario) };
   const { requests, isRead } = system.support;
   const moves = new Moves(requests, system.scenario.workload.clients);
+  const isFocused = requests.some(({ isSelected }) => !isSelected);
+  const involvesSelected = (some: readonly ClientMove[]) =>
+    !isFocused || some.some((move) => moves.requestOf(move)?.isSelected);
   const outcomes: Outcome[] = [];
   const histories = requests.some(({ isChosen }) => isChosen)
     ? undefined
@@ -114,9 +117,10 @@ export async function agendaOf(given: TestedSystem): Promise<Agenda> {
     system.announce('starting the system');
     await profiler.watchIdle();
     if (histories !== undefined) watched = await watchedMeetings(histories, profiler, moves);
-    else {
+    else if (requests.some(({ isSelected }) => isSelected)) {
       const survey = new RequestSurvey(profiler, moves);
-      await survey.introduce();
+      await survey.introduce(isFocused);
+      if (isFocused) await survey.focus();
       await survey.deepen();
       await survey.findOccupants(burstSizes.large);
     }
@@ -129,7 +133,10 @@ export async function agendaOf(given: TestedSystem): Promise<Agenda> {
   for (const [f, { countsInMemory }] of profiles) if (countsInMemory) lab.remedies.set(f, freshStart);
 
   const requestOf = (f: string) => requests.find(({ name }) => name === f);
-  const meetings = watched ?? meetingsOf(profiler, moves);
+  const isSelected = (f: string) => requestOf(f)?.isSelected !== false;
+  const meetings = (watched ?? meetingsOf(profiler, moves)).filter(({ round, probes }) =>
+    involvesSelected([...round, ...probes]),
+  );
   const pairs = [...new Set(meetings.filter(({ round }) => round.length > 1).map(nameOf))];
   const untried = new Set(pairs.slice(system.scenario.workload.rounds ?? pairs.length));
   const tried = meetings.filter((meeting) => !untried.has(nameOf(meeting)));
@@ -156,7 +163,11 @@ export async function agendaOf(given: TestedSystem): Promise<Agenda> {
       ...collisionsOf(acrossReplicas(tried, replicas, lab), profiler, given.scenario),
       ...agreements,
       ...others,
-    ].sort((left, right) => left.rank - right.rank),
+    ]
+      .filter(({ item: { round, probes, cachedReads = [] } }) =>
+        involvesSelected([...round, ...probes, ...cachedReads.map(({ move }) => move)]),
+      )
+      .sort((left, right) => left.rank - right.rank),
   );
 
   const situations = [...profiles.values()].flatMap((profile) => profile.situations);
@@ -166,7 +177,7 @@ export async function agendaOf(given: TestedSystem): Promise<Agenda> {
     ...situations.flatMap((each) => profiler.writtenByWebhooks(each)),
   ];
   const writes = [...profiles].filter(
-    ([, { hasEffect, situations }]) => hasEffect || !isRead(situations[0]!.walk.at(-1)!),
+    ([f, { hasEffect, situations }]) => (hasEffect || !isRead(situations[0]!.walk.at(-1)!)) && isSelected(f),
   );
   // The key of a heartbeat may contain the random name of its process.
   const widened = (place: string) =>
@@ -196,11 +207,17 @@ export async function agendaOf(given: TestedSystem): Promise<Agenda> {
       writes.flatMap(([f, { hasEffect, idleFields }]) => (idleFields && !hasEffect ? [[f, idleFields]] : [])),
     ),
     unreached: requests.flatMap((request) =>
-      request.isChosen && !request.isRead && !profiles.has(request.name) ? request.name : [],
+      request.isChosen && request.isSelected && !request.isRead && !profiles.has(request.name)
+        ? request.name
+        : [],
     ),
-    limited: [...profiles].flatMap(([f, { isLimited }]) => (isLimited && isConcurrent ? f : [])),
+    limited: [...profiles].flatMap(([f, profile]) =>
+      profile.isLimited && isConcurrent && isSelected(f) ? f : [],
+    ),
     quietStarters: replicated.filter((entry) => !lab.startWriters.includes(entry)),
-    concerns: lab.concerns,
+    concerns: lab.concerns.filter(
+      ({ experiment: { round } }) => round.length === 0 || involvesSelected(round),
+    ),
     outcomes,
   };
 }

@@ -176,6 +176,8 @@ export class Lab {
       return observation;
     } catch (error) {
       return this.#abandon(error, note);
+    } finally {
+      this.#system.onPlayed?.(round);
     }
   }
 
@@ -262,6 +264,7 @@ export class Lab {
     });
     [this.#bench, this.#state, this.#played] = [bench, [], []];
     await bench.start(repetition * repetitionUs);
+    this.#system.onPlayed?.([]);
     this.entries = bench.entries;
     if (!hasStartUp) [this.startUs, this.startWriters] = [bench.startUs, bench.startWriters];
   }

@@ -3,6 +3,7 @@ import { serialEquivalenceCheck } from '../check/index.ts';
 import { Fingerprint } from '../kernel/fingerprint.ts';
 import { sumOfCounts } from '../run/observing/exercised.ts';
 import type { KindCounts, Omission, Outcome } from '../run/outcome.ts';
+import { guessRoute } from '../world/programs/accesses.ts';
 import { distinctBy } from './moves.ts';
 import type { TestedSystem } from './system.ts';
 
@@ -30,6 +31,12 @@ export const notComparedIn = (
     ...support.unrecorded.map((name): Omission => ({ reason: 'unrecorded', path: [name] })),
   ]);
 
+/** Leaves out the counts of the other requests, which then need not succeed. */
+export function onlyKinds(outcome: Outcome, isWanted: (f: string) => boolean): Outcome {
+  const kinds = Object.entries(outcome.exercised?.kinds ?? {}).filter(([f]) => isWanted(f));
+  return { ...outcome, exercised: { ...outcome.exercised, kinds: Object.fromEntries(kinds) } };
+}
+
 function sumOf<Counts extends object>(all: readonly Counts[]): Counts {
   const sums: Record<string, number> = {};
   for (const [name, count] of all.flatMap(Object.entries)) sums[name] = (sums[name] ?? 0) + count;
@@ -50,6 +57,10 @@ export function totalOf(seed: string, worlds: readonly Outcome[], earlier: reado
   }
   const absences = distinctBy(worlds.flatMap((world) => world.absences ?? []));
   const replicas = distinctBy(worlds.flatMap(({ exercised }) => exercised?.replicas ?? []));
+  const received = distinctBy(
+    [...earlier, ...worlds].flatMap(({ exercised }) => exercised?.received ?? []),
+    ({ entry, method, path }) => [entry, guessRoute({ name: `${method} ${path}` })],
+  );
   const { unhealthy } = worlds[0]!;
   const reached = worlds
     .flatMap(({ sometimes }) => Object.entries(sometimes))
@@ -72,7 +83,7 @@ export function totalOf(seed: string, worlds: readonly Outcome[], earlier: reado
     messages: sumOf(worlds.map(({ messages }) => messages)),
     operations: sumOf(worlds.map(({ operations }) => operations)),
     sometimes: Object.fromEntries(reached),
-    exercised: { kinds, ...(replicas.length > 0 && { replicas }) },
+    exercised: { kinds, ...(replicas.length > 0 && { replicas }), ...(received.length > 0 && { received }) },
     ...(absences.length > 0 && { absences }),
     ...(unhealthy && { unhealthy }),
   };

@@ -66,6 +66,8 @@ export interface RequestProfile {
   readonly shownBy: readonly string[];
   /** Whether each repetition has moved some number on by the same step, although the stores were restored. */
   readonly countsInMemory: boolean;
+  /** Set if it was sent only once, so that nothing is known about what it leaves in memory. */
+  readonly isSketch?: true;
   /** Whether a few repetitions have brought it to a limit. */
   isLimited?: boolean;
   /** Set if it has still worked when it was last repeated: that situation, and how to repeat it once more. */
@@ -193,6 +195,46 @@ export class Profiler {
     }
   }
 
+  /** Like `profile`, from a single attempt. That is enough to tell which other requests a request may conflict with. */
+  async sketch(walk: MoveSequence): Promise<RequestProfile | undefined> {
+    const { lab, system } = this;
+    const move = walk.at(-1)!;
+    const settleUs = system.support.isRead(move) ? 0 : system.scenario.recoveryUs;
+    const experiment = { ...this.experimentOf(walk.slice(0, -1), [move]), settleUs };
+    const seen = await unlessAbandoned(lab.observe(experiment, alone));
+    const isLate = seen !== undefined && this.#goesOnLater(move, seen);
+    const situation = seen && this.#situationOf(walk, seen, isLate);
+    if (situation === undefined) return undefined;
+    if (this.#isInMemory(situation) && !situation.call.isRead) lab.remedies.set(move.f, freshStart);
+    const profile: RequestProfile = {
+      situations: [situation],
+      hasEffect: !situation.call.isRead,
+      isSketch: true,
+      isLate,
+      ...{ seemsCached: false, shownBy: [], countsInMemory: false },
+    };
+    this.#observations.set(profile, seen!);
+    return profile;
+  }
+
+  #goesOnLater(move: ClientMove, seen: Observed): boolean {
+    const { footprint, operation } = seen.calls[0]!;
+    return (
+      finishesLater(this.system, move) ||
+      footprint.some(({ committedUs = 0 }) => committedUs > operation.returnUs! + quietUs) ||
+      changedBy(seen.background).some(
+        (place) =>
+          (!this.ambient.includes(place) || this.writtenByWebhooks(seen).includes(place)) &&
+          seen.changes.some((change) => change.place === place),
+      )
+    );
+  }
+
+  /** Without a database, a fresh start is cheap, and a write that stores nothing has most likely changed some memory. */
+  #isInMemory({ changed }: Situation): boolean {
+    return changed.length === 0 && entriesOf(this.system.scenario.machines, 'service').length === 0;
+  }
+
   /** Whether a listed read has used a store the first time, and less so when it was repeated. */
   #mayCache(f: string): boolean {
     const profile = this.profiles.get(f);
@@ -237,7 +279,7 @@ export class Profiler {
   /** @param alsoShownBy other reads, whose answers it is known to change */
   async #check(walk: MoveSequence, probes: MoveSequence, alsoShownBy: readonly string[]) {
     const { lab, system } = this;
-    const { recoveryUs, machines } = system.scenario;
+    const { recoveryUs } = system.scenario;
     const move = walk.at(-1)!;
     const experiment = this.experimentOf(walk.slice(0, -1), [move]);
     const read = async (repetition: number, settleUs = 0) =>
@@ -250,19 +292,10 @@ export class Profiler {
       { ...experiment, settleUs: system.support.isRead(move) ? 0 : recoveryUs },
       alone,
     );
-    const call = first.calls[0]!;
-    const isLate =
-      finishesLater(system, move) ||
-      call.footprint.some(({ committedUs = 0 }) => committedUs > call.operation.returnUs! + quietUs) ||
-      changedBy(first.background).some(
-        (place) =>
-          (!this.ambient.includes(place) || this.writtenByWebhooks(first).includes(place)) &&
-          first.changes.some((change) => change.place === place),
-      );
+    const [call, isLate] = [first.calls[0]!, this.#goesOnLater(move, first)];
     const situation = this.#situationOf(walk, first, isLate);
     if (situation === undefined) return undefined;
-    // Without a database, a fresh start is cheap, and a write that stores nothing has most likely changed some memory.
-    const isInMemory = situation.changed.length === 0 && entriesOf(machines, 'service').length === 0;
+    const isInMemory = this.#isInMemory(situation);
     if (isInMemory && !call.isRead) lab.remedies.set(move.f, freshStart);
 
     const settled = { ...experiment, settleUs: isLate ? recoveryUs : 0 };
@@ -319,9 +352,9 @@ export class Profiler {
 
   /** Sends each read twice in a row to one machine. Those that need the same state share an experiment. */
   async repeatReads(): Promise<void> {
-    const reads = [...this.profiles.values()].filter(({ situations: [first] }) => {
+    const reads = [...this.profiles.values()].filter(({ situations: [first], isSketch }) => {
       const { isRead, servedBy } = first!.call;
-      return isRead && servedBy !== undefined;
+      return isRead && servedBy !== undefined && !isSketch;
     });
     const loading = reads.filter(({ situations }) => situations[0]!.call.footprint.length > 0);
     for (const read of reads.filter((other) => !loading.includes(other)))

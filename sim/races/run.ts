@@ -1,4 +1,5 @@
 /** What a seed means with `model: self`: a part of the agenda, the replay of a script, or all other schedules of a script. */
+import { groupBy } from '../check/collections.ts';
 import { bySeverity, serialEquivalenceCheck, type Violation } from '../check/index.ts';
 import { hashText } from '../kernel/choices.ts';
 import type { Pump } from '../kernel/loop.ts';
@@ -27,19 +28,23 @@ import {
 import { type Concern, freshStart, Lab } from './lab.ts';
 import { tryLimit } from './limits.ts';
 import { distinctBy, duplicateOf, Moves, valuesOf } from './moves.ts';
-import { notComparedIn, totalOf, undecided } from './outcomes.ts';
+import { notComparedIn, onlyKinds, totalOf, undecided } from './outcomes.ts';
 import { tryBurst } from './overload.ts';
+import { Profiler } from './profiles.ts';
 import { experimentsIn, replayScript } from './replay.ts';
 import { Routine } from './routine.ts';
 import { allowedIn, allowedLike } from './schedules.ts';
 import { type SearchContext, type Suspect, type TriedItem, tryItem, tryReplicas } from './search.ts';
 import { isCacheBurst, tryStampedes } from './stampedes.ts';
+import { RequestSurvey } from './survey.ts';
 import { hasAgenda, isExperiment, isJudgedSerially, isPartOfAgenda } from './sweep.ts';
 import { type LaunchWorld, steadyScenario, type TestedSystem, testedSystem } from './system.ts';
 
 export interface RaceHooks {
   /** Saves learning the agenda again for each seed. It must only be shared by runs of the same programs. */
   readonly agendas?: WeakMap<Scenario, Agenda>;
+  /** Only sends each request once, and calls this afterwards with its name. After the start of a world or a pause, it gets no name. */
+  readonly onTour?: (request: string | undefined) => void;
   /** Performs the recorded run that confirms a finding, and may remember it for the report. */
   readonly remember?: (scenario: Scenario, seed: string, run: () => Promise<Outcome>) => Promise<Outcome>;
 }
@@ -64,7 +69,9 @@ export function runExperiments(
   const startMs = pump.nowMs();
   const run = new RaceRun(scenario, seed, catalogue, pump, options);
   const running = hasAgenda(scenario)
-    ? run.part()
+    ? options.onTour
+      ? run.tour()
+      : run.part()
     : seed.strategy.name === 'timing'
       ? run.otherSchedules()
       : run.replay(scenario, options);
@@ -136,11 +143,25 @@ class RaceRun {
     return testedSystem(scenario, this.#catalogue, {
       launch: this.#launcher(guardHooksOf(this.#options)),
       announce,
+      onPlayed: (round) => this.#options.onTour?.(round[0]?.f),
     });
   }
 
   replay(script: Scenario, options: Options): Promise<Outcome> {
     return replayScript(this.#systemOf(script), this.#seed, this.#launcher(options), options.isAlone);
+  }
+
+  async tour(): Promise<Outcome> {
+    const system = this.#systemOf(steadyScenario(this.#scenario));
+    const profiler = new Profiler(system, new Lab(system, this.#seed));
+    const moves = new Moves(system.support.requests, system.scenario.workload.clients);
+    try {
+      await profiler.watchIdle();
+      await new RequestSurvey(profiler, moves).introduce(true);
+    } finally {
+      await profiler.lab.close();
+    }
+    return totalOf(this.#seed, profiler.lab.outcomes);
   }
 
   /** Seed n works through the n-th part of the agenda. After the last part, seeds begin again. */
@@ -168,9 +189,10 @@ class RaceRun {
     };
     const tried = await this.#workThrough(parts[index]!, context);
     const ofRequests = [...tried].filter(([{ round }]) => !isStartUp(round));
-    const names = ofRequests.flatMap(([{ name, round }, { collisions }]) =>
-      round.length > 1 && collisions > 0 ? name : [],
+    const collided = ofRequests.flatMap(([{ round }, { collisions }]) =>
+      round.length > 1 && collisions > 0 ? [round.map(({ f }) => f).sort()] : [],
     );
+    const struck = groupBy(distinctBy(ofRequests.flatMap(([, each]) => each.struck ?? [])), ([f]) => f);
     const sum = (count: 'collisions' | 'faults') =>
       ofRequests.reduce((total, [, each]) => total + each[count], 0);
     const byName = (count: 'burstSize' | 'repetitions') =>
@@ -188,9 +210,10 @@ class RaceRun {
       part: index + 1,
       parts: parts.length,
       pairs: agenda.pairs,
-      collided: [...new Set(names)],
+      collided: distinctBy(collided),
       collisions: sum('collisions'),
       faults: sum('faults'),
+      struck: Object.fromEntries([...struck].map(([f, all]) => [f, all.map(([, fault]) => fault)])),
       writes,
       idleFields,
       unreached,
@@ -207,9 +230,11 @@ class RaceRun {
       unlimited: byName('repetitions'),
       startUps: Object.fromEntries([...agenda.quietStarters.map((entry) => [entry, 0]), ...startUps]),
     };
+    const isSelected = (f: string) =>
+      !this.#system.support.requests.some((request) => request.name === f && !request.isSelected);
     const omissions = ambient.map((place): Omission => ({ reason: 'ambient', path: [place] }));
     return this.#concluded(
-      { ...total, raceCoverage },
+      { ...onlyKinds(total, isSelected), raceCoverage },
       [...tried.values()],
       omissions,
       parts[index]![0],

@@ -1,6 +1,7 @@
 /** Tries the schedules of an item of the agenda. What it finds is only a suspect until a fresh start has confirmed it. */
 import type { Cause, SerialEvidence } from '../check/index.ts';
 import type { Omission, RaceCoverage } from '../run/outcome.ts';
+import type { Interruption } from '../scenario/interruption.ts';
 import { changedBy } from '../world/programs/footprints.ts';
 import type { AgendaItem } from './agenda.ts';
 import { Comparison } from './comparison.ts';
@@ -59,6 +60,8 @@ export interface TriedItem {
   /** The number of schedules without a fault. */
   collisions: number;
   faults: number;
+  /** The requests that those faults have struck, and where. */
+  struck?: readonly (readonly [f: string, Interruption])[];
   readonly suspects: Suspect[];
   readonly omissions: Omission[];
   /** Whether schedules were left out because others had already damaged data. */
@@ -303,6 +306,10 @@ class ItemSearch {
       if (judged === undefined) return false;
       const { seen, fit } = judged;
       this.#tried[hasFault ? 'faults' : 'collisions'] += 1;
+      this.#tried.struck = [
+        ...(this.#tried.struck ?? []),
+        ...callsOf(seen).flatMap(({ operation, fault }) => (fault ? [[operation.f, fault] as const] : [])),
+      ];
       omissions.push(...fit.omissions);
       if (judged.experiment.retry) suspects.push(refusalSuspect(judged.experiment));
       else if (fit.deviations.length > 0) this.#suspect(judged);

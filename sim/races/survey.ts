@@ -25,6 +25,8 @@ export class RequestSurvey {
   readonly #tried = new Set<string>();
   /** The writes that have stored what was there already. */
   readonly #idle = new Set<string>();
+  readonly #deepened = new Set<string>();
+  #isRough = false;
 
   constructor(profiler: Profiler, moves: Moves) {
     this.#profiler = profiler;
@@ -32,8 +34,12 @@ export class RequestSurvey {
     this.#requests = profiler.system.support.requests;
   }
 
-  /** Finds the first situation of each request. What one request needs may only be known once another has worked. */
-  async introduce(): Promise<void> {
+  /**
+   * Finds the first situation of each request. What one request needs may only be known once another has worked.
+   * @param isRough whether sketches are enough
+   */
+  async introduce(isRough = false): Promise<void> {
+    this.#isRough = isRough;
     const { profiles, lab } = this.#profiler;
     const missing = () => this.#requests.filter(({ name }) => !profiles.has(name));
     // Reads come as early as they can, since they show what is done for every request, and which answers come from a cache.
@@ -62,6 +68,47 @@ export class RequestSurvey {
     this.#profiler.learnRoutine();
   }
 
+  /** Replaces the sketches of the selected requests with profiles, and then those of the requests that they may meet or need. */
+  async focus(): Promise<void> {
+    const { profiles, lab } = this.#profiler;
+    this.#isRough = false;
+    // The sketches may have left anything in memory.
+    await lab.close();
+    const selected = this.#requests.filter(({ isSelected }) => isSelected);
+    await this.#redo(selected);
+    await this.deepen();
+    const situations = selected.flatMap(({ name }) => profiles.get(name)?.situations ?? []);
+    const usesMemory = situations.some(
+      ({ walk, call }) => lab.remedyFor(walk.slice(-1)) > 0 || call.footprint.length === 0,
+    );
+    const used = situations.map(dataOf);
+    const shownBy = selected.flatMap(({ name }) => profiles.get(name)?.shownBy ?? []);
+    const mayMeet = ({ name }: ListedRequest) => {
+      const other = profiles.get(name)?.situations[0];
+      if (other === undefined) return false;
+      const data = dataOf(other);
+      return (
+        usesMemory || shownBy.includes(name) || used.some((own) => affects(own, data) || affects(data, own))
+      );
+    };
+    await this.#redo(this.#requests.filter(mayMeet));
+  }
+
+  /** Profiles the requests that only have sketches, after those that prepare their states. */
+  async #redo(requests: readonly ListedRequest[]): Promise<void> {
+    const { profiles } = this.#profiler;
+    const readsFirst = requests.toSorted((left, right) => Number(right.isRead) - Number(left.isRead));
+    for (const { f } of readsFirst.flatMap(({ name }) => this.#walkOf(name) ?? [])) {
+      const sketch = profiles.get(f)!;
+      if (!sketch.isSketch) continue;
+      const request = this.#moves.requestOf({ f });
+      this.#tried.clear();
+      await this.#introduce(request, attemptsMax.refused);
+      if (Object.keys(request.captures).length > 0) profiles.get(f)!.hasEffect ||= sketch.hasEffect;
+    }
+    this.#profiler.learnRoutine();
+  }
+
   async #introduce(request: ListedRequest, attempts: number): Promise<void> {
     const { profiles, system } = this.#profiler;
     system.announce(`learning what ${request.name} does`);
@@ -71,6 +118,11 @@ export class RequestSurvey {
       if (this.#tried.has(JSON.stringify(walk))) continue;
       if (left-- === 0) break;
       this.#tried.add(JSON.stringify(walk));
+      if (this.#isRough) {
+        const sketch = await this.#profiler.sketch(walk);
+        if (sketch === undefined) continue;
+        return this.#keep(request, sketch);
+      }
       const reads = request.isRead ? [] : this.#moves.probes(walk.slice(0, -1), walk.slice(-1), true);
       const isStored = (idle?.situations[0]?.call.footprint.length ?? 0) > 0;
       if (isStored && !(await this.#profiler.attempt(walk)).situation?.changed.length) continue;
@@ -180,6 +232,8 @@ export class RequestSurvey {
     const writes = [...profiles].filter(([f, { hasEffect }]) => hasEffect || !system.support.isRead({ f }));
     const used = new Map(writes.map(([, { situations }]) => [situations[0]!, dataOf(situations[0]!)]));
     for (const [name, profile] of writes) {
+      if (profile.isSketch || this.#deepened.has(name)) continue;
+      this.#deepened.add(name);
       system.announce(`looking for other states for ${name}`);
       const [first] = profile.situations as [Situation];
       const mayMatter = (other: Situation) =>

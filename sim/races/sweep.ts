@@ -15,6 +15,9 @@ export const hasAgenda = (scenario: Scenario): boolean =>
 export const isPartOfAgenda = (scenario: Scenario, seed: string): boolean =>
   hasAgenda(scenario) && !/[+~]/.test(seed);
 
+/** Whether a sweep only tries what involves some requests. */
+export const isLimited = ({ workload }: Scenario): boolean => Array.isArray(workload.settings?.routes);
+
 /** Whether a scenario is a script of experiments. One seed then tries all of its other schedules, and there is nothing to shrink. */
 export const isExperiment = (scenario: Scenario): boolean =>
   isJudgedSerially(scenario) &&
@@ -44,7 +47,7 @@ class AgendaPlan implements SweepPlan {
 
   /**
    * One seed for each part of the agenda, however many those are, and then the given ones as random runs for the checks that need no
-   * comparison. Without any faults, one random run is enough. Until a part has told how many there are, each shard gets one.
+   * comparison. Without any faults, one random run is enough, and a limited sweep has none, since they send all requests. Until a part has told how many there are, each shard gets one.
    */
   due(
     { seeds, shard: { index, count } = { index: 1, count: 1 } }: AskedSeeds,
@@ -60,7 +63,9 @@ class AgendaPlan implements SweepPlan {
     const first = seeds.find((seed) => !pinned.includes(seed));
     const chosen = seeds.filter((seed) => isVaried || seed === first || pinned.includes(seed));
     const random = [...new Set(chosen.map((seed) => (seed.includes('+') ? seed : `${seed}+random`)))];
-    return [parts, random].flatMap((all) => all.filter((_, place) => place % count === index - 1));
+    return [parts, isLimited(this.#scenario) ? [] : random].flatMap((all) =>
+      all.filter((_, place) => place % count === index - 1),
+    );
   }
 
   /** The first part runs alone, since it tells how many there are. A sweep that should stop does so at once only for damaged data. */

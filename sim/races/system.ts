@@ -24,6 +24,8 @@ export interface TestedSystem extends Declarations {
   readonly launch: LaunchWorld;
   /** Says what is being tried, for a line of progress. */
   announce(activity: string): void;
+  /** Is called after each experiment of a lab, and with an empty round after the start of each world. */
+  onPlayed?(round: readonly { readonly f: string }[]): void;
 }
 
 /** For a workload that knows nothing about `model: self`, such as that of a protocol. */
@@ -41,7 +43,7 @@ const anyWorkload: TestedSystem['support'] = {
 export function testedSystem(
   scenario: Scenario,
   catalogue: Catalogue,
-  means: Pick<TestedSystem, 'launch' | 'announce'>,
+  means: Pick<TestedSystem, 'launch' | 'announce' | 'onPlayed'>,
 ): TestedSystem {
   const support = workloadOf(scenario.workload, catalogue).serial ?? anyWorkload;
   const { consistency = support.consistency, ignore = [] } = scenario.workload;

@@ -1,5 +1,6 @@
 /** What the caller of a run can ask for. */
 import type { BuildOptions } from './build.ts';
+import type { TrialInspection } from './drivers/trial.ts';
 import type { TimescalesCache } from './fault-free-run.ts';
 import type { GuardHooks } from './judging/guard-reports.ts';
 import type { Probe } from './observing/probe.ts';
@@ -25,6 +26,8 @@ export interface RunHooks extends Pick<BuildOptions, 'driver' | 'watchTrace'>, G
 
   /** Saves the fault-free run that the settings of all seeds are scaled to. It must only be shared by runs of the same programs. */
   readonly timescalesCache?: TimescalesCache;
+  /** For a trial. */
+  readonly inspection?: TrialInspection;
   /** Is called with everything that affects the run. */
   readonly probe?: Probe;
 }

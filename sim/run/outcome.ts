@@ -3,6 +3,7 @@
 import type { HostId, Sketch } from '../../protocols/host.ts';
 import type { Availability, ClientGap, History, Violation } from '../check/index.ts';
 import type { Tape } from '../kernel/choices.ts';
+import type { Interruption } from '../scenario/interruption.ts';
 import type { ReadBackKind, Scenario } from '../scenario/scenario.ts';
 import type { SourceLocation } from '../source-location.ts';
 import type { DamageTotals } from '../world/disk/damage-ledger.ts';
@@ -126,12 +127,14 @@ export interface RaceCoverage {
   readonly parts: number;
   /** The number of pairs of requests that conflict, in all parts. */
   readonly pairs: number;
-  /** Those that this part has collided, such as `book × cancel`. */
-  readonly collided: readonly string[];
+  /** Those that this part has collided, such as `['book', 'cancel']`. */
+  readonly collided: readonly (readonly string[])[];
   /** The number of its experiments without a fault. No two have the same state, requests and schedule. */
   readonly collisions: number;
   /** The number of its experiments with a fault. */
   readonly faults: number;
+  /** Where those faults have struck, by the name of the request. */
+  readonly struck: Readonly<Record<string, readonly Interruption[]>>;
   /** For each write that has succeeded: whether it has changed a store, called a mock or changed a later response. */
   readonly writes: Readonly<Record<string, boolean>>;
   /** For each write that only stores what is there already: the fields of its body that would have to vary. */
@@ -221,6 +224,8 @@ export interface Exercised {
   readonly readsBack?: boolean;
   /** The replicas of each program that has served a request, and whether each has got one. Absent if there are none. */
   readonly replicas?: readonly { readonly entry: string; readonly id: string; readonly wasAsked: boolean }[];
+  /** With `model: self`: one request of each kind that each program has received, from whomever. */
+  readonly received?: readonly { readonly entry: string; readonly method: string; readonly path: string }[];
   /** Nothing was requested, sent or asserted. */
   readonly isIdle?: true;
 }

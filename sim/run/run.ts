@@ -34,8 +34,11 @@ export async function runScenario(
   };
   const runWith = (other: Scenario, base: string, driver: Driver) => runAside(other, base, { driver });
   if (options.isTrial)
-    return tryStart(scenario, seed.base, (base, driver) =>
-      runWith(faultFreeScenario(scenario), base, driver),
+    return tryStart(
+      scenario,
+      seed.base,
+      (base, driver) => runWith(faultFreeScenario(scenario), base, driver),
+      options.inspection,
     );
 
   // The settings that the seed draws are scaled to how fast the system is.

@@ -1,9 +1,11 @@
 /** What the pool and its workers exchange. */
 
 import type { Difference, Outcome, RunSettings, Scenario, Violation } from '../index.ts';
+import type { CodeTrace } from '../routes/changes/affected.ts';
 import type { Coverage } from '../search/coverage.ts';
 import type { ShrinkBudget } from '../search/shrink/budget.ts';
 import type { ShrinkProgress, Shrunk } from '../search/shrink/shrink.ts';
+import type { ListedRoutes } from '../search/tested-routes.ts';
 import type { Transcripts } from '../services/replies.ts';
 import type { Servers } from '../services/server-facts.ts';
 
@@ -26,12 +28,16 @@ export interface Job {
   readonly seed: string;
   /** The index of the planted bug that is active. */
   readonly mutant?: number;
-  /** Also measure what the runs of this seed exercise. All jobs of a worker must agree. */
-  readonly coverage?: true;
+  /** Also measure what the runs of this seed exercise, or only which lines, which takes no further runs. All jobs of a worker must agree. */
+  readonly coverage?: 'all' | 'lines';
   /** Also report functions that were never called before. Not together with `coverage`. */
   readonly findsCode?: true;
   /** Also record what the services answer. */
   readonly recordsReplies?: true;
+  /** Send each request once, and report the functions that it runs. It must be the only job of its worker. */
+  readonly tracesCode?: true;
+  /** Perform the trial before a sweep, and ask its programs for their routes. */
+  readonly listsRoutes?: true;
   readonly settings?: RunSettings;
   /** Run the seed again, at once or after another seed, and compare. The latter takes longer, and finds more. */
   readonly twice?: 'at once' | 'after another';
@@ -53,6 +59,9 @@ export interface JobResult {
   readonly newCode?: readonly string[];
   readonly outcome: Outcome;
   readonly replies?: Transcripts;
+  readonly routes?: ListedRoutes;
+  /** Absent if the service could not be started. */
+  readonly trace?: CodeTrace;
   /** How the second run differed from the first. */
   readonly difference?: Difference;
   /** Absent if the failure could not be shrunk. */

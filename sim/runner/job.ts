@@ -3,6 +3,7 @@
 import { holdGuards } from '../guards/guards.ts';
 import { runGuarded } from '../harness/guarded.ts';
 import { loadCatalogue, type Resolved } from '../load/catalogue.ts';
+import { methodOf } from '../search/method.ts';
 import { tuneCollector } from '../threads/collector.ts';
 import type { JobContext } from '../threads/job.ts';
 import { FirstCalls } from './coverage/first-calls.ts';
@@ -34,6 +35,7 @@ export async function work(job: Job, context: JobContext): Promise<JobResult> {
   const shared = context.shared as Shared;
   // Lines that are executed while the module is loaded count, too.
   if (job.coverage) meter ??= new (await import('./coverage/meter.ts')).CoverageMeter();
+  const tracer = job.tracesCode && new (await import('../routes/changes/tracer.ts')).CodeTracer();
   const { executed } = shared;
   // Checks and models remain in the instance that is created first, and must have no bugs.
   if (executed !== undefined) Reflect.deleteProperty(globalThis, activeMutant);
@@ -46,13 +48,25 @@ export async function work(job: Job, context: JobContext): Promise<JobResult> {
       return mutant === job.mutant;
     });
   }
-  const coverage =
-    job.coverage &&
-    (await meter!.measure(shared.scenario, module, (scenario, record) =>
-      runGuarded(scenario, job.seed, catalogue, { record }, context.heartbeat, realTime),
+  const { scenario } = shared;
+  if (tracer !== undefined) {
+    const outcome = await runGuarded(
+      scenario,
+      job.seed,
+      catalogue,
+      { onTour: tracer.note },
+      context.heartbeat,
+    );
+    return { outcome, ...(outcome.verdict === 'passed' && { trace: tracer.trace(module!.sources()) }) };
+  }
+  const isRepeated = job.coverage === 'all' && !methodOf(scenario).isShare(job.seed);
+  const measured =
+    isRepeated &&
+    (await meter!.measure(scenario, module, (variant, record) =>
+      runGuarded(variant, job.seed, catalogue, { record }, context.heartbeat, realTime),
     ));
-  const result = await performJob(job, { scenario: shared.scenario, catalogue, realTime }, context.heartbeat);
-  return coverage ? { ...result, coverage } : result;
+  const result = await performJob(job, { scenario, catalogue, realTime }, context.heartbeat);
+  return job.coverage ? { ...result, coverage: measured || (await meter!.lines(module)) } : result;
 }
 
 const resolvedOf = async ({ scenario, module, services, executed }: Shared): Promise<Resolved> =>

@@ -14,6 +14,7 @@ import type { Baseline } from '../findings/baseline.ts';
 import { identify, isSameFinding } from '../findings/identity.ts';
 import { areAllAccepted, withSeedsOf } from '../findings/triage.ts';
 import { judgeSweep, type Nondeterminism, type Outcome, type Sweep, type SweepReason } from '../index.ts';
+import { withRoutes } from '../routes/table.ts';
 import { dueSeeds } from '../search/batches.ts';
 import { combinedCoverage } from '../search/coverage.ts';
 import { seedsOf } from '../search/seeds.ts';
@@ -112,7 +113,7 @@ class MergedSweep {
 
   result(baseline: Baseline | undefined): Result {
     const sweeps = inOrder(this.#parts);
-    const { scenario: name, file, origin: first } = sweeps[0]!;
+    const { scenario: name, file, origin: first, routes } = sweeps[0]!;
     const { value: scenario, ...origin } = first!;
     const asked = distinct(sweeps.flatMap((sweep) => sweep.origin!.asked));
     const choices = distinct(asked.map(({ seeds }) => seeds));
@@ -143,14 +144,15 @@ class MergedSweep {
         ? stopped !== undefined
         : stopped === 'interrupt' && outcomes.length < expected.size,
     };
+    const sweep = {
+      scenario: name,
+      file,
+      outcomes,
+      ...withReasons(judgeSweep(scenario, outcomes, facts), missingShards(asked)),
+      ...(coverages.length > 0 && { coverage: combinedCoverage(coverages) }),
+    };
     return {
-      sweep: {
-        scenario: name,
-        file,
-        outcomes,
-        ...withReasons(judgeSweep(scenario, outcomes, facts), missingShards(asked)),
-        ...(coverages.length > 0 && { coverage: combinedCoverage(coverages) }),
-      },
+      sweep: routes === undefined ? sweep : withRoutes(sweep, scenario, routes.listed),
       scenario,
       wallMs: sweeps.reduce((sum, { wallMs }) => sum + wallMs, 0),
       seedsAsked: expected.size,

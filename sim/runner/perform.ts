@@ -43,6 +43,15 @@ export async function performJob(job: Job, program: Program, heartbeat?: Heartbe
     const { outcome, replies = {} } = await runs.recorded();
     return { outcome: withoutRecord(outcome), replies };
   }
+  if (job.listsRoutes) {
+    const { routeListing } = await import('../routes/listing.ts');
+    const routes = {};
+    const options = () => ({
+      ...settings,
+      inspection: routeListing((listed) => Object.assign(routes, listed)),
+    });
+    return { outcome: await runs.simulate(scenario, seed, options), routes };
+  }
   if (job.shrink !== undefined && realTime === undefined) return shrinkJob(job.shrink, program, runs);
 
   const run = (runSeed: string, record: 'lean' | 'full', probe?: () => Probe) =>

@@ -5,8 +5,10 @@ import { isUnexpected, looksTolerated } from '../findings/identity.ts';
 import { areAllAccepted, type TriageOptions, triage } from '../findings/triage.ts';
 import { judgeSweep, type Nondeterminism, type Outcome, type SeedRequest } from '../index.ts';
 import { expectsFailure, type Loaded } from '../load/load.ts';
+import { hasRoutes, withRoutes } from '../routes/table.ts';
 import { dueSeeds, endsSweep } from '../search/batches.ts';
 import { seedsForEvidence, seedsOf, seedsToFailure } from '../search/seeds.ts';
+import type { ListedRoutes } from '../search/tested-routes.ts';
 import { hasTimings, timingSeeds } from '../search/timings.ts';
 import { errorAsData } from '../threads/job.ts';
 import { abortedOutcome } from './aborted.ts';
@@ -42,6 +44,8 @@ export interface Plan
   readonly changesMax?: number | undefined;
   /** Record the first run if none fails, for reporters that show one. */
   readonly isRecorded?: boolean;
+  /** Count the lines that the sweep of a service executes, for its page. */
+  readonly countsLines?: boolean;
   readonly listener?: ScenarioListener;
 }
 
@@ -79,14 +83,18 @@ export async function* runScenarios(
   targets: readonly Target[],
   plan: Plan,
 ): AsyncGenerator<{ readonly loaded: Loaded; readonly result: Result }> {
-  const { coverage, changesMax, deadline } = plan;
-  for (const { loaded } of targets) if (!plan.signal?.aborted) await tryWorkload(loaded, plan);
+  const { changesMax, deadline } = plan;
+  const countsLines =
+    plan.coverage || (plan.countsLines && targets.some(({ loaded }) => hasRoutes(loaded.scenario)));
+  const routes = new Map<Loaded, ListedRoutes | undefined>();
+  for (const { loaded } of targets)
+    if (!plan.signal?.aborted) routes.set(loaded, await tryWorkload(loaded, plan));
   const budgetMs = deadline === undefined ? plan.budgetMs : Math.max(1, deadline.leftMs);
   const timed = { ...plan, budgetMs };
-  const takesTurns = budgetMs !== undefined && targets.length > 1 && !coverage && changesMax === undefined;
+  const takesTurns = budgetMs !== undefined && targets.length > 1 && !countsLines && changesMax === undefined;
   for await (const swept of takesTurns ? await inTurns(targets, timed, budgetMs) : inOrder(targets, timed)) {
     const target = targets.find(({ loaded }) => loaded === swept.loaded)!;
-    const result = await examined(swept, plan);
+    const result = await examined(swept, plan, routes.get(swept.loaded));
     // Shrinking may show that the failure at which a sweep has stopped is an accepted one. That must not leave the other seeds untried.
     const isFalseStop =
       result.stopped === 'bail' && swept.sweep.verdict === 'failed' && result.sweep.verdict !== 'failed';
@@ -97,7 +105,10 @@ export async function* runScenarios(
         { ...timed, bail: false, ...(deadline && { budgetMs: Math.max(1, deadline.leftMs) }) },
         undefined,
       ));
-    yield { loaded: swept.loaded, result: whole ? await examined(whole, plan) : result };
+    yield {
+      loaded: swept.loaded,
+      result: whole ? await examined(whole, plan, routes.get(swept.loaded)) : result,
+    };
   }
 }
 
@@ -180,6 +191,7 @@ async function sweepScenario(
     untilFailure:
       scenario.expect.verdict === 'failed' && plan.bail !== false && !plan.coverage && !plan.checkDeterminism,
     isTolerated,
+    ...(plan.countsLines && !plan.coverage && hasRoutes(scenario) && { coverage: 'lines' as const }),
     whole:
       asked === undefined
         ? isOneRun
@@ -256,7 +268,11 @@ async function sweepScenario(
   };
 }
 
-async function examined({ loaded, sweep, ...figures }: Swept, plan: Plan): Promise<Result> {
+async function examined(
+  { loaded, sweep, ...figures }: Swept,
+  plan: Plan,
+  routes: ListedRoutes | undefined,
+): Promise<Result> {
   const findings = await triage(loaded, sweep.outcomes, examinerOf(loaded, plan), plan);
   const facts = {
     isPart: figures.origin?.asked[0]?.shard !== undefined,
@@ -270,8 +286,9 @@ async function examined({ loaded, sweep, ...figures }: Swept, plan: Plan): Promi
   const [first, ...others] = sweep.outcomes;
   const isMissing = plan.isRecorded && findings.length === 0 && first !== undefined && !plan.signal?.aborted;
   const outcomes = isMissing ? [await runFully(loaded, first.seed, plan), ...others] : sweep.outcomes;
+  const whole = { ...sweep, ...judged, outcomes };
   return {
-    sweep: { ...sweep, ...judged, outcomes },
+    sweep: routes === undefined ? whole : withRoutes(whole, loaded.scenario, routes, facts.isPart),
     scenario: loaded.scenario,
     ...figures,
     findings,

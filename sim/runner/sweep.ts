@@ -20,8 +20,11 @@ interface JobOptions {
   readonly checkDeterminism?: boolean;
   /** Do not run even the first seed twice. */
   readonly runsOnce?: boolean;
-  /** Measure what the runs exercise. Needs workers that have not loaded the protocol yet, so `pool` is not used. */
-  readonly coverage?: boolean;
+  /**
+   * Measure what the runs exercise, or only the `lines` that they execute. Needs workers that have not loaded the protocol yet, so `pool`
+   * is not used.
+   */
+  readonly coverage?: boolean | 'lines';
   /** Whether a part of an agenda ends at its first finding that damages data. */
   readonly stopsAtDamage?: boolean;
   /** The settings of every run. */
@@ -175,7 +178,7 @@ function jobOf(seed: string, isFirst: boolean, options: JobOptions): Job {
     ...(options.checkDeterminism
       ? { twice: 'after another' }
       : isFirst && !options.runsOnce && { twice: 'at once' }),
-    ...(options.coverage && { coverage: true }),
+    ...(options.coverage && { coverage: options.coverage === 'lines' ? 'lines' : 'all' }),
     ...(options.findsCode && { findsCode: true }),
   };
 }

@@ -3,17 +3,26 @@
 import { startUpLines } from '../../reports/terminal/unhealthy.ts';
 import type { Loaded } from '../load/load.ts';
 import { ModuleError } from '../modules/module-error.ts';
+import { hasRoutes } from '../routes/table.ts';
 import { workloadOf } from '../scenario/notation/workload-model.ts';
+import type { ListedRoutes } from '../search/tested-routes.ts';
+import type { Job } from './job-data.ts';
 import { type OneRunOptions, runOne } from './one-run.ts';
 
 /**
  * Whatever else goes wrong in the trial, such as an error that a request causes, is left for the sweep to report.
+ * @returns the routes of the programs, if a pass is to be measured against them
  * @throws ModuleError with the place of the mistake in the scenario
  */
-export async function tryWorkload(loaded: Loaded, options: OneRunOptions): Promise<void> {
+export async function tryWorkload(loaded: Loaded, options: OneRunOptions): Promise<ListedRoutes | undefined> {
   const { driver, scenario, catalogue } = loaded;
-  if (driver !== undefined || workloadOf(scenario.workload, catalogue).tryOut === undefined) return;
-  const { outcome } = await runOne(loaded, { seed: 'trial', settings: { isTrial: true } }, options);
+  if (driver !== undefined || workloadOf(scenario.workload, catalogue).tryOut === undefined) return undefined;
+  const job: Job = {
+    seed: 'trial',
+    settings: { isTrial: true },
+    ...(hasRoutes(scenario) && { listsRoutes: true }),
+  };
+  const { outcome, routes = job.listsRoutes && {} } = await runOne(loaded, job, options);
   for (const reason of outcome.reasons) {
     if (reason.type !== 'set-up') continue;
     const { unreached: _address, ...failure } = reason.failure;
@@ -22,4 +31,5 @@ export async function tryWorkload(loaded: Loaded, options: OneRunOptions): Promi
     const { path: _, ...details } = issue;
     throw new ModuleError([loaded.locate?.(issue) ?? { file: loaded.file, ...details }]);
   }
+  return routes;
 }

@@ -4,6 +4,7 @@ import type { RunReason } from '../run/judging/reason.ts';
 import type { GapInRun, Outcome } from '../run/outcome.ts';
 import type { FaultKind } from '../world/spec.ts';
 import type { Coverage } from './coverage.ts';
+import type { TestedRoutes } from './tested-routes.ts';
 
 /** How far an exhaustive exploration got. */
 export interface Explored {
@@ -33,6 +34,8 @@ export interface Sweep {
   readonly explored?: Explored;
   /** The coverage that the runs achieved, if it was measured. */
   readonly coverage?: Coverage;
+  /** With `model: self`: what was done about each route that the programs have. */
+  readonly routes?: TestedRoutes;
   /** The availability that clients experienced across all runs. Absent if they made no calls. */
   readonly availability?: SweepAvailability;
   /** The number of runs in which each coverage point was true, by name. */
@@ -88,6 +91,8 @@ export type SweepReason =
   | { readonly type: 'never-worked'; readonly writes: readonly string[] }
   /** The same, because the writes store what is there already. It has the fields that would have to vary, for each write. */
   | { readonly type: 'never-changed'; readonly idleFields: Readonly<Record<string, readonly string[]>> }
+  /** The programs have routes that write, and that the scenario neither requests nor leaves out on purpose. */
+  | { readonly type: 'untested-routes'; readonly routes: readonly string[] }
   /** A signal has stopped the sweep, or the budget has stopped a regression test. */
   | { readonly type: 'interrupted' }
   /** With `model: self`: no two operations that change something have overlapped in any run. */
@@ -119,6 +124,8 @@ export type SweepReason =
       readonly lastAnswer?: string;
       /** The beginning of what the last error of the server said. */
       readonly lastOutput?: string;
+      /** The route that it goes to, if its program does not have that. */
+      readonly unknownRoute?: string;
     }
   /** The workload writes, but no answer in any run showed what it had written. */
   | { readonly type: 'never-read' }

@@ -1,5 +1,6 @@
 /** What the runs of a sweep must have shown, all together, before it can pass. */
 import { replicaOf } from '../races/experiment.ts';
+import { isLimited } from '../races/sweep.ts';
 import { sumOfCounts } from '../run/observing/exercised.ts';
 import type { KindCounts, Outcome } from '../run/outcome.ts';
 import type { Scenario } from '../scenario/index.ts';
@@ -31,6 +32,7 @@ export function unproven(scenario: Scenario, outcomes: readonly Outcome[]): Swee
   const { writes, idleFields, unreached } = coverages[0]!;
   const onlyReads = Object.keys(writes).length + unreached.length === 0;
   if (onlyReads && coverages.some(({ caches }) => Object.keys(caches).length > 0)) return [];
+  if (onlyReads && isLimited(scenario)) return [];
   if (!Object.values(writes).includes(true))
     return Object.keys(idleFields).length > 0
       ? [{ type: 'never-changed', idleFields }]

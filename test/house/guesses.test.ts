@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 import { filesIn } from '../../sim/program-hash.ts';
 import { each, lineOf, type Source, sourceOf } from './source.ts';
 
-const folders = ['sim/learn/', 'sim/project/reading/', 'sim/project/draft/', 'sim/cli/init/'];
+const folders = ['sim/learn/', 'sim/routes/', 'sim/project/reading/', 'sim/project/draft/', 'sim/cli/init/'];
 
 /** Facts about named frameworks and packages, and the rules for privacy, which nobody may switch off. */
 const exemptFiles = [

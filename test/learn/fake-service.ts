@@ -5,11 +5,11 @@ import { noKnowledge, type ServiceKnowledge } from '../../sim/learn/knowledge.ts
 import { Learner } from '../../sim/learn/learner.ts';
 import type { Reaction, ServiceProbe } from '../../sim/learn/requests/reaction.ts';
 import { TrialSession } from '../../sim/learn/requests/session.ts';
-import type { ServiceRoute } from '../../sim/learn/routes/route.ts';
 import { writtenSignIn } from '../../sim/learn/scenario/written.ts';
 import { SessionGate } from '../../sim/learn/sign-in/gate.ts';
 import { SignInSearch } from '../../sim/learn/sign-in/sign-in.ts';
 import type { Untyped } from '../../sim/process/node-library.ts';
+import type { ServiceRoute } from '../../sim/routes/route.ts';
 
 /** A handler may set the fields of `seen`, such as the tables that it has changed. */
 interface FakeRequest {

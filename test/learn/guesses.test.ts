@@ -12,10 +12,6 @@ import { RequestSearch } from '../../sim/learn/requests/search.ts';
 import { addSources, missedSource, sourcesFor } from '../../sim/learn/requests/sources.ts';
 import { type Column, tableCount } from '../../sim/learn/requests/tables.ts';
 import { hintedValues, type ValueClues, valuesFor } from '../../sim/learn/requests/values.ts';
-import { graphql } from '../../sim/learn/routes/graphql.ts';
-import { openApi } from '../../sim/learn/routes/openapi.ts';
-import type { RouteReader } from '../../sim/learn/routes/reader.ts';
-import { type ServiceRoute, titleOf } from '../../sim/learn/routes/route.ts';
 import { SessionGate, tokensIn } from '../../sim/learn/sign-in/gate.ts';
 import { passwordsInProject, seededAccounts } from '../../sim/learn/sign-in/seeded-accounts.ts';
 import { adminValue, claimsFor, insertion } from '../../sim/learn/sign-in/user-rows.ts';
@@ -34,6 +30,10 @@ import {
   workerScript,
 } from '../../sim/project/reading/scripts.ts';
 import { serviceFolders } from '../../sim/project/reading/workspaces.ts';
+import { graphql } from '../../sim/routes/graphql.ts';
+import { openApi } from '../../sim/routes/openapi.ts';
+import type { RouteReader } from '../../sim/routes/reader.ts';
+import { type ServiceRoute, titleOf } from '../../sim/routes/route.ts';
 import {
   type FakeHandler,
   type FakeHandlers,

@@ -7,7 +7,7 @@ import { exchangesOf } from '../../sim/learn/recording/har.ts';
 import { preloadText, type WatchedProcess } from '../../sim/learn/recording/preload.ts';
 import { projectOf } from '../../sim/learn/recording/programs.ts';
 import { withRecording } from '../../sim/learn/recording/routes.ts';
-import { type ServiceRoute, titleOf } from '../../sim/learn/routes/route.ts';
+import { type ServiceRoute, titleOf } from '../../sim/routes/route.ts';
 import { workplace } from '../cli/skerry.ts';
 import { hasPackages, inPackages } from '../packages/installed.ts';
 import { hasServers } from '../services/servers.ts';

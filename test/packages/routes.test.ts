@@ -2,9 +2,9 @@
 import { describe, expect, test } from 'vitest';
 import { runGuarded } from '../../sim/harness/guarded.ts';
 import { parsed, type Received } from '../../sim/http/messages.ts';
-import { RouteFinder } from '../../sim/learn/routes/finder.ts';
-import { type ServiceRoute, titleOf } from '../../sim/learn/routes/route.ts';
 import { loadScenario } from '../../sim/load/load.ts';
+import { RouteFinder } from '../../sim/routes/finder.ts';
+import { type ServiceRoute, titleOf } from '../../sim/routes/route.ts';
 import type { Driver } from '../../sim/run/driver.ts';
 import { bodyDriver } from '../../sim/run/drivers/test-body/body-driver.ts';
 import { hasPackages, inPackages, withoutPackages } from './installed.ts';

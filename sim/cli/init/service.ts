@@ -1,7 +1,7 @@
 /** `skerry init` for an existing service: shows how learning goes, and says what to do next. */
+
 import { engineLimit } from '../../../reports/words/engines.ts';
 import { shippedPath } from '../../installation.ts';
-import { isWrite } from '../../learn/requests/names.ts';
 import {
   type LearningListener,
   type LearningOptions,
@@ -15,6 +15,7 @@ import { joinPath } from '../../paths.ts';
 import { embeddedIn, obstacleTo } from '../../project/draft/engines.ts';
 import type { Database } from '../../project/reading/environment.ts';
 import type { NodeCommand } from '../../project/reading/scripts.ts';
+import { isWrite } from '../../routes/route.ts';
 import { containerCommands } from '../../services/container.ts';
 import { commandsToInstall } from '../../services/embedded/engine.ts';
 import { shellWord } from '../../shell.ts';

@@ -9,14 +9,13 @@ import { troubleLines } from '../../../reports/words/trouble.ts';
 import { asRequest, asWritten } from '../../http/requests/local-steps.ts';
 import type { RouteCoverage } from '../../learn/coverage.ts';
 import type { LearntRequest, ServiceKnowledge, SignIn } from '../../learn/knowledge.ts';
-import { isWrite } from '../../learn/requests/names.ts';
-import { titleOf } from '../../learn/routes/route.ts';
 import { cureLines, listOf } from '../../learn/scenario/text.ts';
 import type { LearntService } from '../../learn/service.ts';
 import type { TrialResult } from '../../learn/trial.ts';
 import { mockText } from '../../project/draft/mocks.ts';
 import { guesses } from '../../project/guesses.ts';
 import { isFile, workerScript } from '../../project/reading/scripts.ts';
+import { isWrite, titleOf } from '../../routes/route.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 
 /** About this many left-out routes are shown with their responses. */

@@ -2,11 +2,13 @@
 import { type Report, type Result, statusOf } from '../../../reports/index.ts';
 import type { Baseline } from '../../findings/baseline.ts';
 import { near } from '../../modules/module-error.ts';
+import { isLimited } from '../../races/sweep.ts';
 
 /** The accepted findings that did not occur, although a whole sweep of their scenario has run. */
 export function absentFrom(results: readonly Result[], baseline: Baseline): Pick<Report, 'absent'> {
   const isWhole = (result: Result) =>
     ['passed', 'failed'].includes(statusOf(result)) &&
+    !isLimited(result.scenario) &&
     (result.stopped ?? 'budget') === 'budget' &&
     result.origin?.asked.some(
       ({ seeds, shard }, _, all) => seeds.kind === 'range' && (shard?.count ?? 1) <= all.length,

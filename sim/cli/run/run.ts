@@ -49,6 +49,19 @@ export const run: Command = {
       example: '2',
       conflicts: ['seed', 'seeds', 'shard', 'coverage'],
     },
+    route: {
+      group: 'Effort',
+      value: 'ROUTE',
+      about: 'Only try the collisions that involve this route or request',
+      example: "'POST /orders'",
+      repeatable: true,
+    },
+    changed: {
+      group: 'Effort',
+      value: 'REVISION',
+      about: 'Only try the collisions of routes whose code has changed since this git revision',
+      example: 'origin/main',
+    },
     jobs: { group: 'Effort', ...jobsOption },
     queue: {
       group: 'Effort',
@@ -118,6 +131,7 @@ function buildPlan(given: ParsedArgs): CommandPlan {
     watchdogMs: milliseconds('budget event', given.text('budget event')),
     checkDeterminism: given.flag('check-determinism'),
     coverage: given.flag('coverage') || needs.includes('coverage'),
+    countsLines: given.list('reporter').some((text) => /^html(:|$)/.test(text)) && !given.flag('queue'),
     isRecorded: needs.includes('record'),
     set: given.list('set'),
   };
@@ -143,8 +157,13 @@ async function runCommand(given: ParsedArgs, commandContext: CommandContext): Pr
     return dryRun(given, commandContext);
   }
   const named = await whileLoading(commandContext.terminal, () => loadScenarios(given.positional, plan));
+  const limits = { routes: given.list('route'), revision: given.text('changed') };
+  const chosen =
+    limits.routes.length > 0 || limits.revision !== undefined
+      ? await (await import('./limit.ts')).limited(named, limits, commandContext.terminal)
+      : named;
   const scenarios = [];
-  for (const loaded of named) scenarios.push(await failingRun(loaded, commandContext.pool));
+  for (const loaded of chosen) scenarios.push(await failingRun(loaded, commandContext.pool));
   const output = new ResultPrinter(given, commandContext.terminal, scenarios);
   const codes: ExitCode[] = [];
   const workers = new WorkerPool();

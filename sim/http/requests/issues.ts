@@ -4,6 +4,7 @@ import { entryNamedBy } from '../../scenario/hosts.ts';
 import { postgresPrimaries } from '../../scenario/invariants.ts';
 import { jsonPathProblem } from '../../scenario/json-path.ts';
 import type { Machines } from '../../scenario/machines/spec.ts';
+import { hintFor } from '../../scenario/nearest.ts';
 import { unknownName } from '../../scenario/notation/issues.ts';
 import { needsSelfModel } from '../../scenario/notation/workload-model.ts';
 import type { Issue } from '../../scenario/problem.ts';
@@ -19,6 +20,7 @@ import {
   type RequestPlan,
   type RequestTemplate,
 } from './plan.ts';
+import { isRoutePattern, lineOf, selects, titleOf } from './routes.ts';
 
 /** @param machines the names that requests may use, without numbers */
 export function requestIssues(spec: WorkloadSpec, machines: readonly string[], entries?: Machines): Issue[] {
@@ -33,6 +35,7 @@ export function requestIssues(spec: WorkloadSpec, machines: readonly string[], e
   }
   return [
     ...planIssues(plan, machines),
+    ...routeIssues(settings, steps, spec),
     ...[...plan.setup, ...plan.login]
       .filter(({ url }) => localKindOf(url) === 'sql' && entries && postgresPrimaries(entries).length === 0)
       .map(({ path }): Issue => {
@@ -46,6 +49,36 @@ export function requestIssues(spec: WorkloadSpec, machines: readonly string[], e
       }),
     ...[...steps, ...plan.observe].flatMap((step) => designIssues(step, spec)),
   ];
+}
+
+/** Entries of `routes` and `leftOut` that cannot name anything. */
+function routeIssues(
+  { routes, leftOut = {}, run }: RequestSettings,
+  steps: readonly RequestTemplate[],
+  { script }: WorkloadSpec,
+): Issue[] {
+  const malformed = Object.entries(leftOut).flatMap(([reason, patterns]) =>
+    patterns.flatMap((pattern, at): Issue[] => {
+      const path = ['workload', 'leftOut', reason, at];
+      const hint = 'write a method and a path, such as POST /orders/{id}, or a pattern such as /admin/*';
+      return isRoutePattern(pattern)
+        ? []
+        : [{ path, code: 'syntax', message: `"${pattern}" is not a route`, hint }];
+    }),
+  );
+  if (!Array.isArray(routes) || script !== undefined) return malformed;
+  const path = ['workload', 'routes'];
+  if (run !== undefined)
+    return [
+      { path, code: 'conflict', message: 'the requests of a function cannot be limited to some routes' },
+    ];
+  const known = steps.flatMap((step) => [titleOf(lineOf(step)), step.name]);
+  const unknown = routes.flatMap((entry, at): Issue[] => {
+    if (steps.some((step) => selects(entry, step))) return [];
+    const hint = hintFor(entry, known) ?? 'if the route is new, skerry init adds a request for it';
+    return [{ path: [...path, at], code: 'no-effect', message: `no request goes to ${entry}`, hint }];
+  });
+  return [...malformed, ...unknown];
 }
 
 /** Declarations of an accepted design that would have no effect. */
@@ -78,6 +111,7 @@ function keyIssues(settings: RequestSettings, spec: WorkloadSpec): Issue[] {
   const { requests = {}, run, observe } = settings;
   if (!isComparedSerially(spec)) {
     if (observe !== undefined) return [needsSelfModel('observe')];
+    if (settings.routes !== undefined) return [needsSelfModel('routes')];
     if (run !== undefined && spec.model !== undefined) return [needsSelfModel('run')];
   }
   if (settings.refusals !== undefined && (spec.model === undefined || isComparedSerially(spec))) {

@@ -209,10 +209,21 @@ export const requestKeys = {
     .describe(
       'With `model: self`: extra requests that read the state after a collision, in addition to the reads in `requests`.',
     ),
+  routes: z
+    .union([nameOf('choice of routes', ['all', 'some']), z.array(text(1_000))])
+    .optional()
+    .describe(
+      'With `model: self`: which routes the scenario tests. With `all`, it cannot pass while a route that writes is neither requested nor ' +
+        'in `leftOut`. With `some`, reports only list such routes. A list of routes or request names also limits the collisions to ' +
+        'those, as `--route` does. Default: `all`.',
+    ),
   leftOut: z
     .record(z.string(), z.array(z.string()))
     .optional()
-    .describe('Untested routes, grouped by reason. `skerry init` writes this list, and reports include it.'),
+    .describe(
+      'The routes that are untested on purpose, grouped by reason: `{ they are only for staff: [POST /reindex, /admin/*] }`. `skerry init` ' +
+        'adds those that it could not learn.',
+    ),
   unsent: z
     .record(z.string(), z.array(z.string()))
     .optional()
@@ -265,6 +276,7 @@ export interface RequestSettings {
   readonly login?: readonly SetUpStep[];
   readonly refusals?: readonly number[];
   readonly observe?: readonly WrittenStep[];
+  readonly routes?: 'all' | 'some' | readonly string[];
   readonly leftOut?: Readonly<Record<string, readonly string[]>>;
   readonly unsent?: Readonly<Record<string, readonly string[]>>;
 }

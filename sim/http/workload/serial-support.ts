@@ -10,6 +10,7 @@ import type { WorkloadSpec } from '../../scenario/scenario.ts';
 import { bodyText, type Outgoing, parsed } from '../messages.ts';
 import { isGraphQl, isReadRequest } from '../requests/graphql.ts';
 import type { RequestPlan, RequestTemplate } from '../requests/plan.ts';
+import { isSelected } from '../requests/routes.ts';
 import { find } from '../responses/captures.ts';
 import { variablesIn } from '../template.ts';
 import { createMemory } from './memory.ts';
@@ -30,6 +31,7 @@ export function serialSupportOf(plan: RequestPlan, spec: WorkloadSpec): SerialSu
         signature: JSON.stringify(content),
         isRead: template.isRead,
         isChosen: weight > 0,
+        isSelected: isSelected(template, spec.settings ?? {}),
         declaresSuccess: template.status !== undefined,
         isRetried: template.retries > 0,
         predecessors: steps.slice(0, at).map((step) => step.name),

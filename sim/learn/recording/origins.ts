@@ -1,7 +1,7 @@
 /** Remembers the values of recorded responses, to tell where those of later requests came from. */
 
 import { guesses, wordsOf } from '../../project/guesses.ts';
-import type { RouteLink } from '../routes/route.ts';
+import type { RouteLink } from '../../routes/route.ts';
 import type { RecordedExchange } from './har.ts';
 import { isIdName, isObject, type Vocabulary } from './vocabulary.ts';
 

@@ -1,8 +1,8 @@
 /** Turns recorded requests into routes, without their credentials and personal data. */
 import { unescape as decoded } from 'node:querystring';
+import { parametersIn, shapeOf } from '../../routes/paths.ts';
+import { type ServiceRoute, titleOf } from '../../routes/route.ts';
 import { usualHeader } from '../requests/names.ts';
-import { parametersIn, shapeOf } from '../routes/paths.ts';
-import { type ServiceRoute, titleOf } from '../routes/route.ts';
 import type { RecordedExchange } from './har.ts';
 import { RecordedValues } from './origins.ts';
 import { isObject, Vocabulary } from './vocabulary.ts';

@@ -3,10 +3,10 @@
 import type { FullStep } from '../../http/requests/notation.ts';
 import { asText, escapeTemplate, variablesIn } from '../../http/template.ts';
 import { guesses, someList } from '../../project/guesses.ts';
+import { flattened, type Schema } from '../../routes/json-schema.ts';
+import { parametersIn, shapeOf } from '../../routes/paths.ts';
+import type { ServiceRoute } from '../../routes/route.ts';
 import type { LearntRequest, SentField } from '../knowledge.ts';
-import { flattened, type Schema } from '../routes/json-schema.ts';
-import { parametersIn, shapeOf } from '../routes/paths.ts';
-import type { ServiceRoute } from '../routes/route.ts';
 import { isRemoval, nounOf, routeSubject, routeWords, stemOf, subjectOf, usualHeader } from './names.ts';
 import type { RequestPlace } from './reads.ts';
 import type { TrialSession } from './session.ts';

@@ -1,7 +1,7 @@
 /** What the names of routes, fields and headers suggest. They only decide what is tried; the service decides what works. */
 
 import { guesses, wordsOf } from '../../project/guesses.ts';
-import type { ServiceRoute } from '../routes/route.ts';
+import type { ServiceRoute } from '../../routes/route.ts';
 
 /** A cache for `nounOf`. Each field is compared with each column, and a large application has a thousand columns. */
 const nouns = new Map<string, string>();
@@ -36,9 +36,6 @@ export const subjectOf = (path: string): string =>
     .findLast(Boolean) ?? '';
 
 export const routeSubject = ({ path, operation }: ServiceRoute): string => subjectOf(operation ?? path);
-
-export const isWrite = ({ method, encoding }: ServiceRoute): boolean =>
-  encoding?.kind === 'graphql' ? /^\s*mutation\b/.test(encoding.document) : method !== 'GET';
 
 export const isRemoval = (route: ServiceRoute): boolean =>
   route.method === 'DELETE' || guesses.removal.test(routeWords(route));

@@ -1,9 +1,8 @@
 /** Looks for the circumstances in which a well-formed request succeeds: after another write, on another kind of thing, or as another user. */
 import type { FullStep } from '../../http/requests/notation.ts';
+import { isWrite, type ServiceRoute, titleOf } from '../../routes/route.ts';
 import type { LearntRequest } from '../knowledge.ts';
-import { type ServiceRoute, titleOf } from '../routes/route.ts';
 import { withFields } from './fields.ts';
-import { isWrite } from './names.ts';
 import { effectsOf, hasWorked, type Reaction } from './reaction.ts';
 import type { TrialSession } from './session.ts';
 import { replaced } from './values.ts';

@@ -5,12 +5,12 @@
 import type { FullStep } from '../../http/requests/notation.ts';
 import { fillText } from '../../http/template.ts';
 import { guesses, someList, wordsOf } from '../../project/guesses.ts';
+import { flattened, type Schema } from '../../routes/json-schema.ts';
+import { isWrite, type ServiceRoute } from '../../routes/route.ts';
 import type { HeaderTemplates, LearntRequest } from '../knowledge.ts';
-import { flattened, type Schema } from '../routes/json-schema.ts';
-import type { ServiceRoute } from '../routes/route.ts';
 import { complaintsIn, type FieldComplaint } from './complaints.ts';
 import { holdsFields, type Preferences, type RequestField, RequestFields } from './fields.ts';
-import { isWrite, nounOf, routeSubject } from './names.ts';
+import { nounOf, routeSubject } from './names.ts';
 import { effectsOf, hasWorked, isUnauthorized, obstacleIn, progressOf, type Reaction } from './reaction.ts';
 import type { RequestPlace } from './reads.ts';
 import type { TrialSession } from './session.ts';

@@ -2,7 +2,7 @@
 import { sample, stringMatching } from 'fast-check';
 import { escapeTemplate } from '../../http/template.ts';
 import { fieldValues, guesses, someList, suggestedBy, wordsOf } from '../../project/guesses.ts';
-import type { Schema } from '../routes/json-schema.ts';
+import type { Schema } from '../../routes/json-schema.ts';
 import type { Column } from './tables.ts';
 
 export interface ValueClues {

@@ -5,8 +5,8 @@ import type { FullStep, RequestSettings } from '../../http/requests/notation.ts'
 import type { Database } from '../../project/reading/environment.ts';
 import { programName, type ServiceProject } from '../../project/reading/project.ts';
 import { type NodeCommand, schemaLine } from '../../project/reading/scripts.ts';
+import { titleOf } from '../../routes/route.ts';
 import type { RouteCoverage } from '../coverage.ts';
-import { titleOf } from '../routes/route.ts';
 import type { LearntWorkload } from './workload.ts';
 import { basePathOf, prefixed } from './written.ts';
 

@@ -2,10 +2,10 @@
 import type { FullStep } from '../../http/requests/notation.ts';
 import { variablesIn } from '../../http/template.ts';
 import { guesses, wordsOf } from '../../project/guesses.ts';
+import { shapeOf } from '../../routes/paths.ts';
+import { isWrite, type ServiceRoute } from '../../routes/route.ts';
 import type { HeaderTemplates, LearntRequest, ServiceKnowledge, ValueSource } from '../knowledge.ts';
-import { freeName, isWrite, routeSubject } from '../requests/names.ts';
-import { shapeOf } from '../routes/paths.ts';
-import type { ServiceRoute } from '../routes/route.ts';
+import { freeName, routeSubject } from '../requests/names.ts';
 
 export interface LearntWorkload {
   readonly headers: HeaderTemplates;

@@ -1,9 +1,9 @@
 /** The steps with which a client signs in. */
 import { localKindOf } from '../../http/requests/local-steps.ts';
 import type { FullStep } from '../../http/requests/notation.ts';
+import { type ServiceRoute, titleOf } from '../../routes/route.ts';
 import { type LearntRequest, type SignIn, unobserved } from '../knowledge.ts';
 import type { RequestAttempt } from '../requests/search.ts';
-import { type ServiceRoute, titleOf } from '../routes/route.ts';
 import type { Credential } from './gate.ts';
 
 /** A way to sign in: steps that end with a session. */

@@ -4,13 +4,13 @@ import type { Received } from '../../http/messages.ts';
 import type { FullStep } from '../../http/requests/notation.ts';
 import { find } from '../../http/responses/captures.ts';
 import { guesses } from '../../project/guesses.ts';
+import { isWrite, type ServiceRoute, titleOf } from '../../routes/route.ts';
 import { type HeaderTemplates, type LearntRequest, unobserved } from '../knowledge.ts';
-import { isCredential, isLogout, isRemoval, isWrite, routeWords, usualHeader } from '../requests/names.ts';
+import { isCredential, isLogout, isRemoval, routeWords, usualHeader } from '../requests/names.ts';
 import { hasWorked, isUnauthorized, type Reaction } from '../requests/reaction.ts';
 import { RequestSearch } from '../requests/search.ts';
 import type { TrialSession } from '../requests/session.ts';
 import { capturableValues } from '../requests/sources.ts';
-import { type ServiceRoute, titleOf } from '../routes/route.ts';
 
 /** What authenticates a client. If there are no headers, its cookies do. */
 export interface Credential {

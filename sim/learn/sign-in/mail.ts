@@ -1,9 +1,9 @@
 /** Reads the codes that a service sends by mail. */
 import type { Received } from '../../http/messages.ts';
 import { guesses } from '../../project/guesses.ts';
+import type { ServiceRoute } from '../../routes/route.ts';
 import { type LearntRequest, unobserved } from '../knowledge.ts';
 import type { TrialSession } from '../requests/session.ts';
-import type { ServiceRoute } from '../routes/route.ts';
 
 export interface MailWithCode {
   /** The request that fetches the message from its mock. */

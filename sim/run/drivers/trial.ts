@@ -1,22 +1,36 @@
 /** The driver of the trial before a sweep. */
+import type { Host } from '../../../protocols/host.ts';
 import type { Scenario } from '../../scenario/scenario.ts';
+import type { ProgramInspector } from '../../world/programs/inspector.ts';
 import type { Driver } from '../driver.ts';
 import { Clients, slowSetUp } from './clients.ts';
 
+/** Looks inside the programs of a trial. */
+export interface TrialInspection {
+  readonly inspector: ProgramInspector;
+  /** Is called on the first client, if the workload has found no mistake. */
+  inspect(clients: Clients, host: Host<never>): Promise<void>;
+}
+
 /** Lets the workload look for mistakes in a scenario. They become the run's `setUpFailure`. */
-export const trialDriver = ({ durationUs, regression }: Scenario): Driver => ({
+export const trialDriver = ({ durationUs, regression }: Scenario, inspection?: TrialInspection): Driver => ({
   controlsRun: true,
   isScripted: true,
   start(run) {
     const { workload, world } = run;
     world.programs.accesses.isFollowing = false;
     world.programs.absences.trustsTasks = false;
+    if (inspection !== undefined) world.programs.inspectors.push(inspection.inspector);
     const clients = new Clients(run);
     const tryOut = async () => {
       clients.setUpFailure =
         world.nowUs >= durationUs && regression === undefined
           ? slowSetUp
           : await clients.on('c1', (host) => workload.tryOut?.(clients.context, host));
+      if (inspection !== undefined && clients.setUpFailure === undefined) {
+        run.phases.isBusy = () => true;
+        await clients.on('c1', (host) => inspection.inspect(clients, host));
+      }
       world.loop.stop();
     };
     return { boot: clients.afterSetUp(tryOut), report: () => ({ setUpFailure: clients.setUpFailure }) };

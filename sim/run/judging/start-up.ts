@@ -3,7 +3,7 @@ import type { Scenario } from '../../scenario/index.ts';
 import type { Machine } from '../../world/machines/machine.ts';
 import type { Run } from '../build.ts';
 import type { Driver } from '../driver.ts';
-import { trialDriver } from '../drivers/trial.ts';
+import { type TrialInspection, trialDriver } from '../drivers/trial.ts';
 import type { Outcome, UnhealthyProgram } from '../outcome.ts';
 import type { RunReason } from './reason.ts';
 import { crashOf, healthOf, runsProgram } from './unhealthy.ts';
@@ -58,8 +58,13 @@ type RunWith = (seed: string, driver: Driver) => Promise<{ readonly run: Run; re
  * Tries the workload without faults. If a program crashes, two more seeds show whether it also does so without any request and
  * without its other copies. Only then is it unable to start: a race between copies that migrate one database is a bug.
  */
-export async function tryStart(scenario: Scenario, seed: string, runWith: RunWith): Promise<Outcome> {
-  const { run, outcome } = await runWith(seed, untilCrashLoop(trialDriver(scenario)));
+export async function tryStart(
+  scenario: Scenario,
+  seed: string,
+  runWith: RunWith,
+  inspection?: TrialInspection,
+): Promise<Outcome> {
+  const { run, outcome } = await runWith(seed, untilCrashLoop(trialDriver(scenario, inspection)));
   const crashed = crashedIn(run);
   if (crashed === undefined || outcome.verdict !== 'failed' || wantsCrash(scenario)) return outcome;
   if (hasStarted(healthOf(crashed, outcome.violations))) return outcome;

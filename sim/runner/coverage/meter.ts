@@ -9,6 +9,14 @@ export class CoverageMeter {
   readonly #counter = new LineCounter();
   #isLoaded = false;
 
+  /** The lines that were executed since the last call, for a job that is too long to be run again without its faults. */
+  async lines(module: Pick<LoadedModule, 'sources'> | undefined): Promise<Coverage> {
+    const files = await this.#counter.take(module?.sources() ?? []);
+    return combinedCoverage([
+      { operations: [], faults: [], files: files.map((lines) => fileOf(lines, 'faultFree')) },
+    ]);
+  }
+
   /**
    * Runs a seed with its faults and without any, which shows what is executed only because of faults. What has been
    * executed before the first call belongs to the loading of the module.

@@ -39,6 +39,8 @@ export interface ListedRequest extends AcceptedDesign {
   readonly isRead: boolean;
   /** False if it only serves to read back. */
   readonly isChosen: boolean;
+  /** False if the sweep is limited to other requests. It then only prepares their states, and collides with them. */
+  readonly isSelected: boolean;
   /** Whether the scenario says which response means that it has worked. */
   readonly declaresSuccess: boolean;
   readonly isRetried: boolean;

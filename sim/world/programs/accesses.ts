@@ -206,6 +206,11 @@ export class Accesses {
   readonly answers = new Map<string, { readonly servedBy: HostId; readonly isInstant: boolean }>();
   /** The machines that have received a request from a client or from another program. Health checks do not count. */
   readonly receivers = new Set<HostId>();
+  /** One request of each kind that each machine has received. Their paths have no query. */
+  readonly received = new Map<
+    string,
+    { readonly host: HostId; readonly method: string; readonly path: string }
+  >();
   /** When the response of each task has ended. An operation has several if it is retried, or if one program calls another. */
   readonly taskAnsweredUs = new WeakMap<Task, number>();
 

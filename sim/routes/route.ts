@@ -1,12 +1,11 @@
 /** What is known about a route before it is tried. */
+import type { RouteName } from '../http/requests/routes.ts';
 import type { Schema } from './json-schema.ts';
 
-export interface ServiceRoute {
-  readonly method: string;
-  /** With its parameters in braces, and without wildcards: `/shows/{id}`. */
-  readonly path: string;
-  /** Tells apart the operations that share a path, as those of GraphQL do. */
-  readonly operation?: string;
+export { titleOf } from '../http/requests/routes.ts';
+
+/** Its path has no wildcards. */
+export interface ServiceRoute extends RouteName {
   /** The title of an earlier route that has the same handler, because their router is mounted twice. */
   readonly sameAs?: string;
   /** Set if it is only known from a request in the scenario. */
@@ -39,6 +38,5 @@ export interface RouteLink {
   readonly capture: string;
 }
 
-/** `POST /shows/{id}`, or `POST /graphql (addShow)`. No two routes of a service have the same title. */
-export const titleOf = ({ method, path, operation }: ServiceRoute): string =>
-  `${method} ${path}${operation === undefined ? '' : ` (${operation})`}`;
+export const isWrite = ({ method, encoding }: ServiceRoute): boolean =>
+  encoding?.kind === 'graphql' ? /^\s*mutation\b/.test(encoding.document) : method !== 'GET';

@@ -1,5 +1,5 @@
 /** Finds the routes of a service while it runs. */
-import type { InspectedThread, ProgramInspector } from '../../world/programs/inspector.ts';
+import type { InspectedThread, ProgramInspector } from '../world/programs/inspector.ts';
 import { adonis } from './frameworks/adonis.ts';
 import { authJs } from './frameworks/auth-js.ts';
 import { betterAuth } from './frameworks/better-auth.ts';

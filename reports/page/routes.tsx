@@ -1,0 +1,99 @@
+/** The table of a service's routes, and the lines of its code that a sweep has never run. */
+import { counted } from '../numbers.ts';
+import type { RouteSummary } from '../words/routes.ts';
+import type { UnexecutedCode } from './data.ts';
+
+const rivalsMax = 8;
+
+/** What needs attention comes first, and reads come after writes. */
+const rankOf = ({ standing, hasWorked, isWrite }: RouteSummary): number => {
+  const isMiss = standing === 'untested' || (!hasWorked && ['requested', 'unknown'].includes(standing));
+  return (isWrite ? 0 : 3) + (isMiss ? 0 : hasWorked ? 1 : 2);
+};
+
+export function RouteTable({ routes }: { readonly routes: readonly RouteSummary[] }) {
+  const hasFaults = routes.some(({ faults }) => faults.length > 0);
+  return (
+    <div class="comparison routes">
+      <table>
+        <thead>
+          <tr>
+            <th scope="col">Route</th>
+            <th scope="col">Result</th>
+            <th scope="col">Collided with</th>
+            <th scope="col">{hasFaults ? 'Faults during it' : 'Crashed'}</th>
+          </tr>
+        </thead>
+        <tbody>
+          {routes
+            .toSorted((left, right) => rankOf(left) - rankOf(right))
+            .map((route) => (
+              <Route key={route.title} route={route} />
+            ))}
+        </tbody>
+      </table>
+    </div>
+  );
+}
+
+function Route({ route }: { readonly route: RouteSummary }) {
+  const { title, result, hasWorked, rivals, faults } = route;
+  const [mark, sign] = hasWorked ? ['worked', '✓'] : rankOf(route) === 0 ? ['missed', '!'] : ['faint', '–'];
+  const others = rivals.filter((rival) => rival !== title);
+  return (
+    <tr>
+      <th scope="row">{title}</th>
+      <td class={mark}>
+        <span aria-hidden="true">{sign}</span> {result}
+      </td>
+      <td>
+        {rivals.includes(title) && <span class="rival">itself</span>}
+        {others.slice(0, rivalsMax).map((rival) => (
+          <code key={rival} class="rival">
+            {rival}
+          </code>
+        ))}
+        {others.length > rivalsMax && (
+          <span title={others.slice(rivalsMax).join('\n')}>and {others.length - rivalsMax} more</span>
+        )}
+        {rivals.length === 0 && hasWorked && <span class="faint">nothing</span>}
+      </td>
+      <td>
+        {faults.map((text) => (
+          <div key={text}>{text}</div>
+        ))}
+        {faults.length === 0 && hasWorked && route.isWrite && <span class="faint">nowhere</span>}
+      </td>
+    </tr>
+  );
+}
+
+/** With more lines than this, the files are folded. */
+const openLinesMax = 40;
+
+export function Unexecuted({ files }: { readonly files: readonly UnexecutedCode[] }) {
+  const total = files.reduce((sum, { count }) => sum + count, 0);
+  return (
+    <>
+      <h3>{total === 0 ? 'Every line of your code has run' : `${counted(total, 'line')} never ran`}</h3>
+      {files.map(({ file, count, excerpts }) => (
+        <details key={file} class="unexecuted" open={total <= openLinesMax}>
+          <summary>
+            <code>{file}</code> <span class="faint">{counted(count, 'line')}</span>
+          </summary>
+          {excerpts.map((lines) => (
+            <pre key={lines[0]!.line}>
+              {lines.map(({ line, text, hasRun }) => (
+                <span key={line} class={hasRun ? 'faint' : 'never'}>
+                  <span class="number">{line}</span>
+                  {text}
+                  {'\n'}
+                </span>
+              ))}
+            </pre>
+          ))}
+        </details>
+      ))}
+    </>
+  );
+}

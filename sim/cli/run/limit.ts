@@ -1,0 +1,63 @@
+/** `--route` and `--changed`. */
+import { counted } from '../../../reports/index.ts';
+import { lineOf, selects, titleOf } from '../../http/requests/routes.ts';
+import type { Loaded } from '../../load/load.ts';
+import { near as nearPath } from '../../modules/module-error.ts';
+import { hasRoutes } from '../../routes/table.ts';
+import { affectedSince, limitedTo, requestsOf } from '../../runner/limit.ts';
+import { UsageError } from '../../usage-error.ts';
+import { near, quoted } from '../arguments.ts';
+import type { Terminal } from '../terminal/terminal.ts';
+
+const canBeLimited = ({ scenario }: Loaded): boolean =>
+  hasRoutes(scenario) && scenario.workload.settings?.run === undefined;
+
+/**
+ * Limits the scenarios of services to the routes that either option selects. Other scenarios, such as regression tests, stay as they are.
+ * @throws UsageError an option selects nothing, or git cannot tell what has changed
+ */
+export async function limited(
+  scenarios: readonly Loaded[],
+  { routes, revision }: { readonly routes: readonly string[]; readonly revision: string | undefined },
+  terminal: Terminal,
+): Promise<Loaded[]> {
+  const requests = scenarios.filter(canBeLimited).flatMap(requestsOf);
+  if (requests.length === 0)
+    throw new UsageError(
+      `--${revision === undefined ? 'route' : 'changed'} needs a scenario that lists requests, has model: self, and expects to pass`,
+    );
+  const unknown = routes.find((route) => !requests.some((request) => selects(route, request)));
+  if (unknown !== undefined)
+    throw new UsageError(
+      `no request goes to ${quoted(unknown)}`,
+      near(
+        unknown,
+        requests.flatMap((request) => [titleOf(lineOf(request)), request.name]),
+      ) ??
+        "Name a route, as in --route 'POST /orders/{id}', or a request. If the route is new, skerry init adds a request for it.",
+    );
+
+  const limit = async (loaded: Loaded): Promise<Loaded> => {
+    const all = requestsOf(loaded);
+    const named = all.flatMap((request) =>
+      routes.some((route) => selects(route, request)) ? request.name : [],
+    );
+    if (revision === undefined) return limitedTo(loaded, named);
+    const affected = await affectedSince(loaded, revision);
+    if ('requests' in affected) {
+      const count = all.filter(({ name }) => affected.requests.includes(name)).length;
+      terminal.say(
+        `the changes since ${revision} can affect ${count} of ${counted(all.length, 'request')} in ${loaded.file}`,
+      );
+      return limitedTo(loaded, [...named, ...affected.requests]);
+    }
+    const { file, line } = affected.everything;
+    terminal.say(
+      `the change in ${nearPath(file)}${line === undefined ? '' : `:${line}`} can affect every request in ${loaded.file}`,
+    );
+    return loaded;
+  };
+  const results: Loaded[] = [];
+  for (const loaded of scenarios) results.push(canBeLimited(loaded) ? await limit(loaded) : loaded);
+  return results;
+}

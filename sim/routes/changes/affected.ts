@@ -1,0 +1,142 @@
+/** Which requests a change of the code can affect. Wherever that is in doubt, all of them are. */
+import type { Edit } from './git.ts';
+
+/** Offsets in the text of a file. */
+export interface Span {
+  readonly from: number;
+  readonly to: number;
+}
+
+export interface TracedFunction extends Span {
+  /** Empty if it has none. */
+  readonly name: string;
+  /** Who has run it, and which parts they have left out. Without a request, it has run during the start, the logins or a pause. */
+  readonly runs: readonly { readonly request: string | undefined; readonly skipped: readonly Span[] }[];
+}
+
+export interface CodeTrace {
+  /** The names of the requests that were sent. */
+  readonly requests: readonly string[];
+  /** The functions of each file that a program has loaded, by its absolute path. The top level of a file counts as one. */
+  readonly files: Readonly<Record<string, readonly TracedFunction[]>>;
+}
+
+/** `everything` names the place that is to blame. */
+export type Affected =
+  | { readonly requests: readonly string[] }
+  | { readonly everything: { readonly file: string; readonly line?: number } };
+
+const contains = (outer: Span, inner: Span): boolean => outer.from <= inner.from && inner.to <= outer.to;
+const isShared = ({ runs }: TracedFunction): boolean => runs.some(({ request }) => request === undefined);
+const requestsOf = ({ runs }: TracedFunction): string[] => runs.flatMap(({ request }) => request ?? []);
+
+/**
+ * The requests that have run a changed function, or that may call it in a branch which they have not taken.
+ * @param edits by the files of the trace
+ */
+export function affectedBy(
+  edits: ReadonlyMap<string, readonly Edit[]>,
+  { files }: CodeTrace,
+  textOf: (file: string) => string,
+): Affected {
+  const [requests, names] = [new Set<string>(), new Set<string>()];
+  for (const [file, ofFile] of edits) {
+    const text = textOf(file);
+    for (const edit of ofFile) {
+      const changed = changedFunctions(edit, files[file]!, text);
+      if (changed === undefined)
+        return { everything: { file, line: text.slice(0, edit.from).split('\n').length } };
+      for (const request of changed.flatMap(requestsOf)) requests.add(request);
+      for (const each of changed) names.add(nameOf(each, text));
+    }
+  }
+  return { requests: [...new Set([...requests, ...possibleCallers(names, files, textOf)])] };
+}
+
+/** Undefined if the edit changes code that runs for no request in particular. */
+function changedFunctions(
+  edit: Edit,
+  functions: readonly TracedFunction[],
+  text: string,
+): TracedFunction[] | undefined {
+  const around = functions
+    .filter(({ from, to }) => from < edit.from && edit.to < to)
+    .sort((inner, outer) => inner.to - inner.from - (outer.to - outer.from));
+  // A function that has never run belongs to the one that creates it.
+  const at = around.findIndex(({ runs }) => runs.length > 0);
+  if (at >= 0 && !isShared(around[at]!)) return around.filter((each) => !isShared(each));
+  if (withoutComments(edit.removed) !== '') return undefined;
+  if (withoutComments(text.slice(edit.from, edit.to)) === '' && isAtLineStart(edit, text)) return [];
+  return edit.removed === '' && extendsImport(edit, text) ? [] : addedFunctions(edit, functions, text);
+}
+
+const withoutComments = (code: string): string => code.replace(/^\s*(\/\/.*|\/\*[\s\S]*?\*\/)/gm, '').trim();
+
+const isAtLineStart = ({ from }: Edit, text: string): boolean => from === 0 || text[from - 1] === '\n';
+
+/** Whether it adds a name between the braces of an import. What uses that name is an edit of its own. */
+const extendsImport = ({ from, to }: Edit, text: string): boolean =>
+  /(^|\n)import [^;{}]*\{[^{}]*$/.test(text.slice(0, from)) && /^[\w\s,]*$/.test(text.slice(from, to));
+
+/** Statements that only declare functions or add routes for them. `ƒ` stands for a function. */
+const declaration = /^((export|const \w+ =|async|private|@\w+\([^()]*\))\s+)*ƒ;?\s*/;
+const registration = /^[\w.]+\.(get|post|put|patch|delete)\(\s*['"`][^;]*?ƒ[^;ƒ]*?\);?\s*(\n|$)\s*/;
+
+/** The functions that an edit adds, if it does nothing else, and if requests run them. */
+function addedFunctions(
+  edit: Edit,
+  functions: readonly TracedFunction[],
+  text: string,
+): TracedFunction[] | undefined {
+  const inside = functions.filter((each) => contains(edit, each) && !isShared(each));
+  const added = inside
+    .filter((each) => !inside.some((other) => other !== each && contains(other, each)))
+    .sort((left, right) => left.from - right.from);
+  const between = [edit.from, ...added.flatMap(({ from, to }) => [from, to]), edit.to];
+  let rest = withoutComments(
+    between.flatMap((from, at) => (at % 2 === 0 ? text.slice(from, between[at + 1]) : [])).join('ƒ'),
+  );
+  for (let last = ''; last !== rest; )
+    [last, rest] = [rest, rest.replace(declaration, '').replace(registration, '')];
+  return rest === '' && added.length > 0 && added.every(({ runs }) => runs.length > 0) ? added : undefined;
+}
+
+/** Its own name, or that of the variable or property in whose value it stands. */
+const nameOf = ({ name, from }: TracedFunction, text: string): string =>
+  /[\w$]+$/.exec(name)?.[0] ??
+  /([\w$]+)\s*[=:][^=;\n]*$/.exec(text.slice(Math.max(0, from - 200), from))?.[1] ??
+  '';
+
+/** The requests that have skipped code which mentions one of these names, or the name of a function that does. */
+function possibleCallers(
+  changed: ReadonlySet<string>,
+  files: CodeTrace['files'],
+  textOf: (file: string) => string,
+): string[] {
+  const all = Object.entries(files).flatMap(([file, functions]) => {
+    const text = textOf(file);
+    const wordsIn = ({ from, to }: Span) => text.slice(from, to).match(/[\w$]+/g) ?? [];
+    return functions
+      .filter((each) => !isShared(each))
+      .map((each) => {
+        const inner = functions.filter((other) => other !== each && contains(each, other));
+        const unrunBy = (request: string) => inner.filter((other) => !requestsOf(other).includes(request));
+        return {
+          name: nameOf(each, text),
+          words: wordsIn(each),
+          runs: each.runs.map(({ request, skipped }) => ({
+            request: request!,
+            words: [...skipped, ...unrunBy(request!)].flatMap(wordsIn),
+          })),
+        };
+      });
+  });
+  const names = new Set(changed);
+  const mentionsOne = ({ words }: { readonly words: readonly string[] }) =>
+    words.some((word) => names.has(word));
+  for (let count = 0; count < names.size; ) {
+    count = names.size;
+    for (const { name } of all.filter(mentionsOne)) names.add(name);
+  }
+  return all.flatMap(({ runs }) => runs.filter(mentionsOne)).map(({ request }) => request);
+}

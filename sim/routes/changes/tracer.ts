@@ -1,0 +1,75 @@
+/** Finds out which functions of the user's code each request runs, with V8's own counters. */
+import { type Profiler, Session } from 'node:inspector';
+import { fileURLToPath } from 'node:url';
+import { unguarded } from '../../guards/guards.ts';
+import { expectSlowEvent } from '../../guards/pump.ts';
+import type { SourceFile } from '../../modules/sources.ts';
+import { isInPackage } from '../../paths.ts';
+import type { CodeTrace, Span, TracedFunction } from './affected.ts';
+import { lineStartsIn } from './git.ts';
+
+/** Must be created before the programs are loaded: V8 cannot count inside functions that it has already compiled. */
+export class CodeTracer {
+  readonly #session = new Session();
+  readonly #taken: (readonly [request: string | undefined, Profiler.ScriptCoverage[]])[] = [];
+
+  constructor() {
+    this.#session.connect();
+    this.#session.post('Profiler.enable');
+    this.#session.post('Profiler.startPreciseCoverage', { callCount: true, detailed: true });
+  }
+
+  /** Puts what has run since the last call down to a request, or else to the start of the system. */
+  readonly note = (request: string | undefined): void => {
+    expectSlowEvent();
+    // A session that is connected to its own thread answers synchronously.
+    unguarded(() =>
+      this.#session.post('Profiler.takePreciseCoverage', (_, taken) =>
+        this.#taken.push([
+          request,
+          taken.result.filter(({ url }) => !isInPackage(url) && !url.startsWith('node:')),
+        ]),
+      ),
+    );
+  };
+
+  trace(sources: readonly SourceFile[]): CodeTrace {
+    const own = sources.filter(({ file, compiled }) => !isInPackage(file) && compiled.length > 0);
+    return {
+      requests: [...new Set(this.#taken.flatMap(([request]) => request ?? []))],
+      files: Object.fromEntries(own.map((source) => [source.file, this.#functionsIn(source)])),
+    };
+  }
+
+  #functionsIn(source: SourceFile): TracedFunction[] {
+    const spanOf = spansIn(source);
+    const functions = new Map<
+      string,
+      Omit<TracedFunction, 'runs'> & { runs: TracedFunction['runs'][number][] }
+    >();
+    for (const [request, scripts] of this.#taken)
+      for (const { functionName: name, ranges } of scripts.flatMap(({ url, functions: all }) =>
+        (url.startsWith('file:') ? fileURLToPath(url) : url) === source.file ? all : [],
+      )) {
+        const [whole, ...blocks] = ranges;
+        const key = `${whole!.startOffset} ${whole!.endOffset}`;
+        if (!functions.has(key)) functions.set(key, { name, ...spanOf(whole!), runs: [] });
+        const skipped = blocks.filter(({ count }) => count === 0).map(spanOf);
+        if (whole!.count > 0) functions.get(key)!.runs.push({ request, skipped });
+      }
+    return [...functions.values()];
+  }
+}
+
+/** Turns offsets in the compiled text into those in the file, which has the same lines and columns. */
+function spansIn({ text, compiled }: SourceFile): (range: Profiler.CoverageRange) => Span {
+  const { text: whole, headLength } = compiled.at(-1)!;
+  const [ofCompiled, ofFile] = [lineStartsIn(whole.slice(headLength)), lineStartsIn(text)];
+  const offsetOf = (offset: number) => {
+    const inBody = Math.max(0, offset - headLength);
+    const line = ofCompiled.findLastIndex((start) => start <= inBody);
+    const start = ofFile[line] ?? text.length;
+    return Math.min(start + inBody - ofCompiled[line]!, ofFile[line + 1] ?? text.length);
+  };
+  return ({ startOffset, endOffset }) => ({ from: offsetOf(startOffset), to: offsetOf(endOffset) });
+}

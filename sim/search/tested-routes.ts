@@ -1,0 +1,53 @@
+/** What a sweep has done about each route of a service, as plain data. `sim/routes` finds that out. */
+
+/** A route that a running program has. */
+export interface ServedRoute {
+  readonly method: string;
+  /** With its parameters in braces: `/shows/{id}`. */
+  readonly path: string;
+  /** Tells apart the operations that share a path, as those of GraphQL do. */
+  readonly operation?: string;
+  readonly isWrite: boolean;
+  /** The title of another route that has the same handler. */
+  readonly sameAs?: string;
+}
+
+/** By the entry of a program. Its list is empty or missing if skerry does not know its router. */
+export type ListedRoutes = Readonly<Record<string, readonly ServedRoute[]>>;
+
+export interface TestedRoutes {
+  readonly listed: ListedRoutes;
+  /** The programs that get requests, but whose routes could not be listed. */
+  readonly unlisted: readonly string[];
+  /** One for each listed route, and for each other one that the scenario requests. */
+  readonly rows: readonly RouteRow[];
+}
+
+export interface RouteRow {
+  /** `POST /shows/{id}`. It begins with the name of its program if there are several. */
+  readonly title: string;
+  readonly isWrite: boolean;
+  /**
+   * - `requested`: the scenario has requests for it.
+   * - `skipped`: so it has, but the sweep was limited to other routes.
+   * - `unknown`: so it has, but the program does not list it.
+   * - `set-up`: only `setup` or `login` requests it.
+   * - `called`: it is only requested by a webhook, another program, or the function of the workload.
+   * - `duplicate`: its handler is requested under another path.
+   * - `left-out`: it is listed under `leftOut`.
+   * - `untested`: none of these.
+   */
+  readonly standing:
+    | 'requested'
+    | 'skipped'
+    | 'unknown'
+    | 'set-up'
+    | 'called'
+    | 'duplicate'
+    | 'left-out'
+    | 'untested';
+  /** The names of the scenario's requests that go to it. */
+  readonly requests: readonly string[];
+  /** Why it is left out. */
+  readonly reason?: string;
+}
