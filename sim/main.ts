@@ -3,6 +3,7 @@
  * workloads, checks and models.
  *
  * - To run a scenario with many seeds, use {@link assertHolds} or {@link check}.
+ * - To make given requests collide, use {@link collide}.
  * - To run a test body, use {@link assertBody} or {@link checkBody}.
  * - To extend the simulator, write a module that exports a {@link Protocol} and name it in your scenario. The module can also
  *   export {@link Workload}s, {@link Check}s and {@link Model}s.
@@ -52,6 +53,7 @@ export type { Invocation, Reply, Session } from './scenario/catalogue/session.ts
 export { listStrategies } from './search/seeds.ts';
 export { assertBody, type BodyOptions, type BodyResult, checkBody } from './testing/body.ts';
 export { assertHolds, type CheckOptions, check, SimulationError } from './testing/check.ts';
+export { type CollideOptions, type Collision, collide, type TestRequest } from './testing/collide.ts';
 export { ScenarioError, type ScenarioValue } from './testing/input.ts';
 export type { CheckResult } from './testing/run-test.ts';
 export type { Seeds } from './testing/seeds.ts';

@@ -9,6 +9,7 @@ const titles: Readonly<Record<Omission['reason'], string>> = {
   unconfirmed: 'suspects that a fresh start did not confirm',
   expired: 'collisions during which a session or another deadline has run out',
   abandoned: 'the other schedules of requests that violate another check',
+  'too-many': 'the interleavings with the most switches',
   varying: 'values that also vary one at a time, such as new ids and times',
   replica: 'fields or words that differ between replicas, with no sign that a write is the cause',
   order: 'the order of lists, which differs between replicas (write consistency: strict if it counts)',

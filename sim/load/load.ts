@@ -17,6 +17,7 @@ import { EntryError, ModuleError } from '../modules/module-error.ts';
 import { relativePath } from '../paths.ts';
 import { ownProgramHash, sha256 } from '../program-hash.ts';
 import { choosesEngine, withEngineOverride } from '../project/engine-override.ts';
+import type { TargetedTest } from '../races/system.ts';
 import type { Driver } from '../run/driver.ts';
 import { missingFrom } from '../scenario/catalogue/catalogue.ts';
 import { pathsOf } from '../scenario/machines/section.ts';
@@ -68,6 +69,8 @@ export interface Loaded {
   readonly sharesVariables?: Protocol;
   /** The test body that runs instead of the workload. */
   readonly driver?: Driver;
+  /** The requests that a test collides instead of an agenda. */
+  readonly targeted?: TargetedTest;
 }
 
 /** Whether it is worth searching for a failure: the scenario expects one, and `--set` cannot have removed its cause. */

@@ -24,6 +24,7 @@ import { Routine } from './routine.ts';
 import { allowedIn, disturbances, type HoldOptions } from './schedules.ts';
 import { RequestSurvey } from './survey.ts';
 import { steadyScenario, type TestedSystem } from './system.ts';
+import { targetedMeeting } from './targeted.ts';
 import { watchClients, watchedMeetings } from './watched.ts';
 
 /** A read that may come from a cache. */
@@ -100,6 +101,7 @@ const repetitionsMax = 110;
 /** @throws WorldEnded the system cannot be simulated */
 export async function agendaOf(given: TestedSystem): Promise<Agenda> {
   const system = { ...given, scenario: steadyScenario(given.scenario) };
+  const { targeted } = system;
   const { requests, isRead } = system.support;
   const moves = new Moves(requests, system.scenario.workload.clients);
   const isFocused = requests.some(({ isSelected }) => !isSelected);
@@ -116,7 +118,8 @@ export async function agendaOf(given: TestedSystem): Promise<Agenda> {
   try {
     system.announce('starting the system');
     await profiler.watchIdle();
-    if (histories !== undefined) watched = await watchedMeetings(histories, profiler, moves);
+    if (targeted !== undefined) watched = [(await targetedMeeting(targeted, profiler, moves)) ?? []].flat();
+    else if (histories !== undefined) watched = await watchedMeetings(histories, profiler, moves);
     else if (requests.some(({ isSelected }) => isSelected)) {
       const survey = new RequestSurvey(profiler, moves);
       await survey.introduce(isFocused);
@@ -148,7 +151,7 @@ export async function agendaOf(given: TestedSystem): Promise<Agenda> {
     ...replicated
       .filter((entry) => lab.startWriters.includes(entry))
       .map((entry) => startUpOf(entry, profiler)),
-    ...(isConcurrent
+    ...(isConcurrent && !targeted
       ? [
           ...burstsOf(meetings, profiler, moves),
           ...limitsOf(profiler, moves),
@@ -157,18 +160,20 @@ export async function agendaOf(given: TestedSystem): Promise<Agenda> {
       : []),
   ];
   const replicas = new ReplicaPlan(profiler, moves);
-  const agreements = agreementsOf(replicas.writesAmong(meetings), profiler);
-  const parts = partsOf(
-    [
-      ...collisionsOf(acrossReplicas(tried, replicas, lab), profiler, given.scenario),
-      ...agreements,
-      ...others,
-    ]
-      .filter(({ item: { round, probes, cachedReads = [] } }) =>
-        involvesSelected([...round, ...probes, ...cachedReads.map(({ move }) => move)]),
-      )
-      .sort((left, right) => left.rank - right.rank),
-  );
+  const agreements = agreementsOf(targeted ? [] : replicas.writesAmong(meetings), profiler);
+  const parts = targeted
+    ? [meetings.flatMap((meeting) => targetedItems(meeting, profiler))]
+    : partsOf(
+        [
+          ...collisionsOf(acrossReplicas(tried, replicas, lab), profiler, given.scenario),
+          ...agreements,
+          ...others,
+        ]
+          .filter(({ item: { round, probes, cachedReads = [] } }) =>
+            involvesSelected([...round, ...probes, ...cachedReads.map(({ move }) => move)]),
+          )
+          .sort((left, right) => left.rank - right.rank),
+      );
 
   const situations = [...profiles.values()].flatMap((profile) => profile.situations);
   const footprint = situations.flatMap(({ call }) => call.footprint);
@@ -263,6 +268,19 @@ function itemOf(meeting: Meeting, profiler: Profiler): AgendaItem {
     isVariant: false,
     controls,
   };
+}
+
+/** The collision of a targeted test. Without an assertion, crashes are judged for each request by itself, as in any agenda. */
+function targetedItems(meeting: Meeting, profiler: Profiler): AgendaItem[] {
+  const { crashes, assertion } = profiler.system.targeted!;
+  const { round, situations } = meeting;
+  const alone = distinctBy([...round.entries()], ([, { f }]) => f).map(([at, move]) => ({
+    ...meeting,
+    round: [move],
+    situations: situations.slice(at, at + 1),
+  }));
+  const isStruckAlone = crashes && assertion === undefined && round.length > 1;
+  return [meeting, ...(isStruckAlone ? alone : [])].map((each) => itemOf(each, profiler));
 }
 
 /** @param scenario says which faults are allowed */

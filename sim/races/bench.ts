@@ -33,7 +33,7 @@ import {
   unscheduled,
 } from './experiment.ts';
 import type { Order } from './judge.ts';
-import { distinctBy, duplicateOf, withValues } from './moves.ts';
+import { distinctBy, duplicateOf, labelOf, withValues } from './moves.ts';
 import { StartUps } from './start-up.ts';
 import type { TestedSystem } from './system.ts';
 
@@ -272,6 +272,7 @@ export class Bench {
         (call) => call && { ...call, fault: this.#clients.interruptions.faultOf(call.operation.id) },
       );
       this.#clients.interruptions.clear();
+      const failure = inTurn === undefined ? await this.#assert(round, calls as Call[]) : undefined;
       // The data of a start-up is read before the clients set up theirs.
       let answers = isStartUp(round) ? [] : await this.#probe(probes);
       const stored = await this.#insist(() => this.#stores.changes());
@@ -298,10 +299,29 @@ export class Bench {
         background,
         earlier: this.earlier,
         periodUs,
+        failure,
         interchangeable: isStartUp(round) ? round.map(({ client }) => client) : uuidsOf(round),
         ...load,
       };
     });
+  }
+
+  /** A schedule may begin with any request of a test, but their labels still count up in the order in which it lists them. */
+  async #assert(round: Round, calls: readonly Call[]): Promise<string | undefined> {
+    const { assertion, requests = [] } = this.#system.targeted ?? {};
+    if (assertion === undefined || round.length !== requests.length) return undefined;
+    const placeOf = (call: Call) => Number(String(labelOf(round[calls.indexOf(call)]!)).split('.')[1]);
+    return assertion(
+      calls.toSorted((left, right) => placeOf(left) - placeOf(right)),
+      (id, text, parameters) => {
+        const { service } = this.#run.world.machines.find((machine) => machine.id === id) ?? {};
+        if (service === undefined)
+          throw new TypeError(
+            `query needs Postgres or Redis, and ${id ?? 'the scenario'} ${id ? 'is neither' : 'has no Postgres'}`,
+          );
+        return Promise.resolve(service.queryNow(text, parameters));
+      },
+    );
   }
 
   /**

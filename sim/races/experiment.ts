@@ -63,6 +63,8 @@ export interface Observed {
   readonly periodUs: readonly [from: number, to: number];
   /** The UUIDs of a burst, or the names of the replicas that start. It does not matter which of them has got what. */
   readonly interchangeable?: readonly string[];
+  /** What the assertion of a targeted test has found wrong. */
+  readonly failure?: string | undefined;
   /** For a burst: whether each request has had a connection to the database for itself. */
   readonly hasSpareConnections?: boolean;
   /** For a burst: the longest time in which nothing moved, since its requests waited for a second connection or for each other. */

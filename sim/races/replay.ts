@@ -36,6 +36,7 @@ import { compareReplicas } from './replicas.ts';
 import { Routine } from './routine.ts';
 import { isCacheBurst, stampedeIn } from './stampedes.ts';
 import type { LaunchWorld, TestedSystem } from './system.ts';
+import { assertionViolation } from './targeted.ts';
 import { violationOf } from './violation.ts';
 
 const probesMax = 60;
@@ -78,7 +79,7 @@ export function experimentsIn(system: TestedSystem): {
     const state = rounds.slice(0, at);
     const probes = [
       ...(at === last ? rest.flat() : []),
-      ...(isStartUp(round) || !isDisturbed(round) || isCacheBurst(round, system)
+      ...(isStartUp(round) || !isDisturbed(round) || isCacheBurst(round, system) || system.targeted?.assertion
         ? []
         : moves.probes(state.flat(), round, true).slice(0, probesMax)),
     ];
@@ -127,6 +128,7 @@ export async function replayScript(
     return outcome;
   const hangs = outcome.violations.some(({ check }) => check === 'requests-answered');
   const last = withChosenValues(experiments.at(-1)!, main.seen);
+  if (system.targeted?.assertion) return withAssertion(outcome, system, seed, last, main);
   const violations: Violation[] = [];
   const omissions: Omission[] = [];
   const judgeCaches = async (experiment: Experiment, seen: Observed) => {
@@ -183,6 +185,21 @@ export async function replayScript(
   const compared = { ...outcome, notCompared: notComparedIn(system, omissions) };
   const all = [...outcome.violations, ...distinctBy(violations, ({ cause }) => cause)];
   return all.length === 0 ? compared : { ...compared, verdict: 'failed', violations: all, reasons: [] };
+}
+
+/** The assertion of a targeted test decides. If it has failed, the comparison with serial orders only helps to explain why. */
+async function withAssertion(
+  outcome: Outcome,
+  system: TestedSystem,
+  seed: string,
+  experiment: Experiment,
+  { seen, entries }: { seen?: Observed | undefined; entries?: Bench['entries'] },
+): Promise<Outcome> {
+  if (seen?.failure === undefined) return outcome;
+  const fit = await unlessAbandoned(judgeAfresh(system, seed, experiment, seen));
+  const race = fit?.deviations.length ? violationOf(seen, fit, entries) : undefined;
+  const violation = { ...assertionViolation(seen.failure, callsOf(seen), race), atUs: outcome.virtualUs };
+  return { ...outcome, verdict: 'failed', violations: [violation, ...outcome.violations], reasons: [] };
 }
 
 /** A script may leave the choice of some values to its clients. */

@@ -33,18 +33,25 @@ import { tryBurst } from './overload.ts';
 import { Profiler } from './profiles.ts';
 import { experimentsIn, replayScript } from './replay.ts';
 import { Routine } from './routine.ts';
-import { allowedIn, allowedLike } from './schedules.ts';
+import { allowedFor, allowedLike } from './schedules.ts';
 import { type SearchContext, type Suspect, type TriedItem, tryItem, tryReplicas } from './search.ts';
 import { isCacheBurst, tryStampedes } from './stampedes.ts';
 import { RequestSurvey } from './survey.ts';
 import { hasAgenda, isExperiment, isJudgedSerially, isPartOfAgenda } from './sweep.ts';
-import { type LaunchWorld, steadyScenario, type TestedSystem, testedSystem } from './system.ts';
+import {
+  type LaunchWorld,
+  steadyScenario,
+  type TargetedTest,
+  type TestedSystem,
+  testedSystem,
+} from './system.ts';
 
 export interface RaceHooks {
   /** Saves learning the agenda again for each seed. It must only be shared by runs of the same programs. */
   readonly agendas?: WeakMap<Scenario, Agenda>;
   /** Only sends each request once, and calls this afterwards with its name. After the start of a world or a pause, it gets no name. */
   readonly onTour?: (request: string | undefined) => void;
+  readonly targeted?: TargetedTest | undefined;
   /** Performs the recorded run that confirms a finding, and may remember it for the report. */
   readonly remember?: (scenario: Scenario, seed: string, run: () => Promise<Outcome>) => Promise<Outcome>;
 }
@@ -143,6 +150,7 @@ class RaceRun {
     return testedSystem(scenario, this.#catalogue, {
       launch: this.#launcher(guardHooksOf(this.#options)),
       announce,
+      targeted: this.#options.targeted,
       onPlayed: (round) => this.#options.onTour?.(round[0]?.f),
     });
   }
@@ -184,7 +192,7 @@ class RaceRun {
     const context = {
       system: this.#systemOf(steady),
       lab,
-      allowed: allowedIn(scenario),
+      allowed: allowedFor(this.#system),
       others: agenda.others,
     };
     const tried = await this.#workThrough(parts[index]!, context);

@@ -21,6 +21,7 @@ import {
 } from '../world/programs/footprints.ts';
 import { type Call, type ClientMove, durationUsOf, type Round, roundUs } from './experiment.ts';
 import { distinctBy, withValues } from './moves.ts';
+import type { TestedSystem } from './system.ts';
 
 /** A request that is silent for longer than this waits for a timer or for work in memory, where it cannot be held. */
 const silenceUs = 8_000;
@@ -36,7 +37,7 @@ function pointOf(access: Access, counted: Footprint): Pick<Interruption, 'after'
 }
 
 /** The accesses after which a rival can get in between two that it would notice or affect. A switch anywhere else gives nothing new. */
-function switchPoints(footprint: Footprint, rivals: Footprint): Footprint {
+export function switchPoints(footprint: Footprint, rivals: Footprint): Footprint {
   const [read, written] = [readBy(rivals).map(kindOfData), writtenBy(rivals).map(kindOfData)];
   const conflicts = ({ reads, writes }: Access) =>
     intersect(writes.map(kindOfData), read) || intersect([...reads, ...writes].map(kindOfData), written);
@@ -172,6 +173,10 @@ export const allowedIn =
   (scenario: Scenario): AllowedFaults =>
   (host) =>
     faultsOn(host, scenario);
+
+/** A targeted test says itself whether it wants crashes. */
+export const allowedFor = ({ scenario, targeted }: TestedSystem): AllowedFaults =>
+  targeted === undefined ? allowedIn(scenario) : () => (targeted.crashes ? ['kill'] : []);
 
 /** The kinds of faults that some moves have, on any machine. */
 export const allowedLike =

@@ -2,7 +2,7 @@
 import type { Cause, SerialEvidence } from '../check/index.ts';
 import type { Omission, RaceCoverage } from '../run/outcome.ts';
 import type { Interruption } from '../scenario/interruption.ts';
-import { changedBy } from '../world/programs/footprints.ts';
+import { changedBy, type Footprint } from '../world/programs/footprints.ts';
 import type { AgendaItem } from './agenda.ts';
 import { Comparison } from './comparison.ts';
 import {
@@ -34,8 +34,10 @@ import {
   overtakings,
   simultaneous,
   startUpSchedules,
+  switchPoints,
 } from './schedules.ts';
 import type { TestedSystem } from './system.ts';
+import { assertionCause, interleavings, interleavingsMax, numbersOf, oneAtATime } from './targeted.ts';
 import { violationOf } from './violation.ts';
 
 export interface SearchContext {
@@ -259,7 +261,8 @@ class ItemSearch {
       usesMemory: this.#usesMemory,
     };
     if (isStartUp(round)) return startUpSchedules(round, usual.call).map((each) => [each]);
-    if (round.length === 1) return disturbances(round[0]!, usual, allowed).map((move) => [[move]]);
+    const inTurn = system.targeted?.assertion ? this.#inTurn(order, round).map((each) => [each]) : undefined;
+    if (round.length === 1) return inTurn ?? disturbances(round[0]!, usual, allowed).map((move) => [[move]]);
     const rivals = all
       .flatMap((each) => callsOf(each).filter((_, index) => all.length === 1 || index !== order[0]))
       .flatMap(({ footprint }) => footprint);
@@ -283,7 +286,51 @@ class ItemSearch {
       usesMemory: this.#usesMemory,
       share,
     });
-    return share === 'rest' ? held : [...held, ...others.map((each) => [each])];
+    if (share === 'rest') return held;
+    const deeper = system.targeted && round.length === 2 ? this.#interleavings(order, round, implied) : [];
+    return [...(inTurn ?? []), ...held, ...[...others, ...deeper].map((each) => [each])];
+  }
+
+  /** For the assertion of a targeted test: the requests in one order, also with a crash of each. */
+  #inTurn(order: Order, round: Round): Round[] {
+    const { lab, allowed } = this.#context;
+    const { calls, background } = this.#serial.get(order)!;
+    const crashes = order.map((index, at) =>
+      disturbances(
+        round[at]!,
+        { call: calls[index]!, background, isRetried: false, usesMemory: this.#usesMemory },
+        allowed,
+      ).flatMap(({ interrupt }) => (interrupt?.by === 'kill' ? interrupt : [])),
+    );
+    return oneAtATime(
+      round,
+      order.map((index) => calls[index]!),
+      crashes,
+      lab.startUs + 1_000_000,
+    );
+  }
+
+  /** Each request is expected to do what it does when it comes first. */
+  #interleavings(order: Order, round: Round, implied: Footprint): Round[] {
+    const all = [...this.#serial].flatMap(([[lead], { calls }]) => ({ lead, call: calls[lead!]! }));
+    const calls = order.map((index) => (all.find(({ lead }) => lead === index) ?? all[0]!).call);
+    const rivals = [
+      ...[...this.#serial.values()].flatMap(callsOf).flatMap(({ footprint }) => footprint),
+      ...implied,
+    ];
+    const points = calls.map(({ footprint, operation }) =>
+      numbersOf(
+        (this.#usesMemory ? footprint : switchPoints(footprint, rivals)).filter(
+          ({ atUs }) => atUs <= operation.returnUs!,
+        ),
+        footprint,
+      ),
+    );
+    const rounds: Round[] = [];
+    for (const each of interleavings(round, points)) if (rounds.push(each) > interleavingsMax) break;
+    if (rounds.length > interleavingsMax)
+      this.#tried.omissions.push({ reason: 'too-many', path: [this.#item.name] });
+    return rounds.slice(0, interleavingsMax);
   }
 
   /** Resolves with whether the states were restored. */
@@ -298,6 +345,10 @@ class ItemSearch {
       if (this.#tried.isCutShort || suspects.some(({ experiment }) => experiment.retry)) break;
       const hasFault = round.some(isFaulty);
       const restartUs = system.scenario.recoveryUs + Math.ceil(lab.startUs / 1e6) * 1e6;
+      if (system.targeted?.assertion) {
+        await this.#assert(round, hasFault ? restartUs : this.#item.settleUs);
+        continue;
+      }
       let judged = await this.#judge(order, round, hasFault ? restartUs : this.#item.settleUs);
       const isInDoubt = judged?.fit.deviations.length && !judged.experiment.retry;
       if (hasFault && isInDoubt) judged = await this.#judge(order, round, repairUs);
@@ -318,6 +369,20 @@ class ItemSearch {
       if (order.length === 2 && hasWaited(seen.calls[order[1]!]!, usualCalls)) break;
     }
     return true;
+  }
+
+  async #assert(round: Round, settleUs: number): Promise<void> {
+    const experiment = { state: this.#item.state, round, probes: [], settleUs };
+    const { failure } = await this.#context.lab.observe(experiment);
+    this.#tried[round.some(isFaulty) ? 'faults' : 'collisions'] += 1;
+    if (failure !== undefined)
+      this.#tried.suspects.push({
+        experiment,
+        cause: assertionCause,
+        culprit: undefined,
+        mayFade: false,
+        routine: [],
+      });
   }
 
   #suspect(judged: Judged): void {

@@ -8,6 +8,7 @@ import type { SerialSupport } from '../scenario/catalogue/serial-support.ts';
 import { faultFreeScenario } from '../scenario/fault-free.ts';
 import { workloadOf } from '../scenario/notation/workload-model.ts';
 import type { Scenario } from '../scenario/scenario.ts';
+import type { Call, ClientMove, Round } from './experiment.ts';
 import type { Declarations } from './result.ts';
 
 /** Performs one run. `watch` gets its parts before the first event. */
@@ -18,14 +19,31 @@ export type LaunchWorld = (
   watch: (run: Run) => void,
 ) => Promise<Outcome>;
 
+/** The requests that a test wants to see collide, in the place of an agenda. */
+export interface TargetedTest {
+  /** These lead to the state, one at a time. */
+  readonly before: readonly Pick<ClientMove, 'f' | 'client'>[];
+  readonly requests: readonly Pick<ClientMove, 'f' | 'client'>[];
+  readonly crashes: boolean;
+  /**
+   * Takes the place of the comparison with serial orders. It gets the calls in the order of `requests`.
+   * @returns what is wrong, if anything
+   */
+  readonly assertion?: (
+    calls: readonly Call[],
+    query: (service: string | undefined, text: string, parameters?: readonly unknown[]) => Promise<unknown>,
+  ) => Promise<string | undefined>;
+}
+
 export interface TestedSystem extends Declarations {
+  readonly targeted?: TargetedTest | undefined;
   readonly scenario: Scenario;
   readonly support: SerialSupport<WorkloadContext>;
   readonly launch: LaunchWorld;
   /** Says what is being tried, for a line of progress. */
   announce(activity: string): void;
   /** Is called after each experiment of a lab, and with an empty round after the start of each world. */
-  onPlayed?(round: readonly { readonly f: string }[]): void;
+  onPlayed?(round: Round): void;
 }
 
 /** For a workload that knows nothing about `model: self`, such as that of a protocol. */
@@ -43,7 +61,7 @@ const anyWorkload: TestedSystem['support'] = {
 export function testedSystem(
   scenario: Scenario,
   catalogue: Catalogue,
-  means: Pick<TestedSystem, 'launch' | 'announce' | 'onPlayed'>,
+  means: Pick<TestedSystem, 'launch' | 'announce' | 'onPlayed' | 'targeted'>,
 ): TestedSystem {
   const support = workloadOf(scenario.workload, catalogue).serial ?? anyWorkload;
   const { consistency = support.consistency, ignore = [] } = scenario.workload;

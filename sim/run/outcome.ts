@@ -189,6 +189,7 @@ export interface Omission {
    * Of experiments:
    * - `abandoned`: another check has ended one of a pair, so its other schedules were not tried.
    * - `expired`: time alone makes a request fail during it, as when a session ends.
+   * - `too-many`: a targeted test has more interleavings than were tried.
    * - `unconfirmed`: no serial order explained it, but that did not happen again from a fresh start.
    */
   readonly reason:
@@ -211,6 +212,7 @@ export interface Omission {
     | 'rejected'
     | 'unrecorded'
     | 'abandoned'
+    | 'too-many'
     | 'unconfirmed';
   /** The name of a request or table, followed by its fields. `*` is any element of a list. */
   readonly path: readonly string[];

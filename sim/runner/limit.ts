@@ -21,11 +21,9 @@ const settingsOf = ({ scenario }: Loaded): RequestSettings => scenario.workload.
 export const requestsOf = (loaded: Loaded): RequestTemplate[] =>
   stepsOf(planRequests(settingsOf(loaded))).filter((step) => isSelected(step, settingsOf(loaded)));
 
-/** The scenario with `routes` set to the names of some of its requests. It is unchanged if those are all of them. */
+/** The scenario with `routes` set to the names of some of its requests. */
 export function limitedTo(loaded: Loaded, names: readonly string[]): Loaded {
-  const all = requestsOf(loaded).map(({ name }) => name);
-  const routes = all.filter((name) => names.includes(name));
-  if (routes.length === all.length) return loaded;
+  const routes = [...new Set(names)];
   const { workload } = loaded.scenario;
   const scenario = {
     ...loaded.scenario,

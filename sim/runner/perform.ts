@@ -26,7 +26,7 @@ import { shrinkAroundBody } from './test-body.ts';
 import type { JobRunner } from './worker-pool.ts';
 
 /** What the runs of a job have in common. */
-interface Program extends Pick<Loaded, 'driver'> {
+interface Program extends Pick<Loaded, 'driver' | 'targeted'> {
   readonly scenario: Scenario;
   readonly catalogue: Catalogue;
   readonly realTime?: RealTime | undefined;
@@ -147,9 +147,16 @@ class JobRuns {
   }
 
   simulate(scenario: Scenario, seed: string, options: () => RunOptions): Promise<Outcome> {
-    const { catalogue, driver, realTime } = this.#program;
+    const { catalogue, driver, targeted, realTime } = this.#program;
     const all = () =>
-      Object.assign({}, this.#memory.caches, { remember: this.#remember }, driver && { driver }, options());
+      Object.assign(
+        {},
+        this.#memory.caches,
+        { remember: this.#remember },
+        driver && { driver },
+        targeted && { targeted },
+        options(),
+      );
     return runGuarded(scenario, seed, catalogue, all, this.#heartbeat, realTime);
   }
 }

@@ -20,7 +20,7 @@ export async function tryWorkload(loaded: Loaded, options: OneRunOptions): Promi
   const job: Job = {
     seed: 'trial',
     settings: { isTrial: true },
-    ...(hasRoutes(scenario) && { listsRoutes: true }),
+    ...(hasRoutes(scenario) && !loaded.targeted && { listsRoutes: true }),
   };
   const { outcome, routes = job.listsRoutes && {} } = await runOne(loaded, job, options);
   for (const reason of outcome.reasons) {

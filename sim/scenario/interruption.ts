@@ -18,6 +18,8 @@ export interface Interruption {
   readonly by: 'others' | (typeof programFaults)[number] | (typeof callFaults)[number];
   /** The number of the access, from 1; for a fault, only writes and commits count. Default: each of them. */
   readonly after?: number | undefined;
+  /** For `others`: the numbers of later accesses after which it is held again. */
+  readonly again?: readonly number[] | undefined;
   /**
    * Counts only the accesses to this table or mock, so that a cold cache does not shift the number. `background` counts those of
    * workers instead, and `response` strikes when the operation has ended.

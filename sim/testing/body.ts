@@ -2,7 +2,9 @@
 import { type ClientKind, clientKind } from '../../protocols/clients.ts';
 import { printableInColor } from '../../reports/index.ts';
 import { bodyDriver, type TestWorld, type Workload } from '../index.ts';
+import { withBases } from '../load/drafts.ts';
 import type { Loaded } from '../load/load.ts';
+import { readValue } from '../scenario/notation/source.ts';
 import { SimulationError } from './check.ts';
 import { callingLocation, foreignFrames, type TestLocation } from './commands.ts';
 import { type InputOptions, loadInput, ScenarioError, type ScenarioValue } from './input.ts';
@@ -90,11 +92,11 @@ export async function assertBodyAt(
   body: (world: TestWorld) => unknown,
 ): Promise<void> {
   const result = await checkBodyAt(location, name, options, body, true);
-  if (!result.ok) throw createError(result, location);
+  if (!result.ok) throw errorFor(result, location);
 }
 
 /** Resembles the error that the body threw, so that test runners show its line and diff, and adds the counterexample. */
-function createError(
+export function errorFor(
   { text, commands, failure, thrown }: BodyResult,
   location: TestLocation,
 ): SimulationError {
@@ -135,6 +137,12 @@ async function checkBodyAt(
 /** A kind of client that every protocol has, because a body chooses its clients as it goes. */
 const anyClient: ClientKind<null> = { ...clientKind('any'), of: () => () => null };
 
+/** The keys that remove the workload of the scenarios that a test extends, since the body takes its place. */
+async function withoutWorkloadOf(bases: BodyOptions['extends']): Promise<Record<string, null>> {
+  const { source } = await withBases(readValue({ ...(bases && { extends: bases }) }, ''), '.');
+  return Object.fromEntries(Object.keys(Object(Object(source.root).workload)).map((key) => [key, null]));
+}
+
 /** The scenario in which the body takes the place of the workload. */
 async function loadWorld(name: string, options: BodyOptions): Promise<Loaded> {
   const { clients = 3, model = 'kv', ownChecks = [], workloads = [], models = [], ...rest } = options;
@@ -159,7 +167,7 @@ async function loadWorld(name: string, options: BodyOptions): Promise<Loaded> {
       name: name.slice(0, 200),
       recovery: '0s',
       atLeast: { operations: 0 },
-      workload: { type: 'body', clients },
+      workload: { ...(await withoutWorkloadOf(file.extends)), type: 'body', clients },
     },
     { workloads: [...workloads, body], checks: ownChecks, models },
   );

@@ -42,14 +42,18 @@ export async function limited(
     const named = all.flatMap((request) =>
       routes.some((route) => selects(route, request)) ? request.name : [],
     );
-    if (revision === undefined) return limitedTo(loaded, named);
+    const only = (names: readonly string[]) => {
+      const kept = all.flatMap(({ name }) => (names.includes(name) ? name : []));
+      return kept.length === all.length ? loaded : limitedTo(loaded, kept);
+    };
+    if (revision === undefined) return only(named);
     const affected = await affectedSince(loaded, revision);
     if ('requests' in affected) {
       const count = all.filter(({ name }) => affected.requests.includes(name)).length;
       terminal.say(
         `the changes since ${revision} can affect ${count} of ${counted(all.length, 'request')} in ${loaded.file}`,
       );
-      return limitedTo(loaded, [...named, ...affected.requests]);
+      return only([...named, ...affected.requests]);
     }
     const { file, line } = affected.everything;
     terminal.say(

@@ -148,8 +148,9 @@ export class Interruptions {
       this.#strike(id, access.host, result);
     const running = this.#running.get(id);
     if (running?.interruption === undefined) return;
-    const { after, on } = running.interruption;
-    if (footprint.filter((other) => isOn(other, on)).at((after ?? 0) - 1) !== access) return;
+    const { after, again = [], on } = running.interruption;
+    const counted = footprint.filter((other) => isOn(other, on));
+    if (![after ?? 0, ...again].some((number) => counted.at(number - 1) === access)) return;
     if (after !== undefined || this.#running.size > 1) {
       this.#releaseAll();
       this.#hold(running, result);

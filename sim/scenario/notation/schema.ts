@@ -164,6 +164,10 @@ const scriptedOperation = map({
         'The step after which the request is interrupted, counting from 1. For a fault, only writes and ' +
           'commits count. Default: after every step.',
       ),
+    again: z
+      .array(whole(1, 100_000))
+      .optional()
+      .describe('For `others`: the later steps after which the request is held again.'),
     on: text(200)
       .optional()
       .describe(

@@ -31,6 +31,7 @@ import {
 import { formatThrown } from '../../judging/assertions.ts';
 import { connectionOn } from './test-connection.ts';
 import { TestFaults } from './test-faults.ts';
+import { TestRequests } from './test-requests.ts';
 import type {
   InjectedFault,
   TestConnection,
@@ -66,6 +67,7 @@ export const bodyDriver = (body: Body, onError: (error: unknown, message: string
   controlsRun: true,
   isScripted: true,
   hasMachine: true,
+  followsRequests: true,
   start: (run) => new RunningBody(run, body, onError),
 });
 
@@ -131,6 +133,7 @@ class SimulatedTestWorld implements TestWorld {
   readonly #clientHosts: ReadonlyMap<HostId, ClientHost>;
   readonly #waits: Set<Wait>;
   readonly #faults: TestFaults;
+  readonly #requests: TestRequests;
   /** Evaluated after every turn. A function that returns true is removed. */
   #conditions: (() => boolean)[] | undefined;
 
@@ -152,6 +155,7 @@ class SimulatedTestWorld implements TestWorld {
     this.#clientHosts = clients;
     this.#waits = waits;
     this.#faults = new TestFaults(world, context.faults);
+    this.#requests = new TestRequests(context);
   }
 
   get now(): number {
@@ -208,12 +212,12 @@ class SimulatedTestWorld implements TestWorld {
   }
 
   fetch(resource: string, init?: RequestInit, id?: HostId): Promise<Response> {
-    const send = (client: ProgramClient) => {
+    const sendAs = (operation: string | undefined) => (client: ProgramClient) => {
       // A test that restarts a machine asks about the new process, not about a connection to the old one.
       if (this.#context.faults.started.length > 0) client.closeIdleConnections();
-      return client.fetch(resource, init);
+      return client.fetch(resource, { ...init, ...(operation !== undefined && { operation }) });
     };
-    return this.use(programClients, send, id);
+    return this.#requests.send((operation) => this.use(programClients, sendAs(operation), id));
   }
 
   async connect(port: number, machine: HostId, id: HostId = 'c1'): Promise<TestConnection> {

@@ -76,6 +76,7 @@ export interface TestWorld {
 
   /**
    * Sends an HTTP request to a program from a client machine (`c1` by default), and resolves when the whole response has arrived.
+   * If you start two to four requests at once, each seed holds another one of them between two of its statements while the others go ahead.
    *
    * @throws TypeError if there is no response. The error's `cause` gives the reason.
    */

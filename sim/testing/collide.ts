@@ -1,0 +1,248 @@
+/** Targeted tests: given requests collide in every way, on the machines and with the logins of a scenario. */
+import type { FullStep, SetUpStep } from '../http/requests/notation.ts';
+import { planRequests, type RequestPlan } from '../http/requests/plan.ts';
+import { readDraft } from '../load/drafts.ts';
+import type { Loaded } from '../load/load.ts';
+import { ModuleError } from '../modules/module-error.ts';
+import type { Call } from '../races/experiment.ts';
+import { Moves } from '../races/moves.ts';
+import type { TargetedTest } from '../races/system.ts';
+import { limitedTo } from '../runner/limit.ts';
+import { clientIds } from '../scenario/hosts.ts';
+import { postgresPrimaries } from '../scenario/invariants.ts';
+import { hintFor } from '../scenario/nearest.ts';
+import { workloadOf } from '../scenario/notation/workload-model.ts';
+import { errorFor } from './body.ts';
+import { callingLocation } from './commands.ts';
+import { loadInput, ScenarioError } from './input.ts';
+import { runTest, type TestOptions } from './run-test.ts';
+
+/**
+ * A request as a scenario writes it, such as `'POST /orders {"item":1}'` or `{ request: 'POST /orders', json: { item: 1 } }`, or the
+ * name of one that the scenario has. `client` says who sends it, with which login. Default: `c1`.
+ */
+export type TestRequest = string | (FullStep & { readonly client?: string });
+
+/** What a collision has left behind, once all of its work is done. */
+export interface Collision {
+  /** In the order of `requests`. `status` is undefined if there was no response. `body` is parsed if it is JSON, unless the server failed. */
+  readonly responses: readonly { readonly status: number | undefined; readonly body: unknown }[];
+  /**
+   * Runs SQL and resolves with the rows. To reach Redis, or one of several databases, name its machine: `query('GET', [key], 'cache')`.
+   * @throws Error if the server rejects the query
+   */
+  query<Result = Record<string, unknown>[]>(
+    text: string,
+    parameters?: readonly unknown[],
+    service?: string,
+  ): Promise<Result>;
+}
+
+/** The requests of a targeted test, and how to judge them. */
+export interface CollideOptions extends Pick<TestOptions, 'signal'> {
+  /** The scenario that has the machines and the logins. Default: `skerry.yaml`. */
+  readonly scenario?: string;
+  /** Further steps for the scenario's `setup`, and for the `login` of each client. Unlike `before`, these may be `sql`. */
+  readonly setup?: readonly SetUpStep[];
+  readonly login?: readonly SetUpStep[];
+  /** Requests that are sent one at a time after the logins, to prepare the state. Each must succeed, and may capture variables. */
+  readonly before?: readonly TestRequest[];
+  /** The two to four requests that collide. One is enough with `crashes`. Each must succeed in some order. */
+  readonly requests: readonly TestRequest[];
+  /** Also kill the program after each write of each request. */
+  readonly crashes?: boolean;
+  /**
+   * Is called after each collision, and throws if the result is wrong. It may await only `query`. By default, each result must be one that
+   * the same requests also have one at a time, as with `model: self`.
+   */
+  check?(collision: Collision): unknown;
+}
+
+/** More requests have too many orders. */
+const requestsMax = 4;
+
+/**
+ * Collides some requests, and rejects if that shows a bug. You can use it with any test runner.
+ *
+ * Two requests go through all interleavings of the statements that conflict, those with the fewest switches first. If there are more than
+ * 300, it warns that it has left some out. Of three or four requests, each is held after each of those statements while the others run.
+ * A failure is confirmed from a fresh start, and saved in `.skerry/failures` with its page.
+ *
+ * @example
+ * import { collide } from 'skerry';
+ *
+ * const order = { request: 'POST /orders', json: { item: 'last one' } };
+ * await collide({ requests: [order, { ...order, client: 'c2' }] });
+ *
+ * @returns the number of schedules that were tried
+ * @throws SimulationError if it finds a bug, or if a request never succeeds. If `check` has thrown, the message starts with that error's.
+ * @throws ScenarioError if the scenario or a request is invalid.
+ */
+export async function collide(options: CollideOptions): Promise<{ readonly schedules: number }> {
+  const location = callingLocation();
+  const errors = new Map<string | undefined, unknown>();
+  const loaded = await loadTest(options, errors);
+  const result = await runTest(
+    location,
+    { loaded },
+    { seed: '1', jobs: 0, bail: true, signal: options.signal },
+    { isStated: ({ message }) => errors.get(message) instanceof Error },
+  );
+  if (!result.ok)
+    throw errorFor(
+      { ...result, thrown: errors.get(result.failure?.outcome.violations[0]?.message) },
+      location,
+    );
+  const { raceCoverage, notCompared = [] } = result.outcomes[0]!;
+  if (notCompared.some(({ reason }) => reason === 'too-many'))
+    console.warn(
+      `${loaded.name}: there are too many interleavings, so only those with the fewest switches were tried`,
+    );
+  return { schedules: raceCoverage!.collisions + raceCoverage!.faults };
+}
+
+const invalid = (path: string, message: string, hint?: string): ScenarioError =>
+  new ScenarioError([{ file: 'collide', path, code: 'syntax', message, ...(hint && { hint }) }]);
+
+/** @param errors gets what `check` throws, by its message */
+async function loadTest(options: CollideOptions, errors: Map<string | undefined, unknown>): Promise<Loaded> {
+  const { scenario: file = 'skerry.yaml', before = [], requests, crashes = false, check } = options;
+  if (!Array.isArray(requests) || requests.length < (crashes ? 1 : 2) || requests.length > requestsMax)
+    throw invalid(
+      'requests',
+      `a collision needs two to ${requestsMax} requests`,
+      'a single request needs crashes: true',
+    );
+  const added: Record<string, FullStep> = {};
+  const [early, colliding] = [before, requests].map((some) => some.map((request) => entryOf(request, added)));
+  const { loaded } = await loadInput(
+    {
+      extends: file,
+      name: colliding!
+        .map(({ name }) => name.replace(/^[a-z]+(?= \/)/, (method) => method.toUpperCase()))
+        .join(' and ')
+        .slice(0, 200),
+      workload: { model: 'self', requests: added, ...(await stagesOf(file, options)) },
+    },
+    {},
+  );
+  const { workload, machines } = loaded.scenario;
+  const plan = planRequests(workload.settings ?? {});
+  // The earlier steps of a flow prepare the state for its last one.
+  const flows = colliding!.map((entry, at) => stepsOf(entry, plan, workload.clients, `requests[${at}]`));
+  const targeted: TargetedTest = {
+    before: [
+      ...early!.flatMap((entry, at) => stepsOf(entry, plan, workload.clients, `before[${at}]`)),
+      ...flows.flatMap((steps) => steps.slice(0, -1)),
+    ],
+    requests: flows.map((steps) => steps.at(-1)!),
+    crashes,
+    ...(check && { assertion: assertionOf(check, postgresPrimaries(machines)[0], errors) }),
+  };
+  checkCaptures(targeted, loaded);
+  const names = [...targeted.before, ...targeted.requests].map(({ f }) => f);
+  return { ...limitedTo(loaded, names), set: undefined, targeted, ...(check && { isInMemory: true }) };
+}
+
+interface Entry {
+  /** Its name under `requests`. */
+  readonly name: string;
+  readonly client: string;
+}
+
+/** @param added gets the requests that the scenario lacks. Each is named after its method and path, such as `post /orders` */
+function entryOf(request: TestRequest, added: Record<string, FullStep>): Entry {
+  const { client = 'c1', ...step } = typeof request === 'string' ? { request } : request;
+  const [, method, path] = /^(\S+) (\S+)/.exec(step.request ?? '') ?? [];
+  if (method === undefined && Object.keys(step).join() === 'request') return { name: step.request, client };
+  const stem = `${method?.toLowerCase() ?? 'request'} ${path ?? ''}`.trim().slice(0, 80);
+  let name = stem;
+  for (let count = 2; JSON.stringify(added[name] ?? step) !== JSON.stringify(step); count += 1)
+    name = `${stem} (${count})`;
+  added[name] = step;
+  return { name, client };
+}
+
+/** The `setup` and `login` of the scenario, followed by those of the test. */
+async function stagesOf(file: string, options: CollideOptions): Promise<Record<string, unknown[]>> {
+  const draft = await readDraft(file).catch((error) => {
+    if (error instanceof ModuleError) throw new ScenarioError(error.problems);
+    throw invalid(
+      'scenario',
+      `${file} cannot be read`,
+      'skerry init writes it, and the option scenario names another file',
+    );
+  });
+  const { workload } = Object(draft.source.root);
+  return Object.fromEntries(
+    (['setup', 'login'] as const).flatMap((stage) =>
+      options[stage]?.length ? [[stage, [...(workload?.[stage] ?? []), ...options[stage]]]] : [],
+    ),
+  );
+}
+
+function stepsOf(
+  { name, client }: Entry,
+  { flows }: RequestPlan,
+  clients: number,
+  path: string,
+): TargetedTest['before'] {
+  const nameOf = ({ steps: [first] }: RequestPlan['flows'][number]) => String(first!.path[2]);
+  const flow = flows.find((other) => nameOf(other) === name);
+  if (flow === undefined)
+    throw invalid(path, `the scenario has no request called "${name}"`, hintFor(name, flows.map(nameOf)));
+  if (!clientIds(clients).includes(client))
+    throw invalid(path, `there is no client "${client}"`, `the clients are ${clientIds(clients).join(', ')}`);
+  return flow.steps.map((step) => ({ f: step.name, client }));
+}
+
+/** @throws ScenarioError a request uses a variable that no request before it captures */
+function checkCaptures(
+  { before, requests }: TargetedTest,
+  { scenario: { workload }, catalogue }: Loaded,
+): void {
+  const listed = workloadOf(workload, catalogue).serial!.requests;
+  const moves = new Moves(listed, workload.clients);
+  const known = new Set<string>();
+  for (const [at, move] of [...before, ...requests].entries()) {
+    const { variables, captures } = moves.requestOf(move);
+    const lacking = variables.find(
+      (variable) =>
+        variable.source === 'capture' && variable.initial === undefined && !known.has(variable.name),
+    )?.name;
+    if (lacking !== undefined) {
+      const producer = listed.find((other) => lacking in other.captures)!.name.replace(/\/\d+$/, '');
+      throw invalid(
+        'before',
+        `"${move.f}" needs {${lacking}}, which nothing has captured by then`,
+        `add "${producer}"`,
+      );
+    }
+    if (at < before.length) for (const name of Object.keys(captures)) known.add(name);
+  }
+}
+
+function assertionOf(
+  check: NonNullable<CollideOptions['check']>,
+  postgres: string | undefined,
+  errors: Map<string | undefined, unknown>,
+): NonNullable<TargetedTest['assertion']> {
+  const responseOf = ({ operation: { answer, output } }: Call) => ({
+    status: Number.parseInt(answer?.label ?? '', 10) || undefined,
+    body: structuredClone(output),
+  });
+  return async (calls, queryOn) => {
+    try {
+      await check({
+        responses: calls.map(responseOf),
+        query: async (text, parameters, service = postgres) =>
+          (await queryOn(service, text, parameters)) as never,
+      });
+      return undefined;
+    } catch (error) {
+      const message = (error instanceof Error ? error.message : String(error)) || 'the check has failed';
+      errors.set(message, error);
+      return message;
+    }
+  };
+}
