@@ -12,7 +12,6 @@ const rankOf = ({ standing, hasWorked, isWrite }: RouteSummary): number => {
 };
 
 export function RouteTable({ routes }: { readonly routes: readonly RouteSummary[] }) {
-  const hasFaults = routes.some(({ faults }) => faults.length > 0);
   return (
     <div class="comparison routes">
       <table>
@@ -21,7 +20,7 @@ export function RouteTable({ routes }: { readonly routes: readonly RouteSummary[
             <th scope="col">Route</th>
             <th scope="col">Result</th>
             <th scope="col">Collided with</th>
-            <th scope="col">{hasFaults ? 'Faults during it' : 'Crashed'}</th>
+            <th scope="col">Crashes and other faults</th>
           </tr>
         </thead>
         <tbody>
@@ -62,7 +61,7 @@ function Route({ route }: { readonly route: RouteSummary }) {
         {faults.map((text) => (
           <div key={text}>{text}</div>
         ))}
-        {faults.length === 0 && hasWorked && route.isWrite && <span class="faint">nowhere</span>}
+        {faults.length === 0 && hasWorked && route.isWrite && <span class="faint">none tried</span>}
       </td>
     </tr>
   );
@@ -75,7 +74,7 @@ export function Unexecuted({ files }: { readonly files: readonly UnexecutedCode[
   const total = files.reduce((sum, { count }) => sum + count, 0);
   return (
     <>
-      <h3>{total === 0 ? 'Every line of your code has run' : `${counted(total, 'line')} never ran`}</h3>
+      <h3>{total === 0 ? 'Each line of your code has run, at least in part' : `${counted(total, 'line')} never ran`}</h3>
       {files.map(({ file, count, excerpts }) => (
         <details key={file} class="unexecuted" open={total <= openLinesMax}>
           <summary>
@@ -85,7 +84,7 @@ export function Unexecuted({ files }: { readonly files: readonly UnexecutedCode[
             <pre key={lines[0]!.line}>
               {lines.map(({ line, text, hasRun }) => (
                 <span key={line} class={hasRun ? 'faint' : 'never'}>
-                  <span class="number">{line}</span>
+                  <span class="line-number">{line}</span>
                   {text}
                   {'\n'}
                 </span>

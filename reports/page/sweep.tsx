@@ -85,20 +85,25 @@ function Sweep({ sweep }: { readonly sweep: PageSweep }) {
         <p key={text}>{text}</p>
       ))}
       {table.length > 0 && <RouteTable routes={table} />}
-      {sweep.covered.map((line) => (
-        <p key={line}>{line}</p>
-      ))}
+      {sweep.unexecuted && <Unexecuted files={sweep.unexecuted} />}
+      {table.length > 0 && sweep.covered.length > 0 && <h3>What was tried</h3>}
+      {sweep.covered.length > 0 && (
+        <ul class="tried">
+          {sweep.covered.map((line) => (
+            <li key={line}>{line}</li>
+          ))}
+        </ul>
+      )}
       {sweep.notCompared.length > 0 && (
         <>
           <p class="faint">Not compared with serial runs:</p>
-          <ul class="faint">
+          <ul class="tried faint">
             {sweep.notCompared.map((line) => (
               <li key={line}>{line}</li>
             ))}
           </ul>
         </>
       )}
-      {sweep.unexecuted && <Unexecuted files={sweep.unexecuted} />}
       {Object.keys(sometimes).length > 0 && (
         <ul class="sometimes">
           {Object.entries(sometimes).map(([name, count]) => (
@@ -109,12 +114,14 @@ function Sweep({ sweep }: { readonly sweep: PageSweep }) {
           ))}
         </ul>
       )}
+      {table.length === 0 && (<>
       <p class="faint">
         In the median run: {counted(medians.operations, 'operation')}, {percent(medians.overlapping)} of them
         overlapping, {counted(medians.faults, 'fault')}, {counted(medians.events, 'event')} in{' '}
         {virtual(medians.virtualUs)} of virtual time.
       </p>
       <Slowest sweep={sweep} />
+</>)}
       <Metrics metrics={sweep.metrics} />
     </section>
   );

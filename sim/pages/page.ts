@@ -76,7 +76,9 @@ export async function sweepPage(results: readonly LoadedResult[]): Promise<strin
       table: routeSummaries(result),
       ...(files?.length && { unexecuted: unexecutedIn(files) }),
       covered:
-        statusOf(result) === 'passed' ? [...coveredLines(result), ...engineLimits(result.scenario)] : [],
+        statusOf(result) === 'passed'
+          ? [...coveredLines(withoutRows(result)), ...engineLimits(result.scenario)]
+          : [],
       notCompared: omissionLines(result.sweep.outcomes),
       pace: paceOf(result.sweep),
     };
@@ -87,6 +89,12 @@ export async function sweepPage(results: readonly LoadedResult[]): Promise<strin
   );
   return pageWith(simulator, { runs, sweeps });
 }
+
+/** A page has a table for what the terminal says about single routes. */
+const withoutRows = ({ sweep: { routes, ...sweep }, ...result }: Result): Result => ({
+  ...result,
+  sweep: { ...sweep, ...(routes && { routes: { ...routes, rows: [] } }) },
+});
 
 function paceOf({ outcomes }: Sweep): PageSweep['pace'] {
   const bySpeed = outcomes.map(({ seed, wallMs }) => ({ seed, wallMs }));
