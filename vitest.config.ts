@@ -50,6 +50,7 @@ const programs = [
   'test/runner/report-file.test.ts',
   'test/search/shrink.test.ts',
   'test/testing/check.test.ts',
+  'test/testing/collide.test.ts',
   'test/testing/fast-check.test.ts',
   'test/world/nemesis.test.ts',
   'test/run/vacuity.test.ts',

@@ -79,7 +79,8 @@ export function coveredLines({ sweep, scenario, findings, replay }: Result): str
       'replicas that start together (add count: 2)',
     scenario.nemesis === undefined && scenario.faults.length === 0
       ? 'crashes after each write (add nemesis: {})'
-      : 'the data after random faults, except by invariants',
+      : !Array.isArray(routes) && 'the data after random faults, except by invariants',
+    Array.isArray(routes) && 'random runs, which a limited sweep skips',
     findings.some(({ accepted, cause }) => accepted && cause?.severity !== 'warning') &&
       'other bugs in collisions that already have an accepted finding',
     scenario.workload.settings?.run !== undefined &&

@@ -31,8 +31,7 @@ export function routeLines({ routes }: Pick<Sweep, 'routes'>): string[] {
     skipped.length > 0 &&
       selected.length > 0 &&
       `limited to ${listed(selected)}, and what collides with that`,
-    skipped.length > 0 &&
-      `skipped: ${counted(skipped.length, 'route')} (${listed(skipped, 3)}), and the random runs`,
+    skipped.length > 0 && `skipped: ${counted(skipped.length, 'route')} (${listed(skipped, 3)})`,
     untested.length > 0 && `not requested: ${listed(untested)}`,
     ...reasons.map((reason) => `left out because ${reason}: ${listed(leftOutBecause(reason), 3)}`),
     unlisted.length > 0 &&

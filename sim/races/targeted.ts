@@ -5,7 +5,7 @@ import type { Interruption } from '../scenario/interruption.ts';
 import type { Footprint } from '../world/programs/footprints.ts';
 import { type Call, type ClientMove, durationUsOf, type Round, roundUs } from './experiment.ts';
 import { freshStart } from './lab.ts';
-import { distinctBy, type MoveSequence, type Moves } from './moves.ts';
+import { distinctBy, duplicateOf, type MoveSequence, type Moves } from './moves.ts';
 import type { Meeting } from './pairs.ts';
 import type { Profiler } from './profiles.ts';
 import type { TargetedTest } from './system.ts';
@@ -28,8 +28,13 @@ export async function targetedMeeting(
     const move = walk.at(-1)!;
     const reads = system.support.isRead(move) ? [] : moves.probes(walk.slice(0, -1), [move], true);
     const found = await profiler.profile(walk, reads);
-    if (found !== undefined && !profiles.has(move.f)) profiles.set(move.f, found);
-    return found?.situations[0];
+    if (found === undefined) return undefined;
+    // An assertion knows best what a write should do.
+    if (!system.support.isRead(move))
+      found.hasEffect ||=
+        assertion !== undefined || (await profiler.changesItsAnswer(walk, duplicateOf(move)));
+    if (!profiles.has(move.f)) profiles.set(move.f, found);
+    return found.situations[0];
   };
   for (const read of distinctBy(moves.probes([], [], false), ({ f }) => f).slice(0, routineReadsMax))
     await profile([read]);

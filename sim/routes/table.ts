@@ -89,10 +89,11 @@ export function withRoutes<Judged extends Pick<Sweep, 'outcomes' | 'verdict' | '
 ): Judged & Pick<Sweep, 'routes'> {
   const routes = testedRoutes(scenario, listed, sweep.outcomes);
   const { routes: claim = 'all' }: RequestSettings = scenario.workload.settings ?? {};
+  const claimsAll = claim === 'all' || claim.includes('*');
   // Without a whole part of the agenda, nothing tells which routes webhooks call.
   const isKnown = sweep.outcomes.some(({ raceCoverage }) => raceCoverage !== undefined) && !isPart;
   const untested = routes.rows.flatMap(({ title, isWrite, standing }) =>
-    isWrite && standing === 'untested' && claim === 'all' && isKnown ? title : [],
+    isWrite && standing === 'untested' && claimsAll && isKnown ? title : [],
   );
   const reasons = sweep.reasons.map((reason): SweepReason => {
     const gone = routes.rows.find(

@@ -2,7 +2,7 @@
  * The documentation runs. Each page of README.md and docs/ gets a project of its own:
  *
  * - A fence with `file=NAME` is written to that file, and a `diff` fence changes it.
- * - Every `$` line of a `console` fence is run. It must exit with 1 if the page shows a line that starts with ✗, and with 0 otherwise.
+ * - Every `$` line of a `console` fence is run. It must exit with 1 if the page shows a line that starts with ✗, with 2 for `?`, and with 0 otherwise.
  * - It must print what the page shows, numbers aside. A line `…` stands for any lines.
  * - Of a command that simulates, only the outline must match: which seed fails, and how, changes with every random draw.
  * - All TypeScript must compile, and `ts` fences that call `simulate` must pass with one seed.
@@ -159,7 +159,7 @@ describe.each(pages)('%s', (page) => {
     )
       continue;
     const needsPostgres =
-      /(databases|services|clusters)\.md$/.test(page) ||
+      /(databases|services|clusters|changes|targeted-tests)\.md$/.test(page) ||
       (page === 'README.md' && /skerry (init|run --bail)$/.test(line));
     const skip = needsPostgres && !(hasPackages && hasServers);
     // Later fences may change the files that init writes, so it always runs.
@@ -177,7 +177,7 @@ describe.each(pages)('%s', (page) => {
       write(after);
       const { stdout, stderr, status } = run(line, folder);
       const printed = stdout.trim();
-      expect(status, stdout + stderr).toBe(/^✗/m.test(output) ? 1 : 0);
+      expect(status, stdout + stderr).toBe(/^✗/m.test(output) ? 1 : /^\? /m.test(output) ? 2 : 0);
       if (output === '') return;
       if (update) {
         const text = readFileSync(path, 'utf8');

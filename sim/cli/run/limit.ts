@@ -22,9 +22,13 @@ export async function limited(
   terminal: Terminal,
 ): Promise<Loaded[]> {
   const requests = scenarios.filter(canBeLimited).flatMap(requestsOf);
-  if (requests.length === 0)
+  if (requests.length === 0 && routes.length > 0)
     throw new UsageError(
-      `--${revision === undefined ? 'route' : 'changed'} needs a scenario that lists requests, has model: self, and expects to pass`,
+      '--route needs a scenario that lists requests, has model: self, and expects to pass',
+    );
+  if (requests.length === 0)
+    terminal.say(
+      '--changed only limits scenarios that list requests and have model: self, so everything runs',
     );
   const unknown = routes.find((route) => !requests.some((request) => selects(route, request)));
   if (unknown !== undefined)
@@ -42,10 +46,11 @@ export async function limited(
     const named = all.flatMap((request) =>
       routes.some((route) => selects(route, request)) ? request.name : [],
     );
-    const only = (names: readonly string[]) => {
-      const kept = all.flatMap(({ name }) => (names.includes(name) ? name : []));
-      return kept.length === all.length ? loaded : limitedTo(loaded, kept);
-    };
+    const only = (names: readonly string[]) =>
+      limitedTo(
+        loaded,
+        all.flatMap(({ name }) => (names.includes(name) ? name : [])),
+      );
     if (revision === undefined) return only(named);
     const affected = await affectedSince(loaded, revision);
     if ('requests' in affected) {
@@ -59,7 +64,8 @@ export async function limited(
     terminal.say(
       `the change in ${nearPath(file)}${line === undefined ? '' : `:${line}`} can affect every request in ${loaded.file}`,
     );
-    return loaded;
+    // Random runs are still left out, since they may come across any old bug.
+    return (loaded.scenario.workload.settings?.routes ?? 'all') === 'all' ? limitedTo(loaded, ['*']) : loaded;
   };
   const results: Loaded[] = [];
   for (const loaded of scenarios) results.push(canBeLimited(loaded) ? await limit(loaded) : loaded);

@@ -65,14 +65,14 @@ function changedFunctions(
   // A function that has never run belongs to the one that creates it.
   const at = around.findIndex(({ runs }) => runs.length > 0);
   if (at >= 0 && !isShared(around[at]!)) return around.filter((each) => !isShared(each));
-  if (withoutComments(edit.removed) !== '') return undefined;
-  if (withoutComments(text.slice(edit.from, edit.to)) === '' && isAtLineStart(edit, text)) return [];
-  return edit.removed === '' && extendsImport(edit, text) ? [] : addedFunctions(edit, functions, text);
+  const isComment = (lines: string) => withoutComments(lines) === '' && /(^|\n)$/.test(lines);
+  const isAtLineStart = edit.from === 0 || text[edit.from - 1] === '\n';
+  if (isAtLineStart && isComment(edit.removed) && isComment(text.slice(edit.from, edit.to))) return [];
+  if (edit.removed !== '') return undefined;
+  return extendsImport(edit, text) ? [] : addedFunctions(edit, functions, text);
 }
 
 const withoutComments = (code: string): string => code.replace(/^\s*(\/\/.*|\/\*[\s\S]*?\*\/)/gm, '').trim();
-
-const isAtLineStart = ({ from }: Edit, text: string): boolean => from === 0 || text[from - 1] === '\n';
 
 /** Whether it adds a name between the braces of an import. What uses that name is an edit of its own. */
 const extendsImport = ({ from, to }: Edit, text: string): boolean =>
