@@ -197,7 +197,7 @@ async function withAssertion(
 ): Promise<Outcome> {
   if (seen?.failure === undefined) return outcome;
   const fit = await unlessAbandoned(judgeAfresh(system, seed, experiment, seen));
-  const race = fit?.deviations.length ? violationOf(seen, fit, entries) : undefined;
+  const race = fit?.deviations.length ? violationOf(seen, fit, entries!) : undefined;
   const violation = { ...assertionViolation(seen.failure, callsOf(seen), race), atUs: outcome.virtualUs };
   return { ...outcome, verdict: 'failed', violations: [violation, ...outcome.violations], reasons: [] };
 }

@@ -53,7 +53,7 @@ describe.skipIf(!hasPackages)(`a service in a repository (${withoutPackages})`, 
       git(...words);
   });
 
-  test('a change to one handler collides it with what shares its data, and not with an old race elsewhere', async () => {
+  test('a change to one handler collides it with the others, and leaves an old race between those alone', async () => {
     write('api.js', api(`// Sells one.\n  ${atomic}`));
     write('README.md', 'A shop.');
     const { code, error, report } = await reported('run', '--changed', 'HEAD');
@@ -64,7 +64,7 @@ describe.skipIf(!hasPackages)(`a service in a repository (${withoutPackages})`, 
       'skipped',
     ]);
     expect(report.results.map(({ raceCoverage }) => raceCoverage?.collided.map(String).sort())).toEqual([
-      ['restock,sell', 'sell,sell'],
+      ['double,sell', 'restock,sell', 'sell,sell'],
     ]);
   });
 
