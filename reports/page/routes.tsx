@@ -46,7 +46,7 @@ function Route({ route }: { readonly route: RouteSummary }) {
         <span aria-hidden="true">{sign}</span> {result}
       </td>
       <td>
-        {rivals.includes(title) && <span class="rival">itself</span>}
+        {others.length < rivals.length && <span class="rival">itself</span>}
         {others.slice(0, rivalsMax).map((rival) => (
           <code key={rival} class="rival">
             {rival}

@@ -8,12 +8,15 @@ const namesMax = 6;
 export const listed = (names: readonly string[], most = namesMax): string =>
   names.slice(0, most).join(', ') + (names.length > most ? `, and ${names.length - most} more` : '');
 
+const nameOf = ({ title, program }: RouteRow): string =>
+  program === undefined ? title : `${title} of ${program}`;
+
 /** Those that write come first. */
-export const titlesOf = (rows: readonly RouteRow[], ...standings: RouteRow['standing'][]): string[] =>
+const titlesOf = (rows: readonly RouteRow[], ...standings: RouteRow['standing'][]): string[] =>
   rows
     .filter(({ standing }) => standings.includes(standing))
     .sort((left, right) => Number(right.isWrite) - Number(left.isWrite))
-    .map(({ title }) => title);
+    .map(nameOf);
 
 /** A line for each reason for which a route was not tested. */
 export function routeLines({ routes }: Pick<Sweep, 'routes'>): string[] {
@@ -52,10 +55,9 @@ export const initCommand = ({ file }: Pick<Sweep, 'file'>): string =>
     : `skerry init ${file}`;
 
 export function untestedAdvice(routes: readonly string[], sweep: Pick<Sweep, 'file'>): string {
-  const example = routes[0]!.replace(/^[\w-]+: /, '');
   return (
     `To add ${routes.length === 1 ? 'it' : 'them'}, run ${initCommand(sweep)}. To leave a route out on purpose, write ` +
-    `leftOut: { it is only for staff: ['${example}'] } under workload. If this scenario is not meant to test the whole service, write routes: some there.`
+    `leftOut: { it is only for staff: ['${routes[0]}'] } under workload. If this scenario is not meant to test the whole service, write routes: some there.`
   );
 }
 
@@ -81,9 +83,10 @@ export function routeSummaries({ sweep: { routes, outcomes } }: Result): RouteSu
   const rows = routes?.rows ?? [];
   const coverages = outcomes.flatMap(({ raceCoverage }) => raceCoverage ?? []);
   const pairs = coverages.flatMap(({ collided }) => collided);
-  const routesOf = (f: string) => rows.flatMap(({ title, requests }) => (requests.includes(f) ? title : []));
+  const routesOf = (f: string) => rows.filter(({ requests }) => requests.includes(f)).map(nameOf);
   const hasSucceeded = (f: string) => outcomes.some(({ exercised }) => exercised?.kinds[f]?.succeeded);
-  return rows.map(({ title, isWrite, standing, requests, reason }) => {
+  return rows.map((row) => {
+    const { isWrite, standing, requests, reason } = row;
     const isRequested = standing === 'requested' || standing === 'unknown';
     const working = requests.filter((f) => hasSucceeded(f) && coverages[0]?.writes[f] !== false);
     const ofRequests =
@@ -93,7 +96,7 @@ export function routeSummaries({ sweep: { routes, outcomes } }: Result): RouteSu
     );
     const faults = coverages.flatMap(({ struck }) => requests.flatMap((f) => struck[f] ?? []));
     return {
-      title,
+      title: nameOf(row),
       isWrite,
       standing,
       result: isRequested ? ofRequests : standingTexts[standing] + (reason ? `: ${reason}` : ''),

@@ -88,7 +88,9 @@ export class RequestSurvey {
       if (other === undefined) return false;
       const data = dataOf(other);
       return (
-        usesMemory || shownBy.includes(name) || used.some((own) => affects(own, data) || affects(data, own))
+        usesMemory ||
+        shownBy.includes(name) ||
+        used.some((mine) => affects(mine, data) || affects(data, mine))
       );
     };
     await this.#redo(this.#requests.filter(mayMeet));

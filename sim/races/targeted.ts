@@ -78,8 +78,8 @@ export function* interleavings(
   for (let switches = 2; switches <= mine.length + theirs.length; switches += 1) {
     const count = Math.floor(switches / 2);
     if (count > theirs.length || switches - count > mine.length) return;
-    for (const own of choices(mine, switches - count))
-      for (const other of choices(theirs, count)) yield [held(first!, own), held(second!, other)];
+    for (const points of choices(mine, switches - count))
+      for (const other of choices(theirs, count)) yield [held(first!, points), held(second!, other)];
   }
 }
 

@@ -55,7 +55,8 @@ export function testedRoutes(
       };
       const standing = Object.entries(standings).find(([, applies]) => applies)![0] as RouteRow['standing'];
       return {
-        title: `${programs.length > 1 ? `${program}: ` : ''}${titleOf(route)}`,
+        title: titleOf(route),
+        ...(programs.length > 1 && { program }),
         isWrite: route.isWrite,
         standing,
         requests: requests.map(({ name }) => name),

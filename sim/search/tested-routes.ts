@@ -24,8 +24,10 @@ export interface TestedRoutes {
 }
 
 export interface RouteRow {
-  /** `POST /shows/{id}`. It begins with the name of its program if there are several. */
+  /** `POST /shows/{id}`. */
   readonly title: string;
+  /** The entry of its program, if requests go to several. */
+  readonly program?: string;
   readonly isWrite: boolean;
   /**
    * - `requested`: the scenario has requests for it.

@@ -10,6 +10,8 @@ const folders = ['sim/learn/', 'sim/routes/', 'sim/project/reading/', 'sim/proje
 /** Facts about named frameworks and packages, and the rules for privacy, which nobody may switch off. */
 const exemptFiles = [
   'routes/frameworks/',
+  // Its patterns are the syntax of JavaScript.
+  'routes/changes/affected.ts',
   'reading/databases.ts',
   'reading/workspaces.ts',
   'recording/vocabulary.ts',

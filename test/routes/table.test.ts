@@ -109,7 +109,7 @@ describe('the standing of a route', () => {
   test('two programs may have the same route', () => {
     const listed = { api: [routeOf('PUT /a')], mail: [routeOf('PUT /a')] };
     const { rows } = testedRoutes(scenarioWith({ requests: { a: 'PUT http://mail/a' } }), listed, []);
-    expect(rows.map(({ title, standing }) => `${title} ${standing}`)).toEqual([
+    expect(rows.map(({ program, title, standing }) => `${program}: ${title} ${standing}`)).toEqual([
       'api: PUT /a untested',
       'mail: PUT /a requested',
     ]);

@@ -2,7 +2,7 @@
 
 import type http from 'node:http';
 import type { Socket } from 'node:net';
-import { guessRoute, type OutgoingCall } from '../../world/programs/accesses.ts';
+import type { OutgoingCall } from '../../world/programs/accesses.ts';
 import type { ProcessHost } from '../../world/programs/process-host.ts';
 import type { StreamSocket } from '../../world/sockets/api.ts';
 import type { SocketProcess } from '../net/system.ts';
@@ -44,10 +44,7 @@ export function followRequest(
   // The body arrives in the async context of the connection, and body parsers go on from there.
   Object.defineProperty(request, 'emit', hidden(tasks.bind(request.emit)));
   if ((operation ?? sender) !== undefined) accesses.receivers.add(host.id);
-  if (accesses.isFollowing) {
-    const [{ method = '', url = '' }, kind] = [request, `${host.id} ${guessRoute(task)}`];
-    accesses.received.set(kind, { host: host.id, method, path: url.split('?')[0]! });
-  }
+  accesses.receive(host.id, task, request);
   if (operation !== undefined && accesses.isFollowing)
     accesses.open.set(task, {
       host: host.id,

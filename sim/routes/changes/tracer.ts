@@ -34,10 +34,10 @@ export class CodeTracer {
   };
 
   trace(sources: readonly SourceFile[]): CodeTrace {
-    const own = sources.filter(({ file, compiled }) => !isInPackage(file) && compiled.length > 0);
+    const ofProject = sources.filter(({ file, compiled }) => !isInPackage(file) && compiled.length > 0);
     return {
       requests: [...new Set(this.#taken.flatMap(([request]) => request ?? []))],
-      files: Object.fromEntries(own.map((source) => [source.file, this.#functionsIn(source)])),
+      files: Object.fromEntries(ofProject.map((source) => [source.file, this.#functionsIn(source)])),
     };
   }
 

@@ -231,6 +231,16 @@ export class Accesses {
     return task === this.background ? (this.starting.get(host) ?? task) : task;
   }
 
+  /** Notes a request that a machine has received. */
+  receive(
+    host: HostId,
+    task: Task,
+    { method = '', url = '' }: { readonly method?: string | undefined; readonly url?: string | undefined },
+  ): void {
+    if (this.isFollowing)
+      this.received.set(`${host} ${guessRoute(task)}`, { host, method, path: url.split('?')[0]! });
+  }
+
   subscribe(listener: AccessListener): void {
     this.#listeners.push(listener);
   }
