@@ -1,6 +1,17 @@
-/** `node tools/picture.mjs`: makes the pictures in docs/images from real pages. Needs Chromium and the last build. */
+/**
+ * `npm run pictures`: makes all the pictures in docs/images from real pages. It needs Chromium, Postgres, a C compiler and the packages of
+ * scenarios/packages.
+ */
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
@@ -9,25 +20,59 @@ import { chromium } from 'playwright-core';
 import { PNG } from 'pngjs';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
-const folder = mkdtempSync(join(tmpdir(), 'skerry-picture-'));
+const temporary = mkdtempSync(join(tmpdir(), 'skerry-picture-'));
+/** The name of this folder appears in the pages. */
+const folder = join(temporary, 'bookings');
 const frameMs = 80;
+/** GitHub shows a README at about this width, so it need not shrink the text in a picture. */
+const width = 830;
 
-const skerry = (...words) =>
-  spawnSync(process.execPath, [join(root, 'dist/skerry.js'), ...words], { stdio: 'ignore' });
-skerry(
-  'replay',
-  'demo/unsynced',
-  '--seed',
-  '2',
-  '--no-shrink',
-  '--reporter',
-  `html:${join(folder, 'failure.html')}`,
-);
-skerry('play', 'raft', '--site', folder);
+/** Returns what the command prints. */
+function skerry(command, expectedStatus = 0) {
+  const words = [join(root, 'dist/skerry.js'), ...command.split(' ')];
+  const env = { ...process.env, NO_COLOR: '1' };
+  const { status, stdout, stderr } = spawnSync(process.execPath, words, {
+    cwd: folder,
+    encoding: 'utf8',
+    env,
+  });
+  if (status === expectedStatus) return stdout;
+  console.error(`The pictures could not be made, because "skerry ${command}" exited with ${status}:`);
+  console.error(stdout + stderr);
+  process.exit(1);
+}
+
+mkdirSync(folder);
+const quickStart = readFileSync(join(root, 'docs/guides/services.md'), 'utf8');
+for (const [, file, body] of quickStart.matchAll(/^```(?:js|sql) file=(\S+)\n(.*?)^```$/gms))
+  writeFileSync(join(folder, file), body);
+writeFileSync(join(folder, 'package.json'), '{ "type": "module" }');
+symlinkSync(join(root, 'scenarios/packages/node_modules'), join(folder, 'node_modules'), 'dir');
+skerry('init');
+const [race] = /\.skerry\S+\.html/.exec(skerry('run --bail', 1));
+skerry('replay demo/unsynced --seed 2 --no-shrink --reporter html:failure.html', 1);
+skerry('play raft --site .');
 const browser = await chromium.launch({
-  executablePath: process.env.CHROMIUM ?? '/usr/bin/chromium',
+  executablePath:
+    process.env.CHROMIUM ?? ['/usr/bin/chromium-headless-shell', '/usr/bin/chromium'].find(existsSync),
   args: ['--no-sandbox', '--disable-lcd-text'],
 });
+
+// The race of the quick start: the headline, the requests and the code.
+for (const colorScheme of ['light', 'dark']) {
+  const view = await browser.newPage({
+    colorScheme,
+    viewport: { width: 960, height: 400 },
+    deviceScaleFactor: 1.5,
+  });
+  await view.goto(pathToFileURL(join(folder, race)).href);
+  await view.locator('.requests').waitFor();
+  const rest = view.locator('footer, main > section:not(:has(.requests, .listing)), main > section > .faint');
+  await rest.evaluateAll((elements) => {
+    for (const element of elements) element.remove();
+  });
+  await view.screenshot({ path: join(root, `docs/images/race-${colorScheme}.png`), fullPage: true });
+}
 
 // The diagram of a failure.
 for (const colorScheme of ['light', 'dark']) {
@@ -37,18 +82,22 @@ for (const colorScheme of ['light', 'dark']) {
 }
 
 // The animation: a write, the crash of the leader, and an election.
-const page = await browser.newPage({ viewport: { width: 1180, height: 760 } });
+const page = await browser.newPage({ viewport: { width, height: 1400 } });
 // The page sees time pass only between two frames, so the result does not depend on the speed of this computer.
 await page.clock.install();
 await page.goto(`${pathToFileURL(join(folder, 'raft.html')).href}#1/cluster/620000`);
 await page.locator('[data-fingerprint]').waitFor();
 await page.clock.pauseAt((await page.evaluate('Date.now()')) + 10_000);
 
+const [stage, logs] = await Promise.all(
+  ['.theatre', '.logs'].map((name) => page.locator(name).boundingBox()),
+);
+const clip = { x: 0, y: stage.y - 6, width, height: logs.y + logs.height - stage.y + 12 };
 const frames = [];
 async function film(durationMs, isOver = async () => false) {
   for (let ms = 0; ms < durationMs && !(await isOver()); ms += frameMs) {
     await page.clock.runFor(frameMs);
-    frames.push(await page.screenshot({ animations: 'disabled' }));
+    frames.push(await page.screenshot({ animations: 'disabled', clip }));
   }
 }
 const press = (name) => page.getByRole('button', { name, exact: true }).dispatchEvent('click', { detail: 1 });
@@ -66,7 +115,7 @@ await film(12_000, async () => (await count('.leads')) > 0);
 await film(2_000);
 await browser.close();
 
-rmSync(folder, { recursive: true });
+rmSync(temporary, { recursive: true });
 writeFileSync(join(root, 'docs/images/cluster.gif'), gifOf(frames));
 
 /** All frames share one palette, and what has not changed is transparent: that keeps the file small. */

@@ -41,7 +41,6 @@ describe('GitHub Actions', () => {
     ['skerry itself', readFileSync(join(root, '.github/workflows/ci.yml'), 'utf8')],
     ['releases', readFileSync(join(root, '.github/workflows/release.yml'), 'utf8')],
     ['the site', readFileSync(join(root, '.github/workflows/site.yml'), 'utf8')],
-    ['a team with several systems', fence(guide('platforms'), 'yaml file=\\.github/workflows/skerry\\.yml')],
     ['pushes', fence(sweeps, 'yaml file=\\.github/workflows/simulate\\.yml')],
     ...readdirSync(join(root, 'examples')).map((name) => [
       name,

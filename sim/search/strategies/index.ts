@@ -10,7 +10,7 @@ import { priorities } from './priorities.ts';
 import { quorums } from './quorums.ts';
 import { random } from './random.ts';
 
-/** The order in which the seeds of a sweep use the strategies that apply. Those that find more bugs get more turns; see docs/zoo.md. */
+/** The order in which the seeds of a sweep use the strategies that apply. Those that find more bugs get more turns. */
 export const rotations: Readonly<Record<'longRuns' | 'shortRuns', readonly Strategy[]>> = {
   longRuns: [
     random,
