@@ -10,6 +10,7 @@ write(
   `if (!process.env.SHOP_NAME) { console.log('starting'); throw new Error('SHOP_NAME is required'); }
   require('http').createServer(({ method, url, headers }, response) => {
     if (url === '/login') return response.end('{"token":"t"}');
+    if (url === '/doubt') return response.end('{"ok":false}');
     if (url === '/crash') throw new Error('boom');
     if (headers.authorization !== 'Bearer t') return console.error('a stranger'), response.writeHead(401).end('who?');
     if (method === 'POST') require('fs').writeFileSync('item', url);
@@ -47,9 +48,9 @@ test('finds the port, signs in, and first sends the writes that capture the vari
     { name: 'add-part', neededFor: 'part' },
     { response: { status: 200, body: { id: 7 } }, printed: [{ line: 'GET /parts/7' }] },
     { request: { body: { b: 1 } }, statements: [] },
-    { name: 'add', respondedAt: { line: 8 } },
+    { name: 'add', respondedAt: { line: 9 } },
   ]);
-  expect(requests.at(-1).statements[0]).toMatchObject({ store: 'file', where: { file: 'api.js', line: 6 } });
+  expect(requests.at(-1).statements[0]).toMatchObject({ store: 'file', where: { file: 'api.js', line: 7 } });
 });
 
 test('needs only machines, goes on after a refusal, and shows a crash', async () => {
@@ -57,11 +58,13 @@ test('needs only machines, goes on after a refusal, and shows a crash', async ()
     'try',
     write('bare.yaml', machines),
     'GET /items',
+    'POST /doubt',
     'GET /crash',
     'GET /later',
   );
-  expect(out).toContain('✗ GET /items\n    │ a stranger\n  → 401 who?  api.js:5');
-  expect(out).toMatch(/✗ api did not catch Error: boom.*api\.js:4.*not sent: GET \/later/s);
+  expect(out).toContain('✗ GET /items\n    │ a stranger\n  → 401 who?  api.js:6');
+  expect(out).toContain('✗ POST /doubt');
+  expect(out).toMatch(/✗ api did not catch Error: boom.*api\.js:5.*not sent: GET \/later/s);
   expect(code).toBe(1);
 });
 

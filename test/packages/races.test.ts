@@ -117,6 +117,8 @@ describe.runIf(hasPackages && hasServers)(`races (${withoutPackages}; ${withoutS
   // `clients.test.ts` tries each library in CI.
   test.for(isRelease ? libraries : ['pg'])(
     'with %s, the bugs do damage and the fixes pass',
+    // For a release, each fix is compared with its serial orders, from fresh starts.
+    { timeout: 900_000 },
     async (library, { skip }) => {
       skip(library === 'prisma' && !hasPrisma, withoutPrisma);
       await expectDamage(`${library}/broken`, databaseCases);

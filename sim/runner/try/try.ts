@@ -1,5 +1,6 @@
 /** Starts a scenario once, without faults, sends some requests, and collects what each has done. */
 import type { ProgramActivity, TriedRequest, TryReport } from '../../../reports/commands/try.ts';
+import { isWorking } from '../../check/index.ts';
 import { LoopError, whereItLoops } from '../../guards/endless-loop.ts';
 import { runGuarded } from '../../harness/guarded.ts';
 import { bodyText, parsed } from '../../http/messages.ts';
@@ -54,12 +55,18 @@ export async function tryRequests(file: string, requests: readonly string[]): Pr
     stage: isReady ? 'requests' : Number.isFinite(startedUs) && unreached === undefined ? 'set-up' : 'start',
     target,
     signsIn: ['setup', 'login', 'run'].some((key) => key in Object(scenario.workload.settings)),
-    requests: attempts.map((attempt, at) => ({
-      ...triedOf(attempt),
-      ...activityIn(between(attempt.fromUs, attempts[at + 1]?.fromUs), []),
-      statements: statementsIn(trace).filter(({ task }) => task.operation === attempt.label),
-      respondedAt: outcome?.record?.responseLines?.[attempt.label],
-    })),
+    requests: attempts.map((attempt, at) => {
+      const statements = statementsIn(trace).filter(({ task }) => task.operation === attempt.label);
+      return {
+        ...triedOf(
+          attempt,
+          statements.some(({ writes }) => writes.length > 0),
+        ),
+        ...activityIn(between(attempt.fromUs, attempts[at + 1]?.fromUs), []),
+        statements,
+        respondedAt: outcome?.record?.responseLines?.[attempt.label],
+      };
+    }),
     unsent: requests.slice(begun),
     ...(failure && {
       failure: formatProblem(locate!({ path: [], message: '', ...issue, code: 'no-effect' })),
@@ -91,20 +98,16 @@ function endOf(ending: Outcome | LoopError): TryReport['end'] {
   return reason && reason.type !== 'unsupported' ? { reason } : undefined;
 }
 
-function triedOf({
-  request,
-  neededFor,
-  lacks,
-  note,
-  error,
-  captured = {},
-}: Attempt): Omit<TriedRequest, keyof ProgramActivity> {
+function triedOf(
+  { request, neededFor, lacks, note, error, captured = {} }: Attempt,
+  hasWritten: boolean,
+): Omit<TriedRequest, keyof ProgramActivity> {
   const { request: sent, response } = note() ?? {};
   const { method, url, headers } = sent ?? request;
   const body = sent && bodyText(sent);
   return {
     name: request.name,
-    ok: response?.answer.kind === 'success',
+    ok: response !== undefined && isWorking(response.answer, hasWritten || request.isRead),
     neededFor,
     request: { method, url, headers, body: body === undefined ? undefined : parsed(body) },
     response: response && {
