@@ -23,6 +23,8 @@ export interface FailureGroup {
   readonly state: 'new' | 'warning' | 'accepted';
   /** Why the baseline accepts it. */
   readonly reason?: string;
+  /** If the baseline probably accepts it under an older name: that name, and the command that updates the entry. */
+  readonly renamed?: { readonly from: string; readonly command: string };
   /** The lines whose statements conflict: `api.ts:12`. */
   readonly lines: readonly string[];
   readonly scenarios: readonly string[];
@@ -107,6 +109,7 @@ export function groupOf(result: Result, finding: ReportedFinding): FailureGroup 
   const {
     cause,
     accepted,
+    renamed,
     seeds = 1,
     unexamined = 0,
     outcome: { seed },
@@ -124,6 +127,7 @@ export function groupOf(result: Result, finding: ReportedFinding): FailureGroup 
     severity: cause!.severity,
     state: accepted ? 'accepted' : isNew(result.scenario, finding) ? 'new' : 'warning',
     ...(accepted && { reason: accepted.reason }),
+    ...(renamed && { renamed: { from: renamed.entry.finding, command: renamed.command } }),
     lines: conflictingLines(finding).map(locationText),
     scenarios: [scenario],
     seeds,

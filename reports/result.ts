@@ -65,6 +65,8 @@ export interface ReportedFinding extends Finding {
   /** How many of those seeds were not shrunk, and so only resemble it. Default: 0. */
   readonly unexamined?: number;
   readonly accepted?: BaselineEntry;
+  /** The entry that probably stands for it under an older name, and the command that updates that entry. */
+  readonly renamed?: { readonly entry: BaselineEntry; readonly command: string };
   /** The code around the lines that its statements name, by `file:line`. */
   readonly sources?: Readonly<Record<string, SourceExcerpt>>;
   /** The path of the page with the usual fixes. Each pattern of race has a page, and hangs and leaks have a `#section` of a shared page. */
@@ -81,12 +83,23 @@ export interface SourceExcerpt {
 
 /** An accepted finding. It applies to all scenarios that run its `program`, and is expected to occur in its `scenario`. */
 export interface BaselineEntry {
-  /** The name of its cause. */
+  /** The name of its cause. It only identifies the finding if the entry has no `kind`. */
   readonly finding: string;
+  readonly kind?: string;
+  /** `POST /orders/{order}`. */
+  readonly routes?: readonly string[];
+  readonly data?: readonly string[];
+  readonly details?: readonly string[];
   readonly faults?: Cause['faults'];
+  /** Where a route may stand for different code: for the label of each request, a hash of what it sends. Either identifies it. */
+  readonly requests?: Readonly<Record<string, string>>;
+  /** For an uncaught error: the file and the text of the line that throws. Either identifies it. */
+  readonly source?: { readonly file: string; readonly text: string };
   readonly reason: string;
   readonly program: string;
   readonly scenario: string;
+  /** The `name` of the scenario, by which it is recognised after both it and its program have moved. */
+  readonly name?: string;
 }
 
 /** Whether a finding is neither accepted nor a mere warning. */

@@ -9,7 +9,7 @@ import { requestTable } from '../requests/table.ts';
 import { isGood, type Report, type Result, type Status, statusOf, statusTexts } from '../result.ts';
 import type { Reporter } from '../style.ts';
 import { plainStyle } from '../style.ts';
-import { absenceTexts, occurrenceText, standingText } from '../terminal/findings.ts';
+import { absenceTexts, occurrenceText, renameText, standingText } from '../terminal/findings.ts';
 import { findingText, resultText } from '../terminal/text.ts';
 import { coveredLines } from '../words/covered.ts';
 import { mermaidDiagram } from './mermaid.ts';
@@ -50,8 +50,9 @@ function annotations(result: Result): string {
     ({ cause, accepted }) => cause && !accepted && scenario.expect.verdict === 'passed',
   );
   const ofFindings = findings.flatMap((finding) => {
-    const { title, headline, state } = groupOf(result, finding);
-    const whole = `${sweep.scenario}, seed ${finding.outcome.seed}\n${findingText(result, finding, plainStyle)}`;
+    const { title, headline, state, renamed } = groupOf(result, finding);
+    const advice = renamed === undefined ? '' : `\n${renameText(renamed.from, renamed.command)}`;
+    const whole = `${sweep.scenario}, seed ${finding.outcome.seed}\n${findingText(result, finding, plainStyle)}${advice}`;
     return (finding.locations ?? [location])
       .slice(0, linesMax)
       .map((place, at) =>
@@ -118,6 +119,9 @@ function findingsTable(report: Report): string[] {
   });
   return [
     ...(rows.length === 0 ? [] : ['', '| | finding | details | where |', '|---|---|---|---|', ...rows]),
+    ...groupFailures(report.results).flatMap(({ title, renamed }) =>
+      renamed ? ['', cell(`${title}. ${renameText(renamed.from, renamed.command)}`)] : [],
+    ),
     ...absenceTexts(report).flatMap((text) => ['', cell(text)]),
   ];
 }

@@ -36,6 +36,10 @@ export const absenceTexts = ({ absent }: Pick<Report, 'absent'>): string[] =>
       `"${causeText({ name, faults })}" is accepted, but no longer occurs with these seeds. If it is fixed, delete it from ${absent!.baseline}.`,
   );
 
+/** What to do about a finding that the baseline knows by an older name. */
+export const renameText = (from: string, command: string): string =>
+  `Probably renamed: the baseline accepts "${from}". To update that entry and keep its reason: ${command}`;
+
 /** Empty if there is nothing to list. */
 export function findingLines(report: Report, { palette, columns }: Style): string[] {
   const groups = groupFailures(report.results);
@@ -44,7 +48,7 @@ export function findingLines(report: Report, { palette, columns }: Style): strin
   const below = (text: string, paint = palette.faint) =>
     ' '.repeat(indent) + paint(wrapped(text, indent, indent, columns));
   const rows = groups.flatMap((group) => {
-    const { state, title, headline, cure, reason, example } = group;
+    const { state, title, headline, cure, reason, renamed, example } = group;
     const [sign, paint] = (
       { new: ['✗', palette.bad], warning: ['!', palette.doubt], accepted: ['-', palette.faint] } as const
     )[state];
@@ -55,12 +59,19 @@ export function findingLines(report: Report, { palette, columns }: Style): strin
       below(
         `${occurrenceText(group, report.results.length > 1)}${reason === undefined ? '' : `; reason: ${reason}`}`,
       ),
+      ...(renamed === undefined
+        ? []
+        : [
+            below(`probably renamed from "${renamed.from}"`, palette.doubt),
+            `${below('update the baseline:')} ${palette.command(renamed.command)}`,
+          ]),
       ...(isShownAbove || state === 'accepted'
         ? []
         : [`${below('replay:')} ${palette.command(example.replay)}`]),
     ];
   });
-  const file = groups.find(({ state, example }) => state === 'new' && example.file)?.example.file;
+  const file = groups.find(({ state, renamed, example }) => state === 'new' && !renamed && example.file)
+    ?.example.file;
   const hint = `  ${palette.faint('keep it as a test:')} ${palette.command(`skerry keep ${file}`)} ${palette.faint('(to accept it instead, add --accept "reason")')}`;
   const heading = `${counted(groups.length, 'finding')}${groups.length > 1 ? ', worst first' : ''}:`;
   return [

@@ -22,10 +22,26 @@ export const faultClasses = [
 
 export type FaultClass = (typeof faultClasses)[number];
 
-/** The identity of a bug. It contains no seed, time, client, value or line number, so it stays the same when those change. */
+/** What a baseline knows a bug by. Unlike its name, this stays the same when files move, requests get other labels, or words change. */
+export interface BugIdentity {
+  /** Such as `race condition`. */
+  readonly kind: string;
+  /** `POST /orders/{order}`. Where a route may stand for different code, the label of the request follows it: `POST /graphql (pay)`. */
+  readonly routes?: readonly string[];
+  /** The tables, keys or files at stake, such as `db/booking`, or the machines. */
+  readonly data?: readonly string[];
+  /** Whatever else tells bugs of this kind apart. */
+  readonly details?: readonly string[];
+  /** Where the user's code has thrown. */
+  readonly thrownAt?: { readonly file: string; readonly line: number };
+}
+
+/** The identity of a bug. Its name contains no seed, time, client, value or line number, so it stays the same when those change. */
 export interface Cause {
-  /** Such as `race condition in POST /bookings on db/booking`. Baselines refer to it; no code looks inside. */
+  /** Such as `race condition in POST /bookings on db/booking`. No code looks inside. */
   readonly name: string;
+  /** Absent if the name is that of the violated check. */
+  readonly identity?: BugIdentity;
   readonly severity: Severity;
   /** The usual term, if there is a better one than the name of the check. */
   readonly kind?:

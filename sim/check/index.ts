@@ -23,6 +23,7 @@ export {
   type ServiceLevel,
 } from './availability.ts';
 export {
+  type BugIdentity,
   bySeverity,
   type Cause,
   type FaultClass,

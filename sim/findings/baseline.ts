@@ -1,7 +1,7 @@
 /** The findings that a team has accepted, in a file that it can review. */
 import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
-import { dirname, join, resolve } from 'node:path';
+import { dirname, extname, join, resolve } from 'node:path';
 import { isSeq, parseDocument } from 'yaml';
 import { z } from 'zod';
 import type { BaselineEntry } from '../../reports/result.ts';
@@ -16,16 +16,26 @@ import { check } from '../scenario/notation/issues.ts';
 import { map, nameOf, text } from '../scenario/notation/values.ts';
 import { readYaml } from '../scenario/notation/yaml.ts';
 import { type FindingSubject, fileNamed } from './subject.ts';
+import { isSameBug, likenessOf, traitsOf } from './traits.ts';
+
+const texts = z.array(text(1000));
 
 const baselineFile = map({
   accepted: z
     .array(
       map({
         finding: text(1000),
+        kind: text(100).optional(),
+        routes: texts.optional(),
+        data: texts.optional(),
+        details: texts.optional(),
         faults: z.array(nameOf('fault', faultClasses)).optional(),
+        requests: z.record(z.string(), text(100)).optional(),
+        source: map({ file: text(1000), text: z.string() }).optional(),
         reason: text(2000),
         program: text(1000),
         scenario: text(1000),
+        name: text(1000).optional(),
       }),
     )
     .nullish(),
@@ -37,14 +47,29 @@ const emptyText = `# Findings that do not fail skerry run. Delete an entry when 
 accepted:
 `;
 
+/** Where a scenario is, and what it runs. */
+export type MachinesOf = Omit<FindingSubject, 'scenario'> & {
+  readonly scenario: Pick<FindingSubject['scenario'], 'machines'>;
+};
+
+/** A finding with the name of its scenario in reports. */
+export type NamedFinding = FindingSubject & { readonly name: string; readonly cause: Cause };
+
 export class Baseline {
   /** Absolute. The file need not exist. */
   readonly path: string;
   readonly entries: readonly BaselineEntry[];
+  /** The scenario files of the entries as they are today, by their paths in the entries. */
+  readonly #scenarios: ReadonlyMap<string, MachinesOf>;
 
-  constructor(path: string, entries: readonly BaselineEntry[]) {
+  constructor(
+    path: string,
+    entries: readonly BaselineEntry[],
+    scenarios: ReadonlyMap<string, MachinesOf> = new Map(),
+  ) {
     this.path = path;
     this.entries = entries;
+    this.#scenarios = scenarios;
   }
 
   /**
@@ -72,61 +97,150 @@ export class Baseline {
   }
 
   /** @param isMinimal whether the run has only the faults that it needs. If not, it matches any entry whose faults it includes. */
-  find(source: FindingSubject, cause: Cause, isMinimal: boolean): BaselineEntry | undefined {
-    return this.entries.find(({ finding: name, faults, program, scenario }) => {
-      // A regression test fails as long as its bug exists, unless that very test was accepted.
-      if (source.scenario.regression !== undefined && scenario !== this.#relative(source.file)) return false;
-      const matches = isMinimal && faults !== undefined ? isSameCause : mayShow;
+  find(subject: FindingSubject, cause: Cause, isMinimal: boolean): BaselineEntry | undefined {
+    if (this.entries.length === 0) return undefined;
+    const seen = traitsOf(cause, subject.scenario, dirname(this.path));
+    return this.entries.find((entry) => {
+      const matches = isMinimal && entry.faults !== undefined ? isSameCause : mayShow;
       return (
-        matches(cause, { name, faults }) &&
-        program.split(', ').every((part) => this.#programsOf(source).includes(part))
+        isSameBug(entry, seen, subject.scenario, dirname(this.path)) &&
+        matches(cause, { name: cause.name, faults: entry.faults }) &&
+        this.#appliesTo(entry, subject)
       );
     });
   }
 
   /**
+   * For each of the causes that a sweep has found, the entry that probably stands for it under an older name. No entry is given twice,
+   * and none that accepts one of the causes. This is a guess, so it accepts nothing.
+   */
+  renamed(subject: FindingSubject, causes: readonly Cause[]): (BaselineEntry | undefined)[] {
+    const accepting = causes.map((cause) => this.find(subject, cause, false));
+    const unused = this.entries.filter(
+      (entry) => !accepting.includes(entry) && (this.#appliesTo(entry, subject) || this.#isOrphan(entry)),
+    );
+    const pairs = causes.flatMap((cause, at) => {
+      const seen = traitsOf(cause, subject.scenario, dirname(this.path));
+      return (accepting[at] ? [] : unused).map((entry) => ({
+        at,
+        entry,
+        likeness: likenessOf(entry, seen, subject.scenario),
+      }));
+    });
+    const found: (BaselineEntry | undefined)[] = causes.map(() => undefined);
+    for (const { at, entry, likeness } of pairs.sort((left, right) => right.likeness - left.likeness))
+      if (likeness > 0 && !found.includes(entry)) found[at] ??= entry;
+    return found;
+  }
+
+  /** Whether a whole sweep of a scenario should show the finding of an entry. */
+  isExpectedIn(entry: BaselineEntry, subject: FindingSubject, name: string): boolean {
+    return (
+      entry.scenario === this.#scenarioOf(subject.file, name) ||
+      (this.#hasMoved(entry, subject) && this.#appliesTo(entry, subject))
+    );
+  }
+
+  /**
    * Adds entries to the file, and keeps its comments.
-   * @param findings each with the name of its scenario
    * @returns those that it did not have yet
    * @throws the system's error if the file cannot be written
    */
-  async accept(
-    findings: readonly (FindingSubject & { name: string; cause: Cause })[],
-    reason: string,
-  ): Promise<BaselineEntry[]> {
+  async accept(findings: readonly NamedFinding[], reason: string): Promise<BaselineEntry[]> {
     const added: BaselineEntry[] = [];
-    for (const { cause, name: scenario, ...source } of findings) {
-      if (new Baseline(this.path, [...this.entries, ...added]).find(source, cause, true) !== undefined)
-        continue;
-      const program = this.#programsOf(source).join(', ');
-      added.push({
-        finding: cause.name,
-        ...(cause.faults && { faults: [...cause.faults] }),
-        reason,
-        program,
-        scenario: this.scenarioOf(source.file, scenario),
-      });
+    for (const finding of findings) {
+      const known = new Baseline(this.path, [...this.entries, ...added], this.#scenarios);
+      if (known.find(finding, finding.cause, true) === undefined) added.push(this.#entryOf(finding, reason));
     }
-    if (added.length === 0) return added;
-    const document = parseDocument(existsSync(this.path) ? await readFile(this.path, 'utf8') : emptyText);
-    if (!isSeq(document.get('accepted')) || this.entries.length === 0)
-      document.set('accepted', document.createNode([]));
-    for (const { faults, ...entry } of added) {
-      const list = faults && document.createNode(faults, { flow: true });
-      document.addIn(['accepted'], document.createNode({ ...entry, ...(list && { faults: list }) }));
-    }
-    await writeWhole(this.path, document.toString({ lineWidth: 0 }));
+    await this.#write(added.map((entry, at) => [this.entries.length + at, entry]));
     return added;
   }
 
+  /**
+   * Makes entries stand for other findings. Their reasons and comments stay.
+   * @throws the system's error if the file cannot be written
+   */
+  update(findings: ReadonlyMap<BaselineEntry, NamedFinding>): Promise<void> {
+    return this.#write(
+      [...findings].map(([entry, finding]) => [
+        this.entries.indexOf(entry),
+        this.#entryOf(finding, entry.reason),
+      ]),
+    );
+  }
+
+  #entryOf(finding: NamedFinding, reason: string): BaselineEntry {
+    const { cause, scenario, file, name } = finding;
+    return {
+      ...traitsOf(cause, scenario, dirname(this.path)),
+      ...(cause.faults && { faults: [...cause.faults] }),
+      reason,
+      program: this.#programsOf(finding).join(', '),
+      scenario: this.#scenarioOf(file, name),
+      name: scenario.name,
+    };
+  }
+
+  async #write(entries: readonly (readonly [index: number, BaselineEntry])[]): Promise<void> {
+    if (entries.length === 0) return;
+    const document = parseDocument(existsSync(this.path) ? await readFile(this.path, 'utf8') : emptyText);
+    if (!isSeq(document.get('accepted')) || this.entries.length === 0)
+      document.set('accepted', document.createNode([]));
+    for (const [index, entry] of entries) {
+      const path = ['accepted', index];
+      if (!document.hasIn(path)) document.setIn(path, document.createNode({}));
+      for (const key of Object.keys(this.entries[index] ?? {}))
+        if (!(key in entry)) document.deleteIn([...path, key]);
+      for (const [key, value] of Object.entries(entry))
+        document.setIn(
+          [...path, key],
+          typeof value === 'string' ? value : document.createNode(value, { flow: true }),
+        );
+    }
+    await writeWhole(this.path, document.toString({ lineWidth: 0 }));
+  }
+
+  /** Paths only say which service an entry is about, so they are followed when files move. */
+  #appliesTo(entry: BaselineEntry, subject: FindingSubject): boolean {
+    const isOwn = entry.scenario === this.#relative(subject.file) || this.#hasMoved(entry, subject);
+    // A regression test fails as long as its bug exists, unless that very test was accepted.
+    if (subject.scenario.regression !== undefined && !isOwn) return false;
+    const programs = this.#programsOf(subject);
+    const isRun = (parts: readonly string[]) => parts.every((part) => programs.includes(part));
+    const written = entry.program.split(', ');
+    if (isRun(written)) return true;
+    const isGone = written.some((part) => this.#isGone(part));
+    // The name of a check says too little to accept it for another program.
+    if (entry.faults !== undefined && !isGone) return false;
+    const today = this.#scenarios.get(entry.scenario);
+    return today === undefined ? isOwn && (isGone || this.#isOrphan(entry)) : isRun(this.#programsOf(today));
+  }
+
+  #hasMoved({ scenario, name }: BaselineEntry, subject: FindingSubject): boolean {
+    return name === subject.scenario.name && this.#isGone(scenario);
+  }
+
+  /** Whether neither the scenario of an entry nor its program is where it was. */
+  #isOrphan({ scenario, program }: BaselineEntry): boolean {
+    return (
+      this.#isGone(scenario) &&
+      program.split(', ').some((part) => !existsSync(resolve(dirname(this.path), part)))
+    );
+  }
+
+  /** The names of built-in scenarios and protocols have no extension. */
+  #isGone(path: string): boolean {
+    return extname(path) !== '' && !existsSync(resolve(dirname(this.path), path));
+  }
+
   /** The name of a scenario in baseline entries: its path, or its own name if it is outside the project. */
-  scenarioOf(file: string, name: string): string {
+  #scenarioOf(file: string, name: string): string {
     const path = this.#relative(file);
     return /^\.\.|node_modules\//.test(path) ? name : path;
   }
 
   /** Identifies the code that a scenario runs. Scenarios that run the same code get the same result, whichever folder they are in. */
-  #programsOf(source: FindingSubject): string[] {
+  #programsOf(source: MachinesOf): string[] {
     const { machines } = source.scenario;
     const code = Object.entries(machines).filter(([, { kind }]) => kind === 'program' || kind === 'protocol');
     const files = code

@@ -11,6 +11,9 @@ export interface FindingSubject {
 }
 
 /** The absolute path of a file that a scenario names. */
-export function fileNamed(path: string, { scenario, module }: Omit<FindingSubject, 'file'>): string {
+export function fileNamed(
+  path: string,
+  { scenario, module }: Pick<FindingSubject, 'module'> & { readonly scenario: Pick<Scenario, 'machines'> },
+): string {
   return unnamed in scenario.machines ? module! : resolve(module!, path);
 }

@@ -1,9 +1,12 @@
 /** Sorts the failed runs of a sweep into findings, one for each bug, and decides which of them fail the sweep. */
+import { resolve } from 'node:path';
 import { byImportance, isNew, type ReportedFinding } from '../../reports/index.ts';
 import { addTo } from '../check/collections.ts';
 import { bySeverity, type Finding, mayShow, type Outcome, type Scenario } from '../index.ts';
+import { near } from '../modules/module-error.ts';
 import { causeOf, focusedOn } from '../run/judging/causes.ts';
 import { incidentOf } from '../run/settings/incidents.ts';
+import { shellWord } from '../shell.ts';
 import type { Baseline } from './baseline.ts';
 import {
   distinctIn,
@@ -83,11 +86,32 @@ export async function triage(
   }
   const aborted = outcomes.find(({ isAborted, verdict }) => isAborted && verdict === 'inconclusive');
   return [
-    ...(isExpected ? findings : findings.sort(byImportance)),
+    ...(isExpected ? findings : withRenames(subject, findings.sort(byImportance), options.baseline)),
     ...(aborted === undefined || options.skipsExpected
       ? []
       : [{ outcome: aborted, ...(await examiner.save({ outcome: aborted })) }]),
   ];
+}
+
+/** Marks the new findings that the baseline probably has under an older name. */
+export function withRenames(
+  subject: FindingSubject,
+  findings: readonly ReportedFinding[],
+  baseline: Baseline | undefined,
+): ReportedFinding[] {
+  const identified = findings.filter(({ cause }) => cause !== undefined);
+  const entries =
+    baseline?.renamed(
+      subject,
+      identified.map(({ cause }) => cause!),
+    ) ?? [];
+  return findings.map((finding) => {
+    const entry = entries[identified.indexOf(finding)];
+    if (entry === undefined) return finding;
+    // Every sweep goes through the whole agenda, whereas other findings depend on their seeds.
+    const target = (finding.outcome.scripts === undefined && finding.file) || near(resolve(subject.file));
+    return { ...finding, renamed: { entry, command: `skerry keep ${shellWord(target)} --accept renamed` } };
+  });
 }
 
 /** Whether a sweep would have failed without its baseline, and does not with it. */

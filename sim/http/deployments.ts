@@ -151,7 +151,11 @@ function violationOf(request: Request, suspects: readonly Request[], requests: r
     },
     atUs: operation!.returnUs!,
     evidence: { type: 'deployment', mistake },
-    cause: { name: `${mistake} in a deployment`, severity: 'error' },
+    cause: {
+      name: `${mistake} in a deployment`,
+      identity: { kind: 'deployment', details: [mistake] },
+      severity: 'error',
+    },
   });
 }
 

@@ -3,7 +3,7 @@
  * had changed in the meantime, so a handler that lacks a lock is one bug, however many other operations can get in its way.
  */
 import { addTo } from '../check/collections.ts';
-import type { Cause, Conflict } from '../check/index.ts';
+import type { BugIdentity, Cause, Conflict } from '../check/index.ts';
 import { type Access, guessRoute } from '../world/programs/accesses.ts';
 import { changedBy, type Footprint, intersect, kindOfData, readBy } from '../world/programs/footprints.ts';
 import { type Call, callsOf, type Observed, routeOf } from './experiment.ts';
@@ -32,11 +32,15 @@ interface Symptoms {
 /** The SQLSTATE of a deadlock. */
 const deadlockCode = '40P01';
 
-const listed = (names: readonly string[]): string => [...new Set(names)].sort().join(' and ');
+export const sorted = (names: readonly string[]): string[] => [...new Set(names)].sort();
+const listed = (names: readonly string[]): string => sorted(names).join(' and ');
 
 /** Without the ids in keys, and with the entry in place of the machine, so that all copies of a program give the same name. */
+export const dataIn = (names: readonly string[], entries: Entries): string[] =>
+  sorted(names.map((name) => kindOfData(name).replace(/^[^/]+(?=\/)/, (host) => entries.get(host) ?? host)));
+
 export const dataNames = (names: readonly string[], entries: Entries): string =>
-  listed(names.map((name) => kindOfData(name).replace(/^[^/]+(?=\/)/, (host) => entries.get(host) ?? host)));
+  listed(dataIn(names, entries));
 
 /** `cache/seat-#` for a request that has sent the `f` of `cache/seat-f`. The first word stays, so a role `user` does not rename that table. */
 function withoutValuesOf({ operation: { client, key, value } }: Call, name: string): string {
@@ -95,7 +99,12 @@ function disturbanceOf(call: Call): Diagnosis {
     ({ error, committedUs }) => error !== undefined && committedUs === undefined,
   );
   return {
-    cause: { name: `${kind} in ${routeOf(call)}`, severity: 'data', kind },
+    cause: {
+      name: `${kind} in ${routeOf(call)}`,
+      identity: { kind, routes: [routeOf(call)] },
+      severity: 'data',
+      kind,
+    },
     conflicts: [...marked(call, committed, 'committed'), ...marked(call, failed, 'failed')],
     culprits: [call],
   };
@@ -108,14 +117,18 @@ function blameRepetition(
   places: readonly string[],
   entries: Entries,
 ): Diagnosis | undefined {
-  const blame = (name: string, accesses: Footprint): Diagnosis => ({
-    cause: { name, severity: 'data', kind: 'unsafe retry' },
+  const blame = (name: string, identity: BugIdentity, accesses: Footprint): Diagnosis => ({
+    cause: { name, identity, severity: 'data', kind: 'unsafe retry' },
     conflicts: marked(tasks[0]!, accesses, 'committed'),
     culprits: [],
   });
   const webhooks = tasks.filter(({ route }) => route !== undefined);
   if (webhooks.length > 1 || (webhooks.length > 0 && fault!.by === 'late'))
-    return blame(`repeated or late ${routeOf(webhooks.at(-1)!)}`, webhooks.slice(-2).flatMap(writesOf));
+    return blame(
+      `repeated or late ${routeOf(webhooks.at(-1)!)}`,
+      { kind: 'repeated webhook', routes: [routeOf(webhooks.at(-1)!)] },
+      webhooks.slice(-2).flatMap(writesOf),
+    );
   const calls = tasks
     .flatMap(writesOf)
     .filter(
@@ -123,7 +136,11 @@ function blameRepetition(
         store === 'call' && committedUs !== undefined && intersect(writes, places),
     );
   return calls.length > 1
-    ? blame(`retried background call to ${dataNames(calls[0]!.writes, entries)}`, calls.slice(0, 2))
+    ? blame(
+        `retried background call to ${dataNames(calls[0]!.writes, entries)}`,
+        { kind: 'retried background call', data: dataIn(calls[0]!.writes, entries) },
+        calls.slice(0, 2),
+      )
     : undefined;
 }
 
@@ -135,20 +152,27 @@ function blameTasks(tasks: readonly Call[], entries: Entries): Diagnosis | undef
   if (first === undefined) return undefined;
   const { call, names, conflicts } = first;
   const name = `race condition ${call.route ? `in ${call.route}` : 'between background workers'} on ${dataNames(names, entries)}`;
-  return { cause: { name, severity: 'data', kind: 'race condition' }, conflicts, culprits: [] };
+  const identity = {
+    kind: 'race condition',
+    routes: call.route ? [call.route] : [],
+    data: dataIn(names, entries),
+  };
+  return { cause: { name, identity, severity: 'data', kind: 'race condition' }, conflicts, culprits: [] };
 }
 
 function deadlockOf(group: readonly Call[]): Diagnosis {
   const writers = group.filter(({ isRead }) => !isRead);
   const culprits = writers.length > 1 ? writers : group;
   const name = `deadlock in ${listed(culprits.map(routeOf))}`;
-  return { cause: { name, severity: 'error', kind: 'deadlock' }, conflicts: [], culprits };
+  const identity = { kind: 'deadlock', routes: sorted(culprits.map(routeOf)) };
+  return { cause: { name, identity, severity: 'error', kind: 'deadlock' }, conflicts: [], culprits };
 }
 
 /** @param broken the operation that has ended in a server error, if that is what is wrong */
 function raceOf(group: readonly Call[], broken: Call | undefined, entries: Entries): Diagnosis {
-  const causeOf = (subject: string): Cause => ({
+  const causeOf = (subject: string, routes: string[], data: string[] = []): Cause => ({
     name: `race condition in ${subject}${broken ? ', with a server error' : ''}`,
+    identity: { kind: 'race condition', routes, data, details: broken ? ['server error'] : [] },
     severity: broken ? 'error' : 'data',
     kind: 'race condition',
   });
@@ -162,7 +186,11 @@ function raceOf(group: readonly Call[], broken: Call | undefined, entries: Entri
   if (found !== undefined) {
     const { call, rival, names, conflicts } = found;
     const general = names.map((name) => withoutValuesOf(call, name));
-    const cause = causeOf(`${routeOf(call)} on ${dataNames(general, entries)}`);
+    const cause = causeOf(
+      `${routeOf(call)} on ${dataNames(general, entries)}`,
+      [routeOf(call)],
+      dataIn(general, entries),
+    );
     return { cause, conflicts, culprits: [call, rival] };
   }
   // Next to two writes, a read is a bystander.
@@ -179,8 +207,13 @@ function raceOf(group: readonly Call[], broken: Call | undefined, entries: Entri
   // Without any data to tell them apart, two kinds of requests to one route may well run different code.
   const nameOf = (call: Call) =>
     routeOf(call).includes(call.operation.f) ? routeOf(call) : `${routeOf(call)} (${call.operation.f})`;
+  const labelled = (call: Call) =>
+    call.route === undefined || call.route === call.operation.f || call.route.endsWith(')')
+      ? routeOf(call)
+      : `${call.route} (${call.operation.f})`;
+  const blamed = waiting.length > 0 ? waiting : culprits;
   return {
-    cause: causeOf(listed((waiting.length > 0 ? waiting : culprits).map(nameOf))),
+    cause: causeOf(listed(blamed.map(nameOf)), sorted(blamed.map(labelled))),
     conflicts,
     culprits,
   };

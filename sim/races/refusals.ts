@@ -85,6 +85,7 @@ export async function endlessRefusalAfter(
 
 export const refusalCause = (route: string): Cause => ({
   name: `endless refusal of ${route}`,
+  identity: { kind: 'endless refusal', routes: [route] },
   severity: 'error',
   kind: 'endless refusal',
 });

@@ -189,6 +189,11 @@ export async function compareReplicas(
 
 const staleCause = (read: Call, writes: readonly Call[]): Cause => ({
   name: `stale replica in ${routeOf(read)} after ${distinctBy(writes.map(routeOf)).sort().join(' and ')}${writes.length > 1 ? ' at the same time' : ''}`,
+  identity: {
+    kind: 'stale replica',
+    routes: [routeOf(read), ...distinctBy(writes.map(routeOf)).sort()],
+    details: writes.length > 1 ? ['concurrent writes'] : [],
+  },
   severity: 'data',
   kind: 'stale replica',
 });

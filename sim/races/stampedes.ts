@@ -8,7 +8,7 @@ import type { Access } from '../world/programs/accesses.ts';
 import { kindOfData } from '../world/programs/footprints.ts';
 import type { AgendaItem, CachedRead } from './agenda.ts';
 import { burstOf, isBurst } from './burst.ts';
-import { dataNames, marked } from './diagnosis.ts';
+import { dataIn, dataNames, marked } from './diagnosis.ts';
 import {
   type Call,
   type ClientMove,
@@ -51,6 +51,14 @@ const stampedeCause = (read: Call, loads: readonly Access[], entries: Lab['entri
     loads.flatMap(({ reads }) => reads),
     entries,
   )}`,
+  identity: {
+    kind: 'cache stampede',
+    routes: [routeOf(read)],
+    data: dataIn(
+      loads.flatMap(({ reads }) => reads),
+      entries,
+    ),
+  },
   severity: 'warning',
   kind: 'cache stampede',
 });

@@ -1,5 +1,6 @@
 /** Says what no serial order explains, in the words of the workload. */
 import {
+  type Cause,
   type ChangedData,
   type SerialEvidence,
   type SerialRow,
@@ -9,7 +10,7 @@ import {
 } from '../check/index.ts';
 import type { Change } from '../world/programs/changes.ts';
 import { isSql, readBy, writtenBy } from '../world/programs/footprints.ts';
-import { dataNames, diagnose } from './diagnosis.ts';
+import { dataIn, diagnose } from './diagnosis.ts';
 import {
   areStarts,
   type Call,
@@ -77,17 +78,13 @@ export function violationOf(seen: Observed, fit: Fit, entries: ReadonlyMap<strin
     ? answerText(answer, calls, sample) +
       (isWorse && leftText ? `. It also leaves wrong data: ${leftText}` : '')
     : `after ${occasionOf(calls, culprits.length === 0)}, ${leftText}${isTorn ? '; the request was neither finished nor undone' : advice}`;
-  const name =
+  const leaves = isWorse ? 'wrong data' : severity === 'error' && !broken ? 'an unread row' : undefined;
+  const named =
     severity !== 'warning'
-      ? diagnosis.cause.name +
-        (isWorse
-          ? ', that leaves wrong data'
-          : severity === 'error' && !broken
-            ? ', that leaves an unread row'
-            : '')
+      ? withLeftovers(diagnosis.cause, leaves)
       : answer
-        ? `harmless race condition in ${routeOf(calls[answer.index]!)}`
-        : `leftovers in ${dataNames(places.slice(0, 1), entries)}`;
+        ? harmlessRaceIn(routeOf(calls[answer.index]!))
+        : leftoversIn(dataIn(places.slice(0, 1), entries));
 
   const earlier = seen.earlier.filter(({ isUnsent }) => !isUnsent);
   const rowOf = ({ operation, wasRepeated }: Call, other: Call | undefined, place: number): SerialRow => ({
@@ -136,10 +133,35 @@ export function violationOf(seen: Observed, fit: Fit, entries: ReadonlyMap<strin
     about,
     evidence,
     cause: areStarts(calls)
-      ? { name: `race condition in the ${routeOf(calls[0]!)}`, kind: 'start-up race', severity }
-      : { ...diagnosis.cause, name, severity },
+      ? {
+          name: `race condition in the ${routeOf(calls[0]!)}`,
+          identity: { kind: 'start-up race', routes: [routeOf(calls[0]!)] },
+          kind: 'start-up race',
+          severity,
+        }
+      : { ...diagnosis.cause, ...named, severity },
   };
 }
+
+type Named = Pick<Cause, 'name' | 'identity'>;
+
+const withLeftovers = (cause: Cause, leaves: string | undefined): Named =>
+  leaves === undefined
+    ? cause
+    : {
+        name: `${cause.name}, that leaves ${leaves}`,
+        identity: { ...cause.identity!, details: [...(cause.identity!.details ?? []), `leaves ${leaves}`] },
+      };
+
+const harmlessRaceIn = (route: string): Named => ({
+  name: `harmless race condition in ${route}`,
+  identity: { kind: 'harmless race condition', routes: [route] },
+});
+
+const leftoversIn = (data: string[]): Named => ({
+  name: `leftovers in ${data.join()}`,
+  identity: { kind: 'leftovers', data },
+});
 
 const changeOf = ({ observed, serial }: WrongData): Change => (observed ?? serial)!;
 

@@ -12,7 +12,7 @@ import {
 } from '../../reports/index.ts';
 import type { Baseline } from '../findings/baseline.ts';
 import { identify, isSameFinding } from '../findings/identity.ts';
-import { areAllAccepted, withSeedsOf } from '../findings/triage.ts';
+import { areAllAccepted, withRenames, withSeedsOf } from '../findings/triage.ts';
 import { judgeSweep, type Nondeterminism, type Outcome, type Sweep, type SweepReason } from '../index.ts';
 import { dueSeeds } from '../search/batches.ts';
 import { combinedCoverage } from '../search/coverage.ts';
@@ -155,7 +155,7 @@ class MergedSweep {
       wallMs: sweeps.reduce((sum, { wallMs }) => sum + wallMs, 0),
       seedsAsked: expected.size,
       ...(stopped && outcomes.length < expected.size && { stopped }),
-      findings,
+      findings: withRenames({ file, scenario }, findings, baseline),
       nondeterministic: [...this.#nondeterministic.values()].sort(bySeed),
       origin: { ...origin, asked },
     };

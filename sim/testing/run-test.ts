@@ -17,8 +17,8 @@ import {
   sweepFailureText,
   testFailureText,
 } from '../../reports/index.ts';
+import { renameText } from '../../reports/terminal/findings.ts';
 import { engineLimits } from '../../reports/words/engines.ts';
-import { Baseline } from '../findings/baseline.ts';
 import { isUnexpected, looksTolerated } from '../findings/identity.ts';
 import {
   type Finding,
@@ -28,6 +28,7 @@ import {
   testHostId,
   type Violation,
 } from '../index.ts';
+import { loadBaseline } from '../load/baseline.ts';
 import { ModuleError } from '../modules/module-error.ts';
 import { seedCommand } from '../runner/examine.ts';
 import { runFully } from '../runner/one-run.ts';
@@ -132,7 +133,7 @@ export async function runTest(
   const again = (seed: string, saved?: string): string =>
     (saved && kind.repeat?.(saved)) ?? (isFixed ? whole : withVariable('SKERRY_SEED', seed, whole));
   const warnings: string[] = [];
-  const baseline = loaded.isInMemory ? undefined : await Baseline.load().catch(asScenarioError);
+  const baseline = loaded.isInMemory ? undefined : await loadBaseline().catch(asScenarioError);
   const result = await sweepSeeds({ ...input, loaded }, seeds, options, {
     baseline,
     ...(options.signal && { signal: options.signal }),
@@ -223,6 +224,9 @@ export async function runTest(
     commands,
     warnings: [
       ...warnings,
+      ...fresh.flatMap(({ renamed }) =>
+        renamed ? renameText(renamed.entry.finding, `npx ${renamed.command}`) : [],
+      ),
       ...fresh.slice(1).map(({ cause, replay }) => `also found: ${causeText(cause!)} (${replay})`),
     ],
     isStated: violation !== undefined && kind.isStated?.(violation) === true,

@@ -1,5 +1,5 @@
 /** A team adopts skerry: it lists the findings of its service, accepts them, and hears only of new ones. */
-import { readFileSync, rmSync } from 'node:fs';
+import { readFileSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, expect, test } from 'vitest';
 import { workplace } from './skerry.ts';
@@ -70,6 +70,24 @@ test('a fourth race fails, and --bail goes on until it', async () => {
     code: 1,
     fresh: ['new /gift'],
   });
+});
+
+test('a renamed route needs one command, and a renamed program none', async () => {
+  const scenario = read('skerry.yaml');
+  writeService(['/draft', '/seat', '/voucher']);
+  renameSync(join(folder, 'api.mjs'), join(folder, 'server.mjs'));
+  write('skerry.yaml', scenario.replace('api.mjs', 'server.mjs').replace('/coupon', '/voucher'));
+  const baseline = read('skerry-baseline.yaml');
+  const { code, report } = await run();
+  expect({ code, absent: report.absent, first: report.groups[0] }).toMatchObject({
+    code: 1,
+    absent: undefined,
+    first: { state: 'new', renamed: { command: 'skerry keep skerry.yaml --accept renamed' } },
+  });
+  await skerry('keep', 'skerry.yaml', '--accept', 'renamed');
+  expect(read('skerry-baseline.yaml')).toMatch(/\[ POST \/voucher \]\n.*\n +reason: they are old/);
+  write('skerry.yaml', scenario);
+  write('skerry-baseline.yaml', baseline);
 });
 
 test('an accepted finding that no longer occurs is pointed out', async () => {

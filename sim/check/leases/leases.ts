@@ -253,7 +253,13 @@ class Judge {
       key: holds[0]!.key,
       sinceUs: holds.map(({ fromUs }) => fromUs),
     };
-    return { check, message, about, atUs, cause: { name: causeNames[kind], severity, kind } };
+    return {
+      check,
+      message,
+      about,
+      atUs,
+      cause: { name: causeNames[kind], identity: { kind }, severity, kind },
+    };
   }
 }
 

@@ -2,12 +2,15 @@
 
 import { existsSync } from 'node:fs';
 import { causeText, counted, type Result, statusOf, violationText } from '../../../reports/index.ts';
+import type { BaselineEntry } from '../../../reports/result.ts';
 import { engineLimits } from '../../../reports/words/engines.ts';
-import { Baseline } from '../../findings/baseline.ts';
+import { groupBy } from '../../check/collections.ts';
+import type { Baseline, NamedFinding } from '../../findings/baseline.ts';
 import { isFailureFile } from '../../findings/failure-file.ts';
 import { identify } from '../../findings/identity.ts';
 import { saveRegression } from '../../findings/regression-file.ts';
 import { asRegression, type Scenario, type Violation } from '../../index.ts';
+import { loadBaseline } from '../../load/baseline.ts';
 import { near } from '../../modules/module-error.ts';
 import { joinPath } from '../../paths.ts';
 import { causeOf } from '../../run/judging/causes.ts';
@@ -34,7 +37,7 @@ export const keep: Command = {
     accept: {
       value: 'REASON',
       about:
-        'Instead of writing a test, add the finding to skerry-baseline.yaml. Pass scenarios or JSON reports to accept all their findings',
+        'Instead of writing a test, add the finding to skerry-baseline.yaml. Pass scenarios or JSON reports to accept all their findings. The reason "renamed" only updates the entries of renamed findings',
       example: '"see ticket 212"',
     },
   },
@@ -134,7 +137,7 @@ const slugOf = (violation: Violation): string =>
     .slice(0, 80)
     .replace(/^-|-$/g, '');
 
-type Accepted = Parameters<Baseline['accept']>[0][number];
+type Found = NamedFinding & { readonly isAccepted?: boolean };
 
 async function accept(given: ParsedArgs, context: CommandContext): Promise<ExitCode> {
   const { terminal, signal } = context;
@@ -145,8 +148,8 @@ async function accept(given: ParsedArgs, context: CommandContext): Promise<ExitC
       'For example: skerry keep FILE --accept "see ticket 212"',
     );
   }
-  const baseline = await Baseline.load();
-  const [findings, reports, scenarios]: [Accepted[], string[], string[]] = [[], [], []];
+  const baseline = await loadBaseline();
+  const [findings, reports, scenarios]: [Found[], string[], string[]] = [[], [], []];
   for (const target of given.positional) {
     if (given.flag('seed') || (await isFailureFile(target)))
       findings.push(...(await findingOf(target, given, context)));
@@ -168,9 +171,26 @@ async function accept(given: ParsedArgs, context: CommandContext): Promise<ExitC
   if (signal.aborted) return exitCodes.interrupted;
 
   const path = near(baseline.path);
-  const added = await baseline.accept(findings, reason).catch((error) => {
+  const unwritable = (error: unknown): never => {
     throw new UsageError(`${path} could not be written: ${fileTrouble(error)}`);
-  });
+  };
+  if (reason === 'renamed') {
+    const renames = renamesIn(findings, baseline);
+    await baseline.update(renames).catch(unwritable);
+    for (const [{ finding }, { cause }] of renames) terminal.print(`renamed: ${finding} → ${cause.name}`);
+    terminal.say(
+      renames.size === 0
+        ? `No finding looks like a renamed entry of ${path}.`
+        : `Updated ${path}. Commit that file.`,
+    );
+    return exitCodes.ok;
+  }
+  const added = await baseline
+    .accept(
+      findings.filter(({ isAccepted }) => !isAccepted),
+      reason,
+    )
+    .catch(unwritable);
   for (const { finding: name, faults } of added) terminal.print(`accepted: ${causeText({ name, faults })}`);
   terminal.say(
     added.length === 0
@@ -180,7 +200,21 @@ async function accept(given: ParsedArgs, context: CommandContext): Promise<ExitC
   return exitCodes.ok;
 }
 
-async function findingOf(target: string, given: ParsedArgs, context: CommandContext): Promise<Accepted[]> {
+/** The entries that findings probably stand for. */
+function renamesIn(findings: readonly Found[], baseline: Baseline): Map<BaselineEntry, NamedFinding> {
+  return new Map(
+    [...groupBy(findings, ({ file }) => file).values()].flatMap((all) =>
+      baseline
+        .renamed(
+          all[0]!,
+          all.map(({ cause }) => cause),
+        )
+        .flatMap((entry, at) => (entry === undefined ? [] : [[entry, all[at]!] as const])),
+    ),
+  );
+}
+
+async function findingOf(target: string, given: ParsedArgs, context: CommandContext): Promise<Found[]> {
   const smallest = await smallestFailure(target, given, context);
   if (smallest === undefined) return [];
   const {
@@ -194,11 +228,11 @@ async function findingOf(target: string, given: ParsedArgs, context: CommandCont
   return [{ ...loaded, scenario, cause: identify(loaded, finding).cause! }];
 }
 
-const findingsIn = ({ sweep, scenario, findings }: Result): Accepted[] =>
+const findingsIn = ({ sweep, scenario, findings }: Result): Found[] =>
   findings.flatMap(({ cause, accepted }) =>
-    cause === undefined || accepted || scenario.expect.verdict === 'failed'
+    cause === undefined || scenario.expect.verdict === 'failed'
       ? []
-      : { name: sweep.scenario, file: sweep.file, scenario, cause },
+      : { name: sweep.scenario, file: sweep.file, scenario, cause, isAccepted: accepted !== undefined },
   );
 
 /** Runs scenarios as `skerry run` does by default. */
@@ -206,7 +240,7 @@ async function sweepFor(
   named: readonly string[],
   baseline: Baseline,
   context: CommandContext,
-): Promise<Accepted[]> {
+): Promise<Found[]> {
   const scenarios = await loadScenarios(named);
   const plan: CommandPlan = {
     shrink: { what: 'unexpected', budget: shrinkBudget('budget', undefined, shrinkEventsDefault) },
@@ -219,7 +253,7 @@ async function sweepFor(
     isThorough: true,
   };
   return withWorkerPool(context.pool, async (pool) => {
-    const findings: Accepted[] = [];
+    const findings: Found[] = [];
     for await (const { loaded, result } of sweeps(scenarios, plan, context, { pool })) {
       findings.push(...findingsIn(result).map((finding) => ({ ...loaded, ...finding })));
       if (!['passed', 'found', 'failed'].includes(statusOf(result)) && !context.signal.aborted)

@@ -1,5 +1,6 @@
 /** What a command says about the baseline as a whole. */
 import { type Report, type Result, statusOf } from '../../../reports/index.ts';
+import type { BaselineEntry } from '../../../reports/result.ts';
 import type { Baseline } from '../../findings/baseline.ts';
 import { near } from '../../modules/module-error.ts';
 
@@ -11,12 +12,19 @@ export function absentFrom(results: readonly Result[], baseline: Baseline): Pick
     result.origin?.asked.some(
       ({ seeds, shard }, _, all) => seeds.kind === 'range' && (shard?.count ?? 1) <= all.length,
     );
-  const swept = results.filter(isWhole).map(({ sweep }) => baseline.scenarioOf(sweep.file, sweep.scenario));
+  const wouldShow = (result: Result, entry: BaselineEntry) =>
+    isWhole(result) &&
+    baseline.isExpectedIn(
+      entry,
+      { file: result.sweep.file, scenario: result.scenario },
+      result.sweep.scenario,
+    );
   const occurred = results.flatMap(({ findings }) =>
-    findings.map(({ accepted }) => JSON.stringify(accepted)),
+    findings.map(({ accepted, renamed }) => JSON.stringify(accepted ?? renamed?.entry)),
   );
   const entries = baseline.entries.filter(
-    (entry) => swept.includes(entry.scenario) && !occurred.includes(JSON.stringify(entry)),
+    (entry) =>
+      results.some((result) => wouldShow(result, entry)) && !occurred.includes(JSON.stringify(entry)),
   );
   return entries.length === 0 ? {} : { absent: { baseline: near(baseline.path), entries } };
 }

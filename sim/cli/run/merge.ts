@@ -1,7 +1,8 @@
 /** `skerry merge`: combines several reports into one. */
 import { type JsonReport, type ReportedFinding, type Result, statusOf } from '../../../reports/index.ts';
-import { Baseline } from '../../findings/baseline.ts';
+import type { Baseline } from '../../findings/baseline.ts';
 import { saveFailure } from '../../findings/failure-file.ts';
+import { loadBaseline } from '../../load/baseline.ts';
 import { type Loaded, loadFromValue } from '../../load/load.ts';
 import { ModuleError } from '../../modules/module-error.ts';
 import { MergeConflict, Merger } from '../../runner/merge.ts';
@@ -39,7 +40,7 @@ async function mergeCommand(given: ParsedArgs, { terminal }: CommandContext): Pr
       'skerry run … --reporter json:reports/1.json writes a report.',
     );
   }
-  const baseline = await Baseline.load();
+  const baseline = await loadBaseline();
   const results = await mergeReports(given.positional, baseline);
   const output = new ResultPrinter(
     given,

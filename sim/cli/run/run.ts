@@ -1,6 +1,6 @@
 /** `skerry run`: scenarios, each with many seeds. */
 import { counted, type Result, reporters, statusOf } from '../../../reports/index.ts';
-import { Baseline } from '../../findings/baseline.ts';
+import { loadBaseline } from '../../load/baseline.ts';
 import type { Shrinking } from '../../runner/examine.ts';
 import { Journal } from '../../runner/journal.ts';
 import { failingRun } from '../../runner/reproduce.ts';
@@ -136,7 +136,7 @@ function changesMax(given: ParsedArgs): number | undefined {
 }
 
 async function runCommand(given: ParsedArgs, commandContext: CommandContext): Promise<ExitCode> {
-  const plan = { ...buildPlan(given), baseline: await Baseline.load() };
+  const plan = { ...buildPlan(given), baseline: await loadBaseline() };
   if (given.flag('dry-run')) {
     // The printer is created only so that it rejects unknown reporters.
     new ResultPrinter(given, commandContext.terminal, []);

@@ -1,5 +1,5 @@
 /** The violations that programs report themselves: through `skerry/assert`, or by throwing. */
-import type { Violation } from '../../check/index.ts';
+import type { Cause, Violation } from '../../check/index.ts';
 import type { Pump } from '../../kernel/loop.ts';
 import { parseStack } from '../../source-location.ts';
 import type { World } from '../../world/world.ts';
@@ -64,7 +64,11 @@ export class Assertions {
       // Skip three frames to reach the caller: this function, and two in skerry/assert.
       const where = parseStack(new Error().stack ?? '')[3];
       const evidence = { type: 'assertion', ...(where !== undefined && { where }) } as const;
-      const cause = { name: `assertion "${name}"`, severity: 'data' } as const;
+      const cause = {
+        name: `assertion "${name}"`,
+        identity: { kind: 'assertion', details: [name] },
+        severity: 'data',
+      } as const;
       this.#violated({
         check: 'assertions',
         message,
@@ -86,12 +90,12 @@ export function uncaughtViolation(host: string, error: unknown, atUs: number): V
     ...(evidence && { evidence }),
     about: { hosts: [host] },
     atUs,
-    cause: { name: `uncaught ${errorName(error)}`, severity: 'error' },
+    cause: { ...nameOfUncaught(error), severity: 'error' },
   };
 }
 
 /** A stable name for an error: its class, the user's file that threw it, and its message with the values masked. */
-function errorName(error: unknown): string {
+function nameOfUncaught(error: unknown): Pick<Cause, 'name' | 'identity'> {
   const {
     name = typeof error,
     message = '',
@@ -104,11 +108,20 @@ function errorName(error: unknown): string {
   const isDisconnect =
     /^(ECONN|EPIPE|ETIMEDOUT|EHOST|57P0)/.test(String(code)) ||
     /connection.*(terminated|closed)|socket (closed|hang up)/i.test(String(message));
-  if (isDisconnect) return 'error of a connection';
+  const kind = 'uncaught error';
+  if (isDisconnect)
+    return { name: 'uncaught error of a connection', identity: { kind, details: ['connection'] } };
   const words = String(message)
     .split('\n')[0]!
     .replace(/"[^"]*"|(?<!reading )'[^']*'|`[^`]*`|\S*\d\S*|\b[a-z]\b/g, '*');
-  return `${name}${file === undefined ? '' : ` in ${file}`}${words && `: ${words.slice(0, 80)}`}`;
+  return {
+    name: `uncaught ${name}${file === undefined ? '' : ` in ${file}`}${words && `: ${words.slice(0, 80)}`}`,
+    identity: {
+      kind,
+      details: [String(name), ...(words ? [words.slice(0, 80)] : [])],
+      ...(frame && { thrownAt: frame }),
+    },
+  };
 }
 
 /** Formats a thrown value, which can be anything, even an object with a cycle or without `toString`. */

@@ -160,7 +160,12 @@ export class DataInvariants {
     if (wrong === undefined) watched.hasHeld = true;
     else {
       const message = `"${name}" does not hold${spec.when === 'always' ? '' : ' after recovery'}${wrong}`;
-      const cause = { name: `invariant "${name}"`, severity: 'data', faults: [] } as const;
+      const cause = {
+        name: `invariant "${name}"`,
+        identity: { kind: 'invariant', details: [name] },
+        severity: 'data',
+        faults: [],
+      } as const;
       const named = rows.length > 0 && { rows: JSON.parse(toJson(rows)), queries: [...asked.queries] };
       const about = { hosts: [...asked.hosts], ...named };
       watched.violation = { check, message, cause, about, atUs: this.#world.nowUs };

@@ -186,13 +186,24 @@ function explained(violation: Violation, wait: Wait, run: Run): Violation {
     program: `of ${route} within ${program}`,
     'each other': `of ${route} within ${program}`,
   }[waitsFor];
+  const holder = holders[0]?.route ?? route;
+  const parts = {
+    lock: holders[0]?.isAbandoned ? { data: [`${server}`] } : { routes: [holder] },
+    'half-open': { data: [`${program}`, `${server}`] },
+    reply: { routes: [route], data: [`${server}`] },
+    pool: { routes: [holder], data: [`${program}`] },
+    'second connection': { routes: [route] },
+    program: { routes: [route], data: [`${program}`] },
+    'each other': { routes: [route], data: [`${program}`] },
+  }[waitsFor];
+  const details = [waitsFor === 'each other' ? 'program' : waitsFor];
   const ids = [...new Set([task.operation, holders[0]?.operation])].flatMap((id) => id ?? []);
   const kind = isDeadlock ? 'pool deadlock' : 'hang';
   return {
     ...violation,
     about: { hosts: [host], ids, sinceUs: [sinceUs] },
     evidence,
-    cause: { name: `${kind} ${name}`, severity: 'error', kind },
+    cause: { name: `${kind} ${name}`, identity: { kind, ...parts, details }, severity: 'error', kind },
   };
 }
 
@@ -202,9 +213,10 @@ export function explainedLeak(
   run: Run,
 ): Violation {
   const kind = 'connection leak';
+  const route = routeOf({ name, operation }, run);
   return {
     ...violation,
-    cause: { name: `${kind} in ${routeOf({ name, operation }, run)}`, severity: 'error', kind },
+    cause: { name: `${kind} in ${route}`, identity: { kind, routes: [route] }, severity: 'error', kind },
   };
 }
 

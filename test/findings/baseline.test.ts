@@ -1,0 +1,119 @@
+/** What a baseline still accepts after the project has changed. */
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, expect, test } from 'vitest';
+import { parse } from 'yaml';
+import type { BugIdentity, Cause } from '../../sim/check/index.ts';
+import { Baseline, type NamedFinding } from '../../sim/findings/baseline.ts';
+import type { Scenario } from '../../sim/index.ts';
+
+let folder = '';
+beforeEach(() => {
+  folder = mkdtempSync(join(tmpdir(), 'skerry-baseline-'));
+  mkdirSync(join(folder, 'src'));
+  for (const file of ['skerry.yaml', 'api.js']) write(file);
+});
+afterEach(() => rmSync(folder, { recursive: true }));
+
+const write = (file: string, text = '') => writeFileSync(join(folder, file), text);
+const remove = (file: string) => rmSync(join(folder, file));
+const path = () => join(folder, 'skerry-baseline.yaml');
+
+function finding(
+  identity: Partial<BugIdentity>,
+  { file = 'skerry.yaml', run = './api.js', name = 'shop', requests = {} as object, title = 'a title' } = {},
+): NamedFinding {
+  const scenario = {
+    name,
+    machines: { api: { kind: 'program', run } },
+    workload: { settings: { requests } },
+  };
+  const cause: Cause = { name: title, severity: 'data', identity: { kind: 'race condition', ...identity } };
+  return { file: join(folder, file), name, scenario: scenario as unknown as Scenario, cause };
+}
+
+async function accepting(accepted: NamedFinding) {
+  await new Baseline(path(), []).accept([accepted], 'ticket 212');
+  const baseline = new Baseline(path(), parse(readFileSync(path(), 'utf8')).accepted);
+  const standingOf = (found: NamedFinding) =>
+    baseline.find(found, found.cause, true)
+      ? 'accepted'
+      : baseline.renamed(found, [found.cause])[0]
+        ? 'renamed'
+        : 'new';
+  return { baseline, standingOf };
+}
+
+const booking = { routes: ['POST /seats/{seat}'], data: ['db/seat'] };
+
+test('neither the title of a finding nor the names of its variables matter', async () => {
+  const { standingOf } = await accepting(finding(booking));
+  expect(standingOf(finding({ ...booking, routes: ['POST /seats/{id}'] }, { title: 'other words' }))).toBe(
+    'accepted',
+  );
+  expect(standingOf(finding({ ...booking, details: ['server error'] }))).toBe('new');
+});
+
+test('an entry follows its program and its scenario, but does not apply to another service', async () => {
+  const { standingOf } = await accepting(finding(booking));
+  const other = finding(booking, { file: 'other.yaml', run: './other.js', name: 'other' });
+  expect(standingOf(other)).toBe('new');
+  remove('api.js');
+  expect(standingOf(finding(booking, { run: './src/server.js' }))).toBe('accepted');
+  expect(standingOf(other)).toBe('new');
+  remove('skerry.yaml');
+  expect(standingOf(finding(booking, { file: 'src/skerry.yaml', run: './server.js' }))).toBe('accepted');
+  expect(standingOf(other)).not.toBe('accepted');
+});
+
+test('a request may get another label or another body, and does not stand for the others of its route', async () => {
+  const [sell, deliver] = ['sell', 'deliver'].map((action) => ({ request: 'POST /stock', json: { action } }));
+  const race = (label: string, requests: object) =>
+    finding({ routes: [`POST /stock (${label})`] }, { requests });
+  const { standingOf } = await accepting(race('sell', { sell, deliver }));
+  expect(standingOf(race('buy', { buy: sell, deliver }))).toBe('accepted');
+  expect(standingOf(race('sell', { sell: 'POST /stock', deliver }))).toBe('accepted');
+  expect(standingOf(race('deliver', { sell, deliver }))).toBe('new');
+});
+
+test('a crash may move to another file, and does not stand for one with the same message', async () => {
+  const crash = (file: string, line: number) =>
+    finding({ kind: 'uncaught error', details: ['TypeError'], thrownAt: { file: join(folder, file), line } });
+  for (const file of ['api.js', 'src/users.js']) write(file, 'send(user.name);\nsend(order.name);');
+  const { standingOf } = await accepting(crash('api.js', 1));
+  expect(standingOf(crash('src/users.js', 1))).not.toBe('accepted');
+  write('api.js');
+  expect(standingOf(crash('src/users.js', 1))).toBe('accepted');
+  expect(standingOf(crash('src/users.js', 2))).not.toBe('accepted');
+});
+
+test('a route is only taken for renamed if the old one is no longer requested', async () => {
+  const { standingOf } = await accepting(finding(booking));
+  const moved = { ...booking, routes: ['POST /places/{seat}'] };
+  expect(standingOf(finding(moved, { requests: { book: 'POST /places/{seat}' } }))).toBe('renamed');
+  expect(standingOf(finding(moved, { requests: { old: 'POST http://api/seats/{seat}?x=1' } }))).toBe('new');
+});
+
+test('a table is only taken for renamed if the old finding has gone, and an update keeps reason and comments', async () => {
+  const { baseline } = await accepting(finding(booking));
+  const [old, renamed] = [finding(booking), finding({ ...booking, data: ['db/place'] })];
+  expect(baseline.renamed(old, [old.cause, renamed.cause])).toEqual([undefined, undefined]);
+  write('skerry-baseline.yaml', readFileSync(path(), 'utf8').replace('212', '212 # ask Ann'));
+  await baseline.update(new Map([[baseline.renamed(renamed, [renamed.cause])[0]!, renamed]]));
+  expect(readFileSync(path(), 'utf8')).toMatch(/data: \[ db\/place \]\n +reason: ticket 212 # ask Ann/);
+});
+
+test('an entry that has only a title is read, and can be updated', () => {
+  const title = 'race condition in POST /seat (book)';
+  const baseline = new Baseline(path(), [
+    { finding: title, reason: 'old', program: 'gone.js', scenario: 'skerry.yaml' },
+  ]);
+  const [same, relabelled, other] = [title, title.replace('book', 'take'), 'deadlock in POST /seat'].map(
+    (text) => finding({}, { title: text, requests: { take: 'POST /seat' } }),
+  );
+  for (const found of [same!, relabelled!]) expect(baseline.find(found, found.cause, true)).toBeDefined();
+  expect(baseline.renamed(other!, [other!.cause])).toEqual([undefined]);
+  const moved = finding({}, { title: title.replace('seat', 'place') });
+  expect(baseline.renamed(moved, [moved.cause])).toEqual(baseline.entries);
+});
