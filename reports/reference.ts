@@ -78,7 +78,7 @@ export function reference({ schema, faults }: ReferenceOf): string {
     '',
     '- Maps are merged key by key. Lists, single values and distributions with `dist` replace the inherited value.',
     '- `null` removes an inherited key, so that its default applies.',
-    '- `seeds`, `expect` and `regression` are not inherited: they describe the results of one scenario.',
+    '- `seeds`, `expect`, `regression` and `premise` are not inherited. A regression test with a script only inherits the machines, the invariants and the requests.',
     '- Paths in `extends`, `protocol` and `run` are relative to the file that contains them.',
     '- `--set` and `vary` apply to the merged scenario.',
     '',

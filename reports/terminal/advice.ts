@@ -15,6 +15,10 @@ const proofAdvice: Partial<Record<SweepReason['type'], string>> = {
     'Check the login and the bodies of the requests, or add a read that shows what they write. If a response means that a write has worked, say so with its status, as in status: 200.',
   interrupted: 'Give the sweep more time with --budget.',
   'never-collided': `Add a request that writes, and use at least two clients. ${waiver}`,
+  'lost-premise':
+    'The bug may still be there. Give the test the data that it needs again, with init or setup. If the change is intended, sweep the scenario with skerry run, keep what it finds, and delete this test.',
+  'kept-apart':
+    "Confirm the fix on a real Postgres: use skerry's container, or run a regression test with SKERRY_ENGINE=installed on Linux.",
   'never-read': `Add a request that reads what the others write. ${waiver}`,
 };
 
@@ -23,7 +27,16 @@ const recoveryAdvice =
   'It succeeded earlier, so give it more attempts with more seeds or a longer recovery, and make sure that the workload does not ' +
   'use up what it needs, such as a stock or a quota.';
 
-function adviceOn(reason: SweepReason): string | undefined {
+/** What to do about a reason why a sweep has proved nothing. */
+export function adviceOn(reason: SweepReason, { regression }: Result['scenario']): string | undefined {
+  if (reason.type === 'no-premise') {
+    const steps = Array.from(
+      { length: reason.requests },
+      (_, at) => `{ request: ${at + 1}, succeeds: true }`,
+    );
+    return `If they did, as with a lost update, add this to the test: premise: [${steps.join(', ')}]. Otherwise, sweep the scenario with skerry run, and keep the finding again.`;
+  }
+  if (reason.type === 'never-succeeded' && regression !== undefined) return proofAdvice['lost-premise'];
   if (reason.type === 'never-worked' && reason.writes.length === 0)
     return `Add a request that writes. ${waiver}`;
   if (reason.type === 'never-changed') return varyingAdvice(reason.idleFields);
@@ -41,7 +54,7 @@ export function adviceFor(result: Result): string[] {
   const { medians, outcomes } = sweep;
   if (outcomes.length === 0) return ['Give it more time (--budget) or remove the limit.'];
   if (sweep.verdict === 'passed') return [missing(result)];
-  const unproven = new Set(sweep.reasons.flatMap((reason) => adviceOn(reason) ?? []));
+  const unproven = new Set(sweep.reasons.flatMap((reason) => adviceOn(reason, scenario) ?? []));
   if (unproven.size > 0) return [...unproven];
   const inconclusive = outcomes.filter(({ verdict }) => verdict === 'inconclusive');
   const isMistake = (reason: Outcome['reasons'][number]) =>

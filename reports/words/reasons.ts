@@ -74,6 +74,12 @@ export function reasonText(reason: RunReason | SweepReason): string {
       ];
       return `"${f}" never succeeded${isAfterFaults ? ' after the faults' : ''} (${how.join(', ')})`;
     }
+    case 'lost-premise':
+      return `the test has lost its premise: one at a time, ${lostPremiseText(reason)}`;
+    case 'no-premise':
+      return 'all requests of the test succeed one at a time, and it has no premise that says whether they did when it was kept';
+    case 'kept-apart':
+      return 'the requests use transactions, and the embedded engine had to keep them apart, so the race may still be there';
     case 'never-read':
       return 'no read returned a value that was written';
     case 'never-true':
@@ -91,6 +97,27 @@ export function reasonText(reason: RunReason | SweepReason): string {
 
 export const reasonsText = (reasons: readonly (RunReason | SweepReason)[]): string =>
   reasons.map(reasonText).join('; ');
+
+function lostPremiseText({
+  f,
+  position,
+  change,
+  got,
+  gets,
+}: Extract<SweepReason, { type: 'lost-premise' }>): string {
+  const request = `${['the first', 'the second', 'the third'][position - 1]?.concat(' request') ?? `request ${position}`} ("${f}")`;
+  switch (change) {
+    case 'succeeds':
+    case 'is refused':
+      return `${request} now gets ${gets}, but it ${got === undefined || got === gets ? `used to ${change === 'succeeds' ? 'be refused' : 'succeed'}` : `got ${got}`} when the bug was found`;
+    case 'changes nothing':
+      return `${request} no longer changes any data`;
+    case 'adds data':
+      return `${request} now adds data, but it changed nothing when the bug was found`;
+    case 'answers alike':
+      return `${request} now gets the same answer as the one before it`;
+  }
+}
 
 function abortedText({ cause, text, where }: Extract<RunReason, { type: 'aborted' }>): string {
   switch (cause) {

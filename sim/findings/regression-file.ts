@@ -1,47 +1,100 @@
 /** Writes regression tests as short files that run where they are. */
 import { mkdir } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { Document, isCollection, isSeq, visit } from 'yaml';
 import { type Catalogue, type Outcome, type Scenario, writeScenario } from '../index.ts';
 import { writeWhole } from '../modules/whole-file.ts';
 import { relativePath } from '../paths.ts';
-import { relocatePrograms } from '../scenario/notation/extends.ts';
-import { readScenario } from '../scenario/notation/parse.ts';
-import { type DataMap, isMap } from '../scenario/notation/source.ts';
+import { extend, relocatePrograms, testedSections, workloadKeysOfRun } from '../scenario/notation/extends.ts';
+import { parseDraft } from '../scenario/notation/parse.ts';
+import { type DataMap, type Draft, isMap, readValue, type SourceData } from '../scenario/notation/source.ts';
 import { hashOf } from './failure-file.ts';
 import { fileNamed } from './subject.ts';
 
 /** A map or a list whose JSON has at most this length is written on one line. */
 const oneLineMax = 100;
 
+/** The scenario file in which a failure was found. */
+export interface RegressionBase {
+  readonly file: string;
+  /** What it says today, with what it inherits. */
+  readonly draft: Draft;
+  /** What it meant when the failure was found. */
+  readonly scenario: Scenario;
+}
+
 /**
  * Writes a scenario to a file in any folder, without its defaults, and adjusts the paths in it.
  * @param scenario as it was loaded, or a variant of it
- * @param outcome of its run. The requests that this has not sent are left out.
+ * @param outcome of its run. If the requests are copied, those that this has not sent are left out.
+ * @param base The file extends it if it can, and otherwise has a copy of the machines and requests.
  * @throws the system's error if the file cannot be written
  */
 export async function saveRegression(
   path: string,
   scenario: Scenario,
   { catalogue, module }: { readonly catalogue: Catalogue; readonly module?: string | undefined },
-  outcome?: Outcome,
+  { outcome, base }: { readonly outcome?: Outcome | undefined; readonly base?: RegressionBase | undefined },
 ): Promise<void> {
   const folder = dirname(resolve(path));
-  const written = structuredClone(writeScenario(scenario, catalogue)) as DataMap;
-  if (outcome?.exercised && scenario.workload.script) removeUnsent(written, outcome.exercised, catalogue);
-  removeDefaults(written, catalogue);
-  const moved = (file: string) => {
-    const fromFolder = relativePath(folder, fileNamed(file, { scenario, module }));
-    return fromFolder.startsWith('.') ? fromFolder : `./${fromFolder}`;
-  };
-  if (module !== undefined) relocatePrograms(written, moved);
+  const fromFolder = (file: string) => relativePath(folder, file).replace(/^(?!\.\.?\/)/, './');
+  const copy = structuredClone(writeScenario(scenario, catalogue)) as DataMap;
+  const changes = base && scenario.workload.script && changesTo(base, copy, catalogue);
+  if (!changes && outcome?.exercised && scenario.workload.script)
+    removeUnsent(copy, outcome.exercised, catalogue);
+  const written = changes || copy;
+  removeDefaults(written, () => meaningOf(written, catalogue, changes ? base : undefined));
+  if (module !== undefined)
+    relocatePrograms(written, (file) => fromFolder(fileNamed(file, { scenario, module })));
+  const { schema, ...rest } = written;
   await mkdir(folder, { recursive: true });
-  await writeWhole(path, compactYaml(written));
+  await writeWhole(
+    path,
+    compactYaml(changes ? { schema: schema!, extends: fromFolder(resolve(base.file)), ...rest } : written),
+  );
 }
 
-/** A hash of the resolved scenario, or undefined if it is invalid. */
-function meaningOf(written: DataMap, catalogue: Catalogue): string | undefined {
-  const parsed = readScenario(structuredClone(written), { file: '', catalogue });
+/** A scenario without what it can inherit. Undefined if it would then mean something else. */
+function changesTo(base: RegressionBase, written: DataMap, catalogue: Catalogue): DataMap | undefined {
+  const inherited = structuredClone(writeScenario(base.scenario, catalogue)) as DataMap;
+  for (const key of workloadKeysOfRun) delete (inherited.workload as DataMap)[key];
+  const changes = Object.fromEntries(
+    Object.entries(structuredClone(written)).flatMap(([key, value]) => {
+      const patch = testedSections.includes(key) ? patchFrom(inherited[key], value) : value;
+      return patch === undefined ? [] : [[key, patch]];
+    }),
+  );
+  const meaning = meaningOf(changes, catalogue, base);
+  const today = parseDraft(
+    extend(readValue({}, ''), base.draft, (path) => path),
+    { catalogue },
+  );
+  const isUnchanged =
+    today.ok &&
+    hashOf(today.scenario.machines) === hashOf(base.scenario.machines) &&
+    hashOf(today.scenario.workload) === hashOf(base.scenario.workload);
+  return meaning === undefined || (isUnchanged && meaning !== meaningOf(written, catalogue))
+    ? undefined
+    : changes;
+}
+
+/** The merge patch that turns one value into another. Undefined if they are equal. */
+function patchFrom(before: SourceData | undefined, after: SourceData | undefined): SourceData | undefined {
+  if (isDeepStrictEqual(before, after)) return undefined;
+  if (!isMap(before) || !isMap(after) || 'dist' in after) return after ?? null;
+  return Object.fromEntries(
+    Object.keys({ ...after, ...before }).flatMap((key) => {
+      const patch = patchFrom(before[key], after[key]);
+      return patch === undefined ? [] : [[key, patch]];
+    }),
+  );
+}
+
+/** A hash of the resolved scenario, or undefined if it is invalid. Paths start from the folder of the base. */
+function meaningOf(written: DataMap, catalogue: Catalogue, base?: RegressionBase): string | undefined {
+  const draft = readValue(written, '');
+  const parsed = parseDraft(base ? extend(draft, base.draft, (path) => path) : draft, { catalogue });
   return parsed.ok ? hashOf(parsed.scenario) : undefined;
 }
 
@@ -58,11 +111,11 @@ function removeIf(map: DataMap, key: string, holds: () => boolean): boolean {
 }
 
 /** Removes the keys that have their default value. Defaults depend on each other and on the machines, so each key is tried. */
-function removeDefaults(written: DataMap, catalogue: Catalogue): void {
-  const meaning = meaningOf(written, catalogue);
+function removeDefaults(written: DataMap, meaningNow: () => string | undefined): void {
+  const meaning = meaningNow();
   const prune = (map: DataMap, depth: number) => {
     for (const [key, value] of Object.entries(map)) {
-      const isRemoved = removeIf(map, key, () => meaningOf(written, catalogue) === meaning);
+      const isRemoved = removeIf(map, key, () => meaningNow() === meaning);
       if (!isRemoved && isMap(value) && depth > 0) prune(value, depth - 1);
     }
   };
@@ -91,6 +144,7 @@ function compactYaml(written: DataMap): string {
   const lists = [
     ['machines'],
     ['faults'],
+    ['premise'],
     ['workload'],
     ['workload', 'script'],
     ['workload', 'requests'],

@@ -17,6 +17,7 @@ import { EntryError, ModuleError } from '../modules/module-error.ts';
 import { relativePath } from '../paths.ts';
 import { ownProgramHash, sha256 } from '../program-hash.ts';
 import { choosesEngine, withEngineOverride } from '../project/engine-override.ts';
+import { withPremiseOf } from '../races/premise.ts';
 import type { Driver } from '../run/driver.ts';
 import { missingFrom } from '../scenario/catalogue/catalogue.ts';
 import { pathsOf } from '../scenario/machines/section.ts';
@@ -187,7 +188,14 @@ export async function loadFailure(file: string): Promise<{ failure: Failure; ori
     const hint = `replay it in the directory from which ${scenario.owner === undefined ? scenario.file : 'its test'} was run`;
     throw new ModuleError([{ file, code: 'not-found', message, hint }]);
   }
-  const original = await loadFromValue(scenario.name, home, value, failure.services);
+  const asRecorded = await loadFromValue(scenario.name, home, value, failure.services);
+  // Recorded replies only fit the recorded program, so another version of a server is better for one that has changed.
+  const needsServers =
+    asRecorded.programHash !== failure.program.hash &&
+    Object.values(asRecorded.services ?? {}).some(({ replies }) => replies);
+  const original = needsServers
+    ? await loadFromValue(scenario.name, home, value).catch(() => asRecorded)
+    : asRecorded;
   const problems = missingFrom(original.catalogue, value).map((details): Problem => ({ file, ...details }));
   if (problems.length > 0) throw new ModuleError(problems);
   return { failure: { ...failure, scenario: { ...scenario, file: home } }, original };
@@ -224,7 +232,10 @@ async function loadFailureAsScenario(file: string, set: readonly string[]): Prom
   const original = { ...runs.original, name: nameOf(file), file };
   const { shrunk } = failure;
   if (shrunk === undefined) return { ok: true, loaded: original };
-  const scenario = asRegression(shrunk.scenario, shrunk.check, original.catalogue);
+  const scenario = withPremiseOf(
+    asRegression(shrunk.scenario, shrunk.check, original.catalogue),
+    shrunk.violations[0]!,
+  );
   return { ok: true, loaded: { ...original, scenario, hash: sha256(JSON.stringify(scenario)), original } };
 }
 

@@ -78,7 +78,7 @@ export const isStalled = ({ stall }: Observed, usualUs: number): boolean =>
 export const callsOf = ({ calls }: Observed): Call[] => calls.flatMap((call) => call ?? []);
 
 /** For a workload that does not classify its answers, `false` says that a condition did not hold. */
-export const hasSucceeded = ({ operation }: Call): boolean =>
+export const hasSucceeded = ({ operation }: Pick<Call, 'operation'>): boolean =>
   answerOf(operation) === 'success' && (operation.answer !== undefined || operation.output !== false);
 
 /** Whether the service has said that it cannot take a request now, as HTTP does with 429 and 503. */

@@ -4,7 +4,7 @@ import { hashText } from '../kernel/choices.ts';
 import type { Pump } from '../kernel/loop.ts';
 import { guardHooksOf } from '../run/judging/guard-reports.ts';
 import type { RunControls, RunHooks } from '../run/options.ts';
-import type { Omission, Outcome } from '../run/outcome.ts';
+import type { Omission, OneAtATime, Outcome } from '../run/outcome.ts';
 import { runOnce, runScenario } from '../run/run.ts';
 import { plainSeed, type Seed } from '../run/strategy.ts';
 import type { Catalogue } from '../scenario/catalogue/catalogue.ts';
@@ -29,6 +29,7 @@ import { tryLimit } from './limits.ts';
 import { distinctBy, duplicateOf, Moves, valuesOf } from './moves.ts';
 import { notComparedIn, totalOf, undecided } from './outcomes.ts';
 import { tryBurst } from './overload.ts';
+import { needsPremise, sendInTurn } from './premise.ts';
 import { experimentsIn, replayScript } from './replay.ts';
 import { Routine } from './routine.ts';
 import { allowedIn, allowedLike } from './schedules.ts';
@@ -74,6 +75,30 @@ export function runExperiments(
       throw error;
     })
     .then((outcome) => ({ ...outcome, seed: seed.text, wallMs: pump.nowMs() - startMs }));
+}
+
+/** Adds `oneAtATime` to the outcome of a regression test that needs it. */
+export async function withOneAtATime(
+  outcome: Outcome,
+  scenario: Scenario,
+  catalogue: Catalogue,
+  pump: Pump,
+  options: Options,
+): Promise<Outcome> {
+  const isPlain = !options.driver && !options.isTrial && !options.isAlone && options.untilUs === undefined;
+  if (!options.findsPremise && !(isPlain && needsPremise(scenario, outcome))) return outcome;
+  const seed = plainSeed(/^[^+~]*/.exec(outcome.seed)![0]);
+  try {
+    return {
+      ...outcome,
+      oneAtATime: await new RaceRun(steadyScenario(scenario), seed, catalogue, pump, options).inTurn(
+        scenario.premise,
+      ),
+    };
+  } catch (error) {
+    if (!(error instanceof WorldEnded)) throw error;
+    return outcome.verdict === 'passed' ? { ...error.outcome, seed: outcome.seed } : outcome;
+  }
 }
 
 /** So many suspects of one bug are replayed before it counts as unconfirmed. */
@@ -141,6 +166,10 @@ class RaceRun {
 
   replay(script: Scenario, options: Options): Promise<Outcome> {
     return replayScript(this.#systemOf(script), this.#seed, this.#launcher(options), options.isAlone);
+  }
+
+  inTurn(premise: Scenario['premise'] = []): Promise<OneAtATime> {
+    return sendInTurn(this.#system, this.#seed, premise);
   }
 
   /** Seed n works through the n-th part of the agenda. After the last part, seeds begin again. */

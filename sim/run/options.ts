@@ -13,6 +13,8 @@ export interface RunControls extends Omit<BuildOptions, 'driver' | 'watchTrace' 
   readonly stopsAtDamage?: boolean;
   /** Only sets the system up and tries the requests, without faults. A mistake becomes a reason of the type `set-up`. */
   readonly isTrial?: boolean;
+  /** Also sends the requests of a regression test one at a time if the run fails. */
+  readonly findsPremise?: boolean;
   /** Measures how well clients were served by the operations of this function only. Default: by all. */
   readonly operation?: string;
   /** Stops the run at this virtual time, in microseconds. Only what was violated until then is reported. */

@@ -3,6 +3,7 @@
 import type { HostId, Sketch } from '../../protocols/host.ts';
 import type { Availability, ClientGap, History, Violation } from '../check/index.ts';
 import type { Tape } from '../kernel/choices.ts';
+import type { PremiseStep } from '../scenario/premise.ts';
 import type { ReadBackKind, Scenario } from '../scenario/scenario.ts';
 import type { SourceLocation } from '../source-location.ts';
 import type { DamageTotals } from '../world/disk/damage-ledger.ts';
@@ -117,6 +118,25 @@ export interface SerialResults {
   readonly schedules?: number;
   /** For each violation, by the name of its cause: a short script that shows it from a fresh start. It pins its seed. */
   readonly scripts?: Readonly<Record<string, Scenario>>;
+  /** For a regression test that shows no bug: what its requests get one at a time. */
+  readonly oneAtATime?: OneAtATime;
+}
+
+/** What the last requests of a script get one at a time. */
+export interface OneAtATime {
+  /** Empty if a check fails even then. */
+  readonly steps: readonly (PremiseStep & {
+    readonly f: string;
+    readonly gets: string;
+    readonly changes: readonly string[];
+    /** Those of its `changes` that have got several new rows or calls. */
+    readonly addsAgain: readonly string[];
+  })[];
+  /** Whether the script sends several requests together. */
+  readonly isRace: boolean;
+  readonly worksInBackground?: true;
+  /** They use transactions, which the engine of their database cannot overlap. */
+  readonly areKeptApart?: true;
 }
 
 /** What one part of an agenda has tried, and what is known about the whole. */

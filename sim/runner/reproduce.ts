@@ -13,6 +13,7 @@ import {
 } from '../index.ts';
 import { version } from '../installation.ts';
 import type { Loaded } from '../load/load.ts';
+import { withPremiseOf } from '../races/premise.ts';
 import { focusedOn } from '../run/judging/causes.ts';
 import { runsProcesses } from '../scenario/machines/spec.ts';
 import { methodOf } from '../search/method.ts';
@@ -98,7 +99,7 @@ export async function reproduce(subject: NamedRun, options: ReproduceOptions): P
   const { checks } = loaded.catalogue;
 
   const kept = failure?.shrunk;
-  const small = kept && { ...loaded, scenario: kept.scenario };
+  const small = kept && { ...loaded, scenario: withPremiseOf(kept.scenario, kept.violations[0]!) };
   const again = kept && small && focusedOn(await runOnce(small, kept.seed, options), kept.violations[0]);
   // The script of an experiment stands alone, whereas its seed may be another part of the agenda by now.
   const standsAlone = again !== undefined && methodOf(kept!.scenario).isMinimal;

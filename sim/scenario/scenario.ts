@@ -14,6 +14,7 @@ import type {
 } from '../world/spec.ts';
 import type { Interruption } from './interruption.ts';
 import type { Machines } from './machines/spec.ts';
+import type { PremiseStep } from './premise.ts';
 import type { SerialSettings } from './serial.ts';
 
 export interface Scenario {
@@ -73,6 +74,8 @@ export interface Scenario {
    * show anything else.
    */
   readonly regression?: string;
+  /** What the requests of a regression test got one at a time when it was saved. */
+  readonly premise?: readonly PremiseStep[];
 }
 
 /** From the mildest to the harshest. The last two read, restart all servers, and read again. */

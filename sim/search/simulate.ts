@@ -1,7 +1,7 @@
 /** Runs a seed that is given as text, with the strategy that it names. */
 
 import type { Pump } from '../kernel/loop.ts';
-import { type RaceHooks, runExperiments } from '../races/run.ts';
+import { type RaceHooks, runExperiments, withOneAtATime } from '../races/run.ts';
 import type { RunControls, RunHooks } from '../run/options.ts';
 import type { Outcome } from '../run/outcome.ts';
 import type { Catalogue } from '../scenario/catalogue/catalogue.ts';
@@ -36,8 +36,9 @@ export async function simulate(
   { observe, ...options }: RunOptions = {},
 ): Promise<Outcome> {
   const observer = observe && { observer: observers[observe] };
-  return (
-    runExperiments(scenario, parseSeed(seed), catalogue, pump, options) ??
-    simulateWorld(scenario, seed, catalogue, pump, Object.assign(options, observer))
-  );
+  const outcome = await (runExperiments(scenario, parseSeed(seed), catalogue, pump, options) ??
+    simulateWorld(scenario, seed, catalogue, pump, Object.assign(options, observer)));
+  return scenario.regression === undefined
+    ? outcome
+    : withOneAtATime(outcome, scenario, catalogue, pump, options);
 }

@@ -1,5 +1,7 @@
 /** The results of sweeps, as plain data. */
+
 import type { Availability } from '../check/index.ts';
+import type { LostPremise } from '../races/premise.ts';
 import type { RunReason } from '../run/judging/reason.ts';
 import type { GapInRun, Outcome } from '../run/outcome.ts';
 import type { FaultKind } from '../world/spec.ts';
@@ -108,6 +110,12 @@ export type SweepReason =
       readonly median: number;
       readonly required: number;
     }
+  /** One at a time, the requests of a regression test no longer get what they got when it was saved. */
+  | ({ readonly type: 'lost-premise' } & LostPremise)
+  /** A regression test does not say what its requests got one at a time, and now all of them succeed. */
+  | { readonly type: 'no-premise'; readonly requests: number }
+  /** The requests of a regression test use transactions, and an embedded engine runs only one at a time. */
+  | { readonly type: 'kept-apart' }
   /** In no run was anything requested, sent or asserted. */
   | { readonly type: 'nothing-happened' }
   /** No operation with this function succeeded in any run, or none after the faults. `lastAnswer` is the label of what one of them got. */

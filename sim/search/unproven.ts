@@ -1,5 +1,6 @@
 /** What the runs of a sweep must have shown, all together, before it can pass. */
 import { replicaOf } from '../races/experiment.ts';
+import { lostPremise } from '../races/premise.ts';
 import { sumOfCounts } from '../run/observing/exercised.ts';
 import type { KindCounts, Outcome } from '../run/outcome.ts';
 import type { Scenario } from '../scenario/index.ts';
@@ -11,7 +12,10 @@ import type { SweepReason } from './sweep-result.ts';
  */
 export function unproven(scenario: Scenario, outcomes: readonly Outcome[]): SweepReason[] {
   const { workload, regression, atLeast } = scenario;
-  if (regression !== undefined) return outdated(scenario, outcomes);
+  if (regression !== undefined) {
+    const gone = outdated(scenario, outcomes);
+    return gone.length > 0 ? gone : unconfirmed(scenario, outcomes);
+  }
   if (workload.script !== undefined || atLeast.operations === 0) return [];
   const kinds = new Map<string, KindCounts>();
   const readsBack = new Set<boolean | undefined>();
@@ -38,6 +42,18 @@ export function unproven(scenario: Scenario, outcomes: readonly Outcome[]): Swee
   return coverages.some(({ collisions, faults }) => collisions + faults > 0)
     ? []
     : [{ type: 'never-collided' }];
+}
+
+/** Why a regression test that passes does not show that its bug is fixed. */
+function unconfirmed({ premise }: Scenario, outcomes: readonly Outcome[]): SweepReason[] {
+  const seen = outcomes.find(({ oneAtATime }) => oneAtATime)?.oneAtATime;
+  if (seen === undefined) return [];
+  const lost = premise && lostPremise(premise, seen);
+  if (lost !== undefined) return [{ type: 'lost-premise', ...lost }];
+  // If one request works and another is refused, they evidently still compete.
+  if (premise === undefined && seen.isRace && seen.steps.every(({ succeeds }) => succeeds))
+    return [{ type: 'no-premise', requests: seen.steps.length }];
+  return seen.areKeptApart ? [{ type: 'kept-apart' }] : [];
 }
 
 /** A regression test for a race tests nothing once one of its requests can no longer succeed, as when the route was renamed. */

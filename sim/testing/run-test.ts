@@ -17,6 +17,7 @@ import {
   sweepFailureText,
   testFailureText,
 } from '../../reports/index.ts';
+import { adviceOn } from '../../reports/terminal/advice.ts';
 import { renameText } from '../../reports/terminal/findings.ts';
 import { engineLimits } from '../../reports/words/engines.ts';
 import { isUnexpected, looksTolerated } from '../findings/identity.ts';
@@ -181,9 +182,13 @@ export async function runTest(
   };
   const blamed = findBlamed(result, [...fresh.map(({ outcome }) => outcome), ...failing]);
   if (blamed === undefined) {
+    const advice =
+      scenario.regression === undefined
+        ? []
+        : sweep.reasons.flatMap((reason) => adviceOn(reason, scenario) ?? []);
     return {
       ...common,
-      text: sweepFailureText(name, sweep.verdict, sweep.reasons.map(reasonText), [all]),
+      text: sweepFailureText(name, sweep.verdict, [...sweep.reasons.map(reasonText), ...advice], [all]),
       commands: [all],
     };
   }

@@ -8,12 +8,17 @@ import { groupBy } from '../../check/collections.ts';
 import type { Baseline, NamedFinding } from '../../findings/baseline.ts';
 import { isFailureFile } from '../../findings/failure-file.ts';
 import { identify } from '../../findings/identity.ts';
-import { saveRegression } from '../../findings/regression-file.ts';
-import { asRegression, type Scenario, type Violation } from '../../index.ts';
+import { type RegressionBase, saveRegression } from '../../findings/regression-file.ts';
+import { asRegression, parseDraft, type Scenario, type Violation } from '../../index.ts';
 import { loadBaseline } from '../../load/baseline.ts';
+import { readDraft } from '../../load/drafts.ts';
+import type { Loaded } from '../../load/load.ts';
 import { near } from '../../modules/module-error.ts';
 import { joinPath } from '../../paths.ts';
+import { choosesEngine } from '../../project/engine-override.ts';
+import { lostPremise, withPremiseOf } from '../../races/premise.ts';
 import { causeOf } from '../../run/judging/causes.ts';
+import { runOne } from '../../runner/one-run.ts';
 import { reproduce } from '../../runner/reproduce.ts';
 import { withWorkerPool } from '../../runner/worker-pool.ts';
 import { fileTrouble, UsageError } from '../../usage-error.ts';
@@ -24,6 +29,7 @@ import { mergeReports } from '../run/merge.ts';
 import { type CommandPlan, sweeps } from '../run/sweeps.ts';
 import { checkSeed } from '../seed.ts';
 import { loadScenarios } from '../targets.ts';
+import { whileDoing } from '../terminal/progress.ts';
 import { shrinkBudget, shrinkEventsDefault } from '../terminal/shrinking.ts';
 import { loadSubject, shrinkingVisibly } from './failure.ts';
 
@@ -52,7 +58,10 @@ export const keep: Command = {
   details: `Shrinks the failure if necessary, and saves it as a short scenario that you can read and edit. The file is written to \
 scenarios/regressions, or to regressions if there is no folder called scenarios. Running it tries its operations and faults with \
 many timings, so it fails until the bug is fixed.`,
-  run: (given, context) => (given.flag('accept') ? accept(given, context) : writeRegression(given, context)),
+  run: (given, context) =>
+    withWorkerPool(context.pool, (pool) =>
+      (given.flag('accept') ? accept : writeRegression)(given, { ...context, pool }),
+    ),
 };
 
 /** Next to the other scenarios, so that `skerry run scenarios` includes it. */
@@ -61,12 +70,22 @@ const regressionFolder = (): string =>
 
 /** Repeats the failure, and shrinks it if necessary. Returns undefined after an interrupt. */
 async function smallestFailure(target: string, given: ParsedArgs, context: CommandContext) {
-  const subject = await loadSubject(target, { seed: checkSeed(given.text('seed')) }, context);
+  const subject = await whileDoing('preparing the simulation', context.terminal, () =>
+    loadSubject(target, { seed: checkSeed(given.text('seed')) }, context),
+  );
   const { loaded, failure } = subject;
   const budget = shrinkBudget('budget', undefined, shrinkEvents);
-  const { outcome, finding, nondeterministic, timings } = await withWorkerPool(context.pool, (pool) =>
-    reproduce(subject, { shrunk: 'any', ...shrinkingVisibly(budget, pool, context) }),
-  );
+  const { outcome, finding, nondeterministic, timings } = await withWorkerPool(context.pool, (pool) => {
+    const options = shrinkingVisibly(budget, pool, context);
+    return whileDoing('repeating the failure', context.terminal, (stop) => {
+      // Shrinking shows its own progress.
+      const shrink: typeof options.shrink = (...run) => {
+        stop();
+        return options.shrink(...run);
+      };
+      return reproduce(subject, { shrunk: 'any', ...options, shrink });
+    });
+  });
   if (context.signal.aborted) return undefined;
   // Even if the bug is already fixed, the failure that the file has recorded is still worth a test.
   const stillFails = outcome.verdict === 'failed';
@@ -97,7 +116,7 @@ async function writeRegression(given: ParsedArgs, context: CommandContext): Prom
   const smallest = await smallestFailure(target, given, context);
   if (smallest === undefined) return exitCodes.interrupted;
   const {
-    subject: { loaded, seed, words },
+    subject: { loaded, seed, words, failure },
     finding,
     shrunk,
     violation,
@@ -109,16 +128,22 @@ async function writeRegression(given: ParsedArgs, context: CommandContext): Prom
   if (existsSync(path)) {
     throw new UsageError(`${path} already exists`, `Choose another name: skerry keep ${words} NAME`);
   }
-  const regression: Scenario = {
+  const script: Scenario = {
     ...asRegression(shrunk?.scenario ?? loaded.scenario, violation.check, loaded.catalogue),
     name: title,
     about: `Found as seed ${seed} of ${loaded.name}. ${violationText(violation)}`.slice(0, 1000),
     seeds: [shrunk?.seed ?? seed],
     ...(causeOf(violation).severity === 'warning' && { warnings: 'fail' }),
   };
-  await saveRegression(path, regression, loaded, finding.shrunk?.outcome).catch((error) => {
-    throw new UsageError(`${path} could not be written: ${fileTrouble(error)}`);
-  });
+  const regression = await withPremise({ ...loaded, scenario: script }, violation, stillFails, context);
+  const base = await baseOf(
+    failure ? { ...loaded, ...failure.scenario, scenario: failure.scenario.value } : loaded,
+  );
+  await saveRegression(path, regression, loaded, { outcome: finding.shrunk?.outcome, base }).catch(
+    (error) => {
+      throw new UsageError(`${path} could not be written: ${fileTrouble(error)}`);
+    },
+  );
   context.terminal.print(path);
   for (const line of engineLimits(regression)) context.terminal.say(line);
   const state = stillFails
@@ -128,6 +153,50 @@ async function writeRegression(given: ParsedArgs, context: CommandContext): Prom
       : 'The failure could not be reproduced here, but it may not be fixed. Check that the test works';
   context.terminal.say(`${state}: skerry run ${shellWord(path)}`);
   return exitCodes.ok;
+}
+
+/** @param stillFails If not, what the failure has recorded counts for more than what happens today. */
+async function withPremise(
+  loaded: Loaded,
+  violation: Violation,
+  stillFails: boolean,
+  { terminal, pool }: CommandContext,
+): Promise<Scenario> {
+  const scenario = withPremiseOf(loaded.scenario, violation);
+  if (scenario.premise === undefined) return scenario;
+  const job = { seed: scenario.seeds[0]!, settings: { findsPremise: true, isAlone: true } };
+  const { oneAtATime } = (
+    await whileDoing('sending its requests one at a time', terminal, () =>
+      runOne({ ...loaded, scenario }, job, { pool }),
+    )
+  ).outcome;
+  if (!oneAtATime?.steps.length || (!stillFails && lostPremise(scenario.premise, oneAtATime)))
+    return scenario;
+  const premise = oneAtATime.steps.map(({ f: _, addsAgain: __, changes, ...step }) => ({
+    ...step,
+    ...(step.succeeds && oneAtATime.steps.some((other) => other.changes.length > 0) && { changes }),
+  }));
+  return { ...scenario, premise };
+}
+
+/** Undefined unless the failure was found in a scenario file of the project. */
+async function baseOf({
+  file,
+  scenario,
+  catalogue,
+  module,
+  owner,
+  set = [],
+}: Loaded): Promise<RegressionBase | undefined> {
+  const isOwn = module !== undefined && owner === undefined && !/node_modules|\.json$/.test(file);
+  const draft =
+    isOwn && scenario.regression === undefined ? await readDraft(file).catch(() => undefined) : undefined;
+  if (draft === undefined) return undefined;
+  // The test must keep the values of `--set`, apart from the choice of an engine.
+  const unset = set.every(choosesEngine)
+    ? undefined
+    : parseDraft(await readDraft(file), { catalogue, set: set.filter(choosesEngine) });
+  return { file, draft, scenario: unset?.ok ? unset.scenario : scenario };
 }
 
 const slugOf = (violation: Violation): string =>

@@ -139,3 +139,18 @@ export function whileLoading<T>(terminal: Terminal, load: () => Promise<T>): Pro
   terminal.rewrite(terminal.sayPalette.faint('preparing the simulation'));
   return load().finally(() => terminal.rewrite(''));
 }
+
+/** Shows what a task is doing, and for how long, until it ends or calls `stop`. */
+export function whileDoing<T>(
+  activity: string,
+  terminal: Terminal,
+  task: (stop: () => void) => Promise<T>,
+): Promise<T> {
+  const startMs = performance.now();
+  if (!terminal.isLive) terminal.say(activity);
+  const line = new ProgressLine(
+    terminal,
+    () => `${activity}   ${Math.floor((performance.now() - startMs) / 1000)}s`,
+  );
+  return task(() => line.stop()).finally(() => line.stop());
+}

@@ -9,7 +9,11 @@ import { withModulePath } from '../module-path.ts';
 import { type DataMap, type Draft, isMap, type SourceData } from './source.ts';
 
 /** These keys describe the results of one particular scenario, and would be wrong for any other. */
-const notInherited = ['seeds', 'expect', 'regression'];
+const notInherited = ['seeds', 'expect', 'regression', 'premise'];
+
+/** A regression test with a script only inherits what is tested. Its faults, times and checks are its own, whatever the base gets later. */
+export const testedSections = ['machines', 'protocol', 'invariants', 'workload'];
+export const workloadKeysOfRun = ['script', 'rounds', 'clients', 'rate', 'keys'];
 
 /** What a draft names as its bases, in the order in which they apply. Any other value is reported when the draft is parsed. */
 export function basesOf({ source: { root } }: Draft): string[] {
@@ -25,6 +29,10 @@ export function extend(draft: Draft, base: Draft, relocate: (path: string) => st
   const { extends: _, ...changes } = draft.source.root as DataMap;
   const inherited = structuredClone(base.source.root) as DataMap;
   for (const key of notInherited) delete inherited[key];
+  if ('regression' in changes && isMap(changes.workload) && 'script' in changes.workload) {
+    for (const key of Object.keys(inherited)) if (!testedSections.includes(key)) delete inherited[key];
+    if (isMap(inherited.workload)) for (const key of workloadKeysOfRun) delete inherited.workload[key];
+  }
   // Removing the nemesis must not bring in the default one, which an empty list of faults prevents.
   if (changes.nemesis === null) inherited.faults ??= [];
   relocatePrograms(inherited, relocate);

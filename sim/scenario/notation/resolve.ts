@@ -98,7 +98,7 @@ class Resolver {
     const { schema, name, about, machines, duration, recovery, network, clocks, disk } = this.#sections;
     const { faults, nemesis, seeds, expect, limits, ties, atLeast, core, buggify, without, spares } =
       this.#sections;
-    const { regression, invariants, readBack, temporary, warnings, date } = this.#sections;
+    const { regression, premise, invariants, readBack, temporary, warnings, date } = this.#sections;
     if (schema === undefined || name === undefined || about === undefined || machines === undefined)
       return undefined;
     if (nodes === undefined || options === undefined || workload === undefined || checks === undefined)
@@ -140,6 +140,7 @@ class Resolver {
       ties,
       atLeast,
       ...(regression !== undefined && { regression }),
+      ...(premise && { premise }),
     };
   }
 

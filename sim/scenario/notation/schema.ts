@@ -13,6 +13,7 @@ import { timedFault } from '../faults/timed-fault.ts';
 import { interruptionKinds } from '../interruption.ts';
 import { invariants } from '../invariants.ts';
 import { machinesSection } from '../machines/section.ts';
+import { premise } from '../premise.ts';
 import {
   type Expectation,
   failsWithinDefault,
@@ -324,9 +325,8 @@ export const scenarioFile = map({
     .optional()
     .describe(
       'The scenario to inherit from: a path such as `./base.yaml`, or the name of a built-in scenario such as ' +
-        '`raft/partition`. In a list of them, later ones override earlier ones. Maps are merged key by key, and `null` removes an inherited key. Lists, single values and ' +
-        'distributions with `dist` replace the inherited value. Everything is inherited except `seeds`, `expect` and ' +
-        '`regression`. Paths are relative to the file that contains them.',
+        '`raft/partition`. In a list of them, later ones override earlier ones. Maps are merged key by key, and `null` removes an inherited key. Anything ' +
+        'else replaces the inherited value. Paths are relative to the file that contains them.',
     ),
   name: text(200).describe('A title for reports.'),
   about: z.string().trim().max(10_000).prefault('').describe('A description in a few sentences.'),
@@ -442,6 +442,7 @@ export const scenarioFile = map({
         "sweep then also runs the file's operations and faults with different timings, and passes if none of those runs " +
         'violates a check.',
     ),
+  premise,
 });
 
 /** The sections of a file, with the kinds of machines that a catalogue has. */

@@ -111,6 +111,7 @@ function writeSections(scenario: Scenario, catalogue: Catalogue): WrittenScenari
     ties,
     atLeast: { ...scenario.atLeast, overlapping: formatOdds(scenario.atLeast.overlapping) },
     ...(scenario.regression !== undefined && { regression: scenario.regression }),
+    ...(scenario.premise && { premise: structuredClone(scenario.premise) as Written<'premise'> }),
   };
 }
 

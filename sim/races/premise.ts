@@ -1,0 +1,157 @@
+/** Sends the requests of a regression test one at a time, and says whether they can still show its bug. */
+import { answerOf, type Violation } from '../check/index.ts';
+import type { OneAtATime, Outcome } from '../run/outcome.ts';
+import { entriesOf } from '../scenario/machines/spec.ts';
+import type { PremiseStep } from '../scenario/premise.ts';
+import type { Scenario } from '../scenario/scenario.ts';
+import { changedBy } from '../world/programs/footprints.ts';
+import { isBurst } from './burst.ts';
+import { dataIn } from './diagnosis.ts';
+import { type Call, hasSucceeded, isStartUp, roundsOf, statusOf } from './experiment.ts';
+import { Lab, unlessAbandoned } from './lab.ts';
+import { experimentsIn } from './replay.ts';
+import { isExperiment } from './sweep.ts';
+import type { TestedSystem } from './system.ts';
+
+export const canHavePremise = ({ regression, workload, machines }: Scenario): boolean =>
+  regression !== undefined &&
+  workload.model === 'self' &&
+  workload.script !== undefined &&
+  entriesOf(machines, 'program').length > 0;
+
+/** Whether a run only shows that a bug is fixed together with what `sendInTurn` sees. */
+export const needsPremise = (scenario: Scenario, { seed, violations }: Outcome): boolean =>
+  canHavePremise(scenario) &&
+  (scenario.premise !== undefined || isExperiment(scenario)) &&
+  !seed.includes('+timing') &&
+  violations.every(({ cause }) => cause?.severity === 'warning');
+
+/**
+ * A regression test with the premise that its violation shows: the answers in the order that came closest. It is empty if that order
+ * leaves a request out, or if there is none.
+ */
+export function withPremiseOf(scenario: Scenario, { evidence }: Violation): Scenario {
+  if (!canHavePremise(scenario)) return scenario;
+  const all = evidence?.type === 'serial' ? evidence.rows : [];
+  const group = roundsOf(scenario.workload.script!, () => false).findLast((round) => round.length > 1) ?? [];
+  const rows = group.length === 0 ? [] : all.slice(-group.length);
+  const isWhole =
+    rows.length === group.length &&
+    rows.every(({ operation, serial }, at) => serial && operation.f === group[at]!.f);
+  const premise = (isWhole ? rows : [])
+    .toSorted((left, right) => left.place! - right.place!)
+    .map((row) => ({
+      request: rows.indexOf(row) + 1,
+      succeeds: hasSucceeded({ operation: { ...row.operation, ...row.serial } }),
+      gets: row.serial!.answer?.label ?? answerOf({ ...row.operation, ...row.serial }),
+    }));
+  return { ...scenario, premise };
+}
+
+/**
+ * Sends the last group of a script in the order of its premise, from a fresh start.
+ * @throws WorldEnded the system cannot be simulated
+ */
+export async function sendInTurn(
+  system: TestedSystem,
+  seed: string,
+  premise: readonly PremiseStep[],
+): Promise<OneAtATime> {
+  const { experiments, rest } = experimentsIn(system);
+  const { state, round } = experiments.at(-1) ?? { state: rest.slice(0, -1), round: rest.at(-1) ?? [] };
+  const { recoveryUs, machines } = system.scenario;
+  const stated = premise.map(({ request }) => request - 1).filter((at) => at < round.length);
+  // A burst that no order has judged is about load, so only its first request matters.
+  const order = stated.length > 0 ? stated : isBurst(round) ? [0] : [...round.keys()];
+  const lab = new Lab(system, seed);
+  const seen =
+    round.length === 0 || isStartUp(round)
+      ? undefined
+      : await unlessAbandoned(
+          lab.observe({ state, round, probes: [], settleUs: recoveryUs }, { order }),
+        ).finally(() => lab.close());
+  if (seen === undefined) return { steps: [], isRace: false };
+  const calls = order.map((at) => seen.calls[at]!);
+  const added = seen.changes.flatMap(({ place, before }) =>
+    before === undefined ? dataIn([place], lab.entries) : [],
+  );
+  const steps = calls.map((call, at) => {
+    const changes = dataIn(changedBy(call.footprint), lab.entries);
+    const twin = calls[at - 1];
+    const differs =
+      twin?.operation.f === call.operation.f &&
+      hasSucceeded(twin) &&
+      hasSucceeded(call) &&
+      gistOf(twin) !== gistOf(call);
+    return {
+      request: order[at]! + 1,
+      f: call.operation.f,
+      succeeds: hasSucceeded(call),
+      gets: statusOf(call),
+      changes,
+      ...(differs && { differs }),
+      addsAgain: changes.filter((place) => added.indexOf(place) !== added.lastIndexOf(place)),
+    };
+  });
+  const isEmbedded = entriesOf(machines, 'service').some(
+    ([, { service, engine }]) => service === 'postgres' && engine === 'embedded',
+  );
+  const hasTransaction = calls.some(({ footprint }) =>
+    footprint.some(({ store, syntax }) => store === 'postgres' && syntax?.command === 'begin'),
+  );
+  return {
+    steps,
+    isRace: round.length > 1,
+    ...(changedBy(seen.background).length > 0 && { worksInBackground: true }),
+    ...(isEmbedded && hasTransaction && round.length > 1 && { areKeptApart: true }),
+  };
+}
+
+/** What an answer says apart from its numbers, ids and lists: `{ "booked": false }`, or `already done`. */
+function gistOf({ operation: { answer, output } }: Call): string {
+  const gist = (value: unknown, depth: number): unknown => {
+    if (typeof value === 'string') return /^[a-z _.!-]{1,60}$/i.test(value) ? value : 'text';
+    if (typeof value === 'number' || Array.isArray(value)) return typeof value;
+    if (typeof value !== 'object' || value === null) return value;
+    return depth === 0
+      ? 'object'
+      : Object.entries(value).map(([name, field]) => [name, gist(field, depth - 1)]);
+  };
+  return JSON.stringify([answer?.label, gist(output, 3)]);
+}
+
+/** The first request that no longer does what the premise says. */
+export interface LostPremise {
+  readonly f: string;
+  /** Its place in the order, from 1. */
+  readonly position: number;
+  readonly change: 'is refused' | 'succeeds' | 'changes nothing' | 'adds data' | 'answers alike';
+  /** The labels of its answers. */
+  readonly got?: string | undefined;
+  readonly gets: string;
+}
+
+/** A fix may take locks, write to further tables or refuse with another status, so none of that counts as a change. */
+export function lostPremise(
+  premise: readonly PremiseStep[],
+  { steps, worksInBackground }: OneAtATime,
+): LostPremise | undefined {
+  const atStake = premise.flatMap(({ changes = [] }) => changes);
+  const changeIn = (
+    then: PremiseStep,
+    now: OneAtATime['steps'][number],
+  ): LostPremise['change'] | undefined => {
+    if (then.succeeds !== now.succeeds) return now.succeeds ? 'succeeds' : 'is refused';
+    if (!now.succeeds) return undefined;
+    if (then.changes?.length && now.changes.length === 0 && !worksInBackground) return 'changes nothing';
+    if (then.changes?.length === 0 && now.addsAgain.some((place) => atStake.includes(place)))
+      return 'adds data';
+    return then.differs && !now.differs ? 'answers alike' : undefined;
+  };
+  for (const [at, now] of steps.entries()) {
+    const then = premise.find(({ request }) => request === now.request);
+    const change = then && changeIn(then, now);
+    if (change !== undefined) return { f: now.f, position: at + 1, change, got: then!.gets, gets: now.gets };
+  }
+  return undefined;
+}
