@@ -36,14 +36,25 @@ export function printableInColor(text: string): string {
  * The same data with visible line breaks in all its strings and keys: none of them can start a line of a report, which
  * might then look like a result. Data without line breaks is returned as it is.
  */
-export function withoutLineBreaks<T>(data: T): T {
+export const withoutLineBreaks = <T>(data: T): T =>
+  withTexts(data, (text) => (text.search(lineBreak) < 0 ? text : onOneLine(text)));
+
+/** The same data with all its strings and keys replaced. Parts in which nothing changes are not copied. */
+export function withTexts<T>(data: T, replace: (text: string) => string, includesNumbers = false): T {
   const changed = new Map<object, object>();
+  const open = new Set<object>();
   const convert = (value: unknown): unknown => {
-    if (typeof value === 'string') return value.search(lineBreak) < 0 ? value : onOneLine(value);
+    if (typeof value === 'string') return replace(value);
+    if (includesNumbers && typeof value === 'number' && replace(`${value}`) !== `${value}`)
+      return replace(`${value}`);
     if (typeof value !== 'object' || value === null) return value;
     const known = changed.get(value);
     if (known !== undefined) return known;
+    // What a test has thrown may contain itself.
+    if (open.has(value)) return value;
+    open.add(value);
     const result = Array.isArray(value) ? listOf(value, convert) : fieldsOf(value, convert);
+    open.delete(value);
     // The reports compare operations by identity.
     if (result !== value) changed.set(value, result);
     return result;
@@ -71,7 +82,7 @@ function fieldsOf(value: object, convert: Convert): object {
   let isSame = true;
   const fields: [string, unknown][] = [];
   for (const [key, field] of Object.entries(value)) {
-    const [name, shown] = [onOneLine(key), convert(field)];
+    const [name, shown] = [convert(key) as string, convert(field)];
     if (name !== key || shown !== field) isSame = false;
     fields.push([name, shown]);
   }

@@ -17,6 +17,7 @@ const proofAdvice: Partial<Record<SweepReason['type'], string>> = {
   'never-collided': `Add a request that writes, and use at least two clients. ${waiver}`,
   'lost-premise':
     'The bug may still be there. Give the test the data that it needs again, with init or setup. If the change is intended, sweep the scenario with skerry run, keep what it finds, and delete this test.',
+  'missing-env-file': 'Add that file, or put its variables into env in the scenario and run that.',
   'kept-apart':
     "Confirm the fix on a real Postgres: use skerry's container, or run a regression test with SKERRY_ENGINE=installed on Linux.",
   'never-read': `Add a request that reads what the others write. ${waiver}`,

@@ -78,6 +78,8 @@ export function reasonText(reason: RunReason | SweepReason): string {
       return `the test has lost its premise: one at a time, ${lostPremiseText(reason)}`;
     case 'no-premise':
       return 'all requests of the test succeed one at a time, and it has no premise that says whether they did when it was kept';
+    case 'missing-env-file':
+      return `the failure was recorded with ${reason.file}, which is missing here`;
     case 'kept-apart':
       return 'the requests use transactions, and the embedded engine had to keep them apart, so the race may still be there';
     case 'never-read':

@@ -1,8 +1,10 @@
 /** `skerry try`: sends a few requests to a service once, and shows what each of them does. */
+
 import { existsSync } from 'node:fs';
 import { hasSucceeded, tryData, tryLines } from '../../reports/commands/try.ts';
 import { version } from '../installation.ts';
 import { defaultScenario } from '../load/scenario-files.ts';
+import { masked } from '../project/secrets/secrets.ts';
 import { UsageError } from '../usage-error.ts';
 import type { Command, CommandContext, ParsedArgs } from './command.ts';
 import { type ExitCode, exitCodes } from './exit.ts';
@@ -40,7 +42,7 @@ async function tryOnce(given: ParsedArgs, { terminal }: CommandContext): Promise
   if (file === undefined)
     throw new UsageError(`${first} is not a scenario`, 'Name the scenario that extends it.');
   const { tryRequests } = await import('../runner/try/try.ts');
-  const report = await tryRequests(file, isNamed ? rest : given.positional);
+  const report = masked(await tryRequests(file, isNamed ? rest : given.positional));
   const { palette, columns } = terminal;
   if (given.text('reporter') === 'json')
     terminal.printText(JSON.stringify({ tool: 'skerry', version: version(), ...tryData(report) }, null, 2));

@@ -1,4 +1,5 @@
 /** The findings that a team has accepted, in a file that it can review. */
+
 import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { dirname, extname, join, resolve } from 'node:path';
@@ -9,6 +10,7 @@ import { type Cause, faultClasses, isSameCause, mayShow } from '../check/index.t
 import { fileProblem, ModuleError, near } from '../modules/module-error.ts';
 import { writeWhole } from '../modules/whole-file.ts';
 import { relativePath } from '../paths.ts';
+import { masked, unmasked } from '../project/secrets/secrets.ts';
 import { pathsOf } from '../scenario/machines/section.ts';
 import { protocolsOf } from '../scenario/machines/spec.ts';
 import { isModulePath, splitModulePath } from '../scenario/module-path.ts';
@@ -93,7 +95,7 @@ export class Baseline {
     const { data, issues } = check(baselineFile, source.root, []);
     if (data === undefined || issues.length > 0)
       throw new ModuleError(issues.map((issue) => source.locate(issue)));
-    return new Baseline(path, data.accepted ?? []);
+    return new Baseline(path, unmasked(data.accepted ?? [], folder));
   }
 
   /** @param isMinimal whether the run has only the faults that it needs. If not, it matches any entry whose faults it includes. */
@@ -191,7 +193,7 @@ export class Baseline {
       if (!document.hasIn(path)) document.setIn(path, document.createNode({}));
       for (const key of Object.keys(this.entries[index] ?? {}))
         if (!(key in entry)) document.deleteIn([...path, key]);
-      for (const [key, value] of Object.entries(entry))
+      for (const [key, value] of Object.entries(masked(entry)))
         document.setIn(
           [...path, key],
           typeof value === 'string' ? value : document.createNode(value, { flow: true }),

@@ -12,10 +12,13 @@ import { near } from '../modules/module-error.ts';
 import { writeWhole } from '../modules/whole-file.ts';
 import { joinPath } from '../paths.ts';
 import { sha256 } from '../program-hash.ts';
+import { type EnvHashes, envHashesIn, masked, missingSecrets, unmasked } from '../project/secrets/secrets.ts';
 import { causeOf } from '../run/judging/causes.ts';
 import type { Outcome } from '../run/outcome.ts';
+import { runsProcesses } from '../scenario/machines/spec.ts';
 import type { Scenario } from '../scenario/scenario.ts';
 import type { Shrunk } from '../search/shrink/shrink.ts';
+import { withRepliesText } from '../services/replies.ts';
 import type { Servers } from '../services/server-facts.ts';
 
 export interface Failure {
@@ -39,6 +42,8 @@ export interface Failure {
   readonly program: { readonly hash: string; readonly modules: readonly string[] };
   /** The servers that ran, with their replies if the runs could be repeated to record them. */
   readonly services?: Servers | undefined;
+  /** The untracked env files around the scenario. Their values are masked in the file, and restored when it is read. */
+  readonly envFiles?: EnvHashes | undefined;
   readonly seed: string;
   readonly verdict: Outcome['verdict'];
   readonly violations: Outcome['violations'];
@@ -68,7 +73,7 @@ export class FailureFileError extends Error {
   readonly file: string;
   /**
    * `other`: the file was written by another program or command. `damaged`: edited, cut off, or not JSON.
-   * `only-in-test`: it is valid, but only its test can run it.
+   * `only-in-test`: it is valid, but only its test can run it. `needs-secrets`: its scenario has values from an env file that is missing.
    */
   readonly code:
     | 'not-found'
@@ -78,7 +83,8 @@ export class FailureFileError extends Error {
     | 'other'
     | 'newer-version'
     | 'older-version'
-    | 'only-in-test';
+    | 'only-in-test'
+    | 'needs-secrets';
   /** What is wrong, without the file name. */
   readonly reason: string;
   constructor(file: string, code: FailureFileError['code'], reason: string) {
@@ -144,6 +150,7 @@ const Stored = z.object({
     owner: word.optional(),
   }),
   program: z.object({ hash: word, modules: z.array(word) }),
+  envFiles: z.record(word, word).optional(),
   seed: word,
   verdict: z.enum(['passed', 'failed', 'inconclusive']),
   violations: z.array(StoredViolation),
@@ -198,20 +205,28 @@ export async function writeFailure(
   folder = '.',
   path = failurePath(failure.scenario.name, failure.seed),
 ): Promise<string> {
-  const { shrunk, ...rest } = failure;
+  const { shrunk, services, ...rest } = failure;
   const stored = {
     schema: schemaNumber,
     tool: 'skerry',
     version: version(),
     node: process.versions.node,
-    ...rest,
-    ...(shrunk !== undefined && { shrunk: packShrunk(shrunk) }),
+    ...masked({ ...rest, ...(shrunk !== undefined && { shrunk: packShrunk(shrunk) }) }),
+    ...(services && { services: withReplies(services, masked) }),
   };
   const file = resolve(folder, path);
   await mkdir(dirname(file), { recursive: true });
   await writeWhole(file, `${JSON.stringify(stored, undefined, 2)}\n`);
   return path;
 }
+
+const withReplies = (services: Servers, change: (text: string) => string): Servers =>
+  Object.fromEntries(
+    Object.entries(services).map(([name, server]) => [
+      name,
+      server.replies === undefined ? server : { ...server, replies: withRepliesText(server.replies, change) },
+    ]),
+  );
 
 /** What a failure file says about where the failure comes from; a `Loaded` has all of it. */
 export interface FailureSource extends Omit<Failure['scenario'], 'value'> {
@@ -248,11 +263,13 @@ export async function saveFailure(
 ): Promise<string> {
   const { name, file, hash, set, owner, scenario, programHash, modules, services } = source;
   const { seed, verdict, violations, fingerprint, events } = outcome;
+  const envFiles = runsProcesses(scenario.machines) ? envHashesIn(dirname(file)) : {};
   const failure = {
     // With an absolute path, a copy of the project would replay the program of the original.
     scenario: { name, file: near(file), hash, set, owner, value: scenario },
     seed,
     program: { hash: programHash, modules },
+    ...(Object.keys(envFiles).length > 0 && { envFiles }),
     verdict,
     violations,
     fingerprint,
@@ -318,11 +335,29 @@ function parseFailure(text: string, file: string): Failure {
     const { path, message } = parsed.error.issues[0]!;
     throw new FailureFileError(file, 'damaged', `it was edited or damaged: ${path.join('.')}: ${message}`);
   }
-  const { scenario, shrunk, tool: _, schema: __, ...rest } = parsed.data;
+  // The folder of the project is the one that has `.skerry`.
+  const folder = /^(.*)[/\\]\.skerry[/\\]/.exec(resolve(file))?.[1] ?? '.';
+  const { scenario, shrunk, services, tool: _, schema: __, ...rest } = unmasked(parsed.data, folder);
+  const scenarios = (of: Pick<z.infer<typeof Stored>, 'scenario' | 'shrunk'>) => [
+    of.scenario.value,
+    of.shrunk?.scenario,
+  ];
+  if (missingSecrets(scenarios(parsed.data)) !== undefined && rest.test === undefined) {
+    const names = Object.keys(rest.envFiles ?? {}).join(', ') || 'an env file';
+    const isOther =
+      sha256(JSON.stringify(scenario.value)) !== scenario.hash ||
+      (shrunk && hashOf(shrunk.scenario) !== shrunk.hash);
+    const reason =
+      missingSecrets(scenarios({ scenario, shrunk })) ??
+      (isOther ? 'its scenario has values from an env file, which has other values here' : undefined);
+    if (reason !== undefined)
+      throw new FailureFileError(file, 'needs-secrets', `${reason}; it was recorded with ${names}`);
+  }
   const value = scenario.value as unknown as Scenario;
   return {
     ...rest,
     scenario: { ...scenario, value },
+    ...(services && { services: withReplies(services, (text) => unmasked(text, folder)) }),
     ...(shrunk !== undefined && { shrunk: unpackShrunk(shrunk, file) }),
   } as Failure;
 }

@@ -1,4 +1,5 @@
 /** Writes regression tests as short files that run where they are. */
+
 import { mkdir } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
@@ -6,6 +7,7 @@ import { Document, isCollection, isSeq, visit } from 'yaml';
 import { type Catalogue, type Outcome, type Scenario, writeScenario } from '../index.ts';
 import { writeWhole } from '../modules/whole-file.ts';
 import { relativePath } from '../paths.ts';
+import { masked } from '../project/secrets/secrets.ts';
 import { extend, relocatePrograms, testedSections, workloadKeysOfRun } from '../scenario/notation/extends.ts';
 import { parseDraft } from '../scenario/notation/parse.ts';
 import { type DataMap, type Draft, isMap, readValue, type SourceData } from '../scenario/notation/source.ts';
@@ -140,7 +142,7 @@ function removeUnsent(
 
 /** One line for each machine, operation and fault. */
 function compactYaml(written: DataMap): string {
-  const document = new Document(written, { version: '1.2', aliasDuplicateObjects: false });
+  const document = new Document(masked(written), { version: '1.2', aliasDuplicateObjects: false });
   const lists = [
     ['machines'],
     ['faults'],

@@ -7,6 +7,7 @@ import { unguarded } from '../guards/guards.ts';
 import { CookieJar } from '../http/client/cookies.ts';
 import { listens, type Sender, send } from '../http/client/exchange.ts';
 import { bodyText, type Outgoing } from '../http/messages.ts';
+import { masked } from '../project/secrets/secrets.ts';
 import type { TestWorld } from '../run/drivers/test-body/test-world.ts';
 import type { Machine } from '../world/machines/machine.ts';
 import { type Access, guessRoute } from '../world/programs/accesses.ts';
@@ -95,7 +96,7 @@ export class RequestSender {
     // A request that has failed may never be sent again, and one kept connection does not prove a leak.
     if (!hasWorked(seen) && this.#kept.some(({ operation }) => operation === this.#operation))
       seen = { ...seen, bug: seen.bug ?? (await this.#sendOnce(request, jar)).bug };
-    if (isLogged) unguarded(() => writeSync(2, logEntry(request, seen)));
+    if (isLogged) unguarded(() => writeSync(2, masked(logEntry(request, seen))));
     return seen;
   }
 

@@ -1,8 +1,11 @@
 /** The built-in catalogue, with what a scenario adds. Each part is imported on first use, so that workers load only what they need. */
+
 import { resolve } from 'node:path';
+import { noteProject } from '../project/secrets/secrets.ts';
 import { callsFunctions } from '../scenario/cluster.ts';
 import type { Programs } from '../scenario/index.ts';
 import { unnamed } from '../scenario/machines/spec.ts';
+import { isModulePath } from '../scenario/module-path.ts';
 import { type CatalogueOptions, type Resolved, withProtocol } from './protocols.ts';
 
 export type { Resolved };
@@ -19,6 +22,8 @@ export async function loadCatalogue(
   if (machines === undefined) return { catalogue };
   // The short form needs no simulated process, and its module is loaded as itself, so that bugs can be planted in it.
   const single = machines[unnamed];
+  if (single?.kind !== 'protocol' || isModulePath(single.protocol))
+    noteProject(options.from ?? (single ? '.' : options.module) ?? '.');
   if (single?.kind === 'protocol') return withProtocol(catalogue, single.protocol, options);
   const { loadMachines } = await import('./machines.ts');
   const folder = resolve(options.module ?? options.from ?? '.');

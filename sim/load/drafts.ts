@@ -1,10 +1,12 @@
 /** Reads scenario files, and the files that they extend. */
+
 import { readFile, realpath } from 'node:fs/promises';
 import { dirname, isAbsolute, join, resolve } from 'node:path';
 import { watchLoading } from '../harness/this-thread.ts';
 import { fileProblem, near } from '../modules/module-error.ts';
 import { loadModule } from '../modules/modules.ts';
 import { relativePath } from '../paths.ts';
+import { missingSecrets, unmasked } from '../project/secrets/secrets.ts';
 import { nearest } from '../scenario/nearest.ts';
 import { basesOf, extend } from '../scenario/notation/extends.ts';
 import { type Draft, isMap, readValue, Source } from '../scenario/notation/source.ts';
@@ -23,9 +25,25 @@ const isPath = (name: string): boolean =>
  */
 export async function readDraft(file: string, extending: readonly string[] = []): Promise<Draft> {
   const chain = [...extending, await realpath(file)];
-  if (!isModule(file)) return withBases(readYaml(await readFile(file, 'utf8'), file), dirname(file), chain);
+  if (!isModule(file))
+    return withBases(withSecrets(readYaml(await readFile(file, 'utf8'), file), file), dirname(file), chain);
   const { exports } = await loadModule(file, { wanted: ['default', 'scenario'], watch: watchLoading });
   return withBases(readValue(exports.scenario ?? exports.default, file), dirname(file), chain);
+}
+
+/** A file that skerry has written has masks in place of secrets. Its description is only shown, so there they stay. */
+function withSecrets(draft: Draft, file: string): Draft {
+  const { root } = draft.source;
+  const problems = Object.keys(isMap(root) ? root : {}).flatMap((key) => {
+    if (key === 'about' || !isMap(root)) return [];
+    root[key] = unmasked(root[key]!, dirname(file));
+    const message = missingSecrets(root[key]);
+    const hint = 'add that file, or write a test value in place of (secret:…)';
+    return message === undefined
+      ? []
+      : draft.source.locate({ path: [key], code: 'not-found', message, hint });
+  });
+  return { ...draft, problems: [...draft.problems, ...problems] };
 }
 
 /**

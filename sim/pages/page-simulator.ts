@@ -1,4 +1,5 @@
 /** Writes HTML pages: one file that needs nothing else, with a simulator inside. */
+
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -6,6 +7,7 @@ import { gzipSync } from 'node:zlib';
 import type { BuildFailure, Plugin } from 'esbuild';
 import { serialEquivalenceCheck } from '../check/index.ts';
 import { packageRoot } from '../installation.ts';
+import { masked } from '../project/secrets/secrets.ts';
 
 /** The code of a simulator for browsers, or why there is none. */
 export type PageSimulator = { readonly code: string } | { readonly whyNotRunnable: string };
@@ -19,8 +21,8 @@ const builtFile = (name: string): URL => new URL(`dist/${name}`, packageRoot);
 export function pageText(data: object, simulator: PageSimulator): string {
   const template = readFileSync(builtFile('page.html'), 'utf8');
   const blocks: Readonly<Record<string, string>> = {
-    DATA: packed(JSON.stringify(data)),
-    SIMULATOR: 'code' in simulator ? packed(simulator.code) : '',
+    DATA: packed(JSON.stringify(masked(data))),
+    SIMULATOR: 'code' in simulator ? packed(masked(simulator.code)) : '',
   };
   return template.replace(/<!--(DATA|SIMULATOR)-->/g, (_, name: string) => blocks[name]!);
 }

@@ -1,8 +1,10 @@
 /** Keeps the results of an unfinished command in a file, so that the same command can continue after a crash. */
+
 import { createHash } from 'node:crypto';
 import { closeSync, createReadStream, openSync, rmSync, writeSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import type { Loaded } from '../load/load.ts';
+import { masked, unmasked } from '../project/secrets/secrets.ts';
 import type { Job, JobResult } from './job-data.ts';
 import { SpillFile } from './spill-file.ts';
 import type { JobRunner } from './worker-pool.ts';
@@ -65,7 +67,7 @@ export class Journal {
 
   #write(key: string, result: JobResult): void {
     this.#isEmpty = false;
-    writeSync(this.#file, `${JSON.stringify([key, result])}\n`);
+    writeSync(this.#file, `${JSON.stringify([key, masked(result)])}\n`);
   }
 
   /** @param isFinished whether the file is no longer needed */
@@ -94,7 +96,7 @@ async function resultsIn(path: string): Promise<Map<string, JobResult>> {
 /** Undefined for a line that was cut off. */
 function entryOf(line: string): [key: string, result: JobResult] | undefined {
   try {
-    return JSON.parse(line);
+    return unmasked(JSON.parse(line), '.');
   } catch {
     return undefined;
   }

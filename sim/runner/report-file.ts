@@ -1,9 +1,11 @@
 /** Reads JSON reports of any size. */
+
 import { constants } from 'node:buffer';
 import { createReadStream } from 'node:fs';
 import { readFile, stat } from 'node:fs/promises';
 import { createInterface } from 'node:readline';
 import type { JsonReport } from '../../reports/index.ts';
+import { unmasked } from '../project/secrets/secrets.ts';
 import { SpillFile } from './spill-file.ts';
 
 /** Parsing a string takes much more memory than its length. */
@@ -19,7 +21,7 @@ export async function readReport(
   stringMax = stringMaxDefault,
 ): Promise<Partial<JsonReport> | null> {
   const { size } = await stat(path);
-  const whole = async () => JSON.parse(await readFile(path, 'utf8'));
+  const whole = async () => unmasked(JSON.parse(await readFile(path, 'utf8')), '.');
   if (size <= stringMax) return whole();
   return byLine(path).catch((error) => {
     // Another program may have changed the layout.
@@ -37,7 +39,7 @@ async function byLine(path: string): Promise<Partial<JsonReport>> {
   for await (const line of createInterface({ input: createReadStream(path) })) {
     last = line;
     if (line.startsWith('    ')) {
-      const entry: object = JSON.parse(line.replace(/,$/, ''));
+      const entry: object = unmasked(JSON.parse(line.replace(/,$/, '')), '.');
       list.push(list === report.results ? spillFile.add(entry) : entry);
       continue;
     }

@@ -1,5 +1,6 @@
 /** Repeats a known failure with the program as it is now, and finds out what has become of it. */
 
+import { dirname } from 'node:path';
 import type { Replay } from '../../reports/index.ts';
 import { type Failure, type KeptShrunk, readFailure } from '../findings/failure-file.ts';
 import { showsOtherBug } from '../findings/identity.ts';
@@ -13,6 +14,8 @@ import {
 } from '../index.ts';
 import { version } from '../installation.ts';
 import type { Loaded } from '../load/load.ts';
+import { near } from '../modules/module-error.ts';
+import { changedEnvFiles } from '../project/secrets/secrets.ts';
 import { withPremiseOf } from '../races/premise.ts';
 import { focusedOn } from '../run/judging/causes.ts';
 import { runsProcesses } from '../scenario/machines/spec.ts';
@@ -149,7 +152,9 @@ export async function reproduce(subject: NamedRun, options: ReproduceOptions): P
       : hasOtherBug || standsAlone
         ? [test, again!]
         : [loaded, original];
-    const doubts = signal.aborted ? [{ type: 'interrupted' } as const] : reasons;
+    const doubts = signal.aborted
+      ? [{ type: 'interrupted' } as const]
+      : [...missingEnvFiles(failure), ...reasons];
     const timings = {
       tried: timingsIn(outcomes),
       verdict: failing ? 'failed' : doubts.length > 0 ? 'inconclusive' : 'passed',
@@ -196,13 +201,22 @@ function withOutcome({ draws, necessity, ...kept }: KeptShrunk, outcome: Outcome
 export const dependsOnOtherNode = ({ node }: Failure, { scenario }: Loaded): boolean =>
   node !== undefined && node !== process.versions.node && runsProcesses(scenario.machines);
 
+export const envChangesSince = ({ envFiles = {}, scenario }: Failure) =>
+  changedEnvFiles(envFiles, dirname(scenario.file));
+
+/** Without its settings, a program may never get as far as the bug. */
+const missingEnvFiles = (failure: Failure | undefined): SweepReason[] =>
+  (failure ? envChangesSince(failure) : []).flatMap(({ path, isMissing }) =>
+    isMissing ? { type: 'missing-env-file', file: near(path) } : [],
+  );
+
 function differences(
   { failure, loaded }: NamedRun,
   original: Outcome | undefined,
   shrunk?: Outcome,
 ): Nondeterminism[] {
   if (failure?.program.hash !== loaded.programHash || failure.version !== version()) return [];
-  if (dependsOnOtherNode(failure, loaded)) return [];
+  if (dependsOnOtherNode(failure, loaded) || envChangesSince(failure).length > 0) return [];
   const pairs = [
     [failure, original],
     [failure.shrunk, shrunk],

@@ -116,6 +116,8 @@ export type SweepReason =
   | { readonly type: 'no-premise'; readonly requests: number }
   /** The requests of a regression test use transactions, and an embedded engine runs only one at a time. */
   | { readonly type: 'kept-apart' }
+  /** A failure was recorded with an env file that is not here. */
+  | { readonly type: 'missing-env-file'; readonly file: string }
   /** In no run was anything requested, sent or asserted. */
   | { readonly type: 'nothing-happened' }
   /** No operation with this function succeeded in any run, or none after the faults. `lastAnswer` is the label of what one of them got. */

@@ -90,6 +90,15 @@ export function packReplies(transcripts: readonly Transcript[]): string {
   return gzipSync([...distinct].join('\n\n')).toString('base64');
 }
 
+/** Packed replies with their text changed. Damaged ones stay as they are. */
+export function withRepliesText(packed: string, change: (text: string) => string): string {
+  try {
+    return gzipSync(change(gunzipSync(Buffer.from(packed, 'base64')).toString())).toString('base64');
+  } catch {
+    return packed;
+  }
+}
+
 /**
  * Creates instances that answer from packed replies. They throw a `ServiceError` at the first call that was not recorded.
  * @param title of the server that was recorded

@@ -1,8 +1,10 @@
 /** Tests whose body controls a simulated cluster, run with many seeds. */
+
 import { type ClientKind, clientKind } from '../../protocols/clients.ts';
 import { printableInColor } from '../../reports/index.ts';
 import { bodyDriver, type TestWorld, type Workload } from '../index.ts';
 import type { Loaded } from '../load/load.ts';
+import { masked } from '../project/secrets/secrets.ts';
 import { SimulationError } from './check.ts';
 import { callingLocation, foreignFrames, type TestLocation } from './commands.ts';
 import { type InputOptions, loadInput, ScenarioError, type ScenarioValue } from './input.ts';
@@ -103,7 +105,8 @@ function createError(
   const frames = foreignFrames(thrown.stack ?? '');
   const error = new SimulationError(`${printableInColor(thrown.message)}\n\n${text}`, { ...blame, frames });
   for (const key of ['actual', 'expected', 'showDiff', 'operator', 'diff'] as const) {
-    if (key in thrown) Object.assign(error, { [key]: (thrown as unknown as Record<string, unknown>)[key] });
+    if (key in thrown)
+      Object.assign(error, { [key]: masked((thrown as unknown as Record<string, unknown>)[key]) });
   }
   return error;
 }

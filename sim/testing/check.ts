@@ -1,5 +1,7 @@
 /** Runs scenarios in tests: `check` returns the result, `assertHolds` throws if it is not as expected. */
+
 import type { SuggestedCommand } from '../../reports/index.ts';
+import { masked } from '../project/secrets/secrets.ts';
 import { callingLocation, type TestLocation } from './commands.ts';
 import { type InputOptions, loadInput, type ScenarioValue } from './input.ts';
 import { type CheckResult, runTest, type TestOptions } from './run-test.ts';
@@ -25,11 +27,11 @@ export class SimulationError extends Error {
   /** Commands that reproduce the failure. */
   readonly commands: readonly SuggestedCommand[];
   constructor(message: string, { seed, commands = [], frames = [] }: Blame = {}) {
-    super(message);
+    super(masked(message));
     this.seed = seed;
     this.commands = commands;
     // Frames inside skerry do not help.
-    if (frames.length > 0) this.stack = `${this.name}: ${message}\n${frames.join('\n')}`;
+    if (frames.length > 0) this.stack = `${this.name}: ${this.message}\n${frames.join('\n')}`;
   }
 }
 

@@ -4,6 +4,7 @@ import { printableLines, traceLines } from '../../reports/index.ts';
 import { framesOf, stackHere, whereIn } from '../guards/nondeterminism.ts';
 import type { Outcome } from '../index.ts';
 import { isInPackage } from '../paths.ts';
+import { masked } from '../project/secrets/secrets.ts';
 import { shellWord, withVariable } from '../shell.ts';
 import { locationText } from '../source-location.ts';
 
@@ -69,5 +70,7 @@ export function testCommand({ file, test }: TestLocation, environment: Environme
 
 /** Prints the events of a run that was selected with `SKERRY_SEED`. */
 export function showTrace(what: string, outcome: Outcome): void {
-  console.log(printableLines([`${what}, seed ${outcome.seed}: ${outcome.verdict}`, ...traceLines(outcome)]));
+  console.log(
+    printableLines([`${what}, seed ${outcome.seed}: ${outcome.verdict}`, ...traceLines(masked(outcome))]),
+  );
 }

@@ -21,6 +21,7 @@ import { withBases } from '../load/drafts.ts';
 import { createLoaded, type Loaded, loadScenario } from '../load/load.ts';
 import { ModuleError } from '../modules/module-error.ts';
 import { withEngineOverride } from '../project/engine-override.ts';
+import { masked } from '../project/secrets/secrets.ts';
 import { withEntries } from '../scenario/catalogue/catalogue.ts';
 import { readValue } from '../scenario/notation/source.ts';
 import { problemLines } from '../scenario/problem.ts';
@@ -100,8 +101,8 @@ export class ScenarioError extends TypeError {
   override readonly name = 'ScenarioError';
   readonly problems: readonly Problem[];
   constructor(problems: readonly Problem[]) {
-    super(printableLines(problems.flatMap(problemLines)));
-    this.problems = problems;
+    super(printableLines(masked(problems).flatMap(problemLines)));
+    this.problems = masked(problems);
   }
 }
 

@@ -31,6 +31,7 @@ import {
 } from '../index.ts';
 import { loadBaseline } from '../load/baseline.ts';
 import { ModuleError } from '../modules/module-error.ts';
+import { masked } from '../project/secrets/secrets.ts';
 import { seedCommand } from '../runner/examine.ts';
 import { runFully } from '../runner/one-run.ts';
 import { callingThread } from '../runner/perform.ts';
@@ -141,7 +142,7 @@ export async function runTest(
     ...(loaded.isInMemory && {
       describeTest: (finding, saved) => ({
         command: again(finding.outcome.seed, saved),
-        report: testFailureText({ name, finding, seeds: 1, commands: [] }),
+        report: testFailureText({ name, finding: masked(finding), seeds: 1, commands: [] }),
       }),
     }),
     listener: {
@@ -263,7 +264,7 @@ function sweepSeeds(
     });
     const { value } = await results.next().catch(asScenarioError);
     options.signal?.throwIfAborted();
-    return value.result;
+    return masked(value.result);
   });
 }
 

@@ -57,6 +57,15 @@ describe.skipIf(!hasServers)(`a lost update in Redis (${withoutServers})`, () =>
     expect(await skerry('replay', file)).toMatchObject({ code: 0, out: expect.stringContaining('fixed') });
   });
 
+  test('follows the scenario, and is inconclusive once its requests change nothing', async () => {
+    write('api.mjs', 'moved');
+    write('server.mjs', service(`'GET likes'`));
+    write('skerry.yaml', `${scenario.replace('api.mjs', 'server.mjs')}\nnemesis: {}`);
+    const { report } = await reported('run', 'regressions');
+    write('skerry.yaml', scenario);
+    expect(report.sweeps[0]!.reasons).toMatchObject([{ type: 'lost-premise', change: 'changes nothing' }]);
+  });
+
   test('passes if the scenario ignores its key', async () => {
     write('api.mjs', service(`'SET likes ' + (await ask('GET likes') + 1)`));
     const ignoring = (entry: string) => skerry('run', 'regressions', '--set', `workload.ignore=["${entry}"]`);

@@ -1,4 +1,5 @@
 /** `skerry init` for an existing service: shows how learning goes, and says what to do next. */
+
 import { engineLimit } from '../../../reports/words/engines.ts';
 import { shippedPath } from '../../installation.ts';
 import { isWrite } from '../../learn/requests/names.ts';
@@ -15,6 +16,7 @@ import { joinPath } from '../../paths.ts';
 import { embeddedIn, obstacleTo } from '../../project/draft/engines.ts';
 import type { Database } from '../../project/reading/environment.ts';
 import type { NodeCommand } from '../../project/reading/scripts.ts';
+import { noteProject } from '../../project/secrets/secrets.ts';
 import { containerCommands } from '../../services/container.ts';
 import { commandsToInstall } from '../../services/embedded/engine.ts';
 import { shellWord } from '../../shell.ts';
@@ -41,6 +43,7 @@ export async function initService(
 ): Promise<ExitCode> {
   const { palette, print } = terminal;
   const { folder } = place;
+  noteProject('.');
   const draft = await readService(place.file, place.findStart);
   const [file, learntFile] = [joinPath(folder, place.file), joinPath(folder, draft.files.learntFile)];
   const argument = file === defaultScenario ? '' : ` ${shellWord(file)}`;

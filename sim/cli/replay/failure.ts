@@ -4,11 +4,12 @@ import { notShrunkLines } from '../../../reports/index.ts';
 import { FailureFileError } from '../../findings/failure-file.ts';
 import { version } from '../../installation.ts';
 import { expectsFailure, loadFailure, loadScenario } from '../../load/load.ts';
-import { ModuleError } from '../../modules/module-error.ts';
+import { ModuleError, near } from '../../modules/module-error.ts';
 import { engineOverride } from '../../project/engine-override.ts';
 import { blamed } from '../../runner/blame.ts';
 import {
   dependsOnOtherNode,
+  envChangesSince,
   failingRun,
   type NamedRun,
   type ReproduceOptions,
@@ -56,7 +57,7 @@ export async function loadSubject(
 function asUsageError(error: unknown): never {
   if (error instanceof ModuleError) throw badScenarios(error.problems);
   if (!(error instanceof FailureFileError)) throw error;
-  if (error.code === 'only-in-test') throw new UsageError(error.message);
+  if (error.code === 'only-in-test' || error.code === 'needs-secrets') throw new UsageError(error.message);
   throw new UsageError(
     error.message,
     'skerry run writes failure files to .skerry/failures. To replay a scenario: skerry replay <scenario> --seed S.',
@@ -71,6 +72,10 @@ export async function warnOfChanges(
   if (failure === undefined) return;
   const warn = (text: string): void => terminal.say(terminal.sayPalette.doubt(`warning: ${text}`));
   const { file, hash, set } = failure.scenario;
+  for (const { path, isMissing } of envChangesSince(failure))
+    warn(
+      `the failure was recorded with ${isMissing ? `${near(path)}, which is missing here` : `other values in ${near(path)}`}, so the run may differ`,
+    );
   const wanted = engineOverride();
   // With another engine, the scenario would look changed even if its file is the same.
   const isOtherEngine = Object.values(failure.services ?? {}).some(

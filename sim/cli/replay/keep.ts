@@ -16,6 +16,7 @@ import type { Loaded } from '../../load/load.ts';
 import { near } from '../../modules/module-error.ts';
 import { joinPath } from '../../paths.ts';
 import { choosesEngine } from '../../project/engine-override.ts';
+import { masked } from '../../project/secrets/secrets.ts';
 import { lostPremise, withPremiseOf } from '../../races/premise.ts';
 import { causeOf } from '../../run/judging/causes.ts';
 import { runOne } from '../../runner/one-run.ts';
@@ -123,7 +124,7 @@ async function writeRegression(given: ParsedArgs, context: CommandContext): Prom
     stillFails,
     isFixed,
   } = smallest;
-  const title = name ?? slugOf(violation);
+  const title = name ?? slugOf(masked(violation));
   const path = joinPath(regressionFolder(), `${title}.yaml`);
   if (existsSync(path)) {
     throw new UsageError(`${path} already exists`, `Choose another name: skerry keep ${words} NAME`);
@@ -131,7 +132,7 @@ async function writeRegression(given: ParsedArgs, context: CommandContext): Prom
   const script: Scenario = {
     ...asRegression(shrunk?.scenario ?? loaded.scenario, violation.check, loaded.catalogue),
     name: title,
-    about: `Found as seed ${seed} of ${loaded.name}. ${violationText(violation)}`.slice(0, 1000),
+    about: `Found as seed ${seed} of ${loaded.name}. ${violationText(masked(violation))}`.slice(0, 1000),
     seeds: [shrunk?.seed ?? seed],
     ...(causeOf(violation).severity === 'warning' && { warnings: 'fail' }),
   };

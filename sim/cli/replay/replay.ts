@@ -1,4 +1,5 @@
 /** `skerry replay`: repeats one run, from a failure file or by its seed, and explains its failure. */
+
 import {
   counted,
   logLines,
@@ -12,6 +13,7 @@ import { identify } from '../../findings/identity.ts';
 import { sourcesOf } from '../../findings/sources.ts';
 import { buildFinding, judgeSweep, operationLine } from '../../index.ts';
 import type { Loaded } from '../../load/load.ts';
+import { masked } from '../../project/secrets/secrets.ts';
 import { findPointOfNoReturn } from '../../runner/point-of-no-return.ts';
 import { withReplies } from '../../runner/recorded-services.ts';
 import {
@@ -242,7 +244,7 @@ async function showState(
   await lookInside(finding, given, context);
   await new ResultPrinter(given, context.terminal, []).writePage(() => pageOf(loaded, finding));
   const name = shrunk ? `${loaded.name}, shrunk` : loaded.name;
-  context.terminal.printText(stateText(name, outcome, { ...context.terminal, nameWidth: 0 }));
+  context.terminal.printText(stateText(name, masked(outcome), { ...context.terminal, nameWidth: 0 }));
   return exitCodes.ok;
 }
 
@@ -297,7 +299,7 @@ async function lookInside(
   given: ParsedArgs,
   { terminal }: CommandContext,
 ): Promise<void> {
-  const { history = [], trace = [], hosts = [] } = finding.run?.outcome.record ?? {};
+  const { history = [], trace = [], hosts = [] } = masked(finding.run?.outcome.record) ?? {};
   const machines = hosts.map(({ host }) => host);
   const missing = given.list('log').find((name) => !machines.includes(name));
   if (missing !== undefined) {
@@ -315,6 +317,6 @@ async function lookInside(
   else if (finding.run !== undefined && !isInspected(given)) {
     // The output of other reporters may be read by a program.
     const write = given.flag('reporter') ? terminal.say : terminal.print;
-    for (const line of printedLines(finding.run.outcome)) write(line);
+    for (const line of printedLines(masked(finding.run.outcome))) write(line);
   }
 }

@@ -13,6 +13,7 @@ import {
 import { version } from '../../installation.ts';
 import type { Loaded } from '../../load/load.ts';
 import type { LoadedResult } from '../../pages/page.ts';
+import { masked } from '../../project/secrets/secrets.ts';
 import { pageDefault, reporting } from '../arguments.ts';
 import type { OptionSpec, ParsedArgs } from '../command.ts';
 import { writeInto } from '../write.ts';
@@ -84,7 +85,9 @@ export class ResultPrinter {
     return this.#files.find(({ reporter }) => reporter.name === 'json')?.path;
   }
 
-  result(result: Result, loaded?: Loaded): void {
+  result(found: Result, loaded?: Loaded): void {
+    // Reporters cut, wrap and escape texts, after which a secret is harder to recognise.
+    const result = masked(found);
     const shown = withoutLineBreaks(result);
     this.#tell((reporter, style) => {
       const reported = reporter.isForPrograms ? result : shown;
@@ -92,7 +95,7 @@ export class ResultPrinter {
     });
     if (this.hasPage && loaded !== undefined) this.#pageResults.push({ loaded, result });
     const shorten = isGood(statusOf(result)) ? withoutLongRuns : (whole: Result) => whole;
-    this.#results.push(shorten(result));
+    this.#results.push(shorten(found));
     this.#shown.push(shorten(shown));
   }
 
@@ -106,9 +109,9 @@ export class ResultPrinter {
   ): Promise<readonly Result[]> {
     const report: Report = {
       version: version(),
-      results: this.#results,
+      results: masked(this.#results),
       wallMs: performance.now() - this.#startMs,
-      ...about,
+      ...masked(about),
     };
     const shown = { ...report, results: this.#shown };
     this.#tell((reporter, style) => reporter.end(reporter.isForPrograms ? report : shown, style));

@@ -1,7 +1,9 @@
 /** Results go to standard output, everything else to standard error. */
+
 import { Chalk, type ChalkInstance } from 'chalk';
 import { type Palette, plainPalette } from '../../../reports/palette.ts';
 import { onOneLine, printable } from '../../../reports/printable.ts';
+import { masked } from '../../project/secrets/secrets.ts';
 import { exitCodes } from '../exit.ts';
 import { detectTerminal } from './features.ts';
 
@@ -58,19 +60,19 @@ export function openTerminal({
   }
   const printText = (text: string): void => {
     endRewriting();
-    stdout.write(`${rendered(text)}\n`);
+    stdout.write(`${rendered(masked(text))}\n`);
   };
   return {
-    print: (line) => printText(onOneLine(line)),
+    print: (line) => printText(onOneLine(masked(line))),
     printText,
     say: (line) => {
       endRewriting();
-      stderr.write(`${rendered(onOneLine(line))}\n`);
+      stderr.write(`${rendered(onOneLine(masked(line)))}\n`);
     },
     rewrite: (line) => {
       if (!error.isLive) return;
       if (line === '') return endRewriting();
-      stderr.write(`${clearLine}${rendered(onOneLine(line))}`);
+      stderr.write(`${clearLine}${rendered(onOneLine(masked(line)))}`);
       isRewritten = true;
     },
     isLive: error.isLive,

@@ -2,6 +2,7 @@
  * The two files of a service's scenario. The scenario itself belongs to its owner: `skerry init` only makes it extend the file with what
  * was learnt, and gives it `machines` if it has none. The learnt file is written afresh each time.
  */
+
 import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 import { type Document, type Node, parse, parseDocument, type YAMLMap } from 'yaml';
@@ -9,6 +10,7 @@ import { withBases, writtenBases } from '../../load/drafts.ts';
 import { learntFileOf } from '../../load/scenario-files.ts';
 import { writeWhole } from '../../modules/whole-file.ts';
 import { type DraftMock, mocksIn, mocksText } from '../../project/draft/mocks.ts';
+import { maskedExcept } from '../../project/secrets/secrets.ts';
 import { basesOf } from '../../scenario/notation/extends.ts';
 import { type DataMap, isMap } from '../../scenario/notation/source.ts';
 import { readYaml } from '../../scenario/notation/yaml.ts';
@@ -124,7 +126,11 @@ export class ScenarioFiles {
   ): Promise<void> {
     const head = `# What skerry init has learnt for ${this.file}. It writes this file afresh each time, so make your changes there.\n`;
     this.#learntWorkload = workload;
-    await write(this.learntFile, `${head}schema: 1\n${mocksText(mocks)}${workload}`);
+    // What the owner's file has is no secret, and must not make the scenario depend on an env file.
+    await write(
+      this.learntFile,
+      maskedExcept(`${head}schema: 1\n${mocksText(mocks)}${workload}`, this.#text),
+    );
     if (this.#text !== textOf(this.file)) await write(this.file, this.#text);
   }
 }

@@ -11,6 +11,7 @@ import type { NodeLaunch } from '../../process/process.ts';
 import { isCommand } from '../../scenario/machines/command.ts';
 import { hintFor } from '../../scenario/nearest.ts';
 import type { Absence } from '../../world/programs/absences.ts';
+import { noteEnvFile } from '../secrets/secrets.ts';
 import {
   installedTool,
   isFile,
@@ -145,6 +146,7 @@ class Interpreter {
   /** Later files override earlier ones. A missing file counts as empty, because `.env` is rarely committed. */
   #reading(shell: Shell, files: readonly string[]): Shell {
     for (const file of files) if (!isFile(resolve(shell.folder, file))) this.#leaveOut(`${file} (not found)`);
+    for (const file of files) noteEnvFile(resolve(shell.folder, file));
     const contents = files.map((file) => parseEnv(textIn(resolve(shell.folder, file))));
     return { ...shell, defaults: Object.assign({}, ...contents, shell.defaults) };
   }

@@ -1,0 +1,120 @@
+/**
+ * The secrets of the projects that this thread has loaded: the values of their env files that git does not track. Runs use the real
+ * values. Whatever is printed or saved goes through `masked`, and whatever skerry reads back through `unmasked`.
+ */
+import { existsSync } from 'node:fs';
+import { dirname, resolve, sep } from 'node:path';
+import { withTexts } from '../../../reports/printable.ts';
+import { unguarded } from '../../guards/guards.ts';
+import { relativePath } from '../../paths.ts';
+import { sha256 } from '../../program-hash.ts';
+import { type EnvFile, envFilesAround, readEnvFiles } from './env-files.ts';
+import { secretName } from './forms.ts';
+import { Masker, maskedVariablesIn } from './masker.ts';
+
+/** Workers load projects too, but rarely print anything, so nothing is read before it is needed. */
+const unread = { folders: new Set<string>(), files: new Set<string>() };
+let files: readonly EnvFile[] = [];
+let masker = new Masker([]);
+
+/** From now on, the values of the env files in and around this folder are masked. */
+export const noteProject = (folder: string): void => void unread.folders.add(resolve(folder));
+
+/** The same for a file that a command names, whatever it looks like. */
+export const noteEnvFile = (path: string): void => void unread.files.add(resolve(path));
+
+function currentMasker(): Masker {
+  if (unread.folders.size + unread.files.size === 0) return masker;
+  unguarded(() => {
+    const paths = new Set([
+      ...files.map(({ path }) => path),
+      ...unread.files,
+      ...[...unread.folders].flatMap(envFilesAround),
+    ]);
+    files = readEnvFiles([...paths]);
+  });
+  unread.folders.clear();
+  unread.files.clear();
+  const variablesOf = (isPublic: boolean) =>
+    files.flatMap((file) =>
+      file.isPublic === isPublic
+        ? Object.entries(file.variables).filter((variable) => !namesFile(variable, file.path))
+        : [],
+    );
+  const published = new Set(variablesOf(true).map(([, value]) => value));
+  masker = new Masker(variablesOf(false).filter(([, value]) => !published.has(value)));
+  return masker;
+}
+
+/** A value such as the name of the project is part of paths, and the commands that skerry prints need those. */
+const namesFile = ([name, value]: readonly [string, string], envFile: string): boolean =>
+  !secretName.test(name) &&
+  (envFile.includes(value) ||
+    [value, `${value}.yaml`].some((path) => unguarded(() => existsSync(resolve(dirname(envFile), path)))));
+
+/** A text or plain data with masks in place of secrets. What has none is returned as it is. */
+export function masked<Data>(data: Data): Data {
+  const { isEmpty, hasNumbers, mask } = currentMasker();
+  return isEmpty ? data : withTexts(data, mask, hasNumbers);
+}
+
+/** Like `masked`, but the secrets that occur in `known` stay. */
+export function maskedExcept(text: string, known: string): string {
+  const { mask, unmask } = currentMasker();
+  return mask(text).replace(/\(secret:[^)]*\)/g, (found) =>
+    known.includes(unmask(found)) ? unmask(found) : found,
+  );
+}
+
+/**
+ * The inverse of `masked`, as far as the env files here have those variables.
+ * @param folder a folder of the project, if none has been loaded yet
+ */
+export function unmasked<Data>(data: Data, folder: string): Data {
+  let isNoted = false;
+  return withTexts(data, (text) => {
+    if (!text.includes('(secret:')) return text;
+    if (!isNoted) noteProject(folder);
+    isNoted = true;
+    return currentMasker().unmask(text);
+  });
+}
+
+/** What to say about data that still has masks. Undefined if it has none. */
+export function missingSecrets(data: unknown): string | undefined {
+  const names = maskedVariablesIn(JSON.stringify(data) ?? '');
+  return names.length === 0
+    ? undefined
+    : `it needs the value of ${names.join(' and ')} from an env file, but no untracked env file here has that`;
+}
+
+/** For each env file with secrets, by its path from a folder: a hash of its variables, too short to test guesses with. */
+export type EnvHashes = Readonly<Record<string, string>>;
+
+/** Leaves out the files of other packages, which are neither below the folder nor above it. */
+export function envHashesIn(folder: string): EnvHashes {
+  noteProject(folder);
+  currentMasker();
+  const contains = (outer: string, inner: string) => `${inner}${sep}`.startsWith(`${outer}${sep}`);
+  const home = resolve(folder);
+  return Object.fromEntries(
+    files
+      .filter(({ path, isPublic }) => !isPublic && (contains(home, path) || contains(dirname(path), home)))
+      .map((file) => [relativePath(home, file.path), hashOf(file)]),
+  );
+}
+
+const hashOf = ({ variables }: EnvFile): string =>
+  sha256(JSON.stringify(Object.entries(variables).sort())).slice(0, 4);
+
+/** The env files that are no longer as they were, by their absolute paths. */
+export function changedEnvFiles(
+  then: EnvHashes,
+  folder: string,
+): { readonly path: string; readonly isMissing: boolean }[] {
+  return Object.entries(then).flatMap(([name, hash]) => {
+    const path = resolve(folder, name);
+    const [now] = readEnvFiles([path]);
+    return now !== undefined && hashOf(now) === hash ? [] : { path, isMissing: now === undefined };
+  });
+}

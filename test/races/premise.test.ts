@@ -1,0 +1,58 @@
+/** When a regression test that passes shows that its bug is fixed. */
+import { expect, test } from 'vitest';
+import type { Outcome, Scenario } from '../../sim/index.ts';
+import type { OneAtATime } from '../../sim/run/outcome.ts';
+import type { PremiseStep } from '../../sim/scenario/premise.ts';
+import { unproven } from '../../sim/search/unproven.ts';
+
+type Step = Omit<PremiseStep, 'request'> & { readonly addsAgain?: string[] };
+
+/** Why the test is inconclusive if its requests got one thing when it was kept, and get another now. */
+function doubtOf(then: Step[] | undefined, now: Step[], facts: Partial<OneAtATime> = {}) {
+  const numbered = (steps: Step[]) => steps.map((step, at) => ({ request: at + 1, ...step }));
+  const steps = numbered(now).map((step) => ({ f: 'book', gets: '', changes: [], addsAgain: [], ...step }));
+  const scenario = {
+    regression: 'serial-equivalence',
+    workload: {},
+    faults: [],
+    premise: then && numbered(then),
+  };
+  const outcome = { oneAtATime: { steps, isRace: true, ...facts } };
+  const [reason] = unproven(scenario as unknown as Scenario, [outcome as unknown as Outcome]);
+  return reason?.type === 'lost-premise' ? reason.change : reason?.type;
+}
+
+const works = { succeeds: true };
+const writes = { succeeds: true, changes: ['db/booking'] };
+const idles = { succeeds: true, changes: [] };
+const refused = { succeeds: false, gets: '409' };
+
+test('a request that was refused must still be, with whichever status', () => {
+  expect(doubtOf([writes, refused], [writes, { ...refused, gets: '422' }])).toBeUndefined();
+  expect(doubtOf([writes, refused], [writes, writes])).toBe('succeeds');
+});
+
+test('both requests of a lost update must still work and change something, wherever that is', () => {
+  expect(doubtOf([writes, writes], [writes, { ...works, changes: ['db/renamed'] }])).toBeUndefined();
+  expect(doubtOf([writes, writes], [writes, refused])).toBe('is refused');
+  expect(doubtOf([writes, writes], [idles, idles])).toBe('changes nothing');
+  expect(doubtOf([writes, writes], [idles, idles], { worksInBackground: true })).toBeUndefined();
+});
+
+test('a duplicate that did nothing may become an upsert or be logged, but must not add a row', () => {
+  expect(doubtOf([writes, idles], [writes, { ...writes, addsAgain: ['db/log'] }])).toBeUndefined();
+  expect(doubtOf([writes, idles], [writes, { ...writes, addsAgain: ['db/booking'] }])).toBe('adds data');
+});
+
+test('a refusal with a successful status must still be another answer', () => {
+  expect(doubtOf([works, { ...works, differs: true }], [works, works])).toBe('answers alike');
+});
+
+test('without a premise, only a refusal shows that the requests still compete', () => {
+  expect(doubtOf(undefined, [writes, refused])).toBeUndefined();
+  expect(doubtOf(undefined, [writes, writes])).toBe('no-premise');
+});
+
+test('transactions that an engine has kept apart confirm nothing', () => {
+  expect(doubtOf([writes, refused], [writes, refused], { areKeptApart: true })).toBe('kept-apart');
+});
