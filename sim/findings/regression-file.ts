@@ -8,7 +8,7 @@ import { type Catalogue, type Outcome, type Scenario, writeScenario } from '../i
 import { writeWhole } from '../modules/whole-file.ts';
 import { relativePath } from '../paths.ts';
 import { masked } from '../project/secrets/secrets.ts';
-import { extend, relocatePrograms, testedSections, workloadKeysOfRun } from '../scenario/notation/extends.ts';
+import { extend, keepTested, relocatePrograms, testedSections } from '../scenario/notation/extends.ts';
 import { parseDraft } from '../scenario/notation/parse.ts';
 import { type DataMap, type Draft, isMap, readValue, type SourceData } from '../scenario/notation/source.ts';
 import { hashOf } from './failure-file.ts';
@@ -60,7 +60,7 @@ export async function saveRegression(
 /** A scenario without what it can inherit. Undefined if it would then mean something else. */
 function changesTo(base: RegressionBase, written: DataMap, catalogue: Catalogue): DataMap | undefined {
   const inherited = structuredClone(writeScenario(base.scenario, catalogue)) as DataMap;
-  for (const key of workloadKeysOfRun) delete (inherited.workload as DataMap)[key];
+  keepTested(inherited);
   const changes = Object.fromEntries(
     Object.entries(structuredClone(written)).flatMap(([key, value]) => {
       const patch = testedSections.includes(key) ? patchFrom(inherited[key], value) : value;

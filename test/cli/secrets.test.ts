@@ -53,6 +53,8 @@ workload: { model: self, requests: { book: 'POST http://api/seat' } }`,
     [],
   );
 
+  expect(readFileSync(join(folder, 'regressions/seat.yaml'), 'utf8')).not.toContain('machines:');
+
   write('local.env', 'PAY_KEY=another-key-1234');
   expect(await skerry('replay', file)).toMatchObject({
     code: 1,

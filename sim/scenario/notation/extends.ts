@@ -11,9 +11,18 @@ import { type DataMap, type Draft, isMap, type SourceData } from './source.ts';
 /** These keys describe the results of one particular scenario, and would be wrong for any other. */
 const notInherited = ['seeds', 'expect', 'regression', 'premise'];
 
-/** A regression test with a script only inherits what is tested. Its faults, times and checks are its own, whatever the base gets later. */
 export const testedSections = ['machines', 'protocol', 'invariants', 'workload'];
-export const workloadKeysOfRun = ['script', 'rounds', 'clients', 'rate', 'keys'];
+
+/** Removes what a regression test with a script does not inherit. Its faults, times and checks are its own, whatever the base gets later. */
+export function keepTested(base: DataMap): void {
+  for (const key of Object.keys(base)) if (!testedSections.includes(key)) delete base[key];
+  if (isMap(base.workload))
+    for (const key of ['script', 'rounds', 'clients', 'rate', 'keys']) delete base.workload[key];
+  // Mocks fail by themselves, unless they are told not to.
+  for (const machine of Object.values(isMap(base.machines) ? base.machines : {}))
+    if (isMap(machine) && !['run', 'service', 'protocol', 'balancer'].some((key) => key in machine))
+      machine.faults = {};
+}
 
 /** What a draft names as its bases, in the order in which they apply. Any other value is reported when the draft is parsed. */
 export function basesOf({ source: { root } }: Draft): string[] {
@@ -29,10 +38,8 @@ export function extend(draft: Draft, base: Draft, relocate: (path: string) => st
   const { extends: _, ...changes } = draft.source.root as DataMap;
   const inherited = structuredClone(base.source.root) as DataMap;
   for (const key of notInherited) delete inherited[key];
-  if ('regression' in changes && isMap(changes.workload) && 'script' in changes.workload) {
-    for (const key of Object.keys(inherited)) if (!testedSections.includes(key)) delete inherited[key];
-    if (isMap(inherited.workload)) for (const key of workloadKeysOfRun) delete inherited.workload[key];
-  }
+  if ('regression' in changes && isMap(changes.workload) && 'script' in changes.workload)
+    keepTested(inherited);
   // Removing the nemesis must not bring in the default one, which an empty list of faults prevents.
   if (changes.nemesis === null) inherited.faults ??= [];
   relocatePrograms(inherited, relocate);
