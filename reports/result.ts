@@ -94,7 +94,7 @@ export interface BaselineEntry {
   /** Where a route may stand for different code: for the label of each request, a hash of what it sends. Either identifies it. */
   readonly requests?: Readonly<Record<string, string>>;
   /** For an uncaught error: the file and the text of the line that throws. Either identifies it. */
-  readonly source?: { readonly file: string; readonly text: string };
+  readonly source?: { readonly file: string; readonly code: string };
   readonly reason: string;
   readonly program: string;
   readonly scenario: string;

@@ -33,7 +33,7 @@ const baselineFile = map({
         details: texts.optional(),
         faults: z.array(nameOf('fault', faultClasses)).optional(),
         requests: z.record(z.string(), text(100)).optional(),
-        source: map({ file: text(1000), text: z.string() }).optional(),
+        source: map({ file: text(1000), code: z.string() }).optional(),
         reason: text(2000),
         program: text(1000),
         scenario: text(1000),

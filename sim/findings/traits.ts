@@ -45,7 +45,7 @@ function hashOfRequest(label: string, { workload }: Scenario): string {
 
 function sourceAt({ file, line }: NonNullable<BugIdentity['thrownAt']>, folder: string): Traits['source'] {
   const path = file.startsWith('file:') ? fileURLToPath(file) : resolve(file);
-  return { file: relativePath(folder, path), text: linesOf(path)[line - 1] ?? '' };
+  return { file: relativePath(folder, path), code: linesOf(path)[line - 1] ?? '' };
 }
 
 function linesOf(path: string): string[] {
@@ -107,7 +107,7 @@ function haveSameRequests({ requests: written }: Traits, { requests = {} }: Trai
 /** A line has only moved to another file if the old one no longer has it. */
 function haveSameSource({ source: before }: Traits, { source: now }: Traits, folder: string): boolean {
   if (before === undefined || before.file === now?.file) return true;
-  return before.text === now?.text && !linesOf(resolve(folder, before.file)).includes(before.text);
+  return before.code === now?.code && !linesOf(resolve(folder, before.file)).includes(before.code);
 }
 
 /** How much a finding looks like that of an entry after a renaming. 0 if it does not. */

@@ -32,7 +32,7 @@ interface Symptoms {
 /** The SQLSTATE of a deadlock. */
 const deadlockCode = '40P01';
 
-export const sorted = (names: readonly string[]): string[] => [...new Set(names)].sort();
+const sorted = (names: readonly string[]): string[] => [...new Set(names)].sort();
 const listed = (names: readonly string[]): string => sorted(names).join(' and ');
 
 /** Without the ids in keys, and with the entry in place of the machine, so that all copies of a program give the same name. */

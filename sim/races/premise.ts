@@ -13,7 +13,7 @@ import { experimentsIn } from './replay.ts';
 import { isExperiment } from './sweep.ts';
 import type { TestedSystem } from './system.ts';
 
-export const canHavePremise = ({ regression, workload, machines }: Scenario): boolean =>
+const canHavePremise = ({ regression, workload, machines }: Scenario): boolean =>
   regression !== undefined &&
   workload.model === 'self' &&
   workload.script !== undefined &&
@@ -93,19 +93,25 @@ export async function sendInTurn(
       addsAgain: changes.filter((place) => added.indexOf(place) !== added.lastIndexOf(place)),
     };
   });
-  const isEmbedded = entriesOf(machines, 'service').some(
-    ([, { service, engine }]) => service === 'postgres' && engine === 'embedded',
-  );
-  const hasTransaction = calls.some(({ footprint }) =>
-    footprint.some(({ store, syntax }) => store === 'postgres' && syntax?.command === 'begin'),
-  );
   return {
     steps,
     isRace: round.length > 1,
     ...(changedBy(seen.background).length > 0 && { worksInBackground: true }),
-    ...(isEmbedded && hasTransaction && round.length > 1 && { areKeptApart: true }),
+    ...(round.length > 1 && areKeptApart(calls, machines) && { areKeptApart: true }),
   };
 }
+
+/** Whether some of the calls begin a transaction, during which an embedded Postgres would serve no other. */
+export const areKeptApart = (
+  calls: readonly Pick<Call, 'footprint'>[],
+  machines: Scenario['machines'],
+): boolean =>
+  entriesOf(machines, 'service').some(
+    ([, { service, engine }]) => service === 'postgres' && engine === 'embedded',
+  ) &&
+  calls.some(({ footprint }) =>
+    footprint.some(({ store, syntax }) => store === 'postgres' && syntax?.command === 'begin'),
+  );
 
 /** What an answer says apart from its numbers, ids and lists: `{ "booked": false }`, or `already done`. */
 function gistOf({ operation: { answer, output } }: Call): string {

@@ -1,4 +1,6 @@
 /** A race condition that only shows in the data, from its failure file to its fix. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { hasServers, withoutServers } from '../services/servers.ts';
 import { failureIn, workplace } from './skerry.ts';
@@ -54,7 +56,11 @@ describe.skipIf(!hasServers)(`a lost update in Redis (${withoutServers})`, () =>
     expect(await skerry('run', 'regressions')).toMatchObject({ code: 1 });
     write('api.mjs', service(`'INCR likes'`));
     expect(await skerry('run', 'regressions')).toMatchObject({ code: 0 });
-    expect(await skerry('replay', file)).toMatchObject({ code: 0, out: expect.stringContaining('fixed') });
+    // Another version of the server confirms a fix, too.
+    const failure = JSON.parse(readFileSync(join(folder, file), 'utf8'));
+    failure.services.cache.version = 'Redis 6.0.0';
+    const older = write('older.json', JSON.stringify(failure));
+    expect(await skerry('replay', older)).toMatchObject({ code: 0, out: expect.stringContaining('fixed') });
   });
 
   test('follows the scenario, and is inconclusive once its requests change nothing', async () => {

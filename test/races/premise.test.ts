@@ -1,6 +1,8 @@
 /** When a regression test that passes shows that its bug is fixed. */
 import { expect, test } from 'vitest';
 import type { Outcome, Scenario } from '../../sim/index.ts';
+import type { Call } from '../../sim/races/experiment.ts';
+import { areKeptApart } from '../../sim/races/premise.ts';
 import type { OneAtATime } from '../../sim/run/outcome.ts';
 import type { PremiseStep } from '../../sim/scenario/premise.ts';
 import { unproven } from '../../sim/search/unproven.ts';
@@ -55,4 +57,14 @@ test('without a premise, only a refusal shows that the requests still compete', 
 
 test('transactions that an engine has kept apart confirm nothing', () => {
   expect(doubtOf([writes, refused], [writes, refused], { areKeptApart: true })).toBe('kept-apart');
+});
+
+test.each([
+  ['embedded', 'begin', true],
+  ['embedded', 'update', false],
+  ['installed', 'begin', false],
+] as const)('on the %s engine, requests that send %s are kept apart: %s', (engine, command, expected) => {
+  const call = { footprint: [{ store: 'postgres', syntax: { command } }] } as unknown as Call;
+  const db = { kind: 'service', service: 'postgres', engine, init: [], settings: {} } as const;
+  expect(areKeptApart([call], { db })).toBe(expected);
 });

@@ -3,7 +3,7 @@
 export interface SecretForm {
   /** The name of the variable, followed by the part or the encoding: `DATABASE_URL.password.base64`. */
   readonly label: string;
-  readonly text: string;
+  readonly value: string;
   /** Whether a piece of it gives something away. A piece of a URL or of an address is mostly an ordinary word. */
   readonly isOpaque: boolean;
 }
@@ -32,13 +32,13 @@ export function formsOf(label: string, value: string): SecretForm[] {
     !isComposite && (secretName.test(label) || (/\d/.test(value) && !/^[./]|[@ ]/.test(value)));
   const encoded = Object.entries(encodingsOf(value)).map(([name, text]) => ({
     label: `${label}.${name}`,
-    text,
+    value: text,
     isOpaque,
   }));
   const parts = isComposite
     ? partsOf(value).flatMap(([name, part]) => formsOf(`${label}.${name}`, part))
     : [];
-  return [{ label, text: value, isOpaque }, ...encoded, ...parts];
+  return [{ label, value, isOpaque }, ...encoded, ...parts];
 }
 
 function encodingsOf(value: string): Record<string, string> {

@@ -46,14 +46,14 @@ export class Masker {
         if (!this.#byLabel.has(form.label)) this.#byLabel.set(form.label, form);
       const isAmbiguous = variables.some(([other, its]) => other === name && its !== value);
       for (const form of (isAmbiguous ? long : short)!) {
-        if (!texts.has(form.text)) this.#forms.push(form);
-        texts.add(form.text);
+        if (!texts.has(form.value)) this.#forms.push(form);
+        texts.add(form.value);
       }
     }
-    this.hasNumbers = this.#forms.some(({ label, text }) => /^\d+$/.test(text) && !label.endsWith('.hex'));
+    this.hasNumbers = this.#forms.some(({ label, value }) => /^\d+$/.test(value) && !label.endsWith('.hex'));
     for (const form of this.#forms.filter(({ isOpaque }) => isOpaque))
-      for (let from = 0; from + sampleLength <= form.text.length; from += 1)
-        addTo(this.#samples, form.text.slice(from, from + sampleLength), [form, from]);
+      for (let from = 0; from + sampleLength <= form.value.length; from += 1)
+        addTo(this.#samples, form.value.slice(from, from + sampleLength), [form, from]);
   }
 
   get isEmpty(): boolean {
@@ -80,7 +80,7 @@ export class Masker {
     let [masked, done] = ['', 0];
     for (const piece of chosen.sort((left, right) => left.at - right.at)) {
       const { form, from, to, at } = piece;
-      masked += `${text.slice(done, at)}(secret:${form.label}${lengthOf(piece) < form.text.length ? `:${from}-${to}` : ''})`;
+      masked += `${text.slice(done, at)}(secret:${form.label}${lengthOf(piece) < form.value.length ? `:${from}-${to}` : ''})`;
       done = at + lengthOf(piece);
     }
     return masked + text.slice(done);
@@ -90,13 +90,13 @@ export class Masker {
   readonly unmask = (text: string): string =>
     text.replace(
       maskPattern,
-      (mask, label, from, to) => this.#byLabel.get(label)?.text.slice(from, to) ?? mask,
+      (mask, label, from, to) => this.#byLabel.get(label)?.value.slice(from, to) ?? mask,
     );
 
   *#wholeIn(text: string): Iterable<Piece> {
     for (const form of this.#forms)
-      for (let at = text.indexOf(form.text); at >= 0; at = text.indexOf(form.text, at + form.text.length))
-        yield { form, from: 0, to: form.text.length, at };
+      for (let at = text.indexOf(form.value); at >= 0; at = text.indexOf(form.value, at + form.value.length))
+        yield { form, from: 0, to: form.value.length, at };
   }
 
   *#piecesIn(text: string): Iterable<Piece> {
@@ -105,8 +105,8 @@ export class Masker {
       if (last !== undefined && at + sampleLength <= last.at + lengthOf(last)) continue;
       for (const [form, start] of this.#samples.get(text.slice(at, at + sampleLength)) ?? []) {
         let [from, to] = [start, start + sampleLength];
-        while (from > 0 && form.text[from - 1] === text[at + from - 1 - start]) from -= 1;
-        while (to < form.text.length && form.text[to] === text[at + to - start]) to += 1;
+        while (from > 0 && form.value[from - 1] === text[at + from - 1 - start]) from -= 1;
+        while (to < form.value.length && form.value[to] === text[at + to - start]) to += 1;
         if (to - from < pieceMin) continue;
         last = { form, from, to, at: at + from - start };
         yield last;
@@ -123,18 +123,18 @@ export class Masker {
         if (!form.isOpaque) continue;
         for (
           let length = isEnd ? sampleLength : cutPieceMin;
-          length < Math.min(pieceMin, form.text.length);
+          length < Math.min(pieceMin, form.value.length);
           length += 1
         ) {
           const at = cut - length;
           if (
-            text[at] === form.text[0] &&
-            form.text.startsWith(text.slice(at, cut)) &&
+            text[at] === form.value[0] &&
+            form.value.startsWith(text.slice(at, cut)) &&
             !(isEnd && isWord(text.slice(at)))
           )
             yield { form, from: 0, to: length, at };
-          if (!isEnd && text.startsWith(form.text.slice(-length), cut + 1))
-            yield { form, from: form.text.length - length, to: form.text.length, at: cut + 1 };
+          if (!isEnd && text.startsWith(form.value.slice(-length), cut + 1))
+            yield { form, from: form.value.length - length, to: form.value.length, at: cut + 1 };
         }
       }
     }

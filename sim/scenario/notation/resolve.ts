@@ -524,7 +524,9 @@ class Resolver {
         continue;
       }
       if (operations === undefined || operations.includes(f)) continue;
-      this.issues.push(unknownName('operation', f, operations, ['workload', 'script', index, 'f']));
+      const issue = unknownName('operation', f, operations, ['workload', 'script', index, 'f']);
+      const hint = `if the scenario has given this request another name, write that here: ${operations.join(', ')}`;
+      this.issues.push(this.#sections.premise === undefined ? issue : { ...issue, hint });
     }
   }
 
