@@ -19,7 +19,9 @@ const otherFormat =
   /\.([cm]?[jt]sx?|json|ya?ml|md|html|s?css|sql|map|lock|log|png|jpe?g|gif|svg|ico|woff2?|pdf|zip|gz|db)$/i;
 const skippedFolder = /^(node_modules|\.git|\.skerry|\.next|\.cache|\.yarn|\.venv|coverage)$/;
 /** Folders are searched from the top, where env files are, so these limits only spare huge trees. */
-const limits = { entries: 20_000, bytes: 200_000 };
+const limits = { entries: 20_000, opened: 1_000, bytes: 200_000 };
+/** Each test loads its scenario again, so the folders below one are only searched once. */
+const searched = new Set<string>();
 
 /** The files in a folder or below it that look like env files by their names or their contents, and those in the folders above it in its project. */
 export function envFilesAround(folder: string): string[] {
@@ -27,15 +29,18 @@ export function envFilesAround(folder: string): string[] {
     entriesIn(above).map(({ name }) => join(above, name)),
   );
   const folders = [folder];
-  for (const next of folders) {
+  for (const next of searched.has(folder) ? [folder] : folders) {
     if (files.length + folders.length > limits.entries) break;
     for (const entry of entriesIn(next))
       if (!skippedFolder.test(entry.name))
         (entry.isDirectory() ? folders : files).push(join(next, entry.name));
   }
-  return files.filter(
-    (path) => !otherFormat.test(path) && (envName.test(basename(path)) || hasOnlyVariables(textOf(path))),
-  );
+  searched.add(folder);
+  return files
+    .filter((path) => !otherFormat.test(path))
+    .filter(
+      (path, at) => envName.test(basename(path)) || (at < limits.opened && hasOnlyVariables(textOf(path))),
+    );
 }
 
 /** Up to the root of the repository, or else up to the outermost package. */
