@@ -62,9 +62,15 @@ test('transactions that an engine has kept apart confirm nothing', () => {
 test.each([
   ['embedded', 'begin', true],
   ['embedded', 'update', false],
-  ['installed', 'begin', false],
-] as const)('on the %s engine, requests that send %s are kept apart: %s', (engine, command, expected) => {
+  [undefined, 'begin', false],
+] as const)('with engine: %s, requests that send %s are kept apart: %s', (engine, command, expected) => {
   const call = { footprint: [{ store: 'postgres', syntax: { command } }] } as unknown as Call;
-  const db = { kind: 'service', service: 'postgres', engine, init: [], settings: {} } as const;
+  const db = {
+    kind: 'service',
+    service: 'postgres',
+    ...(engine && { engine }),
+    init: [],
+    settings: {},
+  } as const;
   expect(areKeptApart([call], { db })).toBe(expected);
 });
