@@ -1,5 +1,5 @@
 /** Advice for scenarios that proved nothing, or did not fail as expected. */
-import type { Outcome, Sweep, SweepReason } from '../../sim/index.ts';
+import type { Outcome, SweepReason } from '../../sim/index.ts';
 import type { Result } from '../result.ts';
 import { varyingAdvice } from '../words/covered.ts';
 import { initCommand, untestedAdvice } from '../words/routes.ts';
@@ -16,6 +16,11 @@ const proofAdvice: Partial<Record<SweepReason['type'], string>> = {
     'Check the login and the bodies of the requests, or add a read that shows what they write. If a response means that a write has worked, say so with its status, as in status: 200.',
   interrupted: 'Give the sweep more time with --budget.',
   'never-collided': `Add a request that writes, and use at least two clients. ${waiver}`,
+  'lost-premise':
+    'The bug may still be there. Give the test the data that it needs again, with init or setup. If the change is intended, sweep the scenario with skerry run, keep what it finds, and delete this test.',
+  'missing-env-file': 'Add that file, or put its variables into env in the scenario and run that.',
+  'kept-apart':
+    "Confirm the fix on a real Postgres: use skerry's container, or run a regression test with SKERRY_ENGINE=installed on Linux.",
   'never-read': `Add a request that reads what the others write. ${waiver}`,
 };
 
@@ -24,10 +29,22 @@ const recoveryAdvice =
   'It succeeded earlier, so give it more attempts with more seeds or a longer recovery, and make sure that the workload does not ' +
   'use up what it needs, such as a stock or a quota.';
 
-function adviceOn(reason: SweepReason, sweep: Sweep): string | undefined {
+/** What to do about a reason why a sweep has proved nothing. */
+export function adviceOn(
+  reason: SweepReason,
+  { sweep, scenario: { regression } }: Pick<Result, 'sweep' | 'scenario'>,
+): string | undefined {
   if (reason.type === 'untested-routes') return untestedAdvice(reason.routes, sweep);
   if (reason.type === 'never-succeeded' && reason.unknownRoute !== undefined)
     return `If a route was renamed or removed, ${initCommand(sweep)} updates the requests that it has learnt. Change your own ones by hand.`;
+  if (reason.type === 'no-premise') {
+    const steps = Array.from(
+      { length: reason.requests },
+      (_, at) => `{ request: ${at + 1}, succeeds: true }`,
+    );
+    return `If they did, as with a lost update, add this to the test: premise: [${steps.join(', ')}]. Otherwise, sweep the scenario with skerry run, and keep the finding again.`;
+  }
+  if (reason.type === 'never-succeeded' && regression !== undefined) return proofAdvice['lost-premise'];
   if (reason.type === 'never-worked' && reason.writes.length === 0)
     return `Add a request that writes. ${waiver}`;
   if (reason.type === 'never-changed') return varyingAdvice(reason.idleFields);
@@ -45,7 +62,7 @@ export function adviceFor(result: Result): string[] {
   const { medians, outcomes } = sweep;
   if (outcomes.length === 0) return ['Give it more time (--budget) or remove the limit.'];
   if (sweep.verdict === 'passed') return [missing(result)];
-  const unproven = new Set(sweep.reasons.flatMap((reason) => adviceOn(reason, sweep) ?? []));
+  const unproven = new Set(sweep.reasons.flatMap((reason) => adviceOn(reason, result) ?? []));
   if (unproven.size > 0) return [...unproven];
   const inconclusive = outcomes.filter(({ verdict }) => verdict === 'inconclusive');
   const isMistake = (reason: Outcome['reasons'][number]) =>

@@ -12,7 +12,7 @@ import {
 } from '../../reports/index.ts';
 import type { Baseline } from '../findings/baseline.ts';
 import { identify, isSameFinding } from '../findings/identity.ts';
-import { areAllAccepted, withSeedsOf } from '../findings/triage.ts';
+import { areAllAccepted, withRenames, withSeedsOf } from '../findings/triage.ts';
 import { judgeSweep, type Nondeterminism, type Outcome, type Sweep, type SweepReason } from '../index.ts';
 import { withRoutes } from '../routes/table.ts';
 import { dueSeeds } from '../search/batches.ts';
@@ -157,7 +157,7 @@ class MergedSweep {
       wallMs: sweeps.reduce((sum, { wallMs }) => sum + wallMs, 0),
       seedsAsked: expected.size,
       ...(stopped && outcomes.length < expected.size && { stopped }),
-      findings,
+      findings: withRenames({ file, scenario }, findings, baseline),
       nondeterministic: [...this.#nondeterministic.values()].sort(bySeed),
       origin: { ...origin, asked },
     };

@@ -1,9 +1,11 @@
 /** Tests whose body controls a simulated cluster, run with many seeds. */
+
 import { type ClientKind, clientKind } from '../../protocols/clients.ts';
 import { printableInColor } from '../../reports/index.ts';
 import { bodyDriver, type TestWorld, type Workload } from '../index.ts';
 import { withBases } from '../load/drafts.ts';
 import type { Loaded } from '../load/load.ts';
+import { masked } from '../project/secrets/secrets.ts';
 import { readValue } from '../scenario/notation/source.ts';
 import { SimulationError } from './check.ts';
 import { callingLocation, foreignFrames, type TestLocation } from './commands.ts';
@@ -105,7 +107,8 @@ export function errorFor(
   const frames = foreignFrames(thrown.stack ?? '');
   const error = new SimulationError(`${printableInColor(thrown.message)}\n\n${text}`, { ...blame, frames });
   for (const key of ['actual', 'expected', 'showDiff', 'operator', 'diff'] as const) {
-    if (key in thrown) Object.assign(error, { [key]: (thrown as unknown as Record<string, unknown>)[key] });
+    if (key in thrown)
+      Object.assign(error, { [key]: masked((thrown as unknown as Record<string, unknown>)[key]) });
   }
   return error;
 }

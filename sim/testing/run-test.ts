@@ -17,8 +17,9 @@ import {
   sweepFailureText,
   testFailureText,
 } from '../../reports/index.ts';
+import { adviceOn } from '../../reports/terminal/advice.ts';
+import { renameText } from '../../reports/terminal/findings.ts';
 import { engineLimits } from '../../reports/words/engines.ts';
-import { Baseline } from '../findings/baseline.ts';
 import { isUnexpected, looksTolerated } from '../findings/identity.ts';
 import {
   type Finding,
@@ -28,7 +29,9 @@ import {
   testHostId,
   type Violation,
 } from '../index.ts';
+import { loadBaseline } from '../load/baseline.ts';
 import { ModuleError } from '../modules/module-error.ts';
+import { masked } from '../project/secrets/secrets.ts';
 import { seedCommand } from '../runner/examine.ts';
 import { runFully } from '../runner/one-run.ts';
 import { callingThread } from '../runner/perform.ts';
@@ -132,14 +135,14 @@ export async function runTest(
   const again = (seed: string, saved?: string): string =>
     (saved && kind.repeat?.(saved)) ?? (isFixed ? whole : withVariable('SKERRY_SEED', seed, whole));
   const warnings: string[] = [];
-  const baseline = loaded.isInMemory ? undefined : await Baseline.load().catch(asScenarioError);
+  const baseline = loaded.isInMemory ? undefined : await loadBaseline().catch(asScenarioError);
   const result = await sweepSeeds({ ...input, loaded }, seeds, options, {
     baseline,
     ...(options.signal && { signal: options.signal }),
     ...(loaded.isInMemory && {
       describeTest: (finding, saved) => ({
         command: again(finding.outcome.seed, saved),
-        report: testFailureText({ name, finding, seeds: 1, commands: [] }),
+        report: testFailureText({ name, finding: masked(finding), seeds: 1, commands: [] }),
       }),
     }),
     listener: {
@@ -180,9 +183,12 @@ export async function runTest(
   };
   const blamed = findBlamed(result, [...fresh.map(({ outcome }) => outcome), ...failing]);
   if (blamed === undefined) {
+    const advice = sweep.reasons
+      .filter(({ type }) => scenario.regression !== undefined || type === 'untested-routes')
+      .flatMap((reason) => adviceOn(reason, result) ?? []);
     return {
       ...common,
-      text: sweepFailureText(name, sweep.verdict, sweep.reasons.map(reasonText), [all]),
+      text: sweepFailureText(name, sweep.verdict, [...sweep.reasons.map(reasonText), ...advice], [all]),
       commands: [all],
     };
   }
@@ -223,6 +229,9 @@ export async function runTest(
     commands,
     warnings: [
       ...warnings,
+      ...fresh.flatMap(({ renamed }) =>
+        renamed ? renameText(renamed.entry.finding, `npx ${renamed.command}`) : [],
+      ),
       ...fresh.slice(1).map(({ cause, replay }) => `also found: ${causeText(cause!)} (${replay})`),
     ],
     isStated: violation !== undefined && kind.isStated?.(violation) === true,
@@ -254,7 +263,7 @@ function sweepSeeds(
     });
     const { value } = await results.next().catch(asScenarioError);
     options.signal?.throwIfAborted();
-    return value.result;
+    return masked(value.result);
   });
 }
 

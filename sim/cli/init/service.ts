@@ -15,6 +15,7 @@ import { joinPath } from '../../paths.ts';
 import { embeddedIn, obstacleTo } from '../../project/draft/engines.ts';
 import type { Database } from '../../project/reading/environment.ts';
 import type { NodeCommand } from '../../project/reading/scripts.ts';
+import { noteProject } from '../../project/secrets/secrets.ts';
 import { isWrite } from '../../routes/route.ts';
 import { containerCommands } from '../../services/container.ts';
 import { commandsToInstall } from '../../services/embedded/engine.ts';
@@ -42,6 +43,7 @@ export async function initService(
 ): Promise<ExitCode> {
   const { palette, print } = terminal;
   const { folder } = place;
+  noteProject('.');
   const draft = await readService(place.file, place.findStart);
   const [file, learntFile] = [joinPath(folder, place.file), joinPath(folder, draft.files.learntFile)];
   const argument = file === defaultScenario ? '' : ` ${shellWord(file)}`;

@@ -2,15 +2,24 @@
 
 import { existsSync } from 'node:fs';
 import { causeText, counted, type Result, statusOf, violationText } from '../../../reports/index.ts';
+import type { BaselineEntry } from '../../../reports/result.ts';
 import { engineLimits } from '../../../reports/words/engines.ts';
-import { Baseline } from '../../findings/baseline.ts';
+import { groupBy } from '../../check/collections.ts';
+import type { Baseline, NamedFinding } from '../../findings/baseline.ts';
 import { isFailureFile } from '../../findings/failure-file.ts';
 import { identify } from '../../findings/identity.ts';
-import { saveRegression } from '../../findings/regression-file.ts';
-import { asRegression, type Scenario, type Violation } from '../../index.ts';
+import { type RegressionBase, saveRegression } from '../../findings/regression-file.ts';
+import { asRegression, parseDraft, type Scenario, type Violation } from '../../index.ts';
+import { loadBaseline } from '../../load/baseline.ts';
+import { readDraft } from '../../load/drafts.ts';
+import type { Loaded } from '../../load/load.ts';
 import { near } from '../../modules/module-error.ts';
 import { joinPath } from '../../paths.ts';
+import { choosesEngine } from '../../project/engine-override.ts';
+import { masked } from '../../project/secrets/secrets.ts';
+import { lostPremise, withPremiseOf } from '../../races/premise.ts';
 import { causeOf } from '../../run/judging/causes.ts';
+import { runOne } from '../../runner/one-run.ts';
 import { reproduce } from '../../runner/reproduce.ts';
 import { withWorkerPool } from '../../runner/worker-pool.ts';
 import { fileTrouble, UsageError } from '../../usage-error.ts';
@@ -21,6 +30,7 @@ import { mergeReports } from '../run/merge.ts';
 import { type CommandPlan, sweeps } from '../run/sweeps.ts';
 import { checkSeed } from '../seed.ts';
 import { loadScenarios } from '../targets.ts';
+import { whileDoing } from '../terminal/progress.ts';
 import { shrinkBudget, shrinkEventsDefault } from '../terminal/shrinking.ts';
 import { loadSubject, shrinkingVisibly } from './failure.ts';
 
@@ -34,7 +44,7 @@ export const keep: Command = {
     accept: {
       value: 'REASON',
       about:
-        'Instead of writing a test, add the finding to skerry-baseline.yaml. Pass scenarios or JSON reports to accept all their findings',
+        'Instead of writing a test, add the finding to skerry-baseline.yaml. Pass scenarios or JSON reports to accept all their findings. The reason "renamed" only updates the entries of renamed findings',
       example: '"see ticket 212"',
     },
   },
@@ -49,7 +59,10 @@ export const keep: Command = {
   details: `Shrinks the failure if necessary, and saves it as a short scenario that you can read and edit. The file is written to \
 scenarios/regressions, or to regressions if there is no folder called scenarios. Running it tries its operations and faults with \
 many timings, so it fails until the bug is fixed.`,
-  run: (given, context) => (given.flag('accept') ? accept(given, context) : writeRegression(given, context)),
+  run: (given, context) =>
+    withWorkerPool(context.pool, (pool) =>
+      (given.flag('accept') ? accept : writeRegression)(given, { ...context, pool }),
+    ),
 };
 
 /** Next to the other scenarios, so that `skerry run scenarios` includes it. */
@@ -58,12 +71,22 @@ const regressionFolder = (): string =>
 
 /** Repeats the failure, and shrinks it if necessary. Returns undefined after an interrupt. */
 async function smallestFailure(target: string, given: ParsedArgs, context: CommandContext) {
-  const subject = await loadSubject(target, { seed: checkSeed(given.text('seed')) }, context);
+  const subject = await whileDoing('preparing the simulation', context.terminal, () =>
+    loadSubject(target, { seed: checkSeed(given.text('seed')) }, context),
+  );
   const { loaded, failure } = subject;
   const budget = shrinkBudget('budget', undefined, shrinkEvents);
-  const { outcome, finding, nondeterministic, timings } = await withWorkerPool(context.pool, (pool) =>
-    reproduce(subject, { shrunk: 'any', ...shrinkingVisibly(budget, pool, context) }),
-  );
+  const { outcome, finding, nondeterministic, timings } = await withWorkerPool(context.pool, (pool) => {
+    const options = shrinkingVisibly(budget, pool, context);
+    return whileDoing('repeating the failure', context.terminal, (stop) => {
+      // Shrinking shows its own progress.
+      const shrink: typeof options.shrink = (...run) => {
+        stop();
+        return options.shrink(...run);
+      };
+      return reproduce(subject, { shrunk: 'any', ...options, shrink });
+    });
+  });
   if (context.signal.aborted) return undefined;
   // Even if the bug is already fixed, the failure that the file has recorded is still worth a test.
   const stillFails = outcome.verdict === 'failed';
@@ -94,28 +117,34 @@ async function writeRegression(given: ParsedArgs, context: CommandContext): Prom
   const smallest = await smallestFailure(target, given, context);
   if (smallest === undefined) return exitCodes.interrupted;
   const {
-    subject: { loaded, seed, words },
+    subject: { loaded, seed, words, failure },
     finding,
     shrunk,
     violation,
     stillFails,
     isFixed,
   } = smallest;
-  const title = name ?? slugOf(violation);
+  const title = name ?? slugOf(masked(violation));
   const path = joinPath(regressionFolder(), `${title}.yaml`);
   if (existsSync(path)) {
     throw new UsageError(`${path} already exists`, `Choose another name: skerry keep ${words} NAME`);
   }
-  const regression: Scenario = {
+  const script: Scenario = {
     ...asRegression(shrunk?.scenario ?? loaded.scenario, violation.check, loaded.catalogue),
     name: title,
-    about: `Found as seed ${seed} of ${loaded.name}. ${violationText(violation)}`.slice(0, 1000),
+    about: `Found as seed ${seed} of ${loaded.name}. ${violationText(masked(violation))}`.slice(0, 1000),
     seeds: [shrunk?.seed ?? seed],
     ...(causeOf(violation).severity === 'warning' && { warnings: 'fail' }),
   };
-  await saveRegression(path, regression, loaded, finding.shrunk?.outcome).catch((error) => {
-    throw new UsageError(`${path} could not be written: ${fileTrouble(error)}`);
-  });
+  const regression = await withPremise({ ...loaded, scenario: script }, violation, stillFails, context);
+  const base = await baseOf(
+    failure ? { ...loaded, ...failure.scenario, scenario: failure.scenario.value } : loaded,
+  );
+  await saveRegression(path, regression, loaded, { outcome: finding.shrunk?.outcome, base }).catch(
+    (error) => {
+      throw new UsageError(`${path} could not be written: ${fileTrouble(error)}`);
+    },
+  );
   context.terminal.print(path);
   for (const line of engineLimits(regression)) context.terminal.say(line);
   const state = stillFails
@@ -127,6 +156,50 @@ async function writeRegression(given: ParsedArgs, context: CommandContext): Prom
   return exitCodes.ok;
 }
 
+/** @param stillFails If not, what the failure has recorded counts for more than what happens today. */
+async function withPremise(
+  loaded: Loaded,
+  violation: Violation,
+  stillFails: boolean,
+  { terminal, pool }: CommandContext,
+): Promise<Scenario> {
+  const scenario = withPremiseOf(loaded.scenario, violation);
+  if (scenario.premise === undefined) return scenario;
+  const job = { seed: scenario.seeds[0]!, settings: { findsPremise: true, isAlone: true } };
+  const { oneAtATime } = (
+    await whileDoing('sending its requests one at a time', terminal, () =>
+      runOne({ ...loaded, scenario }, job, { pool }),
+    )
+  ).outcome;
+  if (!oneAtATime?.steps.length || (!stillFails && lostPremise(scenario.premise, oneAtATime)))
+    return scenario;
+  const premise = oneAtATime.steps.map(({ f: _, addsAgain: __, changes, ...step }) => ({
+    ...step,
+    ...(step.succeeds && oneAtATime.steps.some((other) => other.changes.length > 0) && { changes }),
+  }));
+  return { ...scenario, premise };
+}
+
+/** Undefined unless the failure was found in a scenario file of the project. */
+async function baseOf({
+  file,
+  scenario,
+  catalogue,
+  module,
+  owner,
+  set = [],
+}: Loaded): Promise<RegressionBase | undefined> {
+  const isOwn = module !== undefined && owner === undefined && !/node_modules|\.json$/.test(file);
+  const draft =
+    isOwn && scenario.regression === undefined ? await readDraft(file).catch(() => undefined) : undefined;
+  if (draft === undefined) return undefined;
+  // The test must keep the values of `--set`, apart from the choice of an engine.
+  const unset = set.every(choosesEngine)
+    ? undefined
+    : parseDraft(await readDraft(file), { catalogue, set: set.filter(choosesEngine) });
+  return { file, draft, scenario: unset?.ok ? unset.scenario : scenario };
+}
+
 const slugOf = (violation: Violation): string =>
   causeText(causeOf(violation))
     .toLowerCase()
@@ -134,7 +207,7 @@ const slugOf = (violation: Violation): string =>
     .slice(0, 80)
     .replace(/^-|-$/g, '');
 
-type Accepted = Parameters<Baseline['accept']>[0][number];
+type Found = NamedFinding & { readonly isAccepted?: boolean };
 
 async function accept(given: ParsedArgs, context: CommandContext): Promise<ExitCode> {
   const { terminal, signal } = context;
@@ -145,8 +218,8 @@ async function accept(given: ParsedArgs, context: CommandContext): Promise<ExitC
       'For example: skerry keep FILE --accept "see ticket 212"',
     );
   }
-  const baseline = await Baseline.load();
-  const [findings, reports, scenarios]: [Accepted[], string[], string[]] = [[], [], []];
+  const baseline = await loadBaseline();
+  const [findings, reports, scenarios]: [Found[], string[], string[]] = [[], [], []];
   for (const target of given.positional) {
     if (given.flag('seed') || (await isFailureFile(target)))
       findings.push(...(await findingOf(target, given, context)));
@@ -168,9 +241,26 @@ async function accept(given: ParsedArgs, context: CommandContext): Promise<ExitC
   if (signal.aborted) return exitCodes.interrupted;
 
   const path = near(baseline.path);
-  const added = await baseline.accept(findings, reason).catch((error) => {
+  const unwritable = (error: unknown): never => {
     throw new UsageError(`${path} could not be written: ${fileTrouble(error)}`);
-  });
+  };
+  if (reason === 'renamed') {
+    const renames = renamesIn(findings, baseline);
+    await baseline.update(renames).catch(unwritable);
+    for (const [{ finding }, { cause }] of renames) terminal.print(`renamed: ${finding} → ${cause.name}`);
+    terminal.say(
+      renames.size === 0
+        ? `No finding looks like a renamed entry of ${path}.`
+        : `Updated ${path}. Commit that file.`,
+    );
+    return exitCodes.ok;
+  }
+  const added = await baseline
+    .accept(
+      findings.filter(({ isAccepted }) => !isAccepted),
+      reason,
+    )
+    .catch(unwritable);
   for (const { finding: name, faults } of added) terminal.print(`accepted: ${causeText({ name, faults })}`);
   terminal.say(
     added.length === 0
@@ -180,7 +270,21 @@ async function accept(given: ParsedArgs, context: CommandContext): Promise<ExitC
   return exitCodes.ok;
 }
 
-async function findingOf(target: string, given: ParsedArgs, context: CommandContext): Promise<Accepted[]> {
+/** The entries that findings probably stand for. */
+function renamesIn(findings: readonly Found[], baseline: Baseline): Map<BaselineEntry, NamedFinding> {
+  return new Map(
+    [...groupBy(findings, ({ file }) => file).values()].flatMap((all) =>
+      baseline
+        .renamed(
+          all[0]!,
+          all.map(({ cause }) => cause),
+        )
+        .flatMap((entry, at) => (entry === undefined ? [] : [[entry, all[at]!] as const])),
+    ),
+  );
+}
+
+async function findingOf(target: string, given: ParsedArgs, context: CommandContext): Promise<Found[]> {
   const smallest = await smallestFailure(target, given, context);
   if (smallest === undefined) return [];
   const {
@@ -194,11 +298,11 @@ async function findingOf(target: string, given: ParsedArgs, context: CommandCont
   return [{ ...loaded, scenario, cause: identify(loaded, finding).cause! }];
 }
 
-const findingsIn = ({ sweep, scenario, findings }: Result): Accepted[] =>
+const findingsIn = ({ sweep, scenario, findings }: Result): Found[] =>
   findings.flatMap(({ cause, accepted }) =>
-    cause === undefined || accepted || scenario.expect.verdict === 'failed'
+    cause === undefined || scenario.expect.verdict === 'failed'
       ? []
-      : { name: sweep.scenario, file: sweep.file, scenario, cause },
+      : { name: sweep.scenario, file: sweep.file, scenario, cause, isAccepted: accepted !== undefined },
   );
 
 /** Runs scenarios as `skerry run` does by default. */
@@ -206,7 +310,7 @@ async function sweepFor(
   named: readonly string[],
   baseline: Baseline,
   context: CommandContext,
-): Promise<Accepted[]> {
+): Promise<Found[]> {
   const scenarios = await loadScenarios(named);
   const plan: CommandPlan = {
     shrink: { what: 'unexpected', budget: shrinkBudget('budget', undefined, shrinkEventsDefault) },
@@ -219,7 +323,7 @@ async function sweepFor(
     isThorough: true,
   };
   return withWorkerPool(context.pool, async (pool) => {
-    const findings: Accepted[] = [];
+    const findings: Found[] = [];
     for await (const { loaded, result } of sweeps(scenarios, plan, context, { pool })) {
       findings.push(...findingsIn(result).map((finding) => ({ ...loaded, ...finding })));
       if (!['passed', 'found', 'failed'].includes(statusOf(result)) && !context.signal.aborted)
