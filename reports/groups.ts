@@ -7,7 +7,7 @@ import { expectedIn, isNew, type ReportedFinding, type Result } from './result.t
 import { spoken } from './style.ts';
 import { violationsOf, violationText } from './terminal/counterexample.ts';
 import { cureOf } from './words/leases.ts';
-import { locationText } from './words/locations.ts';
+import { packageRelativeText } from './words/locations.ts';
 
 /** One bug, in all scenarios that show it. */
 export interface FailureGroup {
@@ -124,7 +124,7 @@ export function groupOf(result: Result, finding: ReportedFinding): FailureGroup 
     severity: cause!.severity,
     state: accepted ? 'accepted' : isNew(result.scenario, finding) ? 'new' : 'warning',
     ...(accepted && { reason: accepted.reason }),
-    lines: conflictingLines(finding).map(locationText),
+    lines: conflictingLines(finding).map(packageRelativeText),
     scenarios: [scenario],
     seeds,
     unexamined,

@@ -5,6 +5,8 @@
 
 import { groupFailures, groupOf } from '../groups.ts';
 import { counted, duration } from '../numbers.ts';
+import { violationsOf } from '../terminal/counterexample.ts';
+import { headlineOf } from '../words/crashes.ts';
 import { requestTable } from '../requests/table.ts';
 import { isGood, type Report, type Result, type Status, statusOf, statusTexts } from '../result.ts';
 import type { Reporter } from '../style.ts';
@@ -51,11 +53,13 @@ function annotations(result: Result): string {
   );
   const ofFindings = findings.flatMap((finding) => {
     const { title, headline, state } = groupOf(result, finding);
+    const [violation] = violationsOf(finding);
+    const heading = headlineOf(violation!)?.headline ?? title;
     const whole = `${sweep.scenario}, seed ${finding.outcome.seed}\n${findingText(result, finding, plainStyle)}`;
     return (finding.locations ?? [location])
       .slice(0, linesMax)
       .map((place, at) =>
-        annotation(state === 'new' ? 'error' : 'warning', place, title, at === 0 ? whole : headline),
+        annotation(state === 'new' ? 'error' : 'warning', place, heading, at === 0 ? whole : headline),
       );
   });
   if (isGood(status) || (status === 'failed' && findings.length > 0)) return ofFindings.join('\n');

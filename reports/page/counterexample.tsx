@@ -2,8 +2,9 @@
 import { conflictingLines, requestTable } from '../requests/table.ts';
 import { spoken } from '../style.ts';
 import { violationText } from '../terminal/counterexample.ts';
+import { headlineOf } from '../words/crashes.ts';
 import { faultName } from '../words/faults.ts';
-import { locationText } from '../words/locations.ts';
+import { packageRelativeText } from '../words/locations.ts';
 import { plainViolation } from '../words/plain.ts';
 import { reasonText } from '../words/reasons.ts';
 import { Board } from './board.tsx';
@@ -82,17 +83,20 @@ function Verdict({ run, hosts }: { readonly run: PageRun; readonly hosts: readon
       </section>
     );
   }
-  if (violation.cause?.kind !== undefined) {
-    const [headline, ...rest] = violationText(violation).split('; ');
+  const plain = headlineOf(violation);
+  if (plain !== undefined || violation.cause?.kind !== undefined) {
+    const [headline, ...rest] = plain ? [plain.headline, plain.detail] : violationText(violation).split('; ');
+    const detail = rest.join('; ');
+    const lines = conflictingLines(run).map(packageRelativeText);
     return (
       <>
         <h1 class="headline">
-          <span class="sign">{violation.cause.severity === 'warning' ? '!' : '✕'}</span> {headline}
+          <span class="sign">{violation.cause?.severity === 'warning' ? '!' : '✕'}</span> {headline}
         </h1>
         <p>
-          {capitalized(rest.join('; '))}
+          {hosts.some((host) => detail.startsWith(`${host} `)) ? detail : capitalized(detail)}
           {rest.length > 0 && '. '}
-          <code>{conflictingLines(run).map(locationText).join(', ')}</code>
+          <code>{lines.filter((line) => !detail.includes(line)).join(', ')}</code>
         </p>
       </>
     );

@@ -1,6 +1,6 @@
 /** A `RequestTable` for the page: the requests side by side, next to the code that has sent their statements. */
 import { type ConflictMark, listingsOf, type RequestRow, type RequestTable } from '../requests/table.ts';
-import { locationText, shortLocationText } from '../words/locations.ts';
+import { packageRelativeText, shortLocationText } from '../words/locations.ts';
 import { capitalized, seconds } from './text.tsx';
 
 type Props = { readonly table: RequestTable };
@@ -9,11 +9,12 @@ export function RequestsView({ table }: Props) {
   return (
     <>
       <Advice table={table} />
+      <Sides table={table} />
       <section aria-label="The run">
         <h2>The requests</h2>
         <p class="faint">
           Time runs downwards. Below each request are its client, its program and its numbered connections.{' '}
-          {table.marks.length > 0 && 'The numbered statements cause the failure; their code follows below.'}
+          {table.marks.length > 0 && 'The numbered steps cause the failure; their code follows below.'}
         </p>
         <Timeline table={table} />
       </section>
@@ -52,6 +53,35 @@ function Advice({ table: { advice } }: Props) {
   );
 }
 
+function Sides({ table: { sides } }: Props) {
+  if (sides.length === 0) return null;
+  return (
+    <section aria-label="Who waits for whom">
+      <h2>Who waits for whom</h2>
+      <div class="sides">
+        {sides.map(({ name, title, holds, waitsFor }) => (
+          <div key={name ?? title}>
+            <h3>
+              {name !== undefined && <span class="initial">{name}</span>}
+              {name === undefined ? title : <code>{title}</code>}
+            </h3>
+            {Object.entries({ Holds: holds, 'Waits for': waitsFor }).map(
+              ([label, claim]) =>
+                claim && (
+                  <p key={label} class={claim === holds ? 'holds' : 'waits'}>
+                    <b>{label}</b>
+                    <span>{claim.text}</span>
+                    {claim.mark !== undefined && <span class="number">{claim.mark}</span>}
+                  </p>
+                ),
+            )}
+          </div>
+        ))}
+      </div>
+    </section>
+  );
+}
+
 const hourUs = 3_600_000_000;
 
 function Timeline({ table: { columns, rows, advice } }: Props) {
@@ -80,7 +110,7 @@ function Timeline({ table: { columns, rows, advice } }: Props) {
       <table style={{ minWidth: `${5 + 9 * columns.length}rem` }}>
         <tbody>
           {rows.slice(0, Math.max(0, first)).map(rowOf)}
-          <tr>
+          <tr hidden={columns.length === 0}>
             <td />
             {columns.map(({ name, title, path }) => (
               <th key={name} scope="col">
@@ -106,7 +136,7 @@ function Cell({
 }) {
   return (
     <div class={`cell is-${kind}${mark ? ' is-marked' : ''}${isWrong || isFailure ? ' is-wrong' : ''}`}>
-      {where !== undefined && <small title={locationText(where)}>{shortLocationText(where)}</small>}
+      {where !== undefined && <small title={packageRelativeText(where)}>{shortLocationText(where)}</small>}
       {mark !== undefined && <span class="number">{mark}</span>}
       <code>{text}</code>
       {outcome && <samp>{outcome}</samp>}
@@ -125,7 +155,7 @@ function Code({ marks }: { readonly marks: readonly ConflictMark[] }) {
   const noteOf = (mark: ConflictMark) => (
     <p class="remark">
       <span class="number">{marks.indexOf(mark) + 1}</span> {mark.note}
-      {mark.source === undefined && mark.where !== undefined && ` (${locationText(mark.where)})`}
+      {mark.source === undefined && mark.where !== undefined && ` (${packageRelativeText(mark.where)})`}
       {mark.caller !== undefined && <span class="faint"> (called from {mark.caller})</span>}
     </p>
   );
@@ -163,10 +193,11 @@ function Serial({ table: { serial, differences } }: Props) {
         comes closest.
       </p>
       <ol class="in-turn">
-        {serial.map(({ request, answer, differs }, at) => (
+        {serial.map(({ request, answer, differs, got }, at) => (
           <li key={at}>
             <code>{answer === '' ? request : `${request} → ${answer}`}</code>
             {differs && <b> ← the expected result</b>}
+            {got !== undefined && <span class="instead"> This run got {got} instead.</span>}
           </li>
         ))}
       </ol>

@@ -1,6 +1,7 @@
 /** A counterexample organised by request. The terminal and the page both render this model, each in its own way. */
 import type {
   CounterexampleStep,
+  Crash,
   DifferingPart,
   Operation,
   Pattern,
@@ -12,11 +13,12 @@ import type {
 } from '../../sim/index.ts';
 import type { ReportedFinding, SourceExcerpt } from '../result.ts';
 import { answerText, invocationText, stepText } from '../words/counterexample.ts';
-import { locationText } from '../words/locations.ts';
-import { remedies } from '../words/patterns.ts';
+import { locationText, packageRelative, packageRelativeText } from '../words/locations.ts';
+import { crashFix, duplicateFix, remedies } from '../words/patterns.ts';
 import { briefly, outcomeText, placeText, queryText } from '../words/statements.ts';
 import { effectTexts } from '../words/stores.ts';
 import { valueText } from '../words/values.ts';
+import { type Side, sidesOf } from './sides.ts';
 
 export interface RequestTable {
   /** One for each request, and for each connection that works in the background. */
@@ -25,11 +27,15 @@ export interface RequestTable {
   readonly rows: readonly RequestRow[];
   /** The statements that conflict. The first has the number 1. */
   readonly marks: readonly ConflictMark[];
+  /** For a deadlock, or a wait for a lock. */
+  readonly sides: readonly Side[];
   /** The same requests one at a time, up to the answer that differs. */
   readonly serial: readonly {
     readonly request: string;
     readonly answer: string;
     readonly differs: boolean;
+    /** The status that the request got in this run, if that is what differs. */
+    readonly got?: string;
   }[];
   readonly differences: readonly {
     readonly field: string;
@@ -59,7 +65,7 @@ export interface RequestRow {
   /** Absent for faults, logs and other requests, which take the whole width. */
   readonly column?: number;
   /** `store`: what a store has done by itself, such as expiring a key or delivering a message. */
-  readonly kind: 'statement' | 'response' | 'store' | 'other';
+  readonly kind: 'request' | 'statement' | 'response' | 'crash' | 'store' | 'other';
   readonly text: string;
   /** What follows the text: `→ UPDATE 1`. */
   readonly outcome?: string;
@@ -154,17 +160,32 @@ export function requestTable({ counterexample, sources = {}, guide }: Explainabl
   const statements = steps.flatMap((step) => statementOf(step) ?? []);
   if (statements.length === 0 && serial === undefined && pattern === undefined) return undefined;
 
-  const told = steps.filter((step) => step.type !== 'violation');
+  const crash = evidence?.type === 'error' ? evidence.crash : undefined;
+  // The row of a crash says more than the exit that follows it.
+  const isCrash = (step: CounterexampleStep) =>
+    step.type === 'event' &&
+    step.event.type === 'halt' &&
+    step.event.host === crash?.host &&
+    step.atUs >= last!.atUs;
+  const told = steps.filter((step) => step.type !== 'violation' && !isCrash(step));
+  const involved = told.filter((step) => step.type === 'operation').filter(({ isInvolved }) => isInvolved);
   const ownerOf = (step: CounterexampleStep): string | undefined => {
     const statement = statementOf(step);
     if (statement !== undefined)
       return statement.task.operation ?? `${statement.client} ${placeText(statement)}`;
     if (step.type !== 'operation' || step.isFinalRead) return undefined;
     const { call, id = `#${call}` } = step.operation;
-    const hasColumn = serial?.culprits.includes(call) || statements.some(({ task }) => task.operation === id);
+    const hasColumn =
+      step.isInvolved ||
+      serial?.culprits.includes(call) ||
+      statements.some(({ task }) => task.operation === id);
     return hasColumn ? id : undefined;
   };
-  const owners = distinct(told.flatMap((step) => ownerOf(step) ?? []));
+  const beginOf = (step: CounterexampleStep) =>
+    (step.type === 'operation' && step.isInvolved ? step.operation.callUs : undefined) ?? step.atUs;
+  const owners = distinct(
+    told.toSorted((left, right) => beginOf(left) - beginOf(right)).flatMap((step) => ownerOf(step) ?? []),
+  );
   const columns = owners.map((owner, at) =>
     columnOf(
       told.filter((step) => ownerOf(step) === owner),
@@ -176,7 +197,9 @@ export function requestTable({ counterexample, sources = {}, guide }: Explainabl
   const markOf = (step: CounterexampleStep) =>
     JSON.stringify([ownerOf(step), roleOf(step), lineOf(statementOf(step)!, sources)]);
   const marked = [...new Map(told.filter(roleOf).map((step) => [markOf(step), step]))];
-  const written = marked.map(([, step]) => statementOf(step)!).filter(({ writes }) => writes.length > 0);
+  const written = (marked.length > 0 ? marked.map(([, step]) => statementOf(step)!) : statements).filter(
+    ({ writes }) => writes.length > 0,
+  );
   const wrong = serial?.rows.find(({ place }) => place === serial.wrongPlace)?.operation;
   // A request that keeps a lock or a connection has usually left its handler by the wrong path, so mark its response.
   const keeper =
@@ -197,10 +220,10 @@ export function requestTable({ counterexample, sources = {}, guide }: Explainabl
             atUs,
             column,
             kind: 'response',
-            text: responseText(step.operation),
+            text: responseText(step),
             where: step.where,
             ...(step === exit && { mark: marked.length + 1 }),
-            isFailure: step.operation.type !== 'ok',
+            isFailure: step.operation.type !== 'ok' && !hasResponded(step),
             isWrong,
           }
         : {
@@ -214,11 +237,12 @@ export function requestTable({ counterexample, sources = {}, guide }: Explainabl
           };
     }
     const brief = briefly(statement, written);
-    const isElsewhere = told.some(
-      (other) =>
-        ownerOf(other) === ownerOf(step) &&
-        placeText(statementOf(other) ?? statement) !== placeText(statement),
-    );
+    const isElsewhere =
+      hasPlace(statement) &&
+      told.some((other) => {
+        const sent = statementOf(other) ?? statement;
+        return ownerOf(other) === ownerOf(step) && hasPlace(sent) && placeText(sent) !== placeText(statement);
+      });
     const mark = marked.findIndex(([key]) => key === markOf(step)) + 1;
     const text = `${isElsewhere ? `${placeText(statement)}: ` : ''}${withShortTokens(queryText(brief))}`;
     const effects = effectTexts(statement, step.type === 'event' ? step.missed : undefined);
@@ -239,16 +263,57 @@ export function requestTable({ counterexample, sources = {}, guide }: Explainabl
     };
   });
   const marks = marked.map(([, step]): ConflictMark => {
-    const callers = statementOf(step)!.callers?.map(locationText) ?? [];
+    const { callers = [] } = statementOf(step)!;
     const where = lineOf(statementOf(step)!, sources);
     const place = where === undefined ? '' : locationText(where);
     const note = `${columns[owners.indexOf(ownerOf(step)!)]!.name} ${notes[roleOf(step)!]}${(pattern && consequences[pattern]?.[roleOf(step)!]) ?? ''}`;
-    return { note, where, caller: callers[callers.indexOf(place) + 1], source: sources[place] };
+    const caller = callers[callers.map(locationText).indexOf(place) + 1];
+    return { note, where, caller: caller && packageRelativeText(caller), source: sources[place] };
   });
   if (exit !== undefined) {
     const note = `${columns[owners.indexOf(keeper!.operation!)]!.name} responds here, without having released it`;
     marks.push({ note, where: exit.where, caller: undefined, source: sources[locationText(exit.where!)] });
   }
+  if (crash !== undefined) {
+    const column = owners.indexOf(crash.request?.operation ?? '');
+    const [where, caller] = crash.lines;
+    const who = columns[column]?.name ?? crash.host;
+    const note = `${who} ${crash.error === undefined ? 'ends the process here' : 'throws here, and nothing catches it'}`;
+    if (where !== undefined)
+      marks.push({
+        note,
+        where,
+        caller: caller && packageRelativeText(caller),
+        source: sources[locationText(where)],
+      });
+    const row = {
+      ...crashRow(crash),
+      atUs: last!.atUs,
+      ...(column >= 0 && { column }),
+      ...(where && { where, mark: marks.length }),
+    };
+    // What was still running ends with the crash.
+    const open = rows.findIndex(
+      ({ kind, atUs, isFailure }) => kind === 'response' && isFailure && atUs >= row.atUs,
+    );
+    rows.splice(open < 0 ? rows.length : open, 0, row);
+  }
+  const requests = involved
+    .map(
+      (step): RequestRow => ({
+        atUs: beginOf(step),
+        column: owners.indexOf(ownerOf(step)!),
+        kind: 'request',
+        text: `is sent${step.alike ? `, with ${step.alike} more like it` : ''}`,
+      }),
+    )
+    .sort((left, right) => left.column! - right.column!);
+  const sides = sidesOf(
+    marked.flatMap(([, step], at) =>
+      step.type === 'event' ? { step, mark: at + 1, column: columns[owners.indexOf(ownerOf(step)!)]! } : [],
+    ),
+    evidence?.type === 'hang' ? evidence : undefined,
+  );
   const nameOf = (operation: Operation) =>
     columns[owners.indexOf(ownerOf({ type: 'operation', atUs: 0, operation })!)]?.name;
   // If the conflicting writes follow no read, the program must have made its check in memory.
@@ -259,10 +324,16 @@ export function requestTable({ counterexample, sources = {}, guide }: Explainabl
         reads.length > 0 && (stage === 'wait' || overlapsFromUs !== undefined),
     );
   const { about, fix, elsewhere } = (pattern && remedies[pattern]) ?? {};
+  const isDuplicate = told.some(
+    (step) =>
+      duplicateCodes.includes(statementOf(step)?.errorCode ?? '') &&
+      (pattern === 'crash' ? ownerOf(step) === crash?.request?.operation : roleOf(step) !== undefined),
+  );
   return {
     columns,
-    rows,
+    rows: [...requests, ...rows].sort((left, right) => left.atUs - right.atUs),
     marks,
+    sides,
     serial: serial === undefined ? [] : serialRows(serial, told, nameOf),
     differences: (serial?.differences ?? []).map(differenceOf),
     changes: (serial?.changes ?? []).map(changeOf),
@@ -271,6 +342,8 @@ export function requestTable({ counterexample, sources = {}, guide }: Explainabl
         pattern,
         about: about!,
         fix:
+          (isDuplicate && pattern !== 'start-up race' ? duplicateFix : undefined) ??
+          (crash && pattern === 'crash' ? crashFix(crash) : undefined) ??
           elsewhere?.[isInMemory ? 'memory' : marked[0] ? statementOf(marked[0][1])!.store : 'memory'] ??
           fix!,
         link: guide,
@@ -300,7 +373,7 @@ export function listingsOf(marks: readonly ConflictMark[], before: number, after
       marks: inFile.filter(({ where }) => where!.line === number),
       isAfterGap: at > 0 && numbers[at - 1] !== number - 1,
     }));
-    return { file, lines };
+    return { file: packageRelative(file), lines };
   });
 }
 
@@ -311,7 +384,12 @@ function columnOf(steps: readonly CounterexampleStep[], index: number): RequestC
   const hops = [
     [operation?.client ?? first?.request?.client ?? []].flat(),
     [operation?.answer?.by ?? [], statements.map(({ client }) => client)].flat(),
-    statements.filter(({ client, host }) => client !== host).map(placeText),
+    statements
+      .filter(
+        (statement) =>
+          statement.client !== statement.host && (hasPlace(statement) || !statements.some(hasPlace)),
+      )
+      .map(placeText),
   ];
   return {
     name: String.fromCharCode(65 + (index % 26)),
@@ -322,7 +400,30 @@ function columnOf(steps: readonly CounterexampleStep[], index: number): RequestC
   };
 }
 
-function responseText(operation: Operation): string {
+/** A statement that waits for a pool or a promise has not gone anywhere yet. */
+const hasPlace = ({ connection, unanswered }: Statement): boolean =>
+  connection !== undefined || unanswered === undefined;
+
+/** The codes with which Postgres and SQLite refuse a duplicate. */
+const duplicateCodes = ['23505', 'SQLITE_CONSTRAINT_UNIQUE', 'SQLITE_CONSTRAINT_PRIMARYKEY'];
+
+const crashRow = ({ host, error, exitStatus }: Crash) =>
+  ({
+    kind: 'crash',
+    text: error === undefined ? `exits with status ${exitStatus}` : `throws ${error.split('\n')[0]}`,
+    outcome: `→ ${host} is down`,
+    isFailure: true,
+  }) as const;
+
+type OperationStep = Extract<CounterexampleStep, { type: 'operation' }>;
+
+/** Whether the response was on its way when the run ended. */
+const hasResponded = ({ operation, where }: OperationStep): boolean =>
+  operation.returnUs === null && where !== undefined;
+
+function responseText(step: OperationStep): string {
+  const { operation } = step;
+  if (hasResponded(step)) return 'has responded';
   const answer = withShortTokens(answerText(operation));
   if (answer !== '') return `responds ${answer}`;
   return { ok: 'succeeds', fail: 'is refused', info: 'its client gets no response' }[operation.type];
@@ -355,12 +456,11 @@ function serialRows(
         : 'no answer';
     const who = row === finalRead ? 'in the end' : (nameOf(operation) ?? operation.client);
     const label = operation.answer?.label;
-    const contrast =
-      differs && label !== undefined && label !== serial.answer?.label ? `, where this run got ${label}` : '';
     return {
       request: `${who}: ${withShortTokens(invocationText(operation))}`,
-      answer: answer + contrast,
+      answer,
       differs,
+      ...(differs && label !== undefined && label !== serial.answer?.label && { got: label }),
     };
   });
 }
@@ -372,8 +472,11 @@ function changeOf({
   serial,
   observed,
 }: SerialEvidence['changes'][number]): RequestTable['changes'][number] {
-  const textOf = (value: unknown) => {
-    const text = value === undefined ? '(none)' : withShortTokens(JSON.stringify(value));
+  const textOf = (value: unknown, other?: unknown) => {
+    if (value === undefined) return '(none)';
+    const whole = withShortTokens(JSON.stringify(value));
+    if (whole.length <= rowLengthMax) return whole;
+    const text = withShortTokens(JSON.stringify(differingFirst(value, other), withShortFields));
     return text.length > rowLengthMax ? `${text.slice(0, rowLengthMax)}…` : text;
   };
   const row = Object.entries(key)
@@ -381,13 +484,19 @@ function changeOf({
     .join(' and ');
   return {
     place: withShortTokens(place) + (row && ` where ${row}`),
-    before: textOf(before),
-    serial: textOf(serial),
-    observed: textOf(observed),
+    before: textOf(before, observed),
+    serial: textOf(serial, observed ?? before),
+    observed: textOf(observed, serial ?? before),
   };
 }
 
 const rowLengthMax = 200;
+const fieldLengthMax = 40;
+
+const withShortFields = (key: string, value: unknown): unknown =>
+  key !== '' && typeof value === 'string' && value.length > fieldLengthMax
+    ? `${value.slice(0, fieldLengthMax)}…`
+    : value;
 
 function differenceOf({ field, observed, serial }: DifferingPart): RequestTable['differences'][number] {
   const textOf = (value: unknown, other: unknown) =>

@@ -1,8 +1,8 @@
 /** A `RequestTable` for the terminal. */
 import { moment } from '../numbers.ts';
 import { indented, type Style, wrapped } from '../style.ts';
-import { locationText, shortLocationText } from '../words/locations.ts';
-import { type ConflictMark, listingsOf, type RequestRow, type RequestTable } from './table.ts';
+import { packageRelativeText, shortLocationText } from '../words/locations.ts';
+import { listingsOf, type RequestRow, type RequestTable } from './table.ts';
 
 /** The width for files and pipes. */
 const columnsDefault = 120;
@@ -13,9 +13,10 @@ const widthMin = 30;
 export function requestLines(table: RequestTable, style: Style): string[] {
   const paragraphs = [
     timeline(table, style),
+    sideLines(table, style),
     comparison(table, style),
     dataLines(table, style),
-    markLines(table.marks, style),
+    markLines(table, style),
     adviceLines(table, style),
   ];
   return paragraphs.flatMap((lines) => (lines.length === 0 ? [] : ['', ...lines]));
@@ -54,7 +55,7 @@ function timeline({ columns, rows }: RequestTable, style: Style): string[] {
   const linesOf = (row: RequestRow): string[] => {
     const { column, kind, isWrong, mark, effects = [] } = row;
     const plain = kind === 'store' ? palette.command : (text: string) => text;
-    const paint = isWrong ? palette.bad : mark ? palette.doubt : plain;
+    const paint = isWrong || kind === 'crash' ? palette.bad : mark ? palette.doubt : plain;
     const effectLines = (width: number) =>
       effects
         .flatMap((effect) => folded(`${isAscii ? '+' : '↳'} ${effect}`, width - 2))
@@ -86,13 +87,25 @@ function timeline({ columns, rows }: RequestTable, style: Style): string[] {
 const cellText = ({ mark, text, outcome, where }: RequestRow): string =>
   [mark && `<${mark}>`, text, outcome, where && `(${shortLocationText(where)})`].filter(Boolean).join(' ');
 
+function sideLines({ sides }: RequestTable, { palette, columns }: Style): string[] {
+  return sides.flatMap(({ name, title, holds, waitsFor }) => [
+    `  ${palette.strong(name === undefined ? title : `${name}: ${title}`)}`,
+    ...Object.entries({ holds, 'waits for': waitsFor }).flatMap(([label, claim]) =>
+      claim === undefined
+        ? []
+        : `    ${label.padEnd(11)}${wrapped(claim.text, 15, 15, columns)}${claim.mark ? palette.doubt(` <${claim.mark}>`) : ''}`,
+    ),
+  ]);
+}
+
 function comparison({ serial, differences }: RequestTable, style: Style): string[] {
   const { palette, columns } = style;
   if (serial.length === 0) return [];
   return [
     indented('One at a time, in the order that comes closest:', style),
-    ...serial.map(({ request, answer, differs }) => {
-      const text = wrapped(answer === '' ? request : `${request} → ${answer}`, 6, 4, columns);
+    ...serial.map(({ request, answer, differs, got }) => {
+      const contrast = got === undefined ? '' : `, where this run got ${got}`;
+      const text = wrapped(answer === '' ? request : `${request} → ${answer}${contrast}`, 6, 4, columns);
       return differs ? `  ${palette.bad('≠')} ${palette.strong(text)}` : `    ${text}`;
     }),
     ...differences.flatMap(({ field, observed, serial: expected }) => {
@@ -113,13 +126,15 @@ function dataLines({ changes }: RequestTable, { palette, columns }: Style): stri
   ]);
 }
 
-function markLines(marks: readonly ConflictMark[], { palette, columns = columnsDefault }: Style): string[] {
+function markLines({ marks, rows }: RequestTable, { palette, columns = columnsDefault }: Style): string[] {
   const notes = marks.map(({ note, where, caller }, at) => {
     const isNew = caller !== undefined && marks.findIndex((other) => other.caller === caller) === at;
-    const place = where === undefined ? '' : `: ${palette.command(locationText(where))}`;
+    const place = where === undefined ? '' : `: ${palette.command(packageRelativeText(where))}`;
     return `  ${palette.doubt(`<${at + 1}>`)} ${note}${place}${isNew ? palette.faint(`, called from ${caller}`) : ''}`;
   });
-  const code = listingsOf(marks, 0, 2).flatMap(({ file, lines }, _, all) => [
+  // A statement goes on below its line, but the reason for a crash is usually above it.
+  const before = rows.some(({ kind }) => kind === 'crash') ? 3 : 0;
+  const code = listingsOf(marks, before, 2).flatMap(({ file, lines }, _, all) => [
     ...(all.length > 1 ? [palette.faint(`      ${file}`)] : []),
     ...lines.map(({ number, text, marks: here }) => {
       const line =

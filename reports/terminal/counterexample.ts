@@ -6,25 +6,28 @@ import { type Explainable, requestTable } from '../requests/table.ts';
 import { requestLines } from '../requests/text.ts';
 import { indented, type Style, spoken, wrapped } from '../style.ts';
 import { stepText } from '../words/counterexample.ts';
-import { hangText } from '../words/patterns.ts';
+import { headlineOf } from '../words/crashes.ts';
 import { plainContradiction } from '../words/plain.ts';
 import { diagramLines } from './diagram-text.ts';
 
 /** `mutual exclusion: c2 and c5 both held "orders"`. */
 export function violationText(violation: Violation): string {
-  const { check, cause, evidence, message } = violation;
+  const { check, cause, message } = violation;
+  const { headline, detail } = headlineOf(violation) ?? {};
+  if (headline !== undefined) return `${headline}; ${detail}`;
   if (cause?.kind === undefined) return `${spoken(check)}: ${plainContradiction(violation) ?? message}`;
   const isHarmless =
     cause.severity === 'warning' && cause.kind !== 'lost lease' && cause.kind !== 'cache stampede';
   const kind = `${isHarmless ? 'harmless ' : ''}${cause.kind}`;
-  return `${kind[0]!.toUpperCase()}${kind.slice(1)}: ${evidence?.type === 'hang' ? hangText(evidence) : message}`;
+  return `${kind[0]!.toUpperCase()}${kind.slice(1)}: ${message}`;
 }
 
 /** The first violation of each check in the smallest run. */
 export function violationsOf({ outcome, run }: Pick<Finding, 'outcome' | 'run'>): Violation[] {
   const { violations } = run?.outcome ?? outcome;
-  // In a run with a race or a hang, any other violation is either a consequence or a separate finding.
-  if (violations[0]?.cause?.kind !== undefined) return violations.slice(0, 1);
+  const [first] = violations;
+  // In a run with a race, a hang or a crash, any other violation is either a consequence or a separate finding.
+  if (first !== undefined && (first.cause?.kind ?? headlineOf(first)) !== undefined) return [first];
   return violations.filter(({ check }, at) => violations.findIndex((other) => other.check === check) === at);
 }
 

@@ -17,10 +17,9 @@ export function unhealthyLines(outcome: Outcome | undefined, style: Style): stri
     const key = `${entry} ${fateOf(program)}`;
     const text = `${host} ${fateOf(program)}${output.length === 0 ? ', and printed nothing' : '. Its output ends with:'}`;
     // Skip the program if the violation already says all there is to say.
+    const { check = '', evidence } = outcome!.violations[0] ?? {};
     const isTold =
-      ['no-uncaught-error', 'assertions', 'requests-answered'].includes(
-        outcome!.violations[0]?.check ?? '',
-      ) &&
+      (['no-uncaught-error', 'assertions', 'requests-answered'].includes(check) || evidence?.type === 'hang') &&
       (output.length === 0 || program.exitStatus === undefined);
     const variables = outcome!.verdict === 'failed' ? [] : variableLines(program, envOf(program));
     if (!told.has(key) && !isTold)

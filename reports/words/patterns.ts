@@ -1,6 +1,5 @@
 /** The usual mistakes behind races and hangs, and their usual fixes. `docs/guides/fixes.md` lists them all. */
-import type { DataStore, HangEvidence, Pattern } from '../../sim/index.ts';
-import { counted } from '../numbers.ts';
+import type { Crash, DataStore, Pattern } from '../../sim/index.ts';
 
 interface Remedy {
   readonly about: string;
@@ -157,33 +156,23 @@ export const remedies: Readonly<Record<Pattern, Remedy>> = {
     about: 'The request is not waiting for anything outside its own process.',
     fix: 'Look for a path through its handler that sends no response, for a promise, a mutex or a queue that is never released, or for a semaphore that a request enters twice.',
   },
+  crash: {
+    about: 'The whole process ends, and with it every request that is under way.',
+    fix: 'Catch the error where it can be answered or logged. The error handler of a framework does not see timers, event listeners, or promises that nobody awaits.',
+  },
 };
 
-/** `POST /orders waits on db#2 for a lock that POST /refunds still holds on db#1, after its response`. */
-export function hangText({ waitsFor, host, peer, request, connection, holders }: HangEvidence): string {
-  const place = connection === undefined ? `a connection to ${peer}` : `connection ${peer}#${connection}`;
-  const [holder] = holders;
-  const routes = [...new Set(holders.map(({ route }) => route))].join(' and ');
-  if (waitsFor === 'second connection')
-    return `the pool of ${host} has ${counted(holders.length, 'connection')} to ${peer}, all held by ${routes}, and ${request.route} waits for another one before it gives its own back`;
-  if (waitsFor === 'each other')
-    return `in a burst of ${request.route}, all requests wait within ${host} with no statement or call under way, and none gets on until one times out`;
-  const isSelf = holder?.operation === request.operation;
-  const other =
-    holder?.operation === undefined
-      ? 'work in the background'
-      : `${holder.route === request.route ? 'an earlier ' : ''}${holder.route}`;
-  const although = holder?.isAbandoned
-    ? ', which its program has lost'
-    : holder?.hasAnswered
-      ? ', even after its own response'
-      : '';
-  const awaited = {
-    lock: `on ${place} for a lock that ${isSelf ? 'the same request' : other} holds on ${peer}#${holder?.connection}${although}`,
-    'half-open': `for a reply on ${place}, which ${peer} has forgotten`,
-    reply: `for a reply on ${place}`,
-    pool: `for a free connection in the pool of ${host}; ${routes || 'the program'} keeps ${counted(holders.length, 'connection')}`,
-    program: `within ${host}, with no statement or call under way`,
-  }[waitsFor];
-  return `${request.route} waits for ever ${awaited}`;
+/** The fix for a request that a unique constraint has stopped. */
+export const duplicateFix =
+  'The unique constraint has kept the data right, but the program does not expect its error. Insert with ON CONFLICT DO NOTHING and check the row count, or catch the error, and answer as if the row had been there before.';
+
+/** The fix for a crash, if its circumstances suggest a better one than the usual. */
+export function crashFix({ error, request, alongside, isAfterFault }: Crash): string | undefined {
+  if (error === undefined)
+    return 'Answer with an error instead of exiting. If the exit is intended, and a supervisor restarts the program, give its machine restart: 1s.';
+  if (isAfterFault)
+    return 'Expect every call to another machine to fail. Catch its error, and listen for "error" on each pool, client and socket, including a client that is borrowed from a pool.';
+  return request !== undefined && alongside.length > 0
+    ? 'Look for something that the request checks before an await and uses after it, when another request may have changed it. Catch errors too, so that they fail only their own request.'
+    : undefined;
 }

@@ -1,7 +1,7 @@
 /** SQL statements and Redis commands in words. */
 import type { TraceEventOf } from '../../sim/index.ts';
 import { moment } from '../numbers.ts';
-import { locationText } from './locations.ts';
+import { packageRelativeText } from './locations.ts';
 
 const lengthMax = 240;
 
@@ -12,7 +12,7 @@ export function statementText(statement: TraceEventOf<'statement'>): string {
   const { where } = statement;
   return (
     `${queryText(statement)} ${outcomeText(statement)}`.trimEnd() +
-    (where === undefined ? '' : `  (${locationText(where)})`)
+    (where === undefined ? '' : `  (${packageRelativeText(where)})`)
   );
 }
 
@@ -31,6 +31,8 @@ export function outcomeText(statement: TraceEventOf<'statement'>): string {
   return `→ ${isEcho ? 'done' : cut(result)}, running since ${moment(overlapsFromUs)}`;
 }
 
+type Write = Pick<TraceEventOf<'statement'>, 'text' | 'parameters'>;
+
 /** Longer statements were probably generated. */
 const briefMax = 100;
 const name = '"?\\w+"?';
@@ -43,9 +45,9 @@ const columnList = new RegExp(`\\b(select|returning) ${column}(?:, ?${column}){3
  */
 export function briefly(
   statement: TraceEventOf<'statement'>,
-  writes: readonly { readonly text: string }[] = [],
+  writes: readonly Write[] = [],
 ): TraceEventOf<'statement'> {
-  const { text, result, store, syntax } = statement;
+  const { text, parameters, result, store, syntax } = statement;
   const isSql = (store === 'postgres' || store === 'sqlite') && syntax?.command !== 'other';
   const short =
     text.length > briefMax
@@ -60,20 +62,50 @@ export function briefly(
   return {
     ...statement,
     ...(isSql && { text: unquoted }),
+    ...(parameters &&
+      parameters.join(', ').length > lengthMax &&
+      isSql && { parameters: parameters.map(shortValue) }),
     ...(isLong && { result: briefResult(result, writes) }),
   };
 }
 
-function briefResult(result: string, writes: readonly { readonly text: string }[]): string {
-  const words = writes.flatMap(({ text }) => text.replace(/\breturning\b.*/i, '').match(/\w+/g) ?? []);
-  // ORMs put the name of the table before that of the column.
-  const isNamed = (field: string) => words.some((word) => field === word || field.endsWith(`_${word}`));
-  const kept = result.replace(/, (\w+): (?:(?!, \w+: |\)(?: |$)).)*/g, (whole, field) =>
-    words.length === 0 || isNamed(field) ? whole : ', …',
-  );
-  const short = kept.replace(/(, …)+/g, ', …');
-  return short.length > briefMax ? `${short.slice(0, briefMax)}…` : short;
+/** Keeps the first column of each row, those that a write changes, and as many of those that it only names as there is room for. */
+function briefResult(result: string, writes: readonly Write[]): string {
+  const rankOf = (field: string, value: string): number => {
+    // ORMs put the name of the table before that of the column.
+    const naming = writes.filter(({ text }) =>
+      text
+        .replace(/\breturning\b.*/i, '')
+        .match(/\w+/g)
+        ?.some((word) => field === word || field.endsWith(`_${word}`)),
+    );
+    if (naming.length === 0) return writes.length === 0 ? 1 : 0;
+    return naming.some((write) => !keeps(write, field, value)) ? 2 : 1;
+  };
+  const keeping = (rankMin: number) =>
+    result
+      .replace(/([(,] ?)(\w+): ((?:(?!, \w+: |\)(?: \(| …|;|$)).)*)/g, (_, before, field, value) =>
+        before === '(' || rankOf(field, value) >= rankMin ? `${before}${field}: ${rankOf(field, value) > 1 ? value : shortValue(value)}` : ', …',
+      )
+      .replace(/(, …)+/g, ', …');
+  const short = keeping(1);
+  return cut(short.length > briefMax && writes.length > 0 ? keeping(2) : short);
 }
+
+/** Whether a write stores the value that a column has already, as an ORM does that saves a whole row. */
+function keeps({ text, parameters = [] }: Write, field: string, value: string): boolean {
+  const assigned = [...text.matchAll(/(\w+)"? ?= ?\$(\d+)/g)].find(
+    ([, column]) => field === column || field.endsWith(`_${column}`),
+  );
+  return assigned === undefined
+    ? parameters.includes(value) && text.includes('?')
+    : parameters[Number(assigned[2]) - 1] === value;
+}
+
+const valueMax = 40;
+
+const shortValue = (value: string): string =>
+  value.length > valueMax ? `${value.slice(0, valueMax)}…` : value;
 
 /** `db#3`: the machine that has carried out a statement, and the number of the connection if there is one. */
 export const placeText = ({ host, connection }: TraceEventOf<'statement'>): string =>

@@ -65,6 +65,32 @@ interface ErrorEvidence {
   readonly type: 'error';
   readonly name: string;
   readonly where?: CodeLocation;
+  /** Set if it has ended an ordinary program that is no member of a cluster. */
+  readonly crash?: Crash;
+}
+
+/** How a program has ended, and what it was doing. */
+export interface Crash {
+  readonly host: string;
+  /** Such as `TypeError: cart is undefined`. Absent if the program has exited without one. */
+  readonly error?: string;
+  /** Set if the program has decided to exit. */
+  readonly exitStatus?: number;
+  /** The lines that have led to the error, or else to the exit, innermost first. They are a package's if the program has none there. */
+  readonly lines: readonly CodeLocation[];
+  /** The request whose code was running. Absent for work in the background. */
+  readonly request?: InvolvedRequest;
+  /** The other requests that were under way since that one was sent, or else at the moment of the crash. */
+  readonly alongside: readonly InvolvedRequest[];
+  readonly isAfterFault: boolean;
+}
+
+export interface InvolvedRequest {
+  /** Such as `POST /orders/{order}`. */
+  readonly route: string;
+  /** The id of the request's operation. */
+  readonly operation: string;
+  readonly isAnswered: boolean;
 }
 
 /**
@@ -166,6 +192,8 @@ export interface HangEvidence {
   readonly connection?: number;
   /** Who has the lock, or the connections of the pool. */
   readonly holders: readonly Holder[];
+  /** For a wait within the program: the other requests that were under way when it began. */
+  readonly alongside?: readonly InvolvedRequest[];
 }
 
 export interface Holder {

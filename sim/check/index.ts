@@ -36,10 +36,12 @@ export { checkers } from './checkers.ts';
 export { siblingsKept } from './consistency/siblings.ts';
 export type {
   Conflict,
+  Crash,
   DeploymentMistake,
   DifferingPart,
   HangEvidence,
   Holder,
+  InvolvedRequest,
   LeakEvidence,
   SerialEvidence,
 } from './evidence.ts';

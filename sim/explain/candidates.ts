@@ -2,7 +2,7 @@
 import type { Conflict, Operation, Subject, Violation } from '../check/index.ts';
 import type { Tape } from '../kernel/choices.ts';
 import type { SourceLocation } from '../source-location.ts';
-import type { TraceEvent, TraceEventOf } from '../world/events.ts';
+import type { NamedValue, TraceEvent, TraceEventOf } from '../world/events.ts';
 import type { FaultKind, TimedFault } from '../world/spec.ts';
 import type { Scene } from './scene.ts';
 
@@ -12,6 +12,8 @@ export type CounterexampleStep = { readonly atUs: number } & (
       readonly type: 'event';
       /** Of a statement that has a part in the violation. */
       readonly role?: StatementRole;
+      /** Of a statement that takes a lock or waits for it, if both are shown. */
+      readonly lock?: Lock;
       /** A push is shown when it is received. It is shown when it is sent only if it had not been received by the violation. */
       readonly event: TraceEventOf<CounterexampleEventType | 'statement' | 'expiry' | 'push'>;
       /** For a push: the same contents at the other clients that received them before the next step. */
@@ -41,6 +43,8 @@ export type CounterexampleStep = { readonly atUs: number } & (
       readonly type: 'operation';
       readonly operation: Operation;
       readonly isFinalRead?: true;
+      /** Set if it was under way when a program crashed, or a request began to hang. */
+      readonly isInvolved?: true;
       /** How many more operations of its kind, with its answer, it stands for. */
       readonly alike?: number;
       /** The line of the program that has answered it. */
@@ -52,6 +56,14 @@ export type CounterexampleStep = { readonly atUs: number } & (
 type CounterexampleEventType = 'fault' | 'heal' | 'kill' | 'halt' | 'boot' | 'log';
 
 export type StatementRole = Conflict['role'] | 'takes the lock' | 'keeps the connection' | 'waits';
+
+/** A lock in a database. The table and the values that pick the row are those that both statements name. */
+export interface Lock {
+  /** The `seq` of the statement that has taken it. */
+  readonly takenBy: number;
+  readonly table?: string;
+  readonly values: readonly NamedValue[];
+}
 
 export type PacketEventType = 'lost' | 'duplicated' | 'deliver' | 'held';
 
@@ -71,6 +83,16 @@ export interface Candidate {
   /** An operation or fault that has survived shrinking. It is always shown. */
   readonly hasSurvived?: boolean;
 }
+
+export const eventStep = (
+  event: TraceEventOf<'log' | 'statement'>,
+  role?: StatementRole,
+  lock?: Lock,
+): Candidate => ({
+  step: { type: 'event', atUs: event.atUs, event, ...(role && { role }), ...(lock && { lock }) },
+  seq: event.seq,
+  score: 0,
+});
 
 /** `needed` and `evidence` outweigh everything else; `near`: it happened between the operations in evidence. */
 export const score = { needed: 100, evidence: 50, near: 4 };

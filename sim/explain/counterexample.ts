@@ -3,6 +3,7 @@ import { addTo } from '../check/collections.ts';
 import type { Outcome } from '../run/outcome.ts';
 import { type Candidate, type CounterexampleStep, candidatesIn, score } from './candidates.ts';
 import { isRoutine, messageCandidates, withoutStrays } from './cluster.ts';
+import { crashSteps } from './crash.ts';
 import { withEffectsOfFaults } from './fault-effects.ts';
 import { hangSteps } from './hang.ts';
 import { type Pattern, patternOf } from './patterns.ts';
@@ -72,12 +73,14 @@ export function buildCounterexample(
     isCluster || (scene.isShrunk && processes === undefined && !isAboutRequests)
       ? wholeStory(survivors, others, room, scene)
       : [...survivors, ...choose(others, room)];
+  const crash = evidence?.type === 'error' ? evidence.crash : undefined;
   const chosen =
     evidence?.type === 'serial'
       ? raceSteps(violation, evidence, record.trace, events)
       : evidence?.type === 'hang' || evidence?.type === 'leak'
         ? hangSteps(evidence, record, events, violation.atUs)
-        : (rowSteps(events, scene) ?? [
+        : ((crash && crashSteps(crash, events, scene)) ??
+          rowSteps(events, scene) ?? [
             ...(isCluster ? withoutStrays(events, scene) : events),
             ...statementsAround(events, scene),
             ...(isCluster ? messageCandidates(events, scene) : []),

@@ -2,9 +2,11 @@
 import type { HangEvidence, LeakEvidence } from '../check/index.ts';
 import type { RunRecord } from '../run/outcome.ts';
 import type { TraceEventOf } from '../world/events.ts';
-import type { Candidate, StatementRole } from './candidates.ts';
-import { eventStep, operationStep, staysInRace } from './race.ts';
-import { lockingAmong } from './statements.ts';
+import { type Candidate, eventStep, type StatementRole } from './candidates.ts';
+import { lockBetween } from './deadlock.ts';
+import { operationStep, staysInRace } from './race.ts';
+import { involvedSteps, rivalsOf } from './rivals.ts';
+import { lockingAmong, withoutFailedLookups } from './statements.ts';
 
 type Statement = TraceEventOf<'statement'>;
 
@@ -21,7 +23,7 @@ export function hangSteps(
   usual: readonly Candidate[],
   seenUs = Number.POSITIVE_INFINITY,
 ): Candidate[] {
-  const all = trace.filter((event) => event.type === 'statement');
+  const all = withoutFailedLookups(trace.filter((event) => event.type === 'statement'));
   // What follows a deadlock, once a timeout has broken it, is of no interest.
   const isDeadlock =
     evidence.type === 'hang' && ['second connection', 'each other'].includes(evidence.waitsFor);
@@ -49,23 +51,42 @@ export function hangSteps(
       event.atUs >= (hung?.unanswered?.sinceUs ?? Number.POSITIVE_INFINITY),
   );
   const isLock = evidence.type === 'hang' && evidence.waitsFor === 'lock';
+  const locking = isLock ? lockingAmong(holding, begun) : undefined;
+  const lock = locking && hung && lockBetween(locking, begun ?? hung);
   const roles = new Map<Statement | undefined, StatementRole>([
-    isLock ? [lockingAmong(holding, begun), 'takes the lock'] : [holding.at(-1), 'keeps the connection'],
+    isLock ? [locking, 'takes the lock'] : [holding.at(-1), 'keeps the connection'],
     [hung, 'waits'],
   ]);
-  const shown = [holding, waiting.filter((event) => event !== begun)].flatMap((events) =>
+  const alongside = (evidence.type === 'hang' && evidence.alongside) || [];
+  const rivals = rivalsOf(waiter?.operation, alongside, sent);
+  const shown = [
+    holding,
+    // A wait is traced each time that somebody looks.
+    waiting.filter((event) => event !== begun && (event === hung || !event.unanswered)),
+    ...rivals.map(({ operation }) =>
+      sent.filter(({ task, unanswered }) => task.operation === operation && !unanswered),
+    ),
+  ].flatMap((events) =>
     events.filter((event, at) => roles.has(event) || at >= events.length - statementsMax),
   );
-  const operations = history.filter((operation) =>
-    [waiter, holder].some(
-      (request) => request?.operation !== undefined && request.operation === operation.id,
-    ),
+  const involved = [
+    ...(waiter?.operation === undefined ? [] : [{ route: waiter.route, operation: waiter.operation }]),
+    ...rivals,
+  ];
+  const keeper = history.find(
+    ({ id }) => id !== undefined && id === holder?.operation && id !== waiter?.operation,
   );
+  const endUs = Math.min(seenUs, trace.at(-1)?.atUs ?? 0);
   return [
     ...usual.filter(staysInRace),
     ...[...new Set(shown)].map((event) =>
-      eventStep({ ...event, atUs: event.unanswered?.sinceUs ?? event.atUs }, roles.get(event)),
+      eventStep(
+        { ...event, atUs: event.unanswered?.sinceUs ?? event.atUs },
+        roles.get(event),
+        roles.has(event) ? lock : undefined,
+      ),
     ),
-    ...operations.map((operation) => operationStep(operation, trace.length)),
+    ...(keeper === undefined ? [] : [operationStep(keeper, trace.length)]),
+    ...involvedSteps(involved, alongside, history, trace.length, endUs),
   ];
 }

@@ -29,7 +29,8 @@ export type Pattern =
   | 'half-open connection'
   | 'missing timeout'
   | 'exhausted pool'
-  | 'missing response';
+  | 'missing response'
+  | 'crash';
 
 type Statement = TraceEventOf<'statement'>;
 type StatementsIn = (role?: StatementRole) => Statement[];
@@ -67,7 +68,10 @@ export function patternOf(
   // A replica that loses a race for a migration usually crashes.
   const starters = new Set(statementsIn().flatMap(({ task, client }) => (task.isStart ? client : [])));
   if (readsInvisibleCommit(steps, statementsIn())) return 'invisible commit';
-  if (evidence?.type !== 'serial') return starters.size > 1 ? 'start-up race' : undefined;
+  if (evidence?.type !== 'serial' && starters.size > 1) return 'start-up race';
+  if (evidence?.type === 'error' && evidence.crash !== undefined)
+    return statementsIn('waits').length > 0 ? 'deadlock' : 'crash';
+  if (evidence?.type !== 'serial') return undefined;
   switch (cause?.kind) {
     case 'deadlock':
     case 'unsafe retry':

@@ -3,8 +3,9 @@
 import { groupBy } from '../check/collections.ts';
 import type { Conflict, Operation, SerialEvidence, Violation } from '../check/index.ts';
 import type { TraceEvent, TraceEventOf } from '../world/events.ts';
-import type { Candidate, StatementRole } from './candidates.ts';
-import { lockingAmong, statementsOf, statementsOfRace } from './statements.ts';
+import { type Candidate, eventStep, type StatementRole } from './candidates.ts';
+import { deadlockIn } from './deadlock.ts';
+import { statementsOf, statementsOfRace, withoutFailedLookups } from './statements.ts';
 
 const operationsMax = 12;
 /** More operations of one kind with one answer are shown as one. */
@@ -24,10 +25,24 @@ export function raceSteps(
   usual: readonly Candidate[],
 ): Candidate[] {
   const all = rows.map(({ operation }) => operation);
-  const blamed = all.filter(({ call }) => culprits.includes(call));
-  const suspects = blamed.length > 0 ? blamed : (about.operations ?? []);
   const wrong = rows.find(({ place }) => place === wrongPlace)?.operation;
+  const traced = trace.filter((event) => event.type === 'statement');
+  const deadlock =
+    cause?.kind === 'deadlock' ? (deadlockIn(traced, wrong?.id) ?? deadlockIn(traced, undefined)) : undefined;
+  const blamed = all.filter(({ call, id }) => deadlock?.operations.includes(id) ?? culprits.includes(call));
+  const suspects = blamed.length > 0 ? blamed : (about.operations ?? []);
   const isSuspect = ({ call }: Operation) => [...suspects, wrong].some((suspect) => suspect?.call === call);
+  if (deadlock !== undefined) {
+    // The other requests of a burst have only queued behind the two sides.
+    const shown = all.filter(
+      (operation) => isSuspect(operation) || !about.operations?.some(({ call }) => call === operation.call),
+    );
+    return [
+      ...usual.filter(staysInRace),
+      ...deadlock.steps,
+      ...shown.slice(-operationsMax).map((operation) => operationStep(operation, trace.length)),
+    ];
+  }
   // Of a burst, or of the repetitions that lead to a limit, the last request stands for the others.
   const beginUs = Math.min(...suspects.map(({ callUs = 0 }) => callUs));
   const groups = groupBy(
@@ -49,7 +64,7 @@ export function raceSteps(
   const inside = trace.filter(({ atUs }) => atUs >= fromUs && atUs <= wrongUs);
   const sent = statementsOf(
     new Set(suspects.map(({ id }) => id)),
-    trace.filter((event) => event.type === 'statement').filter(({ atUs }) => atUs <= wrongUs),
+    withoutFailedLookups(traced.filter(({ atUs }) => atUs <= wrongUs)),
   );
   const periods = joined(
     suspects.map((suspect) => {
@@ -69,7 +84,7 @@ export function raceSteps(
         contains({ fromUs: Math.min(...jobsUs), toUs: Math.max(...jobsUs) }, event),
     );
   const during = jobsUs.length > 0 ? ofWorkers : sent.filter(isDuring);
-  const roles = cause?.kind === 'deadlock' ? rolesInDeadlock(during) : rolesOf(conflicts, during);
+  const roles = rolesOf(conflicts, during);
   const statements =
     roles.size > 0
       ? aroundConflicts(during, roles)
@@ -80,7 +95,7 @@ export function raceSteps(
   const logs = inside
     .filter((event) => event.type === 'log')
     .filter(({ name }) => statements.length === 0 || name !== 'stdout')
-    .filter((log) => !repeats(log, statements))
+    .filter((log) => !repeats(log, [...statements, ...traced.filter(({ isError }) => isError)]))
     .filter(({ fields, atUs }) => !isOperation(fields, all) && (atUs <= lastUs || fields.method !== 'GET'));
   const mostLogs = logsMax[statements.length > 0 ? 'withStatements' : 'alone'];
 
@@ -118,27 +133,6 @@ const rolesOf = (conflicts: readonly Conflict[], sent: readonly Statement[]): Ro
     ),
   );
 
-/** Each transaction waits for what an earlier statement of the other one has locked. */
-function rolesInDeadlock(sent: readonly Statement[]): RolesOfStatements {
-  const before = sent.slice(
-    0,
-    sent.findIndex(({ isError }) => isError),
-  );
-  const waits = new Map(
-    before.filter(({ stage }) => stage === 'wait').map((event) => [event.task.operation, event]),
-  );
-  const roles = new Map<Statement, StatementRole>();
-  for (const [operation, wait] of waits) {
-    const lock = lockingAmong(
-      before.filter(({ task, stage }) => task.operation !== operation && stage === 'done'),
-      wait,
-    );
-    if (lock !== undefined) roles.set(lock, 'takes the lock');
-    roles.set(wait, 'waits');
-  }
-  return roles;
-}
-
 const fewStatements = 12;
 
 /** The statements that conflict, and those that begin and end their transactions. Other writes and reads are added if there is room. */
@@ -172,12 +166,6 @@ function joined(periods: readonly Period[]): Period[] {
   }
   return all;
 }
-
-export const eventStep = (event: TraceEventOf<'log' | 'statement'>, role?: StatementRole): Candidate => ({
-  step: { type: 'event', atUs: event.atUs, event, ...(role && { role }) },
-  seq: event.seq,
-  score: 0,
-});
 
 export const operationStep = (operation: Operation, seq: number, count = 1): Candidate => ({
   step: {

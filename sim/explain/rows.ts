@@ -2,8 +2,8 @@
 import { groupBy } from '../check/collections.ts';
 import type { Subject } from '../check/index.ts';
 import type { TraceEventOf } from '../world/events.ts';
-import type { Candidate } from './candidates.ts';
-import { eventStep, operationStep } from './race.ts';
+import { type Candidate, eventStep } from './candidates.ts';
+import { operationStep } from './race.ts';
 import { identifiersOf, isUnique, statementsNaming, usingTablesOf } from './row-names.ts';
 import type { Scene } from './scene.ts';
 import { statementsMax, withoutRepetitions, withoutScriptLoading } from './statements.ts';

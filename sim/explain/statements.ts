@@ -17,7 +17,8 @@ const latestMin = 5;
  * operations in evidence, and the faults that are shown.
  */
 export function statementsAround(chosen: readonly Candidate[], scene: Scene): Candidate[] {
-  const sent = withoutScriptLoading(scene.trace.filter((event) => event.type === 'statement'));
+  const traced = scene.trace.filter((event) => event.type === 'statement');
+  const sent = withoutScriptLoading(withoutFailedLookups(traced));
   const telling = tellingStatements(sent, scene);
   const ofServices = sent.filter(({ connection, unanswered }) => connection !== undefined && !unanswered);
   const others = scene.options.isMissing === true ? withoutRetries(ofServices) : ofServices;
@@ -47,6 +48,22 @@ export function withoutScriptLoading(sent: Period): Period {
   const isSentAgain = ({ host, connection, seq }: StatementEvent) =>
     sent.find((next) => next.seq > seq && next.host === host && next.connection === connection)?.sendsScript;
   return sent.filter((event) => event.errorCode !== 'NOSCRIPT' || !isSentAgain(event));
+}
+
+/**
+ * Leaves out the attempts to read files that nobody has written or removed, as when an error handler looks for a template or a source
+ * map. If a program has done nothing else, the last one stays.
+ */
+export function withoutFailedLookups(sent: Period): Period {
+  const written = writtenIn(sent);
+  const isLookup = ({ store, isError, reads, writes }: StatementEvent) =>
+    store === 'file' &&
+    isError === true &&
+    writes.length === 0 &&
+    !intersect(reads, written) &&
+    !reads.some((file) => written.some((folder) => file.startsWith(`${folder}/`)));
+  const rest = sent.filter((event) => !isLookup(event));
+  return rest.length > 0 ? rest : sent.slice(-1);
 }
 
 /** The statements that name the key of the violation, if any do. Of those with the same text and answer, only the first and the last two. */

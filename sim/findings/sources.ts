@@ -1,7 +1,7 @@
 /** Reads the lines of the user's code that a counterexample points to, so that reports can show them. */
 import { readFileSync } from 'node:fs';
 import type { ReportedFinding, SourceExcerpt } from '../../reports/index.ts';
-import type { Counterexample, Finding, Pattern, SourceLocation } from '../index.ts';
+import type { Counterexample, Finding, Pattern, SourceLocation, Violation } from '../index.ts';
 import { shippedPath } from '../installation.ts';
 import { locationText } from '../source-location.ts';
 
@@ -15,7 +15,9 @@ export function sourcesOf({ counterexample }: Finding): Pick<ReportedFinding, 's
   const places = (counterexample?.steps ?? []).flatMap((step) =>
     step.type === 'event' && step.event.type === 'statement'
       ? [step.event.where ?? [], step.event.callers?.slice(0, callersMax) ?? []].flat()
-      : (step.type === 'operation' && step.where) || [],
+      : step.type === 'violation'
+        ? crashLinesOf(step.violation)
+        : (step.type === 'operation' && step.where) || [],
   );
   const excerpts = places.flatMap((place) => {
     const excerpt = excerptAt(place);
@@ -27,10 +29,13 @@ export function sourcesOf({ counterexample }: Finding): Pick<ReportedFinding, 's
   };
 }
 
+const crashLinesOf = ({ evidence }: Violation): readonly SourceLocation[] =>
+  (evidence?.type === 'error' && evidence.crash?.lines.slice(0, callersMax)) || [];
+
 function guideTo(pattern: Pattern, { steps }: Counterexample): string {
   const type = steps.find((step) => step.type === 'violation')?.violation.evidence?.type;
   const slug = pattern.replaceAll(' ', '-');
-  if (type === 'serial' || pattern === 'pool deadlock' || pattern === 'start-up race')
+  if (type === 'serial' || ['deadlock', 'pool deadlock', 'start-up race'].includes(pattern))
     return shippedPath(`docs/races/${slug}.md`);
   return `${shippedPath(type === 'deployment' ? 'docs/races/dropped-requests.md' : 'docs/guides/fixes.md')}#${slug}`;
 }

@@ -54,12 +54,16 @@ export function whereIn(frames: readonly SourceLocation[]): SourceLocation | und
   return near.startsWith('..') || near === '' ? frame : { ...frame, file: near };
 }
 
-/** Removes the simulator from the stack of an error, so that it starts in the program or in Node, like that of a real one. */
-export function hideOwnFrames(error: unknown): void {
+/** Removes the simulator from the stack of an error, so that it starts in the program or in Node, like that of a real one. Paths become relative. */
+export function tidyStack(error: unknown): void {
   if (!(error instanceof Error) || error.stack === undefined) return;
   error.stack = error.stack
     .split('\n')
     .filter((line) => !framesOf(line).some(isOwnFrame))
+    .map((line) => {
+      const [[frame], where] = [parseStack(line), whereIn(framesOf(line))];
+      return frame && where ? line.replace(frame.file, () => where.file) : line;
+    })
     .join('\n');
 }
 

@@ -24,6 +24,7 @@ import { scriptDriver } from './drivers/script.ts';
 import { workloadDriver } from './drivers/workload.ts';
 import { Assertions, uncaughtViolation } from './judging/assertions.ts';
 import { CheckRunner } from './judging/check-runner.ts';
+import { explainedCrash } from './judging/crashes.ts';
 import { DataInvariants } from './judging/data-invariants.ts';
 import { createFaultTimeline } from './observing/availability.ts';
 import { LockRecorder } from './observing/locks.ts';
@@ -91,7 +92,8 @@ export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, opti
         faults.areHeld || checks.violations.length > 0 ? undefined : run.invariants.observe(machine);
       if (violation !== undefined) end(violation);
     },
-    uncaught: (machine, error) => end(uncaughtViolation(machine.id, error, world.nowUs)),
+    uncaught: (machine, error) =>
+      end(explainedCrash(uncaughtViolation(machine.id, error, world.nowUs), machine, run)),
     ...(recording && {
       trace(event) {
         recording.trace.push(event);

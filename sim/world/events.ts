@@ -82,7 +82,7 @@ export interface StatementFacts extends StatementFootprint {
   readonly task: Task;
   /** The client behind that request, and the name that the scenario gives it. */
   readonly request?: { readonly client: HostId; readonly name: string };
-  /** The lines of the user's code that have led to it, innermost first. */
+  /** The lines of the user's code that have led to it, innermost first. If a package is its author, the lines of that come before them. */
   readonly callers?: readonly SourceLocation[];
   /** The first of them that is not a shared helper. */
   readonly where?: SourceLocation;

@@ -95,7 +95,7 @@ test('a line is passed over if what it sends depends on its caller', () => {
       })),
       [],
     )
-      .map((event) => (event as TraceEventOf<'statement'>).where?.file)
+      .trace.map((event) => (event as TraceEventOf<'statement'>).where?.file)
       .join(' ');
   expect(linesOf(['select 1', 'helper', 'a', 'router'], ['select 2', 'helper', 'b', 'router'])).toBe('a b');
   expect(linesOf(['select 1', 'find', 'a'], ['select 1', 'find', 'b'])).toBe('find find');

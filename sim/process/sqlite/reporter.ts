@@ -65,7 +65,7 @@ export class SqliteReporter {
         text: statement.text.replace(/\s+/g, ' '),
         ...(parameters.flat().length > 0 && { parameters: parameters.flat().map(valueText) }),
         result: error ? `ERROR: ${error.message}` : (rowsText(execution, result) ?? tag),
-        ...(error && { isError: true }),
+        ...(error && { isError: true, errorCode: error.code }),
         values: valuesOf(execution, result),
         ...{ task, callers: origin.callers?.(), ...footprint },
       });

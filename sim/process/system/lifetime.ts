@@ -7,8 +7,11 @@ const exitCodes = { uncaught: 1, handlerFailed: 7, unsettled: 13 };
 
 /** What the end of a thread means: for the main thread, that of the process. */
 export interface Ending {
-  /** @param decision its message says why, and its stack shows where the program has decided on the status */
-  exited(status: number, decision: Error): void;
+  /**
+   * @param decision its message says why, and its stack shows where the program has decided on the status
+   * @param uncaught the error, if a listener for uncaught errors has decided
+   */
+  exited(status: number, decision: Error, uncaught?: unknown): void;
   crashed(status: number, error: unknown): void;
 }
 
@@ -21,6 +24,8 @@ export class Lifetime {
   #exitCode: number | undefined;
   #decision: Error | undefined;
   #isLoaded = false;
+  /** The uncaught error whose listeners are running. They often print it and exit. */
+  #handling: unknown;
   #capture: ((error: unknown) => void) | null = null;
 
   /** Adds the members that concern the end of the thread to `process`. */
@@ -68,7 +73,7 @@ export class Lifetime {
   end(status: number, reason = ''): Error {
     const decision = this.#decision ?? new Error();
     decision.message = `the process exited with status ${status & 0xff}${reason}`;
-    if (this.#loop.isRunning) this.#ending.exited(status & 0xff, decision);
+    if (this.#loop.isRunning) this.#ending.exited(status & 0xff, decision, this.#handling);
     this.#loop.stop();
     return decision;
   }
@@ -92,12 +97,15 @@ export class Lifetime {
   uncaught(error: unknown, origin: Origin = 'uncaughtException'): void {
     if (!this.#loop.isRunning) return;
     try {
+      this.#handling = error;
       this.#process.emit('uncaughtExceptionMonitor', error, origin);
       if (this.#capture !== null) return void this.#capture(error);
       if (this.#process.emit('uncaughtException', error, origin)) return;
     } catch (inHandler) {
       this.#crash(exitCodes.handlerFailed, inHandler);
       return;
+    } finally {
+      this.#handling = undefined;
     }
     try {
       if (!this.#process._exiting) this.#exitCode = exitCodes.uncaught;
@@ -110,6 +118,7 @@ export class Lifetime {
 
   rejected(reason: unknown, promise: unknown): void {
     this.#guarded(() => {
+      this.#handling = reason;
       if (this.#process.emit('unhandledRejection', reason, promise)) return;
       const isError = typeof reason === 'object' && reason !== null && Object.hasOwn(reason, 'stack');
       this.uncaught(isError ? reason : rejectionWith(reason), 'unhandledRejection');
@@ -129,6 +138,8 @@ export class Lifetime {
       if (this.#loop.isRunning) task();
     } catch (error) {
       this.uncaught(error);
+    } finally {
+      this.#handling = undefined;
     }
   }
 

@@ -1,8 +1,10 @@
 /** What the end of a process means for its machine, and how signals reach it. */
 
-import { hideOwnFrames } from '../../guards/nondeterminism.ts';
+import { tidyStack } from '../../guards/nondeterminism.ts';
 import type { ProcessHost } from '../../world/programs/process-host.ts';
+import { errorText } from '../../world/thrown.ts';
 import type { EventLoop } from '../loop/event-loop.ts';
+import { linesOfError } from '../tasks/causes.ts';
 import type { Ending } from './lifetime.ts';
 import { signals } from './linux.ts';
 import type { Outputs, Thread } from './thread.ts';
@@ -125,7 +127,7 @@ export class Supervision implements Ending {
     return mayCrash || (nextAfterFailure !== undefined && !this.#host.hasListened);
   }
 
-  exited(status: number, decision: Error): void {
+  exited(status: number, decision: Error, uncaught?: unknown): void {
     const { restartMs } = this.#options;
     const isFailure = status !== 0 && restartMs === undefined && !this.#mayCrash && !this.#isStopping;
     const { id, run, output, printedUs } = this.#host;
@@ -137,6 +139,10 @@ export class Supervision implements Ending {
         streams.map((stream) => output[stream]),
       );
     decision.message += ', and nothing restarts it';
+    if (isFailure) {
+      this.#noteEnding(uncaught, { exitStatus: status, decision });
+      tidyStack(decision);
+    }
     this.#exit(status, isFailure ? decision : undefined);
   }
 
@@ -147,12 +153,26 @@ export class Supervision implements Ending {
     if (mayCrash) {
       const text = error instanceof Error ? `${error.name}: ${error.message}` : String(error);
       this.#host.print('stderr', `Uncaught ${text}`);
-    } else hideOwnFrames(error);
+    } else {
+      this.#noteEnding(error);
+      tidyStack(error);
+    }
     if (mayCrash && (this.#options.parent ?? this.#options.nextAfterFailure)) return void this.#exit(status);
     // The world decides whether a fault of the disk is to blame.
     this.#host.onUncaught(() => mayCrash);
     this.#host.uncaught(error);
     this.#exit(status);
+  }
+
+  #noteEnding(error: unknown, exit?: { readonly exitStatus: number; readonly decision: Error }): void {
+    const { task } = this.#loop.tasks.current;
+    const hasError = exit === undefined || error !== undefined;
+    this.#host.run.accesses.endings.set(this.#host.id, {
+      task,
+      ...(hasError && { error: errorText(error) }),
+      ...(exit && { exitStatus: exit.exitStatus }),
+      lines: linesOfError(hasError ? error : exit.decision, task),
+    });
   }
 
   #receive(number: number): void {

@@ -59,7 +59,9 @@ export function followRequest(
     if (operation === undefined || !accesses.isFollowing) return;
     if (sender === undefined)
       accesses.answers.set(operation, { servedBy: host.id, isInstant: host.run.nowUs === sinceUs });
-    const [line] = host.run.isTraced ? callersHere()() : [];
+    // After `process.exit()`, a framework may still try to answer.
+    const isSent = host.run.isTraced && host.isRunning;
+    const line = isSent ? callersHere()().find(({ quoted }) => !quoted) : undefined;
     if (line !== undefined) accesses.responseLines[operation] = line;
 
     accesses.taskAnsweredUs.set(task, host.run.nowUs);

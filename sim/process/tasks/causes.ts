@@ -4,17 +4,28 @@
  */
 import { AsyncLocalStorage, createHook, executionAsyncResource } from 'node:async_hooks';
 import { unguarded } from '../../guards/guards.ts';
-import { framesOf, whereIn } from '../../guards/nondeterminism.ts';
+import { framesOf, isNodeFrame, isOwnFrame, whereIn } from '../../guards/nondeterminism.ts';
 import { isInPackage } from '../../paths.ts';
-import type { SourceLocation } from '../../world/events.ts';
-import type { AccessOrigin, Task } from '../../world/programs/accesses.ts';
+import { locationText, type SourceLocation } from '../../source-location.ts';
+import type { AccessOrigin, Caller, Task } from '../../world/programs/accesses.ts';
+import { framesOfCallingPackage, packageFolderOf, quotedAt } from './packages.ts';
 
 /** Where a promise, a tick or another resource was created. Stacks are only formatted when somebody asks. */
 interface Cause {
   readonly trace: Error;
-  readonly before: Cause | SourceLocation[] | undefined;
+  readonly before: Cause | Trail | undefined;
   /** The length of the chain of causes before this one. */
   readonly depth: number;
+}
+
+/** The way from the user's own code to some point. */
+interface Trail {
+  /** The stacks on that way, the latest first. A stack that adds no package is left out. */
+  readonly inPackages: readonly (readonly SourceLocation[])[];
+  /** The user's frames on the last stack that had any. */
+  readonly own: readonly SourceLocation[];
+  /** The folder of the package that the innermost of them has called. */
+  readonly called?: string | undefined;
 }
 
 /** The types of resources that may outlast the request which has created them: timers, and handles such as `TCPWRAP`. */
@@ -42,12 +53,28 @@ export const causesHook = createHook({
 });
 
 /** The lines at which a task has last created a promise. If it hangs, that is where it waits. */
-export const lastLinesOf = (task: Task): SourceLocation[] => unguarded(() => linesOf(lastPromises.get(task)));
+export const lastLinesOf = (task: Task): Caller[] => unguarded(() => callersOf(lastPromises.get(task)));
 
-/** Returns a function that gives the lines of the user's own code, innermost first: those on the stack now, or else the last that have led here. */
-export function callersHere(): () => SourceLocation[] {
+/** The errors that the language throws when code is wrong, unlike those with which a library reports a failure to its caller. */
+const mistakes = ['TypeError', 'ReferenceError', 'RangeError'];
+
+/** The lines to blame for an error: the user's own on its stack, or else the last ones of the task, or else those of a package. */
+export function linesOfError(error: unknown, task: Task): SourceLocation[] {
+  return unguarded(() => {
+    const { name, stack = '' } = Object(error);
+    const { own, inPackages } = trailIn(String(stack));
+    const last = trailOf(lastPromises.get(task));
+    const ofPackage = framesOfCallingPackage(inPackages);
+    const isMistake = mistakes.includes(name);
+    const choices = [own, isMistake ? ofPackage : [], last.own, ofPackage, inPackages.flat()];
+    return linesIn(choices.find(({ length }) => length > 0) ?? []);
+  });
+}
+
+/** Returns a function that gives the lines on the stack now, or else the last that have led here. See `Caller`. */
+export function callersHere(): () => Caller[] {
   const cause = causeHere(framesMax.access);
-  return () => unguarded(() => linesOf(cause));
+  return () => unguarded(() => callersOf(cause));
 }
 
 function causeHere(frames: number): Cause {
@@ -59,14 +86,43 @@ function causeHere(frames: number): Cause {
   const depth = (before?.depth ?? 0) + 1;
   return depth < depthMax
     ? { trace, before, depth }
-    : { trace, before: unguarded(() => linesOf(before)), depth: 0 };
+    : { trace, before: unguarded(() => trailOf(before)), depth: 0 };
 }
 
-function linesOf(cause: Cause['before'] = []): SourceLocation[] {
-  if (Array.isArray(cause)) return cause;
-  const lines = framesOf(cause.trace.stack ?? '')
-    .filter(({ file }) => !isInPackage(file))
-    .flatMap(({ file, line }) => whereIn([{ file, line }]) ?? []);
-  const distinct = new Map(lines.map((where) => [`${where.file}:${where.line}`, where]));
-  return lines.length > 0 ? [...distinct.values()] : linesOf(cause.before);
+function trailOf(cause: Cause['before']): Trail {
+  if (cause === undefined) return { inPackages: [], own: [] };
+  if (!('trace' in cause)) return cause;
+  const trail = trailIn(cause.trace.stack ?? '');
+  if (trail.own.length > 0) return trail;
+  const before = trailOf(cause.before);
+  const known = new Set(trail.inPackages.flat().map(({ file }) => packageFolderOf(file)));
+  const earlier = before.inPackages.filter((frames) =>
+    frames.some(({ file }) => !known.has(packageFolderOf(file))),
+  );
+  return { ...before, inPackages: [...trail.inPackages, ...earlier] };
+}
+
+function trailIn(stack: string): Trail {
+  const frames = framesOf(stack).filter((frame) => !isOwnFrame(frame) && !isNodeFrame(frame));
+  const first = frames.findIndex(({ file }) => !isInPackage(file));
+  const inner = first < 0 ? frames : frames.slice(0, first);
+  return {
+    inPackages: [inner],
+    own: frames.filter(({ file }) => !isInPackage(file)),
+    called: inner.length > 0 ? packageFolderOf(inner.at(-1)!.file) : undefined,
+  };
+}
+
+/** Each line once, without its column, and relative to the working directory. */
+function linesIn(frames: readonly SourceLocation[]): SourceLocation[] {
+  const lines = frames.map(({ file, line }) => whereIn([{ file, line }])!);
+  return [...new Map(lines.map((where) => [locationText(where), where])).values()];
+}
+
+function callersOf(cause: Cause | undefined): Caller[] {
+  const { inPackages, own, called } = trailOf(cause);
+  return [
+    ...linesIn(framesOfCallingPackage(inPackages)).map((line) => ({ ...line, quoted: quotedAt(line) })),
+    ...linesIn(own).map((line, at) => (at === 0 && called !== undefined ? { ...line, called } : line)),
+  ];
 }

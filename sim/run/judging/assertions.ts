@@ -2,6 +2,7 @@
 import type { Violation } from '../../check/index.ts';
 import type { Pump } from '../../kernel/loop.ts';
 import { parseStack } from '../../source-location.ts';
+import { errorText, isError } from '../../world/thrown.ts';
 import type { World } from '../../world/world.ts';
 
 const monitorKey = Symbol.for('skerry.assert');
@@ -111,32 +112,14 @@ function errorName(error: unknown): string {
   return `${name}${file === undefined ? '' : ` in ${file}`}${words && `: ${words.slice(0, 80)}`}`;
 }
 
-/** Formats a thrown value, which can be anything, even an object with a cycle or without `toString`. */
-export function formatThrown(value: unknown): string {
-  if (typeof value !== 'object' || value === null) return String(value);
-  try {
-    return 'stack' in value ? String(value) : JSON.stringify(value);
-  } catch {
-    return `{ ${Object.keys(value).join(', ')} }`;
-  }
-}
-
 /** Describes a thrown value: `RangeError: out of range (at read (store.ts:12:7))`. */
 function thrown(error: unknown): Pick<Violation, 'evidence'> & { readonly text: string } {
-  if (!(error instanceof Error) && typeof (error as Error | undefined)?.message !== 'string') {
-    const name = typeof error;
-    return { text: `a thrown ${name}: ${formatThrown(error)}`, evidence: { type: 'error', name } };
-  }
-  const { name, message: given, stack, cause, errors } = error as AggregateError;
-  // If all addresses of a host refuse a connection, only the inner errors of the `AggregateError` have a message.
-  const ownMessage =
-    given === '' && Array.isArray(errors) ? errors.map((part) => part?.message).join('; ') : given;
-  // Include the cause, because the error from `fetch` says only that it failed.
-  const message = cause instanceof Error ? `${ownMessage}: ${cause.message}` : ownMessage;
+  if (!isError(error)) return { text: errorText(error), evidence: { type: 'error', name: typeof error } };
+  const { name, stack } = error;
   const frame = stack
     ?.split('\n')
     .find((line) => parseStack(line).length > 0 && !/node:|skerry[\\/]dist/.test(line));
-  if (frame === undefined) return { text: `${name}: ${message}`, evidence: { type: 'error', name } };
+  if (frame === undefined) return { text: errorText(error), evidence: { type: 'error', name } };
   const evidence = { type: 'error', name, where: parseStack(frame)[0]! } as const;
-  return { text: `${name}: ${message} (${frame.trim().replace(/^at /, '')})`, evidence };
+  return { text: `${errorText(error)} (${frame.trim().replace(/^at /, '')})`, evidence };
 }

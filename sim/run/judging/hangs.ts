@@ -2,14 +2,9 @@
 import { groupBy } from '../../check/collections.ts';
 import type { HangEvidence, Holder, LeakEvidence, Violation } from '../../check/index.ts';
 import type { StatementFacts } from '../../world/events.ts';
-import {
-  type AccessOrigin,
-  type Dialled,
-  guessRoute,
-  type ServedConnection,
-  type Task,
-} from '../../world/programs/accesses.ts';
+import type { AccessOrigin, Dialled, ServedConnection, Task } from '../../world/programs/accesses.ts';
 import type { Run } from '../build.ts';
+import { routeOf, sentAlongside } from './requests.ts';
 
 /** A shorter wait does not count as a hang. */
 const overdueUs = 1_000_000;
@@ -48,7 +43,9 @@ export function traceWaits(run: Run): void {
 
 function traceWait({ waitsFor, host, origin, sinceUs, peer, connection, statement }: Wait, run: Run): void {
   const callers = origin.callers?.();
-  if (peer === undefined && (waitsFor === 'pool' || !callers?.length)) return;
+  // A framework is not to blame for a handler that has simply returned.
+  const hasLine = callers?.some(({ quoted }) => !quoted || afterLastAccessUs(origin.task, run) !== undefined);
+  if (peer === undefined && (waitsFor === 'pool' || !hasLine)) return;
   const spec = run.scenario.machines[run.world.machine(peer ?? host).entry];
   run.world.programs.traceStatement(peer ?? host, {
     client: host,
@@ -172,6 +169,7 @@ function explained(violation: Violation, wait: Wait, run: Run): Violation {
     ...(peer !== undefined && { peer }),
     ...(connection !== undefined && { connection }),
     holders,
+    ...(waitsFor === 'program' && { alongside: sentAlongside(task.operation, sinceUs + overdueUs / 2, run) }),
   };
   // Copies of one program have the same bug.
   const [program, server] = [host, peer].map((id) => id && run.world.machine(id).entry);
@@ -207,9 +205,6 @@ export function explainedLeak(
     cause: { name: `${kind} in ${routeOf({ name, operation }, run)}`, severity: 'error', kind },
   };
 }
-
-const routeOf = (task: Task, { driving }: Run): string =>
-  (task.operation && driving.routeOf?.(task.operation)) ?? guessRoute(task);
 
 function holderOf({ task, number, isAbandoned }: ServedConnection, run: Run): Holder {
   const hasAnswered = run.world.programs.accesses.taskAnsweredUs.has(task);

@@ -3,10 +3,63 @@ import { groupBy } from '../../check/collections.ts';
 import type { History } from '../../check/index.ts';
 import { locationText, type SourceLocation } from '../../source-location.ts';
 import type { TraceEvent, TraceEventOf } from '../../world/events.ts';
+import type { Caller } from '../../world/programs/accesses.ts';
+import type { RunRecord } from '../outcome.ts';
 
 type Statement = TraceEventOf<'statement'>;
 
-export function attributed(trace: TraceEvent[], history: History): TraceEvent[] {
+/** @param responses the user's line that has ended the response to each operation */
+export function attributed(
+  traced: TraceEvent[],
+  history: History,
+  responses: Readonly<Record<string, Caller>> = {},
+): Pick<RunRecord, 'trace' | 'responseLines'> {
+  const mounts = mountsOf(
+    traced.filter((event) => event.type === 'statement'),
+    Object.values(responses),
+  );
+  const trace = traced.map((event) =>
+    event.type === 'statement' && event.callers
+      ? { ...event, callers: shownOf(event.callers, mounts) }
+      : event,
+  );
+  const answered = Object.entries(responses).flatMap(([operation, { file, line }]) =>
+    mounts.has(locationText({ file, line })) ? [] : [[operation, { file, line }]],
+  );
+  return {
+    trace: withLines(trace, history),
+    ...(answered.length > 0 && { responseLines: Object.fromEntries(answered) }),
+  };
+}
+
+const isOwn = ({ quoted }: Caller): boolean => quoted === undefined;
+
+/**
+ * The user's lines that leave the work to a package, as opposed to those that tell an ORM what to do. Either the same call has also
+ * sent a response, or the code of the package names the table.
+ */
+function mountsOf(statements: readonly Statement[], responses: readonly Caller[]): Set<string> {
+  const callOf = (caller: Caller) => `${locationText(caller)} ${caller.called}`;
+  const responding = new Set(responses.filter(({ called }) => called !== undefined).map(callOf));
+  return new Set(
+    statements.flatMap(({ callers = [], syntax, reads, writes }) => {
+      const lines: readonly Caller[] = callers;
+      const own = lines.find(isOwn);
+      const tables =
+        syntax === undefined ? [] : [...reads, ...writes].map((name) => name.replace(/.*[/.]/, ''));
+      const namesTable = lines.some(({ quoted }) => quoted?.some((word) => tables.includes(word)));
+      return own !== undefined && (namesTable || responding.has(callOf(own))) ? locationText(own) : [];
+    }),
+  );
+}
+
+function shownOf(callers: readonly Caller[], mounts: ReadonlySet<string>): SourceLocation[] {
+  const own = callers.filter(isOwn);
+  const shown = own[0] === undefined || mounts.has(locationText(own[0])) ? callers : own;
+  return shown.map(({ file, line }) => ({ file, line }));
+}
+
+function withLines(trace: TraceEvent[], history: History): TraceEvent[] {
   const statements = trace.filter((event) => event.type === 'statement');
   if (statements.length === 0) return trace;
   const lines = new Map(firstOwnLines(statements, 0));

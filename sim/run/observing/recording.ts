@@ -57,9 +57,8 @@ export class Recording {
   ): RunRecord {
     const { responseLines } = world.programs.accesses;
     return {
-      trace: attributed(withRealLengths(this.trace), known.history),
+      ...attributed(withRealLengths(this.trace), known.history, responseLines),
       ...known,
-      ...(Object.keys(responseLines).length > 0 && { responseLines }),
       ...(world.network.mishaps.length > 0 && { mishaps: world.network.mishaps }),
       tape: world.choices.tape(),
       faults: started.map(({ line }) => line),

@@ -16,11 +16,22 @@ export interface Task {
 /** The name of a task without its query, and without the parts of its path that look like ids. */
 export const guessRoute = ({ name }: Task): string => withoutIds(name, () => '*');
 
+/**
+ * A line that has led to something. Lists of them are innermost first, and begin with the lines of the package that has asked for it, if
+ * any has. The user's own follow. The end of the run decides which of the two are shown.
+ */
+export interface Caller extends SourceLocation {
+  /** Set for a line of a package: the words that stand in quotes there. */
+  readonly quoted?: readonly string[];
+  /** For the user's innermost line: the package that it has called. */
+  readonly called?: string;
+}
+
 /** Who has asked for something. */
 export interface AccessOrigin {
   readonly task: Task;
-  /** The lines of the user's code that have led to it, innermost first. Only in recorded runs. */
-  readonly callers?: () => SourceLocation[];
+  /** Only in recorded runs. */
+  readonly callers?: () => Caller[];
   /** The statement that it is about, if that is known before it is sent. */
   readonly sql?: string | undefined;
   /** The statements that a client library has collected for its next write. */
@@ -108,8 +119,17 @@ interface OpenRequest {
   readonly sinceUs: number;
   /** The connection on which it has come. */
   readonly socket: NotedSocket | undefined;
-  /** The lines of the user's code at which it has last begun to wait. Only in recorded runs. */
-  readonly callers?: () => SourceLocation[];
+  /** The lines at which it has last begun to wait. Only in recorded runs. */
+  readonly callers?: () => Caller[];
+}
+
+/** How a process has ended with an error. `Crash` explains the fields. */
+export interface ProcessEnding {
+  /** On whose behalf its last code ran. */
+  readonly task: Task;
+  readonly error?: string;
+  readonly exitStatus?: number;
+  readonly lines: readonly SourceLocation[];
 }
 
 /** A connection that a program has opened. */
@@ -210,10 +230,12 @@ export class Accesses {
   readonly taskAnsweredUs = new WeakMap<Task, number>();
 
   /** The line of the user's code that has ended the response to each operation. Only in recorded runs. */
-  readonly responseLines: Record<string, SourceLocation> = {};
+  readonly responseLines: Record<string, Caller> = {};
   /** The task of all that no request has caused. */
   readonly background: Task = { name: 'background' };
   readonly dialled: Dialled[] = [];
+  /** The last one on each machine. */
+  readonly endings = new Map<HostId, ProcessEnding>();
   readonly open = new Map<Task, OpenRequest>();
   /** Who waits for a connection of a pool, by an object that stands for the pool's entry. */
   readonly queued = new Map<object, AccessOrigin>();

@@ -1,0 +1,129 @@
+/** Crashes, hangs and deadlocks in words. Each has a headline that says what happens to which requests, and a detail. */
+import type { Crash, HangEvidence, InvolvedRequest, Operation, SerialEvidence, Violation } from '../../sim/index.ts';
+import { counted } from '../numbers.ts';
+import { listed } from './faults.ts';
+import { packageRelativeText } from './locations.ts';
+
+export interface Headline {
+  readonly headline: string;
+  readonly detail: string;
+}
+
+/** Undefined for other violations. */
+export function headlineOf(violation: Violation): Headline | undefined {
+  const { evidence, cause } = violation;
+  if (evidence?.type === 'error' && evidence.crash !== undefined)
+    return { headline: crashHeadline(evidence.crash), detail: crashDetail(evidence.crash) };
+  if (evidence?.type === 'hang') return hangHeadline(evidence);
+  if (evidence?.type === 'serial' && cause?.kind === 'deadlock') return deadlockHeadline(evidence, violation);
+  return undefined;
+}
+
+const routesMax = 3;
+
+/** `two POST /checkout`, `POST /checkout and DELETE /cart`, `12 requests`. */
+function routesText(requests: readonly Pick<InvolvedRequest, 'route'>[]): string {
+  const routes = [...new Set(requests.map(({ route }) => route))];
+  if (routes.length > routesMax) return counted(requests.length, 'request');
+  return listed(
+    routes.map((route) => {
+      const { length } = requests.filter((request) => request.route === route);
+      return length === 1 ? route : `${['two', 'three'][length - 2] ?? length} ${route}`;
+    }),
+  );
+}
+
+function crashHeadline({ host, request, alongside, isAfterFault }: Crash): string {
+  if (isAfterFault || request === undefined) {
+    const during = [request ?? alongside].flat();
+    const when = isAfterFault ? 'after a fault' : 'outside of any request';
+    return `The program on ${host} crashes ${when}${during.length > 0 ? `, during ${routesText(during)}` : ''}`;
+  }
+  if (alongside.length === 0)
+    return `A single ${request.route} crashes the service${request.isAnswered ? ', after its response' : ''}`;
+  const routes = routesText([request, ...alongside]);
+  return `${routes[0]!.toUpperCase()}${routes.slice(1)} at once crash the service`;
+}
+
+function crashDetail({ host, error, exitStatus, lines: [line] }: Crash): string {
+  const what =
+    exitStatus === undefined
+      ? `did not catch ${error}`
+      : `exited with status ${exitStatus}${error === undefined ? ', and nothing restarts it' : ` after ${error}`}`;
+  return `${host} ${what}${line === undefined ? '' : ` (${packageRelativeText(line)})`}`;
+}
+
+function deadlockHeadline({ rows, culprits, wrongPlace }: SerialEvidence, { cause, message }: Violation): Headline {
+  const routeOf = ({ title, f }: Operation) => ({ route: title ?? f });
+  const sides = rows.flatMap(({ operation }) => (culprits.includes(operation.call) ? routeOf(operation) : []));
+  const aborted = rows.find(({ place }) => place === wrongPlace)?.operation;
+  // Of more than two requests, the violation only knows the one that was aborted.
+  const who =
+    sides.length === 2 ? routesText(sides) : aborted ? `${routeOf(aborted).route} and another request` : 'requests';
+  const status = cause?.severity === 'error' && aborted?.answer?.kind === 'error' && aborted.answer.label;
+  return {
+    headline: `Deadlock: ${who} wait for each other's locks`,
+    detail: status
+      ? `the database aborts one of them (SQLSTATE 40P01), and ${routeOf(aborted).route} gets ${status}`
+      : message,
+  };
+}
+
+function hangHeadline(evidence: HangEvidence): Headline {
+  const { waitsFor, host, peer, request, holders, alongside = [] } = evidence;
+  if (waitsFor === 'second connection') {
+    const requests = holders.filter(({ operation }) => operation !== undefined);
+    return {
+      headline:
+        requests.length > 1
+          ? `Pool deadlock: ${routesText(requests)} at once hang the service`
+          : `Pool deadlock: a single ${request.route} hangs the service`,
+      detail: `the pool of ${host} has ${counted(holders.length, 'connection')} to ${peer}, and ${request.route} waits for another one before it gives its own back`,
+    };
+  }
+  if (waitsFor === 'each other')
+    return {
+      headline: `Hang: in a burst of ${request.route}, all requests wait within ${host}`,
+      detail: 'no statement or call is under way, and none of them gets on until one times out',
+    };
+  const stuck = 1 + alongside.filter(({ isAnswered }) => !isAnswered).length;
+  const who =
+    alongside.length === 0
+      ? `${request.route} is`
+      : alongside.every(({ route }) => route === request.route)
+        ? `of ${routesText([request, ...alongside])} at once, ${stuck === 1 ? 'one is' : `${stuck} are`}`
+        : `${request.route}, sent together with ${routesText(alongside)}, is`;
+  return {
+    headline: `Hang: ${who} never answered`,
+    detail: `${alongside.length > 0 ? 'the request' : 'it'} waits for ever ${awaitedText(evidence)}`,
+  };
+}
+
+/** `on connection db#2 for a lock that POST /refunds holds on db#1, even after its own response`. */
+function awaitedText({ waitsFor, host, peer, request, connection, holders }: HangEvidence): string {
+  const place = connection === undefined ? `a connection to ${peer}` : `connection ${peer}#${connection}`;
+  const [holder] = holders;
+  const routes = [...new Set(holders.map(({ route }) => route))].join(' and ');
+  const isSelf = holder?.operation === request.operation;
+  const other =
+    holder?.operation === undefined
+      ? 'work in the background'
+      : `${holder.route === request.route ? 'an earlier ' : ''}${holder.route}`;
+  const although = holder?.isAbandoned
+    ? ', which its program has lost'
+    : holder?.hasAnswered
+      ? ', even after its own response'
+      : '';
+  switch (waitsFor) {
+    case 'lock':
+      return `on ${place} for a lock that ${isSelf ? 'the same request' : other} holds on ${peer}#${holder?.connection}${although}`;
+    case 'half-open':
+      return `for a reply on ${place}, which ${peer} has forgotten`;
+    case 'reply':
+      return `for a reply on ${place}`;
+    case 'pool':
+      return `for a free connection in the pool of ${host}; ${routes || 'the program'} keeps ${counted(holders.length, 'connection')}`;
+    default:
+      return `within ${host}, with no statement or call under way`;
+  }
+}

@@ -1,0 +1,49 @@
+/** The steps that explain a crash: the request whose code has failed, those that ran next to it, and the faults. */
+import type { Crash } from '../check/index.ts';
+import { type Candidate, eventStep } from './candidates.ts';
+import { deadlockIn } from './deadlock.ts';
+import { operationStep, staysInRace } from './race.ts';
+import { involvedSteps, rivalsOf } from './rivals.ts';
+import type { Scene } from './scene.ts';
+import { withoutFailedLookups } from './statements.ts';
+
+/** So many of the last statements of each request are shown. */
+const statementsMax = 8;
+/** So many of the requests before them are shown, since they may have prepared the crash. */
+const earlierMax = 4;
+
+/**
+ * Undefined if no request was under way.
+ * @param usual the steps that were chosen as for any violation. Their faults stay
+ */
+export function crashSteps(
+  { host, request, alongside }: Crash,
+  usual: readonly Candidate[],
+  { trace, record: { history }, seenUs }: Scene,
+): Candidate[] | undefined {
+  const sent = withoutFailedLookups(trace.filter((event) => event.type === 'statement'));
+  const deadlock = request && deadlockIn(sent, request.operation);
+  const rivals = deadlock
+    ? alongside.filter(({ operation }) => deadlock.operations.includes(operation))
+    : rivalsOf(request?.operation, alongside, sent);
+  const shown = [request ?? [], rivals].flat();
+  if (shown.length === 0) return undefined;
+  const requests = involvedSteps(shown, alongside, history, trace.length, seenUs);
+  const fromUs = Math.min(
+    ...requests.map(({ step }) => (step.type === 'operation' && step.operation.callUs) || 0),
+  );
+  const earlier = history.filter(({ returnUs }) => returnUs != null && returnUs < fromUs);
+  const inBackground = sent.filter(
+    ({ task, client, atUs }) => !request && task.operation === undefined && client === host && atUs >= fromUs,
+  );
+  const statements = [
+    ...shown.map(({ operation }) => sent.filter(({ task }) => task.operation === operation)),
+    inBackground,
+  ].flatMap((events) => events.slice(-statementsMax));
+  return [
+    ...usual.filter(staysInRace),
+    ...earlier.slice(-earlierMax).map((operation) => operationStep(operation, trace.length)),
+    ...(deadlock?.steps ?? statements.map((event) => eventStep(event))),
+    ...requests,
+  ];
+}

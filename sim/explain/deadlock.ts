@@ -1,0 +1,122 @@
+/** Finds the sides of a deadlock in a database, however many other transactions are queued behind them. */
+import { groupBy } from '../check/collections.ts';
+import type { TraceEventOf } from '../world/events.ts';
+import { intersect } from '../world/programs/footprints.ts';
+import { type Candidate, eventStep, type Lock } from './candidates.ts';
+
+type Statement = TraceEventOf<'statement'>;
+
+/** The SQLSTATE of a deadlock. */
+const deadlockCode = '40P01';
+const sidesMax = 4;
+/** So many of the statements before its wait are shown for each side, besides the one that takes the lock. */
+const statementsMax = 4;
+const valuesMax = 3;
+
+/** A transaction that was waiting when the database noticed the deadlock. */
+interface Waiter {
+  readonly before: readonly Statement[];
+  readonly wait: Statement;
+  /** The end of the statement that has waited, and what has followed it on its connection. */
+  readonly after: readonly Statement[];
+}
+
+/** A waiter, and its statement that has locked what the one before it in a cycle needs. */
+interface Side extends Waiter {
+  readonly locking: Statement;
+}
+
+/**
+ * The statements of the transactions that have waited for each other, and their operations. Undefined if there was no deadlock, or
+ * if the statements do not show its cycle.
+ * @param victim the operation whose deadlock is wanted, if there were several
+ */
+export function deadlockIn(
+  sent: readonly Statement[],
+  victim: string | undefined,
+): { readonly steps: Candidate[]; readonly operations: (string | undefined)[] } | undefined {
+  const errors = sent.filter(({ errorCode }) => errorCode === deadlockCode);
+  const error = errors.find(({ task }) => victim === undefined || task.operation === victim);
+  if (error === undefined) return undefined;
+  const waiters = waitersAt(error, sent);
+  const aborted = waiters.find(({ wait }) => wait.connection === error.connection);
+  const sides = aborted && cycleFrom(aborted, waiters);
+  if (sides === undefined) return undefined;
+  const steps = sides.flatMap(({ before, locking, wait, after }, at) => [
+    ...before
+      .filter((event, index) => event !== locking && (index === 0 || index >= before.length - statementsMax))
+      .map((event) => eventStep(event)),
+    eventStep(locking, 'takes the lock', lockBetween(locking, neededBy(sides.at(at - 1)!))),
+    eventStep(wait, 'waits', lockBetween(sides[(at + 1) % sides.length]!.locking, neededBy(sides[at]!))),
+    ...[after[0] ?? [], after.find(({ syntax }) => syntax?.command === 'end') ?? []]
+      .flat()
+      .filter(
+        (event, index, all) => all.indexOf(event) === index && event.task.operation === wait.task.operation,
+      )
+      .map((event) => eventStep(event)),
+  ]);
+  return { steps, operations: sides.map(({ wait }) => wait.task.operation) };
+}
+
+function waitersAt(error: Statement, sent: readonly Statement[]): Waiter[] {
+  const byConnection = groupBy(
+    sent.filter(({ host }) => host === error.host),
+    ({ connection }) => connection,
+  );
+  return [...byConnection.values()].flatMap((events) => {
+    // The transactions that the abort sets free may be answered first, at the same instant.
+    const at = events.findLastIndex(
+      ({ atUs, stage }) => atUs < error.atUs || (atUs === error.atUs && stage === 'wait'),
+    );
+    if (events[at]?.stage !== 'wait') return [];
+    const earlier = events.slice(0, at).filter(({ stage }) => stage === 'done');
+    const begin = earlier.findLastIndex(({ syntax }) => syntax?.command === 'begin');
+    const end = earlier.findLastIndex(({ syntax }) => syntax?.command === 'end');
+    return { before: begin > end ? earlier.slice(begin) : [], wait: events[at], after: events.slice(at + 1) };
+  });
+}
+
+/** The waiting statement, with the values that are only known at its end. */
+const neededBy = ({ wait, after: [end] }: Waiter): Statement => (end?.text === wait.text ? end : wait);
+
+/** Follows the waits from the aborted transaction until they lead back to it. The sides are in that order. */
+function cycleFrom(aborted: Waiter, waiters: readonly Waiter[]): Side[] | undefined {
+  const follow = (path: readonly Side[]): Side[] | undefined => {
+    const last = path.at(-1) ?? aborted;
+    const holders = waiters
+      .filter(({ wait }) => wait !== last.wait && path.every((side) => side.wait !== wait))
+      .flatMap((waiter) => waiter.before.filter(takesLock).map((locking) => ({ ...waiter, locking })));
+    const likenessOf = ({ locking }: Side) => likeness(locking, neededBy(last));
+    const best = Math.max(...holders.map(likenessOf));
+    const likeliest = holders.filter((holder) => likenessOf(holder) === best);
+    const closing = likeliest.find(({ wait }) => wait === aborted.wait);
+    if (closing !== undefined) return [...path, closing];
+    return likeliest[0] && path.length + 1 < sidesMax ? follow([...path, likeliest[0]]) : undefined;
+  };
+  return follow([]);
+}
+
+const takesLock = ({ syntax, writes }: Statement): boolean => writes.length > 0 || syntax?.takesLock === true;
+
+const placesOf = ({ reads, writes }: Statement): string[] => [...writes, ...reads];
+
+const sharedValues = (left: Statement, right: Statement) =>
+  (left.values ?? []).filter(
+    ({ column, value }, at, all) =>
+      all.findIndex((other) => other.column === column && other.value === value) === at &&
+      right.values?.some((other) => other.column === column && other.value === value),
+  );
+
+/** How much suggests that two statements want the same lock: above all their table, and then their rows. */
+function likeness(locking: Statement, waiting: Statement): number {
+  const isSameCall = locking.text === waiting.text && `${locking.parameters}` === `${waiting.parameters}`;
+  const isSameTable = intersect(placesOf(locking), placesOf(waiting));
+  return 100 * Number(isSameTable) + 2 * sharedValues(locking, waiting).length + Number(isSameCall);
+}
+
+/** What one statement has locked and another one waits for, as far as the two tell. */
+export function lockBetween(locking: Statement, waiting: Statement): Lock {
+  const table = placesOf(locking).find((place) => !place.endsWith('*') && placesOf(waiting).includes(place));
+  const values = table === undefined ? [] : sharedValues(waiting, locking).slice(0, valuesMax);
+  return { takenBy: locking.seq, ...(table !== undefined && { table }), values };
+}

@@ -1,0 +1,23 @@
+/** Names the requests that a crash or a hang is about. */
+import type { InvolvedRequest } from '../../check/index.ts';
+import { guessRoute, type Task } from '../../world/programs/accesses.ts';
+import type { Run } from '../build.ts';
+
+export const routeOf = (task: Task, { driving }: Run): string =>
+  (task.operation && driving.routeOf?.(task.operation)) ?? guessRoute(task);
+
+/** The other requests that were under way between the call of an operation and some moment. Without an operation, at that moment. */
+export function sentAlongside(operation: string | undefined, untilUs: number, run: Run): InvolvedRequest[] {
+  const history = run.recorder.history();
+  const fromUs = history.find(({ id }) => id !== undefined && id === operation)?.callUs ?? untilUs;
+  const open = new Set([...run.world.programs.accesses.open.keys()].map((task) => task.operation));
+  return history.flatMap(({ id, f, title = f, type, callUs = 0, returnUs }) =>
+    id === undefined || id === operation || callUs > untilUs || (returnUs ?? untilUs) < fromUs
+      ? []
+      : {
+          route: routeOf({ name: title, operation: id }, run),
+          operation: id,
+          isAnswered: type !== 'info' && !open.has(id),
+        },
+  );
+}
