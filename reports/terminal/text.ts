@@ -22,7 +22,7 @@ import { engineLimits } from '../words/engines.ts';
 import { cureOf, leaseHint, leaseLines } from '../words/leases.ts';
 import { locationText } from '../words/locations.ts';
 import { gradingText } from '../words/maelstrom.ts';
-import { omissionLines } from '../words/omissions.ts';
+import { omissionLines, unusedIgnoreLines } from '../words/omissions.ts';
 import { idleFaultText, reasonText } from '../words/reasons.ts';
 import { unsupportedText } from '../words/unsupported.ts';
 import { adviceFor } from './advice.ts';
@@ -64,6 +64,7 @@ export function resultText(result: Result, style: Style): string {
     ...outcomes.flatMap(({ idleFault }) =>
       idleFault ? [indented(idleFaultText(idleFault), style, style.palette.faint)] : [],
     ),
+    ...unusedIgnoreLines(outcomes).map((text) => indented(text, style, style.palette.doubt)),
     ...absenceLines(outcomes).map((text) => indented(text, style, style.palette.faint)),
     ...engineLimits(result.scenario).map((text) => indented(text, style, style.palette.doubt)),
     ...(explored === undefined ? [] : [indented(exploredText(explored), style)]),

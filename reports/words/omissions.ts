@@ -1,5 +1,6 @@
 /** What the comparison with serial runs has left out, in words. */
 import type { Omission, SerialResults } from '../../sim/index.ts';
+import { listed } from './faults.ts';
 
 /** In the order of the report: first what the scenario itself decides. */
 const titles: Readonly<Record<Omission['reason'], string>> = {
@@ -31,12 +32,30 @@ const pathsMax = 8;
 const pathText = ([f = '', ...fields]: Omission['path']): string =>
   f.includes(' /') && fields.length > 0 ? `${f} → ${fields.join('.')}` : [f, ...fields].join('.');
 
+function unusedIgnores(outcomes: readonly SerialResults[]): readonly string[] {
+  const [first = [], ...others] = outcomes.flatMap(({ raceCoverage }) =>
+    raceCoverage ? [raceCoverage.unusedIgnores ?? []] : [],
+  );
+  return first.filter((entry) => others.every((unused) => unused.includes(entry)));
+}
+
+/** A warning about the entries of `ignore` that have matched nothing in any experiment, if there are any. */
+export function unusedIgnoreLines(outcomes: readonly SerialResults[]): string[] {
+  const entries = unusedIgnores(outcomes).map((entry) => `"${entry}"`);
+  return entries.length === 0
+    ? []
+    : [
+        `under ignore, ${listed(entries)} matched no field, column, table, key or file in these runs. Check the spelling, or delete ${entries.length > 1 ? 'them' : 'it'}.`,
+      ];
+}
+
 /** A line for each reason that applied in some run: `reads during a write: list, show`. */
 export function omissionLines(outcomes: readonly SerialResults[]): string[] {
   const paths = new Map(Object.keys(titles).map((reason) => [reason, new Set<string>()]));
   for (const { notCompared = [] } of outcomes) {
     for (const { reason, path } of notCompared) paths.get(reason)!.add(pathText(path));
   }
+  for (const entry of unusedIgnores(outcomes)) paths.get('ignored')!.delete(entry);
   return Object.entries(titles).flatMap(([reason, title]) => {
     const all = [...paths.get(reason)!].sort();
     const more = all.length > pathsMax ? `, and ${all.length - pathsMax} more (see --reporter json)` : '';

@@ -16,6 +16,8 @@ export interface Command {
   readonly details?: string;
   /** Whether the command runs until it is stopped, so that an interrupt is its normal end. */
   readonly isService?: boolean;
+  /** Whether it has no results to show before its end, so that an interrupt ends it at once. */
+  readonly isAllOrNothing?: boolean;
   /** The names that operands may have, besides files; for shell completion. */
   operands?(): Promise<readonly string[]>;
   run(given: ParsedArgs, context: CommandContext): Promise<ExitCode>;

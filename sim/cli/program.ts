@@ -205,6 +205,15 @@ function parsedArgs(
 async function perform(command: Command, given: ParsedArgs, context: CommandContext): Promise<ExitCode> {
   const { signal, terminal } = context;
   if (command.isService) return command.run(given, context);
+  if (command.isAllOrNothing) {
+    const interrupted = new Promise<ExitCode>((resolve) =>
+      signal.addEventListener('abort', () => {
+        terminal.say('interrupted');
+        resolve(exitCodes.interrupted);
+      }),
+    );
+    return Promise.race([command.run(given, context), interrupted]);
+  }
   signal.addEventListener('abort', () =>
     terminal.say('interrupted: these are the results so far (interrupt again to exit at once)'),
   );

@@ -25,6 +25,7 @@ export const tryCommand: Command = {
   details: `It starts the machines without faults, and takes the scenario's setup, login and headers. For each request, it shows the response, \
 the statements with their source lines, and what the programs printed. The exit code is 0 if all requests succeed, 1 if one fails or a program \
 crashes, and 2 if the start or the set-up fails.`,
+  isAllOrNothing: true,
   run: tryOnce,
 };
 

@@ -9,7 +9,7 @@ import { writtenValue } from '../scenario/catalogue/key-writes.ts';
 import type { Session } from '../scenario/catalogue/session.ts';
 import { think } from '../scenario/catalogue/think.ts';
 import { clientIds } from '../scenario/hosts.ts';
-import { variables } from '../scenario/machines/program.ts';
+import { variables } from '../scenario/machines/variables.ts';
 import { text } from '../scenario/notation/values.ts';
 import type { Issue } from '../scenario/problem.ts';
 import type { WorkloadSpec } from '../scenario/scenario.ts';

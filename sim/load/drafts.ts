@@ -2,7 +2,7 @@
 import { readFile, realpath } from 'node:fs/promises';
 import { dirname, isAbsolute, join, resolve } from 'node:path';
 import { watchLoading } from '../harness/this-thread.ts';
-import { fileProblem, near } from '../modules/module-error.ts';
+import { fileProblem, ModuleError, near } from '../modules/module-error.ts';
 import { loadModule } from '../modules/modules.ts';
 import { relativePath } from '../paths.ts';
 import { nearest } from '../scenario/nearest.ts';
@@ -10,6 +10,7 @@ import { basesOf, extend } from '../scenario/notation/extends.ts';
 import { type Draft, isMap, readValue, Source } from '../scenario/notation/source.ts';
 import { readYaml } from '../scenario/notation/yaml.ts';
 import type { ProblemDetails } from '../scenario/problem.ts';
+import { shellWord } from '../shell.ts';
 import { builtInFolder, builtInScenarios, learntFileOf } from './scenario-files.ts';
 
 const isModule = (file: string): boolean => /\.[cm]?[jt]s$/.test(file);
@@ -24,8 +25,21 @@ const isPath = (name: string): boolean =>
 export async function readDraft(file: string, extending: readonly string[] = []): Promise<Draft> {
   const chain = [...extending, await realpath(file)];
   if (!isModule(file)) return withBases(readYaml(await readFile(file, 'utf8'), file), dirname(file), chain);
-  const { exports } = await loadModule(file, { wanted: ['default', 'scenario'], watch: watchLoading });
-  return withBases(readValue(exports.scenario ?? exports.default, file), dirname(file), chain);
+  const hint = `if this is your service, write a scenario for it first: skerry init ${shellWord(file)}`;
+  const mayBeService = extending.length === 0 && !/skerry/.test(await readFile(file, 'utf8'));
+  const { exports } = await loadModule(file, { wanted: ['default', 'scenario'], watch: watchLoading }).catch(
+    (error) => {
+      if (!(error instanceof ModuleError && mayBeService)) throw error;
+      const [first, ...others] = error.problems;
+      throw new ModuleError([{ ...first!, hint: [first!.hint ?? [], hint].flat().join('; ') }, ...others]);
+    },
+  );
+  const value = exports.scenario ?? exports.default;
+  if (mayBeService && typeof Object(value).listen === 'function')
+    throw new ModuleError([
+      { file, code: 'invalid-file', message: 'it exports a server, not a scenario', hint },
+    ]);
+  return withBases(readValue(value, file), dirname(file), chain);
 }
 
 /**

@@ -12,6 +12,7 @@ import {
   type ReportedFinding,
   type Result,
   statusOf,
+  unusedIgnoreLines,
 } from '../../reports/index.ts';
 import type { PageSetup } from '../../reports/page/cluster/setup.ts';
 import type { PageData, PageHistory, PageRun, PageSweep } from '../../reports/page/data.ts';
@@ -72,7 +73,7 @@ export async function sweepPage(results: readonly LoadedResult[]): Promise<strin
       findings,
       covered:
         statusOf(result) === 'passed' ? [...coveredLines(result), ...engineLimits(result.scenario)] : [],
-      notCompared: omissionLines(result.sweep.outcomes),
+      notCompared: [...omissionLines(result.sweep.outcomes), ...unusedIgnoreLines(result.sweep.outcomes)],
       pace: paceOf(result.sweep),
     };
   });

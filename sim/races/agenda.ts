@@ -81,6 +81,8 @@ export interface Agenda {
   readonly idleFields: Readonly<Record<string, readonly string[]>>;
   /** The programs with replicas whose start writes nothing. */
   readonly quietStarters: readonly string[];
+  /** The entries of `ignore` that match nothing when requests run one at a time. */
+  readonly unusedIgnores: readonly string[];
   readonly concerns: readonly Concern[];
   readonly outcomes: readonly Outcome[];
 }
@@ -200,6 +202,7 @@ export async function agendaOf(given: TestedSystem): Promise<Agenda> {
     ),
     limited: [...profiles].flatMap(([f, { isLimited }]) => (isLimited && isConcurrent ? f : [])),
     quietStarters: replicated.filter((entry) => !lab.startWriters.includes(entry)),
+    unusedIgnores: lab.unusedIgnores,
     concerns: lab.concerns,
     outcomes,
   };

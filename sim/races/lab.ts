@@ -18,6 +18,7 @@ import {
 } from './experiment.ts';
 import { loadsOf } from './loads.ts';
 import { duplicateOf, withValues } from './moves.ts';
+import { isIgnoreUsed } from './result.ts';
 import type { TestedSystem } from './system.ts';
 
 /**
@@ -55,6 +56,8 @@ export class Lab {
   /** Of the worlds that have ended. */
   readonly outcomes: Outcome[] = [];
   readonly concerns: Concern[] = [];
+  /** The entries of `ignore` that have matched nothing so far. */
+  unusedIgnores: readonly string[];
   entries: Bench['entries'] = new Map();
   startUs = 0;
   startWriters: Bench['startWriters'] = [];
@@ -81,6 +84,7 @@ export class Lab {
     this.#system = system;
     this.#seed = seed;
     this.remedies = new Map(known);
+    this.unusedIgnores = system.ignore;
   }
 
   /** Whether the next experiment begins with a fresh start. */
@@ -167,6 +171,7 @@ export class Lab {
       );
       for (const { operation, servedBy } of [...callsOf(observation), ...observation.probes])
         if (servedBy !== undefined) this.#servers.set(operation.f, this.entries.get(servedBy));
+      this.unusedIgnores = this.unusedIgnores.filter((entry) => !isIgnoreUsed(entry, observation));
       const concern = bench.keptConnections > kept ? 'connections-returned' : bench.concern;
       if (concern !== undefined) note(concern);
       // Leaked connections would empty the pool. A single one may be kept on purpose, and then would be in each world.

@@ -109,6 +109,18 @@ export const isIgnored = (place: string, ignore: readonly string[]): boolean =>
       entry.includes('/') && (entry.endsWith('*') ? place.startsWith(entry.slice(0, -1)) : place === entry),
   );
 
+/** Whether an entry of `ignore` leaves out anything that was observed. */
+export function isIgnoreUsed(entry: string, seen: Observed): boolean {
+  const partsOf = (ignore: readonly string[]) =>
+    JSON.stringify([
+      [...callsOf(seen), ...seen.probes].map(({ operation: { f, output } }) =>
+        withoutSelected(f, output, ignore),
+      ),
+      seen.changes.map((change) => entryOf(change, ignore)),
+    ]);
+  return partsOf([entry]) !== partsOf([]);
+}
+
 /** What to write under `ignore` to leave out a change: the columns that differ, or else its table, or all keys or files of its kind. */
 export function ignoreEntriesFor(change: Change, columns: readonly string[]): string[] {
   const { place, store } = change;

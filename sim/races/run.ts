@@ -159,6 +159,7 @@ class RaceRun {
       workload: { ...scenario.workload, ...(ignore.length > 0 && { ignore }) },
     };
     const lab = new Lab(this.#systemOf(steady), this.#seed, agenda.remedies);
+    lab.unusedIgnores = agenda.unusedIgnores;
     if (index === 0) lab.concerns.push(...agenda.concerns);
     const context = {
       system: this.#systemOf(steady),
@@ -194,6 +195,7 @@ class RaceRun {
       writes,
       idleFields,
       unreached,
+      ...(lab.unusedIgnores.length > 0 && { unusedIgnores: lab.unusedIgnores }),
       compared: distinctBy([...tried.values()].flatMap(({ compared = [] }) => compared)),
       caches: Object.assign({}, ...[...tried.values()].map(({ caches }) => caches)),
       restarted: distinctBy([...tried.keys()].flatMap(({ round }) => round.map(({ f }) => f))).filter(

@@ -145,6 +145,8 @@ export interface RaceCoverage {
   readonly caches: Readonly<Record<string, { readonly lastedUs?: number }>>;
   /** The writes for which no state was found in which they succeed. */
   readonly unreached: readonly string[];
+  /** The entries of `ignore` that have matched nothing, neither in this part nor in the survey. */
+  readonly unusedIgnores?: readonly string[];
   /** The requests that this part could not undo, so that each experiment with them began with a fresh start. */
   readonly restarted: readonly string[];
   /** For each request that this part has sent many times at once: how many. */

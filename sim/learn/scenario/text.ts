@@ -5,6 +5,8 @@ import type { FullStep, RequestSettings } from '../../http/requests/notation.ts'
 import type { Database } from '../../project/reading/environment.ts';
 import { programName, type ServiceProject } from '../../project/reading/project.ts';
 import { type NodeCommand, schemaLine } from '../../project/reading/scripts.ts';
+import { writeStep } from '../../scenario/machines/service.ts';
+import { writeVariables } from '../../scenario/machines/variables.ts';
 import type { RouteCoverage } from '../coverage.ts';
 import { titleOf } from '../routes/route.ts';
 import type { LearntWorkload } from './workload.ts';
@@ -40,8 +42,9 @@ export const machinesText = ({ program, workers = {}, isLocal, databases }: Serv
 export const cureLines = (machines: Readonly<Record<string, object>>): string[] =>
   section(
     'machines:',
-    Object.entries(machines).flatMap(([name, { env = {}, ...keys }]: [string, { env?: object }]) =>
-      section(`${name}:`, [...entries(keys), ...section('env:', entries(env))]),
+    Object.entries(machines).flatMap(
+      ([name, { env = {}, ...keys }]: [string, { env?: Record<string, string> }]) =>
+        section(`${name}:`, [...entries(keys), ...section('env:', entries(writeVariables(env)))]),
     ),
   );
 
@@ -89,7 +92,7 @@ function programLines(name: string, { run, args, env }: NodeCommand, isLocal = f
     ...lines,
     'restart: 1s',
     ...(isLocal ? ['exposeLocalhost: true'] : []),
-    ...section('env:', entries(env)),
+    ...section('env:', entries(writeVariables(env))),
   ]);
 }
 
@@ -106,7 +109,7 @@ function databaseLines({ name, init, rejected, service, user, database, isEmbedd
     ...entries(Object.fromEntries(login)),
     ...section(
       'init:',
-      init.map((step) => `- ${inLine(step)}`),
+      init.map((step) => `- ${inLine(writeStep(step))}`),
     ),
   ]);
 }

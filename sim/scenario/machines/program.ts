@@ -5,11 +5,7 @@ import { formatDuration } from '../notation/units.ts';
 import { map, positiveDuration, text, whole } from '../notation/values.ts';
 import type { MachineKind } from './kind.ts';
 import type { ProgramSpec } from './spec.ts';
-
-export const variables = z.record(z.string(), z.union([z.string(), z.number(), z.boolean()]));
-
-const asTexts = (env: z.output<typeof variables>) =>
-  Object.fromEntries(Object.entries(env).map(([key, value]) => [key, String(value)]));
+import { readVariables, variables, writeVariables } from './variables.ts';
 
 const version = map({
   run: text(1_000).optional().describe('The new version of the program. Default: the current program.'),
@@ -18,7 +14,7 @@ const version = map({
     .optional()
     .describe('The arguments for the new version. Default: the current arguments.'),
   env: variables.optional().describe('The environment variables that are new or different.'),
-}).transform(whenValid(({ env, ...value }) => ({ ...value, ...(env && { env: asTexts(env) }) })));
+}).transform(whenValid(({ env, ...value }) => ({ ...value, ...(env && { env: readVariables(env) }) })));
 
 const output = map({
   stdout: z.string().prefault('').describe('What the command writes to standard output.'),
@@ -95,7 +91,7 @@ export const programSchema = map({
     ({ env, restart, mayCrash, grace, ...value }): ProgramSpec => ({
       kind: 'program',
       ...value,
-      env: asTexts(env),
+      env: readVariables(env),
       ...(grace !== undefined && { graceUs: grace }),
       ...(restart !== undefined && { restartUs: restart }),
       ...(mayCrash && { mayCrash }),
@@ -108,6 +104,10 @@ export const programKind: MachineKind<ProgramSpec> = {
   schema: programSchema,
   write: ({ kind: _, restartUs, graceUs, ...rest }) => ({
     ...structuredClone(rest),
+    env: writeVariables(rest.env),
+    ...(rest.upgrade?.env && {
+      upgrade: { ...structuredClone(rest.upgrade), env: writeVariables(rest.upgrade.env) },
+    }),
     ...(restartUs !== undefined && { restart: formatDuration(restartUs) }),
     ...(graceUs !== undefined && { grace: formatDuration(graceUs) }),
   }),

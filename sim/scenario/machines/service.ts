@@ -38,6 +38,8 @@ const kind = z
   )
   .pipe(nameOf('service', names));
 
+import { readVariables, variables, writeVariables } from './variables.ts';
+
 const scalar = z.union([z.string(), z.number(), z.boolean()]);
 
 const step = z.union([
@@ -45,7 +47,7 @@ const step = z.union([
   map({
     run: text(1_000).describe('A JavaScript or TypeScript program, or a command.'),
     args: z.array(z.string()).prefault([]).describe('Its arguments.'),
-    env: z.record(z.string(), scalar).prefault({}).describe('Further environment variables.'),
+    env: variables.prefault({}).describe('Further environment variables.'),
   }),
 ]);
 
@@ -115,21 +117,21 @@ export const serviceSchema = map({
         ...(engine === 'embedded' && { engine }),
         init: [init]
           .flat()
-          .map((step) => (typeof step === 'string' ? step : { ...step, env: asTexts(step.env, String) })),
+          .map((step) => (typeof step === 'string' ? step : { ...step, env: readVariables(step.env) })),
         ...Object.fromEntries(Object.entries(texts).filter(([, value]) => value !== undefined)),
         // Both servers understand yes and no.
-        settings: asTexts(settings, (value) => (value ? 'yes' : 'no')),
+        settings: asTexts(settings),
         ...(failoverAfter !== undefined && { failoverAfterUs: failoverAfter }),
       };
     },
   ),
 );
 
-const asTexts = (values: Record<string, z.output<typeof scalar>>, ofBoolean: (value: boolean) => string) =>
+const asTexts = (values: Record<string, z.output<typeof scalar>>) =>
   Object.fromEntries(
     Object.entries(values).map(([key, value]) => [
       key,
-      typeof value === 'boolean' ? ofBoolean(value) : String(value),
+      typeof value === 'boolean' ? (value ? 'yes' : 'no') : String(value),
     ]),
   );
 
@@ -171,11 +173,16 @@ export const serviceKind: MachineKind<ServiceSpec> = {
   schema: serviceSchema,
   write: ({ kind: _, init, failoverAfterUs, ...rest }) => ({
     ...rest,
-    ...(init.length > 0 && { init: structuredClone(init) }),
+    ...(init.length > 0 && { init: init.map(writeStep) }),
     ...(failoverAfterUs !== undefined && { failoverAfter: formatDuration(failoverAfterUs) }),
   }),
   checkEntry: checkReplication,
 };
+
+export const writeStep = <Program extends { readonly env?: Readonly<Record<string, string>> }>(
+  step: string | Program,
+) =>
+  typeof step === 'string' || !step.env ? step : { ...structuredClone(step), env: writeVariables(step.env) };
 
 /** The value of `init`, as written or as read, with another path for each file. */
 export function initWithPaths(init: unknown, change: (path: string) => string): unknown {

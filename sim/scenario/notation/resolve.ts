@@ -20,7 +20,7 @@ import type { CheckSpec, Scenario, WorkloadSpec } from '../scenario.ts';
 import { isComparedSerially, isStart } from '../serial.ts';
 import { readsBack, withDefaults, withoutMajority } from './defaults.ts';
 import { hostIssues } from './host-mentions.ts';
-import { check as checkValue, unknownName } from './issues.ts';
+import { check as checkValue, unknownKey, unknownName } from './issues.ts';
 import { readOptions } from './options.ts';
 import type { Sections, WrittenCheck } from './schema.ts';
 import { type DataMap, isMap } from './source.ts';
@@ -270,6 +270,11 @@ class Resolver {
       const hint = `${key} belongs to the workload "${other.name}", which needs programs under machines`;
       return this.#reject(['workload', key], { code: 'unsupported', message, hint });
     }
+    const known = [...workloadKeys, ...Object.keys(schemas), ...Object.keys(table)];
+    // A misspelt key also makes another one miss, and its value look wrong.
+    const unknown = Object.keys(written).filter((key) => !known.includes(key));
+    this.issues.push(...unknown.map((key) => unknownKey(['workload'], key, known)));
+    if (unknown.length > 0) return undefined;
     const { data, issues } = checkValue(z.object(schemas).catchall(optionValue), written, ['workload']);
     this.issues.push(...issues);
     if (data === undefined) return undefined;

@@ -55,6 +55,13 @@ class Reader {
       this.#report(start, { code: 'too-large', message });
       return;
     }
+    const conflict = text.split('\n').findIndex((line) => /^(<{7}|={7}|>{7})(\s|$)/.test(line));
+    if (conflict >= 0) {
+      const message = 'the file has an unresolved merge conflict';
+      const hint = 'keep the lines that you want, and delete those with <<<<<<<, ======= and >>>>>>>';
+      this.#report({ line: conflict + 1, column: 1 }, { code: 'syntax', message, hint });
+      return;
+    }
     try {
       this.#parse(text);
     } catch (error) {
