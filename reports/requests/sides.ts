@@ -29,19 +29,30 @@ export interface MarkedStep {
 export function sidesOf(marked: readonly MarkedStep[], hang: HangEvidence | undefined): Side[] {
   if (hang?.waitsFor === 'second connection') return sidesOfPool(marked, hang);
   const locks = marked.filter(({ step }) => step.lock !== undefined);
-  const claimOf = (own: MarkedStep | undefined): Claim | undefined => {
-    if (own === undefined) return undefined;
-    const { role, lock } = own.step;
-    const holder = locks.find(({ step }) => role === 'waits' && step.event.seq === lock!.takenBy)?.column;
-    const heldBy = holder && `, which ${holder === own.column ? 'it holds itself' : `${holder.name} holds`}`;
-    return { text: lockText(lock!) + (heldBy ?? ''), mark: own.mark };
+  const claimOf = (claimant: MarkedStep | undefined): Claim | undefined => {
+    if (claimant === undefined) return undefined;
+    const { role, lock, event } = claimant.step;
+    if (lock === undefined) {
+      const isWithin = event.type === 'statement' && event.host === event.client;
+      return {
+        text: isWithin ? 'something in its own program, such as a mutex' : `a reply from ${event.host}`,
+        mark: claimant.mark,
+      };
+    }
+    const holder = locks.find(({ step }) => role === 'waits' && step.event.seq === lock.takenBy)?.column;
+    const heldBy =
+      holder && `, which ${holder === claimant.column ? 'it holds itself' : `${holder.name} holds`}`;
+    return { text: lockText(lock) + (heldBy ?? ''), mark: claimant.mark };
   };
-  return [...new Set(locks.map(({ column }) => column))].map((column) => {
-    const [holds, waitsFor] = ['takes the lock', 'waits'].map((role) =>
-      claimOf(locks.find((own) => own.column === column && own.step.role === role)),
-    );
-    return { name: column.name, title: column.title, holds, waitsFor };
-  });
+  const columns = [...new Set(locks.map(({ column }) => column))];
+  return columns
+    .toSorted((left, right) => (left.name < right.name ? -1 : 1))
+    .map((column) => {
+      const [holds, waitsFor] = ['takes the lock', 'waits'].map((role) =>
+        claimOf(marked.find((claimant) => claimant.column === column && claimant.step.role === role)),
+      );
+      return { name: column.name, title: column.title, holds, waitsFor };
+    });
 }
 
 /** `a lock on db/account (id = 1)`. */
@@ -58,7 +69,7 @@ function sidesOfPool(marked: readonly MarkedStep[], { holders, peer }: HangEvide
   const others = holders.slice(1).filter(({ operation }) => operation !== undefined).length;
   const share =
     holders.length === 1 ? "the pool's only connection" : `one of the pool's ${holders.length} connections`;
-  const own: Side = {
+  const first: Side = {
     name: waits.column.name,
     title: waits.column.title,
     holds: { text: `${share} to ${peer}`, ...(keeps && { mark: keeps.mark }) },
@@ -71,5 +82,5 @@ function sidesOfPool(marked: readonly MarkedStep[], { holders, peer }: HangEvide
     },
     waitsFor: { text: 'a second connection too, or a lock' },
   };
-  return others > 0 ? [own, rest] : [own];
+  return others > 0 ? [first, rest] : [first];
 }

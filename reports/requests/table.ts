@@ -278,7 +278,7 @@ export function requestTable({ counterexample, sources = {}, guide }: Explainabl
     const column = owners.indexOf(crash.request?.operation ?? '');
     const [where, caller] = crash.lines;
     const who = columns[column]?.name ?? crash.host;
-    const note = `${who} ${crash.error === undefined ? 'ends the process here' : 'throws here, and nothing catches it'}`;
+    const note = `${who} ${crash.error === undefined ? 'ends the process here' : 'fails here, and nothing catches the error'}`;
     if (where !== undefined)
       marks.push({
         note,
@@ -410,7 +410,7 @@ const duplicateCodes = ['23505', 'SQLITE_CONSTRAINT_UNIQUE', 'SQLITE_CONSTRAINT_
 const crashRow = ({ host, error, exitStatus }: Crash) =>
   ({
     kind: 'crash',
-    text: error === undefined ? `exits with status ${exitStatus}` : `throws ${error.split('\n')[0]}`,
+    text: error === undefined ? `exits with status ${exitStatus}` : `uncaught ${error.split('\n')[0]}`,
     outcome: `→ ${host} is down`,
     isFailure: true,
   }) as const;

@@ -1,5 +1,12 @@
 /** Crashes, hangs and deadlocks in words. Each has a headline that says what happens to which requests, and a detail. */
-import type { Crash, HangEvidence, InvolvedRequest, Operation, SerialEvidence, Violation } from '../../sim/index.ts';
+import type {
+  Crash,
+  HangEvidence,
+  InvolvedRequest,
+  Operation,
+  SerialEvidence,
+  Violation,
+} from '../../sim/index.ts';
 import { counted } from '../numbers.ts';
 import { listed } from './faults.ts';
 import { packageRelativeText } from './locations.ts';
@@ -33,11 +40,19 @@ function routesText(requests: readonly Pick<InvolvedRequest, 'route'>[]): string
   );
 }
 
-function crashHeadline({ host, request, alongside, isAfterFault }: Crash): string {
-  if (isAfterFault || request === undefined) {
+const occasions: Readonly<Record<NonNullable<Crash['occasion']>, string>> = {
+  start: 'before it has served a request',
+  fault: 'after a fault',
+  disconnect: 'after a lost connection',
+  delay: 'after a late reply',
+  mock: 'after a fault of an outside service',
+};
+
+function crashHeadline({ host, request, alongside, occasion }: Crash): string {
+  if (occasion !== undefined || request === undefined) {
     const during = [request ?? alongside].flat();
-    const when = isAfterFault ? 'after a fault' : 'outside of any request';
-    return `The program on ${host} crashes ${when}${during.length > 0 ? `, during ${routesText(during)}` : ''}`;
+    const when = occasion === undefined ? 'outside of any request' : occasions[occasion];
+    return `The service on ${host} crashes ${when}${during.length > 0 ? `, during ${routesText(during)}` : ''}`;
   }
   if (alongside.length === 0)
     return `A single ${request.route} crashes the service${request.isAnswered ? ', after its response' : ''}`;
@@ -50,16 +65,25 @@ function crashDetail({ host, error, exitStatus, lines: [line] }: Crash): string 
     exitStatus === undefined
       ? `did not catch ${error}`
       : `exited with status ${exitStatus}${error === undefined ? ', and nothing restarts it' : ` after ${error}`}`;
-  return `${host} ${what}${line === undefined ? '' : ` (${packageRelativeText(line)})`}`;
+  return `${host} ${what.replace(/\.$/, '')}${line === undefined ? '' : ` (${packageRelativeText(line)})`}`;
 }
 
-function deadlockHeadline({ rows, culprits, wrongPlace }: SerialEvidence, { cause, message }: Violation): Headline {
+function deadlockHeadline(
+  { rows, culprits, wrongPlace }: SerialEvidence,
+  { cause, message }: Violation,
+): Headline {
   const routeOf = ({ title, f }: Operation) => ({ route: title ?? f });
-  const sides = rows.flatMap(({ operation }) => (culprits.includes(operation.call) ? routeOf(operation) : []));
+  const sides = rows.flatMap(({ operation }) =>
+    culprits.includes(operation.call) ? routeOf(operation) : [],
+  );
   const aborted = rows.find(({ place }) => place === wrongPlace)?.operation;
   // Of more than two requests, the violation only knows the one that was aborted.
   const who =
-    sides.length === 2 ? routesText(sides) : aborted ? `${routeOf(aborted).route} and another request` : 'requests';
+    sides.length === 2
+      ? routesText(sides)
+      : aborted
+        ? `${routeOf(aborted).route} and another request`
+        : 'requests';
   const status = cause?.severity === 'error' && aborted?.answer?.kind === 'error' && aborted.answer.label;
   return {
     headline: `Deadlock: ${who} wait for each other's locks`,

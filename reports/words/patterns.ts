@@ -132,7 +132,7 @@ export const remedies: Readonly<Record<Pattern, Remedy>> = {
   },
   'lock that is never released': {
     about: 'One connection keeps a lock, and every statement that needs it waits for ever.',
-    fix: 'Commit, roll back or unlock on every path, and send all statements of a transaction on its own connection. Set lock_timeout as a safety net.',
+    fix: 'Commit, roll back or unlock on every path, and send all statements of a transaction on its own connection. Never wait for a mutex inside a transaction. Set lock_timeout as a safety net.',
   },
   'abandoned transaction': {
     about:
@@ -167,10 +167,10 @@ export const duplicateFix =
   'The unique constraint has kept the data right, but the program does not expect its error. Insert with ON CONFLICT DO NOTHING and check the row count, or catch the error, and answer as if the row had been there before.';
 
 /** The fix for a crash, if its circumstances suggest a better one than the usual. */
-export function crashFix({ error, request, alongside, isAfterFault }: Crash): string | undefined {
+export function crashFix({ error, request, alongside, occasion }: Crash): string | undefined {
   if (error === undefined)
     return 'Answer with an error instead of exiting. If the exit is intended, and a supervisor restarts the program, give its machine restart: 1s.';
-  if (isAfterFault)
+  if (occasion !== undefined && occasion !== 'start')
     return 'Expect every call to another machine to fail. Catch its error, and listen for "error" on each pool, client and socket, including a client that is borrowed from a pool.';
   return request !== undefined && alongside.length > 0
     ? 'Look for something that the request checks before an await and uses after it, when another request may have changed it. Catch errors too, so that they fail only their own request.'

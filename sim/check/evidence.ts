@@ -82,7 +82,8 @@ export interface Crash {
   readonly request?: InvolvedRequest;
   /** The other requests that were under way since that one was sent, or else at the moment of the crash. */
   readonly alongside: readonly InvolvedRequest[];
-  readonly isAfterFault: boolean;
+  /** Set if it happened during a start, before any request, or after a fault: one of the world, of a connection, or of a mock. */
+  readonly occasion?: 'start' | 'fault' | 'disconnect' | 'delay' | 'mock';
 }
 
 export interface InvolvedRequest {

@@ -13,7 +13,7 @@ export type CounterexampleStep = { readonly atUs: number } & (
       /** Of a statement that has a part in the violation. */
       readonly role?: StatementRole;
       /** Of a statement that takes a lock or waits for it, if both are shown. */
-      readonly lock?: Lock;
+      readonly lock?: ContestedLock;
       /** A push is shown when it is received. It is shown when it is sent only if it had not been received by the violation. */
       readonly event: TraceEventOf<CounterexampleEventType | 'statement' | 'expiry' | 'push'>;
       /** For a push: the same contents at the other clients that received them before the next step. */
@@ -58,7 +58,7 @@ type CounterexampleEventType = 'fault' | 'heal' | 'kill' | 'halt' | 'boot' | 'lo
 export type StatementRole = Conflict['role'] | 'takes the lock' | 'keeps the connection' | 'waits';
 
 /** A lock in a database. The table and the values that pick the row are those that both statements name. */
-export interface Lock {
+export interface ContestedLock {
   /** The `seq` of the statement that has taken it. */
   readonly takenBy: number;
   readonly table?: string;
@@ -87,7 +87,7 @@ export interface Candidate {
 export const eventStep = (
   event: TraceEventOf<'log' | 'statement'>,
   role?: StatementRole,
-  lock?: Lock,
+  lock?: ContestedLock,
 ): Candidate => ({
   step: { type: 'event', atUs: event.atUs, event, ...(role && { role }), ...(lock && { lock }) },
   seq: event.seq,

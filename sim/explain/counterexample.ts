@@ -4,6 +4,7 @@ import type { Outcome } from '../run/outcome.ts';
 import { type Candidate, type CounterexampleStep, candidatesIn, score } from './candidates.ts';
 import { isRoutine, messageCandidates, withoutStrays } from './cluster.ts';
 import { crashSteps } from './crash.ts';
+import { withSidesOfDeadlock } from './deadlock.ts';
 import { withEffectsOfFaults } from './fault-effects.ts';
 import { hangSteps } from './hang.ts';
 import { type Pattern, patternOf } from './patterns.ts';
@@ -82,7 +83,7 @@ export function buildCounterexample(
         : ((crash && crashSteps(crash, events, scene)) ??
           rowSteps(events, scene) ?? [
             ...(isCluster ? withoutStrays(events, scene) : events),
-            ...statementsAround(events, scene),
+            ...withSidesOfDeadlock(statementsAround(events, scene), scene),
             ...(isCluster ? messageCandidates(events, scene) : []),
           ]);
   const { guarantee } = options;

@@ -13,11 +13,11 @@ const statementsMax = 8;
 const earlierMax = 4;
 
 /**
- * Undefined if no request was under way.
+ * Undefined if the program has crashed before any request.
  * @param usual the steps that were chosen as for any violation. Their faults stay
  */
 export function crashSteps(
-  { host, request, alongside }: Crash,
+  { host, request, alongside, occasion }: Crash,
   usual: readonly Candidate[],
   { trace, record: { history }, seenUs }: Scene,
 ): Candidate[] | undefined {
@@ -26,8 +26,12 @@ export function crashSteps(
   const rivals = deadlock
     ? alongside.filter(({ operation }) => deadlock.operations.includes(operation))
     : rivalsOf(request?.operation, alongside, sent);
-  const shown = [request ?? [], rivals].flat();
-  if (shown.length === 0) return undefined;
+  const involved = [request ?? [], rivals].flat();
+  // Work in the background tends to fail because of what the last request has left behind.
+  const { f: route, id: operation } = history.at(-1) ?? {};
+  const shown =
+    involved.length > 0 || !route || !operation ? involved : [{ route, operation, isAnswered: true }];
+  if (shown.length === 0 || occasion === 'start') return undefined;
   const requests = involvedSteps(shown, alongside, history, trace.length, seenUs);
   const fromUs = Math.min(
     ...requests.map(({ step }) => (step.type === 'operation' && step.operation.callUs) || 0),

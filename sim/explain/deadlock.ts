@@ -2,7 +2,8 @@
 import { groupBy } from '../check/collections.ts';
 import type { TraceEventOf } from '../world/events.ts';
 import { intersect } from '../world/programs/footprints.ts';
-import { type Candidate, eventStep, type Lock } from './candidates.ts';
+import { type Candidate, type ContestedLock, eventStep } from './candidates.ts';
+import type { Scene } from './scene.ts';
 
 type Statement = TraceEventOf<'statement'>;
 
@@ -46,7 +47,9 @@ export function deadlockIn(
     ...before
       .filter((event, index) => event !== locking && (index === 0 || index >= before.length - statementsMax))
       .map((event) => eventStep(event)),
-    eventStep(locking, 'takes the lock', lockBetween(locking, neededBy(sides.at(at - 1)!))),
+    ...(locking === wait
+      ? []
+      : [eventStep(locking, 'takes the lock', lockBetween(locking, neededBy(sides.at(at - 1)!)))]),
     eventStep(wait, 'waits', lockBetween(sides[(at + 1) % sides.length]!.locking, neededBy(sides[at]!))),
     ...[after[0] ?? [], after.find(({ syntax }) => syntax?.command === 'end') ?? []]
       .flat()
@@ -56,6 +59,22 @@ export function deadlockIn(
       .map((event) => eventStep(event)),
   ]);
   return { steps, operations: sides.map(({ wait }) => wait.task.operation) };
+}
+
+/** Replaces the statements of a crowd of requests, some of which wait for a lock, by the sides of the deadlock that has held them up. */
+export function withSidesOfDeadlock(chosen: Candidate[], { trace }: Pick<Scene, 'trace'>): Candidate[] {
+  const shown = chosen.flatMap(({ step }) =>
+    step.type === 'event' && step.event.type === 'statement' ? step.event : [],
+  );
+  const isCrowd = new Set(shown.map(({ task }) => task.operation)).size > sidesMax;
+  if (!isCrowd || !shown.some(({ stage, errorCode }) => stage === 'wait' || errorCode === deadlockCode))
+    return chosen;
+  return (
+    deadlockIn(
+      trace.filter((event) => event.type === 'statement'),
+      undefined,
+    )?.steps ?? chosen
+  );
 }
 
 function waitersAt(error: Statement, sent: readonly Statement[]): Waiter[] {
@@ -79,21 +98,34 @@ function waitersAt(error: Statement, sent: readonly Statement[]): Waiter[] {
 /** The waiting statement, with the values that are only known at its end. */
 const neededBy = ({ wait, after: [end] }: Waiter): Statement => (end?.text === wait.text ? end : wait);
 
-/** Follows the waits from the aborted transaction until they lead back to it. The sides are in that order. */
+/**
+ * Follows the waits from the aborted transaction until they form a cycle, and returns its sides in that order. The aborted one may only
+ * have stood in the queue between two of them.
+ */
 function cycleFrom(aborted: Waiter, waiters: readonly Waiter[]): Side[] | undefined {
-  const follow = (path: readonly Side[]): Side[] | undefined => {
-    const last = path.at(-1) ?? aborted;
-    const holders = waiters
-      .filter(({ wait }) => wait !== last.wait && path.every((side) => side.wait !== wait))
-      .flatMap((waiter) => waiter.before.filter(takesLock).map((locking) => ({ ...waiter, locking })));
-    const likenessOf = ({ locking }: Side) => likeness(locking, neededBy(last));
-    const best = Math.max(...holders.map(likenessOf));
-    const likeliest = holders.filter((holder) => likenessOf(holder) === best);
-    const closing = likeliest.find(({ wait }) => wait === aborted.wait);
-    if (closing !== undefined) return [...path, closing];
-    return likeliest[0] && path.length + 1 < sidesMax ? follow([...path, likeliest[0]]) : undefined;
-  };
-  return follow([]);
+  const path = [aborted];
+  const sides: Side[] = [];
+  while (path.length <= 2 * sidesMax) {
+    const last = path.at(-1)!;
+    const holders = waiters.filter(({ wait }) => wait !== last.wait).flatMap(asHolder);
+    const isOnPath = ({ wait }: Waiter) => path.some((waiter) => waiter.wait === wait);
+    const weightOf = (holder: Side) =>
+      likeness(holder.locking, neededBy(last)) -
+      50 * Number(holder.locking === holder.wait) +
+      Number(isOnPath(holder)) / 2;
+    const [holder] = holders.sort((left, right) => weightOf(right) - weightOf(left));
+    if (holder === undefined) return undefined;
+    sides.push(holder);
+    if (isOnPath(holder)) return sides.slice(path.findIndex(({ wait }) => wait === holder.wait));
+    path.push(holder);
+  }
+  return undefined;
+}
+
+/** A waiter with each of its statements that may hold a lock. A single statement can lock some rows, and then wait for another. */
+function asHolder(waiter: Waiter): Side[] {
+  const locking = waiter.before.filter(takesLock);
+  return (locking.length > 0 ? locking : [waiter.wait]).map((event) => ({ ...waiter, locking: event }));
 }
 
 const takesLock = ({ syntax, writes }: Statement): boolean => writes.length > 0 || syntax?.takesLock === true;
@@ -115,7 +147,7 @@ function likeness(locking: Statement, waiting: Statement): number {
 }
 
 /** What one statement has locked and another one waits for, as far as the two tell. */
-export function lockBetween(locking: Statement, waiting: Statement): Lock {
+export function lockBetween(locking: Statement, waiting: Statement): ContestedLock {
   const table = placesOf(locking).find((place) => !place.endsWith('*') && placesOf(waiting).includes(place));
   const values = table === undefined ? [] : sharedValues(waiting, locking).slice(0, valuesMax);
   return { takenBy: locking.seq, ...(table !== undefined && { table }), values };

@@ -53,14 +53,24 @@ export function hangSteps(
   const isLock = evidence.type === 'hang' && evidence.waitsFor === 'lock';
   const locking = isLock ? lockingAmong(holding, begun) : undefined;
   const lock = locking && hung && lockBetween(locking, begun ?? hung);
+  // The database cannot see a deadlock in which the holder waits for something else, such as a mutex.
+  const holderHung = sent.findLast(
+    ({ task, unanswered }) =>
+      isLock &&
+      unanswered &&
+      task.operation === holder?.operation &&
+      task.operation !== waiter?.operation &&
+      task.operation !== undefined,
+  );
   const roles = new Map<Statement | undefined, StatementRole>([
     isLock ? [locking, 'takes the lock'] : [holding.at(-1), 'keeps the connection'],
     [hung, 'waits'],
+    [holderHung, 'waits'],
   ]);
   const alongside = (evidence.type === 'hang' && evidence.alongside) || [];
   const rivals = rivalsOf(waiter?.operation, alongside, sent);
   const shown = [
-    holding,
+    [...holding, ...(holderHung ? [holderHung] : [])],
     // A wait is traced each time that somebody looks.
     waiting.filter((event) => event !== begun && (event === hung || !event.unanswered)),
     ...rivals.map(({ operation }) =>
@@ -70,7 +80,9 @@ export function hangSteps(
     events.filter((event, at) => roles.has(event) || at >= events.length - statementsMax),
   );
   const involved = [
-    ...(waiter?.operation === undefined ? [] : [{ route: waiter.route, operation: waiter.operation }]),
+    ...(waiter?.operation === undefined
+      ? []
+      : [{ route: waiter.route, operation: waiter.operation, isAnswered: false }]),
     ...rivals,
   ];
   const keeper = history.find(
@@ -83,7 +95,7 @@ export function hangSteps(
       eventStep(
         { ...event, atUs: event.unanswered?.sinceUs ?? event.atUs },
         roles.get(event),
-        roles.has(event) ? lock : undefined,
+        event === locking || event === hung ? lock : undefined,
       ),
     ),
     ...(keeper === undefined ? [] : [operationStep(keeper, trace.length)]),

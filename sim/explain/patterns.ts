@@ -69,8 +69,8 @@ export function patternOf(
   const starters = new Set(statementsIn().flatMap(({ task, client }) => (task.isStart ? client : [])));
   if (readsInvisibleCommit(steps, statementsIn())) return 'invisible commit';
   if (evidence?.type !== 'serial' && starters.size > 1) return 'start-up race';
-  if (evidence?.type === 'error' && evidence.crash !== undefined)
-    return statementsIn('waits').length > 0 ? 'deadlock' : 'crash';
+  if (statementsIn('waits').length > 0) return 'deadlock';
+  if (evidence?.type === 'error' && evidence.crash !== undefined) return 'crash';
   if (evidence?.type !== 'serial') return undefined;
   switch (cause?.kind) {
     case 'deadlock':

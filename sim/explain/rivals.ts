@@ -24,22 +24,25 @@ export function rivalsOf(
 }
 
 /**
- * The ends of some requests. The last one of each route stands for those that are not shown.
+ * The ends of some requests. Each also stands for the others that are most like it.
  * @param endUs the time for a request that is still running
  */
 export function involvedSteps(
-  shown: readonly Pick<InvolvedRequest, 'route' | 'operation'>[],
+  shown: readonly InvolvedRequest[],
   alongside: readonly InvolvedRequest[],
   history: History,
   seq: number,
   endUs: number,
 ): Candidate[] {
   const hidden = alongside.filter(({ operation }) => shown.every((other) => other.operation !== operation));
+  const likest = ({ route, isAnswered }: InvolvedRequest) => {
+    const ofRoute = shown.filter((request) => request.route === route);
+    return ofRoute.findLast((request) => request.isAnswered === isAnswered) ?? ofRoute.at(-1);
+  };
   return shown.flatMap((request): Candidate[] => {
     const operation = history.find(({ id }) => id === request.operation);
     if (operation === undefined) return [];
-    const isLast = shown.findLast(({ route }) => route === request.route) === request;
-    const alike = isLast ? hidden.filter(({ route }) => route === request.route).length : 0;
+    const alike = hidden.filter((other) => likest(other) === request).length;
     const atUs = operation.returnUs ?? endUs;
     const step = {
       type: 'operation',

@@ -35,10 +35,8 @@ export async function readDraft(file: string, extending: readonly string[] = [])
     },
   );
   const value = exports.scenario ?? exports.default;
-  if (mayBeService && typeof Object(value).listen === 'function')
-    throw new ModuleError([
-      { file, code: 'invalid-file', message: 'it exports a server, not a scenario', hint },
-    ]);
+  if (mayBeService && !['schema', 'extends', 'machines', 'protocol'].some((key) => key in Object(value)))
+    throw new ModuleError([{ file, code: 'invalid-file', message: 'it exports no scenario', hint }]);
   return withBases(readValue(value, file), dirname(file), chain);
 }
 

@@ -116,7 +116,7 @@ export function isIgnoreUsed(entry: string, seen: Observed): boolean {
       [...callsOf(seen), ...seen.probes].map(({ operation: { f, output } }) =>
         withoutSelected(f, output, ignore),
       ),
-      seen.changes.map((change) => entryOf(change, ignore)),
+      seen.changes.map((change) => isIgnored(change.place, ignore) || sidesOf(change, ignore)),
     ]);
   return partsOf([entry]) !== partsOf([]);
 }
@@ -133,20 +133,22 @@ export function ignoreEntriesFor(change: Change, columns: readonly string[]): st
     : [`${kindOfData(place).split('#')[0]}*`];
 }
 
+/** What was there before and after a change, without the fields that the scenario ignores. */
+function sidesOf({ place, store, before, after }: Change, ignore: readonly string[]): unknown[] {
+  const name = place.slice(place.indexOf('/') + 1);
+  // A short path that ignores a field of responses must not hide a whole table of the same name.
+  const paths = ignore.filter((path) => path !== name && !path.startsWith('$'));
+  return [before, after].map((side) =>
+    withoutSelected(name, parsed(store === 'file' ? inLines(side) : side, false), paths),
+  );
+}
+
 /** Undefined if the scenario ignores all that has changed. */
 function entryOf(change: Change, ignore: readonly string[]): object | undefined {
-  const { place, store } = change;
+  const { place } = change;
   if (isIgnored(place, ignore)) return undefined;
   const name = place.slice(place.indexOf('/') + 1);
-  const [before, after] = [change.before, change.after].map((side) => {
-    const data = parsed(store === 'file' ? inLines(side) : side, false);
-    // A short path that ignores a field of responses must not hide a whole table of the same name.
-    return withoutSelected(
-      name,
-      data,
-      ignore.filter((path) => path !== name && !path.startsWith('$')),
-    );
-  });
+  const [before, after] = sidesOf(change, ignore);
   const key = isNamed(change) ? name : isSql(change) ? change.key : undefined;
   if (before === undefined) return { ...(isNamed(change) && { key }), added: after };
   if (after === undefined) return { removed: key ?? before };

@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest';
 import { listingsOf, requestTable } from '../../reports/requests/table.ts';
-import { remedies } from '../../reports/words/patterns.ts';
+import { duplicateFix, remedies } from '../../reports/words/patterns.ts';
 import { patternOf } from '../../sim/explain/patterns.ts';
 import type { Counterexample, CounterexampleStep, Violation } from '../../sim/index.ts';
 import { footprintOf, loadParser } from '../../sim/services/postgres/footprint.ts';
@@ -67,6 +67,11 @@ test.each([
   ['file', remedies['lost update'].elsewhere!.file],
 ])('a race in %s gets the fix for that store', (store, fix) => {
   expect(tableOf(race('delete from stock', '1', { store })).advice!.fix).toBe(fix);
+});
+
+test('a request that a unique constraint has stopped is not advised to add one', () => {
+  const steps = race('insert into stock values ($1)', '1', { isError: true, errorCode: '23505' });
+  expect(tableOf(steps).advice!.fix).toBe(duplicateFix);
 });
 
 test('the code is listed even if the path of its file has a colon', () => {

@@ -1,6 +1,6 @@
 /** Which statements explain a race, and how they are shortened. */
 
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { briefly } from '../../reports/words/statements.ts';
 import type { Candidate } from '../../sim/explain/candidates.ts';
 import type { Scene } from '../../sim/explain/scene.ts';
@@ -9,11 +9,15 @@ import {
   statementsAround,
   statementsOf,
   statementsOfRace,
+  withoutFailedLookups,
   withoutRetries,
 } from '../../sim/explain/statements.ts';
 import type { TraceEventOf } from '../../sim/index.ts';
+import { framesOfCallingPackage } from '../../sim/process/tasks/packages.ts';
 import { attributed } from '../../sim/run/observing/attribution.ts';
 import { footprintOf, loadParser } from '../../sim/services/postgres/footprint.ts';
+import type { CallingLine } from '../../sim/world/programs/accesses.ts';
+import { projectOf } from '../process/projects.ts';
 
 await loadParser();
 
@@ -100,6 +104,64 @@ test('a line is passed over if what it sends depends on its caller', () => {
   expect(linesOf(['select 1', 'helper', 'a', 'router'], ['select 2', 'helper', 'b', 'router'])).toBe('a b');
   expect(linesOf(['select 1', 'find', 'a'], ['select 1', 'find', 'b'])).toBe('find find');
   expect(linesOf(['begin', 'save', 'a'], ['commit', 'save', 'a'])).toBe('save save');
+});
+
+describe('a statement that has passed through a package', () => {
+  const mount = { file: 'app', line: 1, called: 'auth' };
+  const fileOf = (quoted: string[], ofUser: CallingLine[], responses = {}) => {
+    const callers = [{ file: 'package', line: 1, quoted }, ...ofUser];
+    const { trace } = attributed([{ ...period('1 select * from session')[0]!, callers }], [], responses);
+    return (trace[0] as TraceEventOf<'statement'>).where?.file;
+  };
+
+  test("has the application's line, even if that line also responds", () => {
+    expect(fileOf(['select'], [mount], { a: { ...mount, called: 'express' } })).toBe('app');
+  });
+
+  test("has the package's line if there is no other, if the package names the table, or if the same call responds", () => {
+    expect([fileOf([], []), fileOf(['session'], [mount]), fileOf([], [mount], { a: mount })]).toEqual(
+      Array(3).fill('package'),
+    );
+  });
+
+  test('belongs to the package that depends on the others, and never to the driver', () => {
+    const needs = { pg: {}, orm: {}, auth: { orm: '1' }, framework: {} };
+    const folder = projectOf(
+      Object.fromEntries(
+        Object.entries(needs).map(([name, dependencies]) => [
+          `node_modules/${name}/package.json`,
+          JSON.stringify({ name, dependencies }),
+        ]),
+      ),
+    );
+    const stack = Object.keys(needs).map((name) => ({
+      file: `${folder}/node_modules/${name}/a.js`,
+      line: 1,
+    }));
+    expect(framesOfCallingPackage([stack.slice(0, 2), stack.slice(2)])).toEqual([stack[2]]);
+    expect(framesOfCallingPackage([stack.slice(0, 1)])).toEqual([]);
+  });
+});
+
+test('a long row keeps the column that a write changes, and not those that it writes back', () => {
+  const parameters = ['a'.repeat(60), 'b'.repeat(60), 'c'.repeat(60)];
+  const [read, write] = period(
+    '1 select * from item',
+    '1 update item set a = $1, b = $2, c = $3, stock = $4',
+  );
+  const result = `(id: 1, a: ${parameters[0]}, b: ${parameters[1]}, c: ${parameters[2]}, stock: 1)`;
+  expect(briefly({ ...read!, result }, [{ ...write!, parameters: [...parameters, '0'] }]).result).toBe(
+    '(id: 1, …, stock: 1)',
+  );
+});
+
+test('files that were not found are left out, unless somebody has removed them', () => {
+  const [template, lock, unlink] = [
+    { reads: ['api/error.html'], writes: [], isError: true },
+    { reads: ['api/data/lock'], writes: [], isError: true },
+    { reads: [], writes: ['api/data'] },
+  ].map((access) => ({ ...period('1 select 1')[0]!, store: 'file', ...access }) as TraceEventOf<'statement'>);
+  expect(withoutFailedLookups([unlink!, lock!, template!])).toEqual([unlink, lock]);
 });
 
 test('generated SQL loses its quotes and its list of columns, but no text', () => {

@@ -79,7 +79,7 @@ describe.runIf(hasPackages && hasServers)(`findings (${withoutPackages}; ${witho
           'deadlock',
           ['POST /transfer/1', 'POST /transfer/2'],
           'deadlock in POST /transfer/{id}',
-          /takes a lock.*takes a lock.*waits here.*waits here/s,
+          /holds +a lock on db\/account \(id = \d\).*which B holds.*takes a lock.*takes a lock.*waits here.*waits here/s,
         ],
         ['missing transaction', [killed], 'partial write in POST /move/{id}', /makes this change permanent/],
       ],

@@ -1,6 +1,8 @@
 /** The pages in docs/races quote code that runs: each bug fails as its page says, and each fix withstands the same requests. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
+import { violationText } from '../../reports/terminal/counterexample.ts';
+import { headlineOf } from '../../reports/words/crashes.ts';
 import { buildCounterexample } from '../../sim/explain/counterexample.ts';
 import type { Outcome, ScenarioValue } from '../../sim/main.ts';
 import { runFully } from '../../sim/runner/one-run.ts';
@@ -103,9 +105,10 @@ async function expectDamage(module: string, races: readonly RaceCase[]): Promise
 describe.runIf(hasPackages && hasServers)(`races (${withoutPackages}; ${withoutServers})`, () => {
   test.each(sample(cases, 2))('$name is reported as $pattern, in the words of its page', async (race) => {
     const outcome = await run(raceScenario(race === cacheCase ? 'ioredis/broken' : 'pg/broken', [race]));
+    const violation = outcome.violations[0]!;
     expect(buildCounterexample(outcome)?.pattern).toBe(race.pattern);
     expect(wordingWithCodes(pageOf(race.pattern))).toContain(
-      wordingWithCodes(outcome.violations[0]!.message),
+      wordingWithCodes(headlineOf(violation) ? violationText(violation) : violation.message),
     );
   });
 

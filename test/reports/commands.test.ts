@@ -13,6 +13,11 @@ import { transcript } from '../transcripts/transcript.ts';
 const files = {
   'good.yaml': scenario('raft'),
   'rounds.yaml': scenario('raft', { faults: '[{ at: 1s, restart: { targets: all, rounds: 2 } }]' }),
+  'merged.yaml': `${scenario('raft')}\n<<<<<<< HEAD\nseeds: 1\n=======\nseeds: 2\n>>>>>>> main\n`,
+  'server.js': 'process.title;',
+  'request.yaml':
+    'schema: 1\nname: a\nmachines: { api: ./server.js }\nworkload:\n  request: { a: GET http://api/ }',
+  'variable.yaml': `schema: 1\nname: a\nmachines:\n  api: { run: ./server.js, env: { KEY: "\${PAY_KEY}" } }`,
   'many/nodes.yaml': scenario('raft', { nodes: '0' }),
   'many/duration.yaml': scenario('raft', { duration: '5' }),
   'many/good.yaml': scenario('raft'),

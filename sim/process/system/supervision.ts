@@ -2,7 +2,6 @@
 
 import { tidyStack } from '../../guards/nondeterminism.ts';
 import type { ProcessHost } from '../../world/programs/process-host.ts';
-import { errorText } from '../../world/thrown.ts';
 import type { EventLoop } from '../loop/event-loop.ts';
 import { linesOfError } from '../tasks/causes.ts';
 import type { Ending } from './lifetime.ts';
@@ -169,7 +168,7 @@ export class Supervision implements Ending {
     const hasError = exit === undefined || error !== undefined;
     this.#host.run.accesses.endings.set(this.#host.id, {
       task,
-      ...(hasError && { error: errorText(error) }),
+      ...(hasError && { error }),
       ...(exit && { exitStatus: exit.exitStatus }),
       lines: linesOfError(hasError ? error : exit.decision, task),
     });

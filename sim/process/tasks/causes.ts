@@ -7,7 +7,7 @@ import { unguarded } from '../../guards/guards.ts';
 import { framesOf, isNodeFrame, isOwnFrame, whereIn } from '../../guards/nondeterminism.ts';
 import { isInPackage } from '../../paths.ts';
 import { locationText, type SourceLocation } from '../../source-location.ts';
-import type { AccessOrigin, Caller, Task } from '../../world/programs/accesses.ts';
+import type { AccessOrigin, CallingLine, Task } from '../../world/programs/accesses.ts';
 import { framesOfCallingPackage, packageFolderOf, quotedAt } from './packages.ts';
 
 /** Where a promise, a tick or another resource was created. Stacks are only formatted when somebody asks. */
@@ -23,7 +23,7 @@ interface Trail {
   /** The stacks on that way, the latest first. A stack that adds no package is left out. */
   readonly inPackages: readonly (readonly SourceLocation[])[];
   /** The user's frames on the last stack that had any. */
-  readonly own: readonly SourceLocation[];
+  readonly ofUser: readonly SourceLocation[];
   /** The folder of the package that the innermost of them has called. */
   readonly called?: string | undefined;
 }
@@ -53,7 +53,7 @@ export const causesHook = createHook({
 });
 
 /** The lines at which a task has last created a promise. If it hangs, that is where it waits. */
-export const lastLinesOf = (task: Task): Caller[] => unguarded(() => callersOf(lastPromises.get(task)));
+export const lastLinesOf = (task: Task): CallingLine[] => unguarded(() => callersOf(lastPromises.get(task)));
 
 /** The errors that the language throws when code is wrong, unlike those with which a library reports a failure to its caller. */
 const mistakes = ['TypeError', 'ReferenceError', 'RangeError'];
@@ -62,17 +62,17 @@ const mistakes = ['TypeError', 'ReferenceError', 'RangeError'];
 export function linesOfError(error: unknown, task: Task): SourceLocation[] {
   return unguarded(() => {
     const { name, stack = '' } = Object(error);
-    const { own, inPackages } = trailIn(String(stack));
+    const { ofUser, inPackages } = trailIn(String(stack));
     const last = trailOf(lastPromises.get(task));
     const ofPackage = framesOfCallingPackage(inPackages);
     const isMistake = mistakes.includes(name);
-    const choices = [own, isMistake ? ofPackage : [], last.own, ofPackage, inPackages.flat()];
+    const choices = [ofUser, isMistake ? ofPackage : [], last.ofUser, ofPackage, inPackages.flat()];
     return linesIn(choices.find(({ length }) => length > 0) ?? []);
   });
 }
 
-/** Returns a function that gives the lines on the stack now, or else the last that have led here. See `Caller`. */
-export function callersHere(): () => Caller[] {
+/** Returns a function that gives the lines on the stack now, or else the last that have led here. See `CallingLine`. */
+export function callersHere(): () => CallingLine[] {
   const cause = causeHere(framesMax.access);
   return () => unguarded(() => callersOf(cause));
 }
@@ -90,10 +90,10 @@ function causeHere(frames: number): Cause {
 }
 
 function trailOf(cause: Cause['before']): Trail {
-  if (cause === undefined) return { inPackages: [], own: [] };
+  if (cause === undefined) return { inPackages: [], ofUser: [] };
   if (!('trace' in cause)) return cause;
   const trail = trailIn(cause.trace.stack ?? '');
-  if (trail.own.length > 0) return trail;
+  if (trail.ofUser.length > 0) return trail;
   const before = trailOf(cause.before);
   const known = new Set(trail.inPackages.flat().map(({ file }) => packageFolderOf(file)));
   const earlier = before.inPackages.filter((frames) =>
@@ -108,7 +108,7 @@ function trailIn(stack: string): Trail {
   const inner = first < 0 ? frames : frames.slice(0, first);
   return {
     inPackages: [inner],
-    own: frames.filter(({ file }) => !isInPackage(file)),
+    ofUser: frames.filter(({ file }) => !isInPackage(file)),
     called: inner.length > 0 ? packageFolderOf(inner.at(-1)!.file) : undefined,
   };
 }
@@ -119,10 +119,10 @@ function linesIn(frames: readonly SourceLocation[]): SourceLocation[] {
   return [...new Map(lines.map((where) => [locationText(where), where])).values()];
 }
 
-function callersOf(cause: Cause | undefined): Caller[] {
-  const { inPackages, own, called } = trailOf(cause);
+function callersOf(cause: Cause | undefined): CallingLine[] {
+  const { inPackages, ofUser, called } = trailOf(cause);
   return [
     ...linesIn(framesOfCallingPackage(inPackages)).map((line) => ({ ...line, quoted: quotedAt(line) })),
-    ...linesIn(own).map((line, at) => (at === 0 && called !== undefined ? { ...line, called } : line)),
+    ...linesIn(ofUser).map((line, at) => (at === 0 && called !== undefined ? { ...line, called } : line)),
   ];
 }

@@ -208,7 +208,7 @@ export class Interruptions {
     this.#pending.delete(id);
     if (by === 'disconnect' && result.disconnect === undefined) return;
     if (by !== 'others') this.#struck.set(id, interruption);
-    if (by === 'disconnect' || by === 'delay') world.programs.disturbances.begin(0);
+    if (by === 'disconnect' || by === 'delay') world.programs.disturbances.begin(0, by);
     if (by === 'disconnect') {
       result.disconnect!();
       return;

@@ -9,9 +9,9 @@ import { postgresPrimaries } from '../../scenario/invariants.ts';
 import { machineKindOf } from '../../scenario/machines/section.ts';
 import type { InvariantSpec } from '../../scenario/scenario.ts';
 import type { Machine } from '../../world/machines/machine.ts';
-import { formatThrown } from '../../world/thrown.ts';
 import type { World } from '../../world/world.ts';
 import { toJson } from '../observing/exposed.ts';
+import { formatThrown } from './assertions.ts';
 import type { UndecidedCheck } from './reason.ts';
 
 const check = 'invariants';

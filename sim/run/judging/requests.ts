@@ -1,13 +1,25 @@
 /** Names the requests that a crash or a hang is about. */
-import type { InvolvedRequest } from '../../check/index.ts';
+import type { History, InvolvedRequest } from '../../check/index.ts';
 import { guessRoute, type Task } from '../../world/programs/accesses.ts';
-import type { Run } from '../build.ts';
+import type { World } from '../../world/world.ts';
+import type { ActiveDriver } from '../driver.ts';
 
-export const routeOf = (task: Task, { driving }: Run): string =>
+/** The parts of a run that know its requests. */
+export interface ServedRun {
+  readonly world: World;
+  readonly driving: ActiveDriver;
+  readonly recorder: { history(): History };
+}
+
+export const routeOf = (task: Task, { driving }: ServedRun): string =>
   (task.operation && driving.routeOf?.(task.operation)) ?? guessRoute(task);
 
 /** The other requests that were under way between the call of an operation and some moment. Without an operation, at that moment. */
-export function sentAlongside(operation: string | undefined, untilUs: number, run: Run): InvolvedRequest[] {
+export function sentAlongside(
+  operation: string | undefined,
+  untilUs: number,
+  run: ServedRun,
+): InvolvedRequest[] {
   const history = run.recorder.history();
   const fromUs = history.find(({ id }) => id !== undefined && id === operation)?.callUs ?? untilUs;
   const open = new Set([...run.world.programs.accesses.open.keys()].map((task) => task.operation));

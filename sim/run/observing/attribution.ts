@@ -3,7 +3,7 @@ import { groupBy } from '../../check/collections.ts';
 import type { History } from '../../check/index.ts';
 import { locationText, type SourceLocation } from '../../source-location.ts';
 import type { TraceEvent, TraceEventOf } from '../../world/events.ts';
-import type { Caller } from '../../world/programs/accesses.ts';
+import type { CallingLine } from '../../world/programs/accesses.ts';
 import type { RunRecord } from '../outcome.ts';
 
 type Statement = TraceEventOf<'statement'>;
@@ -12,7 +12,7 @@ type Statement = TraceEventOf<'statement'>;
 export function attributed(
   traced: TraceEvent[],
   history: History,
-  responses: Readonly<Record<string, Caller>> = {},
+  responses: Readonly<Record<string, CallingLine>> = {},
 ): Pick<RunRecord, 'trace' | 'responseLines'> {
   const mounts = mountsOf(
     traced.filter((event) => event.type === 'statement'),
@@ -32,30 +32,32 @@ export function attributed(
   };
 }
 
-const isOwn = ({ quoted }: Caller): boolean => quoted === undefined;
+const isOwn = ({ quoted }: CallingLine): boolean => quoted === undefined;
 
 /**
  * The user's lines that leave the work to a package, as opposed to those that tell an ORM what to do. Either the same call has also
  * sent a response, or the code of the package names the table.
  */
-function mountsOf(statements: readonly Statement[], responses: readonly Caller[]): Set<string> {
-  const callOf = (caller: Caller) => `${locationText(caller)} ${caller.called}`;
+function mountsOf(statements: readonly Statement[], responses: readonly CallingLine[]): Set<string> {
+  const callOf = (caller: CallingLine) => `${locationText(caller)} ${caller.called}`;
   const responding = new Set(responses.filter(({ called }) => called !== undefined).map(callOf));
   return new Set(
     statements.flatMap(({ callers = [], syntax, reads, writes }) => {
-      const lines: readonly Caller[] = callers;
-      const own = lines.find(isOwn);
+      const lines: readonly CallingLine[] = callers;
+      const ofUser = lines.find(isOwn);
       const tables =
         syntax === undefined ? [] : [...reads, ...writes].map((name) => name.replace(/.*[/.]/, ''));
       const namesTable = lines.some(({ quoted }) => quoted?.some((word) => tables.includes(word)));
-      return own !== undefined && (namesTable || responding.has(callOf(own))) ? locationText(own) : [];
+      return ofUser !== undefined && (namesTable || responding.has(callOf(ofUser)))
+        ? locationText(ofUser)
+        : [];
     }),
   );
 }
 
-function shownOf(callers: readonly Caller[], mounts: ReadonlySet<string>): SourceLocation[] {
-  const own = callers.filter(isOwn);
-  const shown = own[0] === undefined || mounts.has(locationText(own[0])) ? callers : own;
+function shownOf(callers: readonly CallingLine[], mounts: ReadonlySet<string>): SourceLocation[] {
+  const ofUser = callers.filter(isOwn);
+  const shown = ofUser[0] === undefined || mounts.has(locationText(ofUser[0])) ? callers : ofUser;
   return shown.map(({ file, line }) => ({ file, line }));
 }
 

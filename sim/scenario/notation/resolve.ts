@@ -14,7 +14,7 @@ import { invariantIssues } from '../invariants.ts';
 import { type MachineSpec, runsProcesses, unnamed } from '../machines/spec.ts';
 import { type System, systemOf } from '../machines/system.ts';
 import { isModulePath } from '../module-path.ts';
-import { listed } from '../nearest.ts';
+import { listed, nearest } from '../nearest.ts';
 import type { Issue, Path, ProblemDetails } from '../problem.ts';
 import type { CheckSpec, Scenario, WorkloadSpec } from '../scenario.ts';
 import { isComparedSerially, isStart } from '../serial.ts';
@@ -273,7 +273,14 @@ class Resolver {
     const known = [...workloadKeys, ...Object.keys(schemas), ...Object.keys(table)];
     // A misspelt key also makes another one miss, and its value look wrong.
     const unknown = Object.keys(written).filter((key) => !known.includes(key));
-    this.issues.push(...unknown.map((key) => unknownKey(['workload'], key, known)));
+    // The type of a workload may follow from the very key that is misspelt.
+    const ofAll = [...this.#catalogue.workloads.values()].flatMap((other) =>
+      Object.keys(other.notation?.keys ?? {}),
+    );
+    for (const key of unknown) {
+      const isOfOther = nearest(key, known) === undefined && nearest(key, ofAll) !== undefined;
+      this.issues.push(unknownKey(['workload'], key, isOfOther ? ofAll : known));
+    }
     if (unknown.length > 0) return undefined;
     const { data, issues } = checkValue(z.object(schemas).catchall(optionValue), written, ['workload']);
     this.issues.push(...issues);

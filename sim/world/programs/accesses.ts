@@ -20,7 +20,7 @@ export const guessRoute = ({ name }: Task): string => withoutIds(name, () => '*'
  * A line that has led to something. Lists of them are innermost first, and begin with the lines of the package that has asked for it, if
  * any has. The user's own follow. The end of the run decides which of the two are shown.
  */
-export interface Caller extends SourceLocation {
+export interface CallingLine extends SourceLocation {
   /** Set for a line of a package: the words that stand in quotes there. */
   readonly quoted?: readonly string[];
   /** For the user's innermost line: the package that it has called. */
@@ -31,7 +31,7 @@ export interface Caller extends SourceLocation {
 export interface AccessOrigin {
   readonly task: Task;
   /** Only in recorded runs. */
-  readonly callers?: () => Caller[];
+  readonly callers?: () => CallingLine[];
   /** The statement that it is about, if that is known before it is sent. */
   readonly sql?: string | undefined;
   /** The statements that a client library has collected for its next write. */
@@ -120,14 +120,15 @@ interface OpenRequest {
   /** The connection on which it has come. */
   readonly socket: NotedSocket | undefined;
   /** The lines at which it has last begun to wait. Only in recorded runs. */
-  readonly callers?: () => Caller[];
+  readonly callers?: () => CallingLine[];
 }
 
 /** How a process has ended with an error. `Crash` explains the fields. */
 export interface ProcessEnding {
   /** On whose behalf its last code ran. */
   readonly task: Task;
-  readonly error?: string;
+  /** What was thrown. */
+  readonly error?: unknown;
   readonly exitStatus?: number;
   readonly lines: readonly SourceLocation[];
 }
@@ -230,7 +231,7 @@ export class Accesses {
   readonly taskAnsweredUs = new WeakMap<Task, number>();
 
   /** The line of the user's code that has ended the response to each operation. Only in recorded runs. */
-  readonly responseLines: Record<string, Caller> = {};
+  readonly responseLines: Record<string, CallingLine> = {};
   /** The task of all that no request has caused. */
   readonly background: Task = { name: 'background' };
   readonly dialled: Dialled[] = [];

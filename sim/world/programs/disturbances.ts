@@ -1,7 +1,9 @@
+type DisturbanceKind = 'disconnect' | 'delay' | 'mock';
+
 /** Faults that programs inject themselves, as the mock for an outside service does when it fails a call. */
 export class Disturbances {
   /** When each disturbance was in force, in virtual microseconds. */
-  readonly periods: { readonly fromUs: number; readonly toUs: number }[] = [];
+  readonly periods: { readonly fromUs: number; readonly toUs: number; readonly kind: DisturbanceKind }[] = [];
   /** The time by which all disturbances must be over. */
   untilUs: () => number = () => 0;
   /** Asked for each call that a mock could disturb in some way. Returns whether a script wants that. */
@@ -17,10 +19,10 @@ export class Disturbances {
   }
 
   /** Notes a disturbance that begins now. Returns how many milliseconds it may last, which can be less than `wantedMs`. */
-  begin(wantedMs: number): number {
+  begin(wantedMs: number, kind: DisturbanceKind = 'mock'): number {
     const fromUs = this.#nowUs();
     const toUs = Math.max(fromUs, Math.min(fromUs + wantedMs * 1000, this.untilUs()));
-    this.periods.push({ fromUs, toUs });
+    this.periods.push({ fromUs, toUs, kind });
     return (toUs - fromUs) / 1000;
   }
 }

@@ -21,7 +21,6 @@ import { alarm } from '../../../world/machines/host.ts';
 import type { Incarnation } from '../../../world/machines/incarnation.ts';
 import type { Machine } from '../../../world/machines/machine.ts';
 import type { ProgramOutput } from '../../../world/programs/process-host.ts';
-import { formatThrown } from '../../../world/thrown.ts';
 import {
   type ActiveDriver,
   type Driver,
@@ -29,6 +28,7 @@ import {
   type DriverReport,
   testCheck,
 } from '../../driver.ts';
+import { formatThrown } from '../../judging/assertions.ts';
 import { connectionOn } from './test-connection.ts';
 import { TestFaults } from './test-faults.ts';
 import type {
