@@ -9,9 +9,11 @@ import { requestTable } from '../requests/table.ts';
 import { isGood, type Report, type Result, type Status, statusOf, statusTexts } from '../result.ts';
 import type { Reporter } from '../style.ts';
 import { plainStyle } from '../style.ts';
+import { violationsOf } from '../terminal/counterexample.ts';
 import { absenceTexts, occurrenceText, renameText, standingText } from '../terminal/findings.ts';
 import { findingText, resultText } from '../terminal/text.ts';
 import { coveredLines } from '../words/covered.ts';
+import { headlineOf } from '../words/crashes.ts';
 import { mermaidDiagram } from './mermaid.ts';
 import { runsOf } from './runs.ts';
 
@@ -53,10 +55,12 @@ function annotations(result: Result): string {
     const { title, headline, state, renamed } = groupOf(result, finding);
     const advice = renamed === undefined ? '' : `\n${renameText(renamed.from, renamed.command)}`;
     const whole = `${sweep.scenario}, seed ${finding.outcome.seed}\n${findingText(result, finding, plainStyle)}${advice}`;
+    const [violation] = violationsOf(finding);
+    const heading = headlineOf(violation!)?.headline ?? title;
     return (finding.locations ?? [location])
       .slice(0, linesMax)
       .map((place, at) =>
-        annotation(state === 'new' ? 'error' : 'warning', place, title, at === 0 ? whole : headline),
+        annotation(state === 'new' ? 'error' : 'warning', place, heading, at === 0 ? whole : headline),
       );
   });
   if (isGood(status) || (status === 'failed' && findings.length > 0)) return ofFindings.join('\n');

@@ -3,7 +3,7 @@
 import { readFile, realpath } from 'node:fs/promises';
 import { dirname, isAbsolute, join, resolve } from 'node:path';
 import { watchLoading } from '../harness/this-thread.ts';
-import { fileProblem, near } from '../modules/module-error.ts';
+import { fileProblem, ModuleError, near } from '../modules/module-error.ts';
 import { loadModule } from '../modules/modules.ts';
 import { relativePath } from '../paths.ts';
 import { missingSecrets, unmasked } from '../project/secrets/secrets.ts';
@@ -12,6 +12,7 @@ import { basesOf, extend } from '../scenario/notation/extends.ts';
 import { type Draft, isMap, readValue, Source } from '../scenario/notation/source.ts';
 import { readYaml } from '../scenario/notation/yaml.ts';
 import type { ProblemDetails } from '../scenario/problem.ts';
+import { shellWord } from '../shell.ts';
 import { builtInFolder, builtInScenarios, learntFileOf } from './scenario-files.ts';
 
 const isModule = (file: string): boolean => /\.[cm]?[jt]s$/.test(file);
@@ -27,8 +28,19 @@ export async function readDraft(file: string, extending: readonly string[] = [])
   const chain = [...extending, await realpath(file)];
   if (!isModule(file))
     return withBases(withSecrets(readYaml(await readFile(file, 'utf8'), file), file), dirname(file), chain);
-  const { exports } = await loadModule(file, { wanted: ['default', 'scenario'], watch: watchLoading });
-  return withBases(readValue(exports.scenario ?? exports.default, file), dirname(file), chain);
+  const hint = `if this is your service, write a scenario for it first: skerry init ${shellWord(file)}`;
+  const mayBeService = extending.length === 0 && !/skerry/.test(await readFile(file, 'utf8'));
+  const { exports } = await loadModule(file, { wanted: ['default', 'scenario'], watch: watchLoading }).catch(
+    (error) => {
+      if (!(error instanceof ModuleError && mayBeService)) throw error;
+      const [first, ...others] = error.problems;
+      throw new ModuleError([{ ...first!, hint: [first!.hint ?? [], hint].flat().join('; ') }, ...others]);
+    },
+  );
+  const value = exports.scenario ?? exports.default;
+  if (mayBeService && !['schema', 'extends', 'machines', 'protocol'].some((key) => key in Object(value)))
+    throw new ModuleError([{ file, code: 'invalid-file', message: 'it exports no scenario', hint }]);
+  return withBases(readValue(value, file), dirname(file), chain);
 }
 
 /** A file that skerry has written has masks in place of secrets. Its description is only shown, so there they stay. */

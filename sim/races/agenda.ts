@@ -82,6 +82,8 @@ export interface Agenda {
   readonly idleFields: Readonly<Record<string, readonly string[]>>;
   /** The programs with replicas whose start writes nothing. */
   readonly quietStarters: readonly string[];
+  /** The entries of `ignore` that match nothing when requests run one at a time. */
+  readonly unusedIgnores: readonly string[];
   readonly concerns: readonly Concern[];
   readonly outcomes: readonly Outcome[];
 }
@@ -223,6 +225,7 @@ export async function agendaOf(given: TestedSystem): Promise<Agenda> {
     concerns: lab.concerns.filter(
       ({ experiment: { round } }) => round.length === 0 || involvesSelected(round),
     ),
+    unusedIgnores: isFocused ? [] : lab.unusedIgnores,
     outcomes,
   };
 }

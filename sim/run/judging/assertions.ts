@@ -134,22 +134,29 @@ export function formatThrown(value: unknown): string {
   }
 }
 
-/** Describes a thrown value: `RangeError: out of range (at read (store.ts:12:7))`. */
-function thrown(error: unknown): Pick<Violation, 'evidence'> & { readonly text: string } {
-  if (!(error instanceof Error) && typeof (error as Error | undefined)?.message !== 'string') {
-    const name = typeof error;
-    return { text: `a thrown ${name}: ${formatThrown(error)}`, evidence: { type: 'error', name } };
-  }
-  const { name, message: given, stack, cause, errors } = error as AggregateError;
+/** Errors of simulated processes belong to other realms. */
+const isError = (value: unknown): value is Error =>
+  value instanceof Error || typeof (value as Error | undefined)?.message === 'string';
+
+/** `RangeError: out of range`, `a thrown string: oops`. */
+export function errorText(error: unknown): string {
+  if (!isError(error)) return `a thrown ${typeof error}: ${formatThrown(error)}`;
+  const { name, message: given, cause, errors } = error as AggregateError;
   // If all addresses of a host refuse a connection, only the inner errors of the `AggregateError` have a message.
-  const ownMessage =
+  const message =
     given === '' && Array.isArray(errors) ? errors.map((part) => part?.message).join('; ') : given;
   // Include the cause, because the error from `fetch` says only that it failed.
-  const message = cause instanceof Error ? `${ownMessage}: ${cause.message}` : ownMessage;
+  return `${name}: ${message}${cause instanceof Error ? `: ${cause.message}` : ''}`;
+}
+
+/** Describes a thrown value: `RangeError: out of range (at read (store.ts:12:7))`. */
+function thrown(error: unknown): Pick<Violation, 'evidence'> & { readonly text: string } {
+  if (!isError(error)) return { text: errorText(error), evidence: { type: 'error', name: typeof error } };
+  const { name, stack } = error;
   const frame = stack
     ?.split('\n')
     .find((line) => parseStack(line).length > 0 && !/node:|skerry[\\/]dist/.test(line));
-  if (frame === undefined) return { text: `${name}: ${message}`, evidence: { type: 'error', name } };
+  if (frame === undefined) return { text: errorText(error), evidence: { type: 'error', name } };
   const evidence = { type: 'error', name, where: parseStack(frame)[0]! } as const;
-  return { text: `${name}: ${message} (${frame.trim().replace(/^at /, '')})`, evidence };
+  return { text: `${errorText(error)} (${frame.trim().replace(/^at /, '')})`, evidence };
 }

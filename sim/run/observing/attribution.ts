@@ -3,10 +3,65 @@ import { groupBy } from '../../check/collections.ts';
 import type { History } from '../../check/index.ts';
 import { locationText, type SourceLocation } from '../../source-location.ts';
 import type { TraceEvent, TraceEventOf } from '../../world/events.ts';
+import type { CallingLine } from '../../world/programs/accesses.ts';
+import type { RunRecord } from '../outcome.ts';
 
 type Statement = TraceEventOf<'statement'>;
 
-export function attributed(trace: TraceEvent[], history: History): TraceEvent[] {
+/** @param responses the user's line that has ended the response to each operation */
+export function attributed(
+  traced: TraceEvent[],
+  history: History,
+  responses: Readonly<Record<string, CallingLine>> = {},
+): Pick<RunRecord, 'trace' | 'responseLines'> {
+  const mounts = mountsOf(
+    traced.filter((event) => event.type === 'statement'),
+    Object.values(responses),
+  );
+  const trace = traced.map((event) =>
+    event.type === 'statement' && event.callers
+      ? { ...event, callers: shownOf(event.callers, mounts) }
+      : event,
+  );
+  const answered = Object.entries(responses).flatMap(([operation, { file, line }]) =>
+    mounts.has(locationText({ file, line })) ? [] : [[operation, { file, line }]],
+  );
+  return {
+    trace: withLines(trace, history),
+    ...(answered.length > 0 && { responseLines: Object.fromEntries(answered) }),
+  };
+}
+
+const isOwn = ({ quoted }: CallingLine): boolean => quoted === undefined;
+
+/**
+ * The user's lines that leave the work to a package, as opposed to those that tell an ORM what to do. Either the same call has also
+ * sent a response, or the code of the package names the table.
+ */
+function mountsOf(statements: readonly Statement[], responses: readonly CallingLine[]): Set<string> {
+  const callOf = (caller: CallingLine) => `${locationText(caller)} ${caller.called}`;
+  const responding = new Set(responses.filter(({ called }) => called !== undefined).map(callOf));
+  return new Set(
+    statements.flatMap(({ callers = [], syntax, reads, writes }) => {
+      const lines: readonly CallingLine[] = callers;
+      const ofUser = lines.find(isOwn);
+      const tables =
+        syntax === undefined ? [] : [...reads, ...writes].map((name) => name.replace(/.*[/.]/, ''));
+      const namesTable = lines.some(({ quoted }) => quoted?.some((word) => tables.includes(word)));
+      return ofUser !== undefined && (namesTable || responding.has(callOf(ofUser)))
+        ? locationText(ofUser)
+        : [];
+    }),
+  );
+}
+
+function shownOf(callers: readonly CallingLine[], mounts: ReadonlySet<string>): SourceLocation[] {
+  const ofUser = callers.filter(isOwn);
+  const shown = ofUser[0] === undefined || mounts.has(locationText(ofUser[0])) ? callers : ofUser;
+  return shown.map(({ file, line }) => ({ file, line }));
+}
+
+function withLines(trace: TraceEvent[], history: History): TraceEvent[] {
   const statements = trace.filter((event) => event.type === 'statement');
   if (statements.length === 0) return trace;
   const lines = new Map(firstOwnLines(statements, 0));

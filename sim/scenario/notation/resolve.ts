@@ -14,13 +14,13 @@ import { invariantIssues } from '../invariants.ts';
 import { type MachineSpec, runsProcesses, unnamed } from '../machines/spec.ts';
 import { type System, systemOf } from '../machines/system.ts';
 import { isModulePath } from '../module-path.ts';
-import { listed } from '../nearest.ts';
+import { listed, nearest } from '../nearest.ts';
 import type { Issue, Path, ProblemDetails } from '../problem.ts';
 import type { CheckSpec, Scenario, WorkloadSpec } from '../scenario.ts';
 import { isComparedSerially, isStart } from '../serial.ts';
 import { readsBack, withDefaults, withoutMajority } from './defaults.ts';
 import { hostIssues } from './host-mentions.ts';
-import { check as checkValue, unknownName } from './issues.ts';
+import { check as checkValue, unknownKey, unknownName } from './issues.ts';
 import { readOptions } from './options.ts';
 import type { Sections, WrittenCheck } from './schema.ts';
 import { type DataMap, isMap } from './source.ts';
@@ -271,6 +271,18 @@ class Resolver {
       const hint = `${key} belongs to the workload "${other.name}", which needs programs under machines`;
       return this.#reject(['workload', key], { code: 'unsupported', message, hint });
     }
+    const known = [...workloadKeys, ...Object.keys(schemas), ...Object.keys(table)];
+    // A misspelt key also makes another one miss, and its value look wrong.
+    const unknown = Object.keys(written).filter((key) => !known.includes(key));
+    // The type of a workload may follow from the very key that is misspelt.
+    const ofAll = [...this.#catalogue.workloads.values()].flatMap((other) =>
+      Object.keys(other.notation?.keys ?? {}),
+    );
+    for (const key of unknown) {
+      const isOfOther = nearest(key, known) === undefined && nearest(key, ofAll) !== undefined;
+      this.issues.push(unknownKey(['workload'], key, isOfOther ? ofAll : known));
+    }
+    if (unknown.length > 0) return undefined;
     const { data, issues } = checkValue(z.object(schemas).catchall(optionValue), written, ['workload']);
     this.issues.push(...issues);
     if (data === undefined) return undefined;

@@ -1,0 +1,56 @@
+/** Chooses which of the requests around a crash or a hang are shown. */
+import type { History, InvolvedRequest } from '../check/index.ts';
+import type { TraceEventOf } from '../world/events.ts';
+import { intersect } from '../world/programs/footprints.ts';
+import type { Candidate } from './candidates.ts';
+
+const rivalsMax = 2;
+
+/** One request of each route. Those that have changed data which the operation uses come first, and then those that were answered. */
+export function rivalsOf(
+  operation: string | undefined,
+  alongside: readonly InvolvedRequest[],
+  sent: readonly TraceEventOf<'statement'>[],
+): InvolvedRequest[] {
+  const sentBy = (id: string | undefined) => sent.filter(({ task }) => task.operation === id);
+  const used = sentBy(operation).flatMap(({ reads, writes }) => [...reads, ...writes]);
+  const weightOf = (rival: InvolvedRequest) =>
+    2 * Number(sentBy(rival.operation).some(({ writes }) => intersect(writes, used))) +
+    Number(rival.isAnswered);
+  return alongside
+    .toSorted((left, right) => weightOf(right) - weightOf(left))
+    .filter(({ route }, at, all) => all.findIndex((other) => other.route === route) === at)
+    .slice(0, rivalsMax);
+}
+
+/**
+ * The ends of some requests. Each also stands for the others that are most like it.
+ * @param endUs the time for a request that is still running
+ */
+export function involvedSteps(
+  shown: readonly InvolvedRequest[],
+  alongside: readonly InvolvedRequest[],
+  history: History,
+  seq: number,
+  endUs: number,
+): Candidate[] {
+  const hidden = alongside.filter(({ operation }) => shown.every((other) => other.operation !== operation));
+  const likest = ({ route, isAnswered }: InvolvedRequest) => {
+    const ofRoute = shown.filter((request) => request.route === route);
+    return ofRoute.findLast((request) => request.isAnswered === isAnswered) ?? ofRoute.at(-1);
+  };
+  return shown.flatMap((request): Candidate[] => {
+    const operation = history.find(({ id }) => id === request.operation);
+    if (operation === undefined) return [];
+    const alike = hidden.filter((other) => likest(other) === request).length;
+    const atUs = operation.returnUs ?? endUs;
+    const step = {
+      type: 'operation',
+      atUs,
+      operation,
+      isInvolved: true,
+      ...(alike > 0 && { alike }),
+    } as const;
+    return [{ step, seq, score: 0 }];
+  });
+}
