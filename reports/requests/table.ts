@@ -276,21 +276,12 @@ export function requestTable({ counterexample, sources = {}, guide }: Explainabl
   }
   if (crash !== undefined) {
     const column = owners.indexOf(crash.request?.operation ?? '');
-    const [where, caller] = crash.lines;
-    const who = columns[column]?.name ?? crash.host;
-    const note = `${who} ${crash.error === undefined ? 'ends the process here' : 'fails here, and nothing catches the error'}`;
-    if (where !== undefined)
-      marks.push({
-        note,
-        where,
-        caller: caller && packageRelativeText(caller),
-        source: sources[locationText(where)],
-      });
+    const mark = crashMark(crash, columns[column]?.name, sources);
     const row = {
       ...crashRow(crash),
       atUs: last!.atUs,
       ...(column >= 0 && { column }),
-      ...(where && { where, mark: marks.length }),
+      ...(mark && { where: mark.where, mark: marks.push(mark) }),
     };
     // What was still running ends with the crash.
     const open = rows.findIndex(
@@ -415,6 +406,17 @@ const crashRow = ({ host, error, exitStatus }: Crash) =>
     isFailure: true,
   }) as const;
 
+/** @param who the letter of the request whose code has failed, if there is one */
+function crashMark(
+  { host, error, lines: [where, caller] }: Crash,
+  who = host,
+  sources: Explainable['sources'] = {},
+): ConflictMark | undefined {
+  if (where === undefined) return undefined;
+  const note = `${who} ${error === undefined ? 'ends the process here' : 'fails here, and nothing catches the error'}`;
+  return { note, where, caller: caller && packageRelativeText(caller), source: sources[locationText(where)] };
+}
+
 type OperationStep = Extract<CounterexampleStep, { type: 'operation' }>;
 
 /** Whether the response was on its way when the run ended. */
@@ -476,7 +478,9 @@ function changeOf({
     if (value === undefined) return '(none)';
     const whole = withShortTokens(JSON.stringify(value));
     if (whole.length <= rowLengthMax) return whole;
-    const text = withShortTokens(JSON.stringify(differingFirst(value, other), withShortFields));
+    const text = withShortTokens(
+      JSON.stringify(differingFirst(value, other), other ? undefined : withShortFields),
+    );
     return text.length > rowLengthMax ? `${text.slice(0, rowLengthMax)}…` : text;
   };
   const row = Object.entries(key)

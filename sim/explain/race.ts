@@ -35,7 +35,9 @@ export function raceSteps(
   if (deadlock !== undefined) {
     // The other requests of a burst have only queued behind the two sides.
     const shown = all.filter(
-      (operation) => isSuspect(operation) || !about.operations?.some(({ call }) => call === operation.call),
+      (operation) =>
+        [...blamed, wrong].includes(operation) ||
+        !about.operations?.some(({ call }) => call === operation.call),
     );
     return [
       ...usual.filter(staysInRace),

@@ -1,13 +1,14 @@
-/** The reports of crashes and hangs name their requests, and show the code. */
+/** Crashes, hangs and races inside packages are reported with their requests and their code. */
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { unusedIgnoreLines } from '../../reports/words/omissions.ts';
+import { omissionLines, unusedIgnoreLines } from '../../reports/words/omissions.ts';
 import { check, type ScenarioValue } from '../../sim/main.ts';
 import { projectOf } from '../process/projects.ts';
 
-const run = join(
-  projectOf({
-    'api.mjs': `import { createServer } from 'node:http';
+const program = () =>
+  join(
+    projectOf({
+      'api.mjs': `import { createServer } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
 let [cart, wake] = [{ items: 1 }];
 if (process.env.LOG) process.on('uncaughtException', () => process.exit(3));
@@ -20,13 +21,13 @@ createServer(async ({ url }, response) => {
   if (url === '/refresh') await new Promise((resolve) => { wake = resolve; setTimeout(() => wake(), 20); });
   response.end(JSON.stringify({ views: 1 }));
 }).listen(80);`,
-  }),
-  'api.mjs',
-);
+    }),
+    'api.mjs',
+  );
 
 const scenarioOf = (f: string, workload: object, env = {}) =>
   ({
-    machines: { api: { run, env } },
+    machines: { api: { run: program(), env } },
     workload: { model: 'self', target: 'http://api', requests: { [f]: `POST /${f}` }, ...workload },
     checks: ['serial-equivalence', { 'requests-answered': { grace: '1s' } }],
   }) as ScenarioValue;
@@ -54,11 +55,29 @@ test.each([
 });
 
 test('an entry of ignore that matches nothing gets a warning, and is not listed as ignored', async () => {
-  const { text } = await once(scenarioOf('view', { ignore: ['views', 'veiws'] }));
-  expect(text).toMatch(/the scenario ignores: views\n.*"veiws" matched no field/s);
+  const sweep = await once(scenarioOf('view', { ignore: ['views', 'veiws'] }));
+  expect(omissionLines(sweep.outcomes)).toContain('what the scenario ignores: views');
+  expect(unusedIgnoreLines(sweep.outcomes)).toEqual([expect.stringContaining('ignore, "veiws" matched')]);
 });
 
 test('an entry of ignore need only match in one part of a sweep', () => {
   const parts = [['a', 'b'], ['b']].map((unusedIgnores) => ({ raceCoverage: { unusedIgnores } }));
   expect(unusedIgnoreLines(parts as never)).toEqual([expect.stringContaining('ignore, "b" matched')]);
+});
+
+test('a race inside a package shows the lines of that package, and not the one that mounts it', async () => {
+  const folder = projectOf({
+    'node_modules/counter/index.mjs': `import { readFile, writeFile } from 'node:fs/promises';
+export async function handle(response) {
+  const count = Number(await readFile('/count', 'utf8').catch(() => 0));
+  await writeFile('/count', String(count + 1));
+  response.end(String(count));
+}`,
+    'api.mjs': `import { createServer } from 'node:http';
+import { handle } from 'counter/index.mjs';
+createServer((_, response) => handle(response)).listen(80);`,
+  });
+  const machines = { api: { run: join(folder, 'api.mjs') } };
+  const { text } = await once({ ...scenarioOf('count', {}), machines } as ScenarioValue);
+  expect(text).toMatch(/reads data that is about to change: counter\/index\.mjs:3/);
 });
