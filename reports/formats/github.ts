@@ -5,15 +5,15 @@
 
 import { groupFailures, groupOf } from '../groups.ts';
 import { counted, duration } from '../numbers.ts';
-import { violationsOf } from '../terminal/counterexample.ts';
-import { headlineOf } from '../words/crashes.ts';
 import { requestTable } from '../requests/table.ts';
 import { isGood, type Report, type Result, type Status, statusOf, statusTexts } from '../result.ts';
 import type { Reporter } from '../style.ts';
 import { plainStyle } from '../style.ts';
+import { violationsOf } from '../terminal/counterexample.ts';
 import { absenceTexts, occurrenceText, standingText } from '../terminal/findings.ts';
 import { findingText, resultText } from '../terminal/text.ts';
 import { coveredLines } from '../words/covered.ts';
+import { headlineOf } from '../words/crashes.ts';
 import { mermaidDiagram } from './mermaid.ts';
 import { runsOf } from './runs.ts';
 

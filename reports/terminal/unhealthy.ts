@@ -19,7 +19,8 @@ export function unhealthyLines(outcome: Outcome | undefined, style: Style): stri
     // Skip the program if the violation already says all there is to say.
     const { check = '', evidence } = outcome!.violations[0] ?? {};
     const isTold =
-      (['no-uncaught-error', 'assertions', 'requests-answered'].includes(check) || evidence?.type === 'hang') &&
+      (['no-uncaught-error', 'assertions', 'requests-answered'].includes(check) ||
+        evidence?.type === 'hang') &&
       (output.length === 0 || program.exitStatus === undefined);
     const variables = outcome!.verdict === 'failed' ? [] : variableLines(program, envOf(program));
     if (!told.has(key) && !isTold)

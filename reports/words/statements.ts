@@ -85,7 +85,9 @@ function briefResult(result: string, writes: readonly Write[]): string {
   const keeping = (rankMin: number) =>
     result
       .replace(/([(,] ?)(\w+): ((?:(?!, \w+: |\)(?: \(| …|;|$)).)*)/g, (_, before, field, value) =>
-        before === '(' || rankOf(field, value) >= rankMin ? `${before}${field}: ${rankOf(field, value) > 1 ? value : shortValue(value)}` : ', …',
+        before === '(' || rankOf(field, value) >= rankMin
+          ? `${before}${field}: ${rankOf(field, value) > 1 ? value : shortValue(value)}`
+          : ', …',
       )
       .replace(/(, …)+/g, ', …');
   const short = keeping(1);
