@@ -74,7 +74,11 @@ export function Unexecuted({ files }: { readonly files: readonly UnexecutedCode[
   const total = files.reduce((sum, { count }) => sum + count, 0);
   return (
     <>
-      <h3>{total === 0 ? 'Each line of your code has run, at least in part' : `${counted(total, 'line')} never ran`}</h3>
+      <h3>
+        {total === 0
+          ? 'Each line of your code has run, at least in part'
+          : `${counted(total, 'line')} never ran`}
+      </h3>
       {files.map(({ file, count, excerpts }) => (
         <details key={file} class="unexecuted" open={total <= openLinesMax}>
           <summary>

@@ -55,11 +55,12 @@ function Sweep({ sweep }: { readonly sweep: PageSweep }) {
         {scenario} <span class="status">{statusTexts[status]}</span>
       </h2>
       {table.length === 0 && (
-      <ol class="seeds" aria-label="Seeds">
-        {outcomes.map((outcome) => (
-          <Seed key={outcome.seed} outcome={outcome} />
-        ))}
-      </ol>)}
+        <ol class="seeds" aria-label="Seeds">
+          {outcomes.map((outcome) => (
+            <Seed key={outcome.seed} outcome={outcome} />
+          ))}
+        </ol>
+      )}
       {seeds > outcomes.length && <p class="faint">and {counted(seeds - outcomes.length, 'more seed')}</p>}
       {findings.length > 0 && (
         <ul>
@@ -114,14 +115,16 @@ function Sweep({ sweep }: { readonly sweep: PageSweep }) {
           ))}
         </ul>
       )}
-      {table.length === 0 && (<>
-      <p class="faint">
-        In the median run: {counted(medians.operations, 'operation')}, {percent(medians.overlapping)} of them
-        overlapping, {counted(medians.faults, 'fault')}, {counted(medians.events, 'event')} in{' '}
-        {virtual(medians.virtualUs)} of virtual time.
-      </p>
-      <Slowest sweep={sweep} />
-</>)}
+      {table.length === 0 && (
+        <>
+          <p class="faint">
+            In the median run: {counted(medians.operations, 'operation')}, {percent(medians.overlapping)} of
+            them overlapping, {counted(medians.faults, 'fault')}, {counted(medians.events, 'event')} in{' '}
+            {virtual(medians.virtualUs)} of virtual time.
+          </p>
+          <Slowest sweep={sweep} />
+        </>
+      )}
       <Metrics metrics={sweep.metrics} />
     </section>
   );
