@@ -40,20 +40,23 @@ export const withoutLineBreaks = <T>(data: T): T =>
   withTexts(data, (text) => (text.search(lineBreak) < 0 ? text : onOneLine(text)));
 
 /** The same data with all its strings and keys replaced. Parts in which nothing changes are not copied. */
-export function withTexts<T>(data: T, replace: (text: string) => string, includesNumbers = false): T {
+export function withTexts<T>(
+  data: T,
+  replace: (text: string) => unknown,
+  { key = replace, number }: { readonly key?: typeof replace; number?(value: number): unknown } = {},
+): T {
   const changed = new Map<object, object>();
   const open = new Set<object>();
   const convert = (value: unknown): unknown => {
     if (typeof value === 'string') return replace(value);
-    if (includesNumbers && typeof value === 'number' && replace(`${value}`) !== `${value}`)
-      return replace(`${value}`);
+    if (number !== undefined && typeof value === 'number') return number(value);
     if (typeof value !== 'object' || value === null) return value;
     const known = changed.get(value);
     if (known !== undefined) return known;
     // What a test has thrown may contain itself.
     if (open.has(value)) return value;
     open.add(value);
-    const result = Array.isArray(value) ? listOf(value, convert) : fieldsOf(value, convert);
+    const result = Array.isArray(value) ? listOf(value, convert) : fieldsOf(value, convert, key);
     open.delete(value);
     // The reports compare operations by identity.
     if (result !== value) changed.set(value, result);
@@ -76,13 +79,13 @@ function listOf(list: readonly unknown[], convert: Convert): readonly unknown[] 
   return result ?? list;
 }
 
-function fieldsOf(value: object, convert: Convert): object {
+function fieldsOf(value: object, convert: Convert, convertKey: (key: string) => unknown): object {
   // Bytes, maps and dates contain no text that is printed as it is.
   if (Object.getPrototypeOf(value) !== Object.prototype) return value;
   let isSame = true;
   const fields: [string, unknown][] = [];
   for (const [key, field] of Object.entries(value)) {
-    const [name, shown] = [convert(key) as string, convert(field)];
+    const [name, shown] = [convertKey(key) as string, convert(field)];
     if (name !== key || shown !== field) isSame = false;
     fields.push([name, shown]);
   }

@@ -2,7 +2,7 @@
 import type { Outcome, RaceCoverage } from '../../sim/index.ts';
 import { counted, duration } from '../numbers.ts';
 import type { Result } from '../result.ts';
-import { listed, routeLines } from './routes.ts';
+import { abridged, routeLines } from './routes.ts';
 
 const routesMax = 3;
 
@@ -22,7 +22,7 @@ export function coveredLines({ sweep, scenario, findings, replay }: Result): str
   );
   const asked = new Set(replicas.flatMap(({ id, wasAsked }) => (wasAsked ? id : [])));
   const unasked = [...new Set(replicas.map(({ id }) => id))].filter((id) => !asked.has(id));
-  const neglected = unasked.length > 0 && `${listed(unasked)}, which got no request`;
+  const neglected = unasked.length > 0 && `${abridged(unasked)}, which got no request`;
   if (coverages.length === 0) return neglected ? [`not covered: ${neglected}`] : [];
   const { writes, unreached, pairs, parts } = coverages[0]!;
   const distinct = [...new Map(coverages.map((coverage) => [coverage.part, coverage])).values()];
@@ -46,9 +46,9 @@ export function coveredLines({ sweep, scenario, findings, replay }: Result): str
   const load = [
     bursts.length > 0 &&
       `bursts of ${new Set(bursts).size > 1 ? 'up to ' : ''}${Math.max(...bursts)} for ${counted(bursts.length, 'request')}, and the recovery from them`,
-    caches.length > 0 && `stampedes in the cache behind ${listed(caches.map(([name]) => name))}`,
-    compared.length > 0 && `reads from each replica of ${listed(compared)} after a write`,
-    limited.length > 0 && `the last unit of ${listed(limited)}`,
+    caches.length > 0 && `stampedes in the cache behind ${abridged(caches.map(([name]) => name))}`,
+    compared.length > 0 && `reads from each replica of ${abridged(compared)} after a write`,
+    limited.length > 0 && `the last unit of ${abridged(limited)}`,
     ...Object.entries(merged('startUps')).map(
       ([entry, ways]) =>
         `the start-up of ${entry} (${ways === 0 ? 'it writes nothing' : counted(ways, 'interleaving')})`,
@@ -64,16 +64,16 @@ export function coveredLines({ sweep, scenario, findings, replay }: Result): str
   const left = [
     distinct.length < parts && `${parts - distinct.length} of the ${parts} parts of the agenda`,
     collided < pairs && counted(pairs - collided, 'pair'),
-    unreached.length > 0 && `collisions of ${listed(unreached)}, for lack of a state in which to send them`,
+    unreached.length > 0 && `collisions of ${abridged(unreached)}, for lack of a state in which to send them`,
     bursts.length === 0 && 'bursts',
     lasting.length > 0 &&
-      `the expiry of entries that lasted ${duration(Math.min(...lasting.map(([, { lastedUs }]) => lastedUs!)) / 1000)} (${listed(lasting.map(([name]) => name))})`,
+      `the expiry of entries that lasted ${duration(Math.min(...lasting.map(([, { lastedUs }]) => lastedUs!)) / 1000)} (${abridged(lasting.map(([name]) => name))})`,
     neglected,
     all > 0 &&
       uncompared.length > 0 &&
-      `whether the replicas of ${listed(uncompared)} agree, since no read has gone straight to two of them after a write`,
+      `whether the replicas of ${abridged(uncompared)} agree, since no read has gone straight to two of them after a write`,
     Object.keys(unlimited).length > 0 &&
-      `${limited.some((name) => name in unlimited) ? 'further ' : ''}limits that ${Math.min(...Object.values(unlimited))} requests did not reach (${listed(Object.keys(unlimited))})`,
+      `${limited.some((name) => name in unlimited) ? 'further ' : ''}limits that ${Math.min(...Object.values(unlimited))} requests did not reach (${abridged(Object.keys(unlimited))})`,
     Object.values(scenario.machines).every((spec) => spec.kind !== 'program' || spec.count < 2) &&
       Object.values(scenario.machines).some(({ kind }) => kind === 'service') &&
       'replicas that start together (add count: 2)',
@@ -97,7 +97,7 @@ export function coveredLines({ sweep, scenario, findings, replay }: Result): str
     ...idleLines(outcomes),
     ...(restarted.length > 0
       ? [
-          `slow, since a program remembers them or sessions expire, so that it must restart for each experiment: ${listed(restarted)}`,
+          `slow, since a program remembers them or sessions expire, so that it must restart for each experiment: ${abridged(restarted)}`,
         ]
       : []),
     ...routeLines(sweep),
@@ -109,7 +109,7 @@ export function coveredLines({ sweep, scenario, findings, replay }: Result): str
 export function unsentLines(
   unsent: readonly (readonly [route: string, fields: readonly string[]])[],
 ): string[] {
-  const shown = unsent.slice(0, routesMax).map(([route, fields]) => `${listed(fields)} in ${route}`);
+  const shown = unsent.slice(0, routesMax).map(([route, fields]) => `${abridged(fields)} in ${route}`);
   if (unsent.length > routesMax)
     shown.push(`more in ${counted(unsent.length - routesMax, 'other route')}, listed under "unsent"`);
   return shown.length === 0 ? [] : [`read by a handler, but never sent: ${shown.join('; ')}`];
@@ -121,7 +121,7 @@ export function idleLines(outcomes: readonly Outcome[]): string[] {
     outcomes.find(({ raceCoverage }) => raceCoverage)?.raceCoverage ?? {};
   const idle = Object.keys(writes).filter((name) => !writes[name] && !(name in idleFields));
   return [
-    ...(idle.length === 0 ? [] : [`changed nothing that skerry can see: ${listed(idle)}`]),
+    ...(idle.length === 0 ? [] : [`changed nothing that skerry can see: ${abridged(idle)}`]),
     ...(Object.keys(idleFields).length === 0
       ? []
       : [`cannot make a read stale: ${idleFieldsText(idleFields)}. ${varyingAdvice(idleFields)}`]),
@@ -134,7 +134,7 @@ export const idleFieldsText = (idleFields: IdleFields): string =>
   Object.entries(idleFields)
     .map(
       ([name, fields]) =>
-        `${name} stores the ${listed(fields)} that ${fields.length > 1 ? 'are' : 'is'} there already`,
+        `${name} stores the ${abridged(fields)} that ${fields.length > 1 ? 'are' : 'is'} there already`,
     )
     .join('; ');
 

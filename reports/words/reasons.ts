@@ -79,6 +79,8 @@ export function reasonText(reason: RunReason | SweepReason): string {
     }
     case 'lost-premise':
       return `the test has lost its premise: one at a time, ${lostPremiseText(reason)}`;
+    case 'fails-in-turn':
+      return 'the premise of the test cannot be checked, since its requests end in another failure one at a time; skerry run on its scenario should show that';
     case 'no-premise':
       return 'all requests of the test succeed one at a time, and it has no premise that says whether they did when it was kept';
     case 'missing-env-file':
@@ -115,6 +117,8 @@ function lostPremiseText({
     case 'succeeds':
     case 'is refused':
       return `${request} now gets ${gets}, but it ${got === undefined || got === gets ? `used to ${change === 'succeeds' ? 'be refused' : 'succeed'}` : `got ${got}`} when the bug was found`;
+    case 'is always refused':
+      return `${request} now gets ${gets} even if it comes first`;
     case 'changes nothing':
       return `${request} no longer changes any data`;
     case 'adds data':

@@ -5,7 +5,8 @@ import type { Result } from '../result.ts';
 
 const namesMax = 6;
 
-export const listed = (names: readonly string[], most = namesMax): string =>
+/** The first of some names, and the number of the others. */
+export const abridged = (names: readonly string[], most = namesMax): string =>
   names.slice(0, most).join(', ') + (names.length > most ? `, and ${names.length - most} more` : '');
 
 const nameOf = ({ title, program }: RouteRow): string =>
@@ -23,6 +24,11 @@ export function routeLines({ routes }: Pick<Sweep, 'routes'>): string[] {
   if (routes === undefined) return [];
   const { rows, unlisted } = routes;
   const [skipped, untested] = [titlesOf(rows, 'skipped'), titlesOf(rows, 'untested')];
+  const aside = titlesOf(
+    rows.filter(({ isWrite }) => isWrite),
+    'set-up',
+    'called',
+  );
   const selected = titlesOf(rows, 'requested', 'unknown');
   const reasons = [...new Set(rows.flatMap(({ reason }) => reason ?? []))];
   const leftOutBecause = (wanted: string) =>
@@ -33,12 +39,14 @@ export function routeLines({ routes }: Pick<Sweep, 'routes'>): string[] {
   const lines = [
     skipped.length > 0 &&
       selected.length > 0 &&
-      `limited to ${listed(selected)}, and what collides with that`,
-    skipped.length > 0 && `skipped: ${counted(skipped.length, 'route')} (${listed(skipped, 3)})`,
-    untested.length > 0 && `not requested: ${listed(untested)}`,
-    ...reasons.map((reason) => `left out because ${reason}: ${listed(leftOutBecause(reason), 3)}`),
+      `limited to ${abridged(selected)}, and what collides with that`,
+    skipped.length > 0 && `skipped: ${counted(skipped.length, 'route')} (${abridged(skipped, 3)})`,
+    untested.length > 0 && `not requested: ${abridged(untested)}`,
+    aside.length > 0 &&
+      `not among the listed requests, and only sent by the set-up, a login, a function or another machine: ${abridged(aside)}`,
+    ...reasons.map((reason) => `left out because ${reason}: ${abridged(leftOutBecause(reason), 3)}`),
     unlisted.length > 0 &&
-      `the routes of ${listed(unlisted)} cannot be listed, so this says nothing about those that the scenario does not request`,
+      `the routes of ${abridged(unlisted)} cannot be listed, so this says nothing about those that the scenario does not request`,
   ];
   return lines.filter((line) => line !== false);
 }
@@ -46,7 +54,7 @@ export function routeLines({ routes }: Pick<Sweep, 'routes'>): string[] {
 export const untestedText = (routes: readonly string[]): string =>
   routes.length === 1
     ? `${routes[0]} may change data, but no request of the scenario goes to it`
-    : `${routes.length} routes may change data, but no request of the scenario goes to them: ${listed(routes, 12)}`;
+    : `${routes.length} routes may change data, but no request of the scenario goes to them: ${abridged(routes, 12)}`;
 
 /** The command that learns the routes of a scenario again. */
 export const initCommand = ({ file }: Pick<Sweep, 'file'>): string =>

@@ -5,7 +5,10 @@ import { fileURLToPath } from 'node:url';
 import { isDeepStrictEqual } from 'node:util';
 import type { BaselineEntry } from '../../reports/result.ts';
 import type { BugIdentity, Cause } from '../check/index.ts';
+import { planRequests } from '../http/requests/plan.ts';
+import { lineOf, titleOf } from '../http/requests/routes.ts';
 import { relativePath } from '../paths.ts';
+import { stepsOf } from '../routes/programs.ts';
 import type { Scenario } from '../scenario/scenario.ts';
 import { hashOf } from './failure-file.ts';
 
@@ -76,7 +79,7 @@ const labelInName = / \([^)]*\)/g;
 function isSameName(name: string, other: string, { workload }: Scenario): boolean {
   if (name === other) return true;
   if (name.replace(labelInName, '') !== other.replace(labelInName, '')) return false;
-  const routes = textsIn(workload.settings?.requests).map(patternOf);
+  const routes = routesIn(workload);
   return (name.match(/[A-Z]+ \/[^\s,]*/g) ?? [name]).every(
     (route) => routes.filter((requested) => requested === patternOf(route)).length === 1,
   );
@@ -112,7 +115,7 @@ function haveSameSource({ source: before }: Traits, { source: now }: Traits, fol
 
 /** How much a finding looks like that of an entry after a renaming. 0 if it does not. */
 export function likenessOf(entry: Traits, seen: Traits, { workload }: Scenario): number {
-  const requested = new Set(textsIn(workload.settings).map(patternOf));
+  const requested = new Set(routesIn(workload));
   const isGone = (route: string) => !requested.has(patternOf(route));
   if (entry.kind === undefined) return likenessOfNames(entry.finding, seen.finding, isGone);
   if (!isOfSameKind(entry, seen) || entry.routes?.length !== seen.routes?.length) return 0;
@@ -147,9 +150,6 @@ function likenessOfNames(name: string, other: string, isGone: (route: string) =>
     : 0;
 }
 
-const textsIn = (data: unknown): string[] =>
-  typeof data === 'string'
-    ? [data]
-    : typeof data === 'object' && data !== null
-      ? Object.values(data).flatMap(textsIn)
-      : [];
+/** The route of each step that a scenario can send. */
+const routesIn = ({ settings = {} }: Scenario['workload']): string[] =>
+  stepsOf(planRequests(settings)).map((step) => patternOf(titleOf(lineOf(step))));

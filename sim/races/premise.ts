@@ -75,6 +75,18 @@ export async function sendInTurn(
   const added = seen.changes.flatMap(({ place, before }) =>
     before === undefined ? dataIn([place], lab.entries) : [],
   );
+  // A refusal with another status may have nothing to do with the request before it.
+  const alwaysRefused: number[] = [];
+  for (const [at, call] of calls.entries()) {
+    const then = premise.find(({ request }) => request === order[at]! + 1);
+    if (at === 0 || hasSucceeded(call) || then?.succeeds || then?.gets === statusOf(call)) continue;
+    const alone = await unlessAbandoned(
+      lab.observe({ state, round, probes: [], settleUs: 0 }, { order: [order[at]!] }),
+    ).finally(() => lab.close());
+    if (alone === undefined || !hasSucceeded(alone.calls[order[at]!]!)) alwaysRefused.push(at);
+    // The other requests of a burst are just like this one.
+    if (isBurst(round)) break;
+  }
   const steps = calls.map((call, at) => {
     const changes = dataIn(changedBy(call.footprint), lab.entries);
     const twin = calls[at - 1];
@@ -90,6 +102,7 @@ export async function sendInTurn(
       gets: statusOf(call),
       changes,
       ...(differs && { differs }),
+      ...(alwaysRefused.includes(at) && { isAlwaysRefused: true }),
       addsAgain: changes.filter((place) => added.indexOf(place) !== added.lastIndexOf(place)),
     };
   });
@@ -131,7 +144,13 @@ export interface LostPremise {
   readonly f: string;
   /** Its place in the order, from 1. */
   readonly position: number;
-  readonly change: 'is refused' | 'succeeds' | 'changes nothing' | 'adds data' | 'answers alike';
+  readonly change:
+    | 'is refused'
+    | 'is always refused'
+    | 'succeeds'
+    | 'changes nothing'
+    | 'adds data'
+    | 'answers alike';
   /** The labels of its answers. */
   readonly got?: string | undefined;
   readonly gets: string;
@@ -148,16 +167,16 @@ export function lostPremise(
     now: OneAtATime['steps'][number],
   ): LostPremise['change'] | undefined => {
     if (then.succeeds !== now.succeeds) return now.succeeds ? 'succeeds' : 'is refused';
-    if (!now.succeeds) return undefined;
+    if (!now.succeeds) return now.isAlwaysRefused ? 'is always refused' : undefined;
     if (then.changes?.length && now.changes.length === 0 && !worksInBackground) return 'changes nothing';
     if (then.changes?.length === 0 && now.addsAgain.some((place) => atStake.includes(place)))
       return 'adds data';
     return then.differs && !now.differs ? 'answers alike' : undefined;
   };
   for (const [at, now] of steps.entries()) {
-    const then = premise.find(({ request }) => request === now.request);
-    const change = then && changeIn(then, now);
-    if (change !== undefined) return { f: now.f, position: at + 1, change, got: then!.gets, gets: now.gets };
+    const then = premise.find(({ request }) => request === now.request) ?? { ...now, changes: undefined };
+    const change = changeIn(then, now);
+    if (change !== undefined) return { f: now.f, position: at + 1, change, got: then.gets, gets: now.gets };
   }
   return undefined;
 }

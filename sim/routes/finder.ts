@@ -35,12 +35,17 @@ const readers = [
   authJs,
 ];
 
+const threadsMax = 4;
+
 export class RouteFinder implements ProgramInspector {
-  #latest: typeof globalThis | undefined;
+  /** The threads that have started last on each machine. */
+  readonly #latest = new Map<string, (typeof globalThis)[]>();
   readonly #serving = new Set<typeof globalThis>();
 
-  started({ global, builtin }: InspectedThread): void {
-    this.#latest = global;
+  started({ host, global, builtin }: InspectedThread): void {
+    const earlier = this.#latest.get(host) ?? [];
+    this.#latest.delete(host);
+    this.#latest.set(host, [...earlier, global].slice(-threadsMax));
     const channels: Untyped = builtin('diagnostics_channel');
     channels.subscribe('http.server.request.start', () => this.#serving.add(global));
   }
@@ -49,7 +54,26 @@ export class RouteFinder implements ProgramInspector {
   async find(ask: AskService): Promise<{ routes: ServiceRoute[]; sources: string[] }> {
     this.#serving.clear();
     await ask('GET', '/favicon.ico');
-    const threads = this.#serving.size === 0 && this.#latest ? [this.#latest] : [...this.#serving];
+    const threads = this.#serving.size > 0 ? [...this.#serving] : [...this.#latest.values()].flat().slice(-1);
+    return this.#read(ask, threads);
+  }
+
+  /**
+   * Like `find`, for the program of one machine. It looks at the routers before it sends anything, since a request for an unknown path may
+   * crash the program.
+   * @param onProgress gets all that is known after each reader
+   */
+  async list(host: string, ask: AskService, onProgress: (routes: ServiceRoute[]) => void): Promise<void> {
+    const all = this.#latest.get(host) ?? [];
+    const serving = all.filter((thread) => this.#serving.has(thread));
+    await this.#read(ask, serving.length > 0 ? serving : all, onProgress);
+  }
+
+  async #read(
+    ask: AskService,
+    threads: readonly (typeof globalThis)[],
+    onProgress?: (routes: ServiceRoute[]) => void,
+  ) {
     const routes: ServiceRoute[] = [];
     const sources: string[] = [];
     let objects: object[] | undefined;
@@ -72,6 +96,7 @@ export class RouteFinder implements ProgramInspector {
         const found = structuredClone(withDuplicatesMarked(await read(service)));
         if (mergeRoutes(found).length > 0) sources.push(name);
         routes.push(...found);
+        if (found.length > 0) onProgress?.(mergeRoutes(routes));
       } catch {
         // A version of a framework that its reader does not understand must not hide what the others find.
         // An error of `ask` is meant for the caller, though.

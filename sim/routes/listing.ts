@@ -9,12 +9,12 @@ import type { TrialInspection } from '../run/drivers/trial.ts';
 import type { ListedRoutes, ServedRoute } from '../search/tested-routes.ts';
 import { RouteFinder } from './finder.ts';
 import { programsOf } from './programs.ts';
-import { isWrite } from './route.ts';
+import { isWrite, type ServiceRoute } from './route.ts';
 
 /** How long a program gets for each question. It may not answer at all to a path that it does not know. */
 const timeoutMs = 2_000;
 
-/** @param onListed is called with the routes of each program, unless the run ends before */
+/** @param onListed is called whenever more routes of a program are known, so that a run which ends early loses none */
 export function routeListing(onListed: (routes: ListedRoutes) => void): TrialInspection {
   const finder = new RouteFinder();
   return {
@@ -25,15 +25,24 @@ export function routeListing(onListed: (routes: ListedRoutes) => void): TrialIns
       const plan = planRequests(settings);
       const sender = senderOf(new User(clients.context as never, host, userOptions(plan)), settings, host);
       for (const [program, origin] of programsOf(plan, machines)) {
-        const { routes } = await finder.find((method, path, json) => sender(method, origin + path, json));
-        const served = routes.map((route): ServedRoute => {
-          const { method, path, operation, sameAs } = route;
-          const details = { ...(operation !== undefined && { operation }), ...(sameAs && { sameAs }) };
-          return { method, path, isWrite: isWrite(route), ...details };
-        });
-        onListed({ [program]: served });
+        await finder.list(
+          clients.run.world.serverMachines.find(({ entry }) => entry === program)!.id,
+          (method, path, json) => sender(method, origin + path, json),
+          (routes) => onListed({ [program]: routes.map(served) }),
+        );
       }
     },
+  };
+}
+
+function served(route: ServiceRoute): ServedRoute {
+  const { method, path, operation, sameAs } = route;
+  return {
+    method,
+    path,
+    isWrite: isWrite(route),
+    ...(operation !== undefined && { operation }),
+    ...(sameAs && { sameAs }),
   };
 }
 

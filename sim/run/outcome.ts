@@ -132,6 +132,8 @@ export interface OneAtATime {
     readonly changes: readonly string[];
     /** Those of its `changes` that have got several new rows or calls. */
     readonly addsAgain: readonly string[];
+    /** It is refused otherwise than the premise says, and also if it comes first. */
+    readonly isAlwaysRefused?: boolean;
   })[];
   /** Whether the script sends several requests together. */
   readonly isRace: boolean;

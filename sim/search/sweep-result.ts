@@ -117,6 +117,8 @@ export type SweepReason =
     }
   /** One at a time, the requests of a regression test no longer get what they got when it was saved. */
   | ({ readonly type: 'lost-premise' } & LostPremise)
+  /** The premise of a regression test cannot be checked, since another check fails when its requests are sent one at a time. */
+  | { readonly type: 'fails-in-turn' }
   /** A regression test does not say what its requests got one at a time, and now all of them succeed. */
   | { readonly type: 'no-premise'; readonly requests: number }
   /** The requests of a regression test use transactions, and an embedded engine runs only one at a time. */

@@ -1,9 +1,12 @@
 /** Targeted tests: given requests collide in every way, on the machines and with the logins of a scenario. */
-import type { FullStep, SetUpStep } from '../http/requests/notation.ts';
+import { isDeepStrictEqual } from 'node:util';
+import { omissionLines } from '../../reports/index.ts';
+import type { FullStep, RequestSettings, SetUpStep } from '../http/requests/notation.ts';
 import { planRequests, type RequestPlan } from '../http/requests/plan.ts';
 import { readDraft } from '../load/drafts.ts';
 import type { Loaded } from '../load/load.ts';
 import { ModuleError } from '../modules/module-error.ts';
+import { masked } from '../project/secrets/secrets.ts';
 import type { Call } from '../races/experiment.ts';
 import { Moves } from '../races/moves.ts';
 import type { TargetedTest } from '../races/system.ts';
@@ -13,6 +16,7 @@ import { postgresPrimaries } from '../scenario/invariants.ts';
 import { hintFor } from '../scenario/nearest.ts';
 import { workloadOf } from '../scenario/notation/workload-model.ts';
 import { errorFor } from './body.ts';
+import { SimulationError } from './check.ts';
 import { callingLocation } from './commands.ts';
 import { loadInput, ScenarioError } from './input.ts';
 import { runTest, type TestOptions } from './run-test.ts';
@@ -94,10 +98,16 @@ export async function collide(options: CollideOptions): Promise<{ readonly sched
       location,
     );
   const { raceCoverage, notCompared = [] } = result.outcomes[0]!;
-  if (notCompared.some(({ reason }) => reason === 'too-many'))
-    console.warn(
-      `${loaded.name}: there are too many interleavings, so only those with the fewest switches were tried`,
+  const [thrown] = errors.keys();
+  if (thrown !== undefined)
+    throw new SimulationError(
+      `${thrown}\n\n${loaded.name}: inconclusive\n  the check has failed once, but not when skerry repeated that collision from a fresh start. ` +
+        'It must depend on nothing but the responses and its queries.',
+      { frames: location.frames ?? [] },
     );
+  const gaps = notCompared.filter(({ reason }) => ['too-many', 'unconfirmed', 'abandoned'].includes(reason));
+  for (const line of omissionLines([{ notCompared: gaps }]))
+    console.warn(masked(`${loaded.name} has left out ${line}`));
   return { schedules: raceCoverage!.collisions + raceCoverage!.faults };
 }
 
@@ -113,8 +123,11 @@ async function loadTest(options: CollideOptions, errors: Map<string | undefined,
       `a collision needs two to ${requestsMax} requests`,
       'a single request needs crashes: true',
     );
-  const added: Record<string, FullStep> = {};
-  const [early, colliding] = [before, requests].map((some) => some.map((request) => entryOf(request, added)));
+  const written = await workloadIn(file);
+  const added: Record<string, unknown> = {};
+  const [early, colliding] = [before, requests].map((some) =>
+    some.map((request) => entryOf(request, written.requests ?? {}, added)),
+  );
   const { loaded } = await loadInput(
     {
       extends: file,
@@ -122,7 +135,7 @@ async function loadTest(options: CollideOptions, errors: Map<string | undefined,
         .map(({ name }) => name.replace(/^[a-z]+(?= \/)/, (method) => method.toUpperCase()))
         .join(' and ')
         .slice(0, 200),
-      workload: { model: 'self', requests: added, ...(await stagesOf(file, options)) },
+      workload: { model: 'self', requests: added, ...stagesOf(written, options) },
     },
     {},
   );
@@ -150,21 +163,35 @@ interface Entry {
   readonly client: string;
 }
 
-/** @param added gets the requests that the scenario lacks. Each is named after its method and path, such as `post /orders` */
-function entryOf(request: TestRequest, added: Record<string, FullStep>): Entry {
+/**
+ * A request that the test writes out is named after its method and path: `post /orders`. Each client gets an entry of its own, since
+ * each must succeed.
+ * @param added gets the entries that the scenario lacks
+ */
+function entryOf(
+  request: TestRequest,
+  listed: Readonly<Record<string, unknown>>,
+  added: Record<string, unknown>,
+): Entry {
   const { client = 'c1', ...step } = typeof request === 'string' ? { request } : request;
   const [, method, path] = /^(\S+) (\S+)/.exec(step.request ?? '') ?? [];
-  if (method === undefined && Object.keys(step).join() === 'request') return { name: step.request, client };
-  const stem = `${method?.toLowerCase() ?? 'request'} ${path ?? ''}`.trim().slice(0, 80);
+  const isNamed = method === undefined && Object.keys(step).join() === 'request';
+  if (isNamed && (client === 'c1' || !Object.hasOwn(listed, step.request)))
+    return { name: step.request, client };
+  const entry = isNamed ? listed[step.request] : step;
+  const title = isNamed
+    ? step.request
+    : `${method?.toLowerCase() ?? 'request'} ${path ?? ''}`.trim().slice(0, 80);
+  const stem = client === 'c1' ? title : `${title} as ${client}`;
   let name = stem;
-  for (let count = 2; JSON.stringify(added[name] ?? step) !== JSON.stringify(step); count += 1)
-    name = `${stem} (${count})`;
-  added[name] = step;
+  for (let count = 2; !isDeepStrictEqual(added[name] ?? entry, entry); count += 1)
+    name = `${stem} no. ${count}`;
+  added[name] = entry;
   return { name, client };
 }
 
-/** The `setup` and `login` of the scenario, followed by those of the test. */
-async function stagesOf(file: string, options: CollideOptions): Promise<Record<string, unknown[]>> {
+/** The workload of a scenario file as it is written, with what it inherits. */
+async function workloadIn(file: string): Promise<RequestSettings> {
   const draft = await readDraft(file).catch((error) => {
     if (error instanceof ModuleError) throw new ScenarioError(error.problems);
     throw invalid(
@@ -173,13 +200,16 @@ async function stagesOf(file: string, options: CollideOptions): Promise<Record<s
       'skerry init writes it, and the option scenario names another file',
     );
   });
-  const { workload } = Object(draft.source.root);
-  return Object.fromEntries(
+  return Object(Object(draft.source.root).workload);
+}
+
+/** The `setup` and `login` of the scenario, followed by those of the test. */
+const stagesOf = (written: RequestSettings, options: CollideOptions): Record<string, SetUpStep[]> =>
+  Object.fromEntries(
     (['setup', 'login'] as const).flatMap((stage) =>
-      options[stage]?.length ? [[stage, [...(workload?.[stage] ?? []), ...options[stage]]]] : [],
+      options[stage]?.length ? [[stage, [...(written[stage] ?? []), ...options[stage]]]] : [],
     ),
   );
-}
 
 function stepsOf(
   { name, client }: Entry,

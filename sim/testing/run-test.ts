@@ -135,7 +135,8 @@ export async function runTest(
   const again = (seed: string, saved?: string): string =>
     (saved && kind.repeat?.(saved)) ?? (isFixed ? whole : withVariable('SKERRY_SEED', seed, whole));
   const warnings: string[] = [];
-  const baseline = loaded.isInMemory ? undefined : await loadBaseline().catch(asScenarioError);
+  const baseline =
+    loaded.isInMemory || loaded.targeted ? undefined : await loadBaseline().catch(asScenarioError);
   const result = await sweepSeeds({ ...input, loaded }, seeds, options, {
     baseline,
     ...(options.signal && { signal: options.signal }),

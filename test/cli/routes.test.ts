@@ -68,8 +68,14 @@ describe.skipIf(!hasPackages)(`a service in a repository (${withoutPackages})`, 
     ]);
   });
 
-  test('a new route that nothing requests is inconclusive, even if no other code has changed', async () => {
-    write('api.js', api(atomic, "app.post('/coupon', (_, response) => {\n  response.end();\n});\n"));
+  test('a new route that nothing requests is inconclusive, even if the service dies of any other path', async () => {
+    write(
+      'api.js',
+      api(
+        atomic,
+        "app.post('/coupon', (_, response) => {\n  response.end();\n});\napp.use(() => process.exit(1));\n",
+      ),
+    );
     write(
       'clean.yaml',
       '{ extends: ./skerry.yaml, schema: 1, name: clean, workload: { requests: { restock: null, double: null } } }',

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { Masker } from '../../sim/project/secrets/masker.ts';
-import { masked, maskedExcept, noteProject } from '../../sim/project/secrets/secrets.ts';
+import { masked, maskedExcept, noteProject, unmasked } from '../../sim/project/secrets/secrets.ts';
 
 const key = 'sk_live/4242+CANARY "x" & more';
 const { mask, unmask } = new Masker([
@@ -53,6 +53,7 @@ test('in a repository, only the values of untracked files are masked, whatever t
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const files = {
     '.env': 'ABOVE=above-1111-a\nCOPIED=example-2222\nPIN_KEY=48151623',
+    '.env.db': 'QUEUE_KEY=operations',
     '.env.example': 'COPIED=example-2222',
     'api/.env.test': 'TRACKED=tracked-3333',
     'api/config/keys': '# Loaded by dotenv.\nexport BELOW="below-4444-b"',
@@ -70,7 +71,9 @@ test('in a repository, only the values of untracked files are masked, whatever t
   noteProject(join(folder, 'api'));
   const readable = ['example-2222', 'tracked-3333', folder];
   expect(masked({ 'above-1111-a': ['below-4444-b', 48151623, ...readable] })).toEqual({
-    '(secret:ABOVE)': ['(secret:BELOW)', '(secret:PIN_KEY)', ...readable],
+    '(secret:ABOVE)': ['(secret:BELOW)', '(secret:PIN_KEY) as a number', ...readable],
   });
+  expect(masked({ operations: 'operations' })).toEqual({ operations: '(secret:QUEUE_KEY)' });
+  expect(unmasked(masked([48151623, '48151623']), folder)).toEqual([48151623, '48151623']);
   expect(maskedExcept('above-1111-a below-4444-b', 'env: below-4444-b')).toBe('(secret:ABOVE) below-4444-b');
 });

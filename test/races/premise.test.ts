@@ -7,7 +7,10 @@ import type { OneAtATime } from '../../sim/run/outcome.ts';
 import type { PremiseStep } from '../../sim/scenario/premise.ts';
 import { unproven } from '../../sim/search/unproven.ts';
 
-type Step = Omit<PremiseStep, 'request'> & { readonly addsAgain?: string[] };
+type Step = Omit<PremiseStep, 'request'> & {
+  readonly addsAgain?: string[];
+  readonly isAlwaysRefused?: boolean;
+};
 
 /** Why the test is inconclusive if its requests got one thing when it was kept, and get another now. */
 function doubtOf(then: Step[] | undefined, now: Step[], facts: Partial<OneAtATime> = {}) {
@@ -32,6 +35,16 @@ const refused = { succeeds: false, gets: '409' };
 test('a request that was refused must still be, with whichever status', () => {
   expect(doubtOf([writes, refused], [writes, { ...refused, gets: '422' }])).toBeUndefined();
   expect(doubtOf([writes, refused], [writes, writes])).toBe('succeeds');
+});
+
+test('a request that is refused even if it comes first no longer competes', () => {
+  const locked = { ...refused, gets: '402', isAlwaysRefused: true };
+  expect(doubtOf([writes, refused], [writes, locked])).toBe('is always refused');
+  expect(doubtOf(undefined, [writes, locked])).toBe('is always refused');
+});
+
+test('a premise that could not be checked confirms nothing', () => {
+  expect(doubtOf([writes, refused], [])).toBe('fails-in-turn');
 });
 
 test('both requests of a lost update must still work and change something, wherever that is', () => {

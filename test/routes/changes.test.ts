@@ -70,6 +70,17 @@ test.each([
     `«a:function help() { ⟦x⟧(); }» go(«c:() => { mine.help(); }»);`,
     'a',
   ],
+  ...[
+    'const hold = help;',
+    'const hold = {\n  x: help,\n};',
+    "import { help as hold } from './f';",
+    "export default help;\nimport hold from './f';",
+    'hold.push(help);',
+  ].map((alias) => [
+    `a helper with an alias: ${alias}`,
+    `«a:function help() { ⟦x⟧(); }»\n${alias}\ngo(«c:() => { ‹hold();› }»);${other}`,
+    'a,c',
+  ]),
 ])('an edit of %s', (_, marked, affected) => expect(affectedIn(marked)).toBe(affected));
 
 test.each(['app.use(lock);\n', '// '])('removing %j at the top level affects everything', (removed) => {

@@ -154,6 +154,14 @@ describe('a pass', () => {
     expect([sweep.verdict, routeLines(sweep)]).toEqual(['passed', ['not requested: PUT /b, GET /c']]);
   });
 
+  test('names a route that writes and is only sent to log in', () => {
+    const { sweep } = judged(['PUT /a', 'POST /login'], { login: ['POST /login'] });
+    expect([sweep.verdict, routeLines(sweep)]).toEqual([
+      'passed',
+      [expect.stringMatching(/only sent by.*: POST \/login$/)],
+    ]);
+  });
+
   test('says if the routes cannot be listed', () => {
     const { sweep } = judged([]);
     expect([sweep.verdict, routeLines(sweep)]).toEqual([

@@ -18,6 +18,7 @@ const api = `
     '/items': async () => (await store('/stock', 1), { id: 'stock' }),
     '/sell/stock': async () => { await sleep(80); const left = await read('/stock'); if (left > 0) await store('/stock', left - 1); return left > 0 && {}; },
     '/deliver': async () => (await store('/stock', 10), {}),
+    '/c1': async () => ({}),
     '/stock': () => read('/stock').then((left) => ({ left })),
     '/a': async () => [await note('a'), await note('a'), await note('a')].pop(),
     '/b': async () => [await note('b'), await note('b'), await note('b')].pop(),
@@ -99,6 +100,10 @@ describe('collide', () => {
   test.each<[Partial<CollideOptions>, RegExp]>([
     [{ requests: ['POST /nowhere', 'POST /deliver'], check() {} }, /"post \/nowhere" never succeeded.*409/],
     [{ before: ['POST /nowhere'], requests: ['add', 'add'] }, /"post \/nowhere" never succeeded.*409/],
+    [
+      { requests: ['add', { request: 'POST /{client}', client: 'c2' }, 'POST /{client}'], check() {} },
+      /"post \/\{client\} as c2" never succeeded/,
+    ],
     [{ requests: ['sell', 'sell'] }, /"sell" needs \{item\}.*add "add"/s],
     [{ requests: ['add', 'ad'] }, /no request called "ad".*did you mean "add"/s],
     [{ requests: ['add', { request: 'POST /a', client: 'ann' }] }, /no client "ann"/],
@@ -106,6 +111,16 @@ describe('collide', () => {
     [{ requests: ['add', 'add'], scenario: 'nowhere.yaml' }, /nowhere\.yaml cannot be read/],
   ])('rejects %j', async (options, message) => {
     await expect(collide({ scenario: scenarioOf(), requests: [], ...options })).rejects.toThrow(message);
+  });
+
+  test('does not pass if the check fails only once', async () => {
+    let calls = 0;
+    const running = collide({
+      scenario: scenarioOf(),
+      requests: ['add', 'add'],
+      check: () => expect(calls++).toBeGreaterThan(0),
+    });
+    await expect(running).rejects.toThrow(/has failed once/);
   });
 
   test('holds both requests in each further interleaving, with the fewest switches first', () => {

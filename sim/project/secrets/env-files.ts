@@ -16,7 +16,7 @@ export interface EnvFile {
 const envName = /(^|[._-])env(rc)?($|[._-])/i;
 const exampleName = /(^|[._-])(example|sample|template|dist)($|[._-])/i;
 const otherFormat =
-  /\.([cm]?[jt]sx?|json|ya?ml|md|html|s?css|sql|map|lock|log|png|jpe?g|gif|svg|ico|woff2?|pdf|zip|gz|db)$/i;
+  /\.([cm]?[jt]sx?|json|ya?ml|md|html|s?css|sql|map|lock|log|png|jpe?g|gif|svg|ico|woff2?|pdf|zip|gz|(?<!(^|[./\\])env\.)db)$/i;
 const skippedFolder = /^(node_modules|\.git|\.skerry|\.next|\.cache|\.yarn|\.venv|coverage)$/;
 /** Folders are searched from the top, where env files are, so these limits only spare huge trees. */
 const limits = { entries: 20_000, opened: 1_000, bytes: 200_000 };

@@ -55,8 +55,14 @@ const namesFile = ([name, value]: readonly [string, string], envFile: string): b
 /** A text or plain data with masks in place of secrets. What has none is returned as it is. */
 export function masked<Data>(data: Data): Data {
   const { isEmpty, hasNumbers, mask } = currentMasker();
-  return isEmpty ? data : withTexts(data, mask, hasNumbers);
+  // A secret that is an ordinary word must not rename the fields of skerry's own data.
+  const key = (name: string) => (/^[a-z][a-zA-Z]{0,15}$/.test(name) ? name : mask(name));
+  const number = (value: number) => (mask(`${value}`) === `${value}` ? value : mask(`${value}`) + numberMark);
+  return isEmpty ? data : withTexts(data, mask, { key, ...(hasNumbers && { number }) });
 }
+
+/** Follows the mask of a number, which gets its type back with its value. */
+const numberMark = ' as a number';
 
 /** Like `masked`, but the secrets that occur in `known` stay. */
 export function maskedExcept(text: string, known: string): string {
@@ -76,7 +82,9 @@ export function unmasked<Data>(data: Data, folder: string): Data {
     if (!text.includes('(secret:')) return text;
     if (!isNoted) noteProject(folder);
     isNoted = true;
-    return currentMasker().unmask(text);
+    const plain = currentMasker().unmask(text);
+    const number = text.endsWith(numberMark) ? Number(plain.slice(0, -numberMark.length)) : Number.NaN;
+    return Number.isNaN(number) ? plain : number;
   });
 }
 

@@ -131,12 +131,49 @@ function possibleCallers(
         };
       });
   });
+  const aliases = aliasesIn(
+    Object.entries(files).map(([file, functions]) => sharedCode(textOf(file), functions)),
+  );
   const names = new Set(changed);
   const mentionsOne = ({ words }: { readonly words: readonly string[] }) =>
     words.some((word) => names.has(word));
   for (let count = 0; count < names.size; ) {
     count = names.size;
-    for (const { name } of all.filter(mentionsOne)) names.add(name);
+    for (const { name } of [...all, ...aliases].filter(mentionsOne)) names.add(name);
   }
   return all.flatMap(({ runs }) => runs.filter(mentionsOne)).map(({ request }) => request);
+}
+
+/** A file without the functions that only run for requests. */
+function sharedCode(text: string, functions: readonly TracedFunction[]): string {
+  let [code, done] = ['', 0];
+  for (const { from, to } of functions
+    .filter((each) => !isShared(each))
+    .sort((left, right) => left.from - right.from)) {
+    if (from >= done) code += text.slice(done, from);
+    done = Math.max(done, to);
+  }
+  return code + text.slice(done);
+}
+
+/** The further names under which shared code may make some words available: `const hold = reserve`, a table, or a default export. */
+function aliasesIn(codes: readonly string[]): { readonly name: string; readonly words: readonly string[] }[] {
+  const wordsIn = (code: string) => code.match(/[\w$]+/g) ?? [];
+  const pairs = (code: string, pattern: RegExp, [ofName, ofValue] = [1, 2]) =>
+    [...code.matchAll(pattern)].map((match) => ({ name: match[ofName!]!, words: wordsIn(match[ofValue!]!) }));
+  const all = codes.join(';\n');
+  const defaults = [...all.matchAll(/(?:export default|module\.exports =) ([\w$]+)/g)].map(
+    ([, name]) => name!,
+  );
+  const imported = [...all.matchAll(/import ([\w$]+)[^;]*? from ['"]\.|([\w$]+) = require\(['"]\./g)];
+  return [
+    // A statement goes on for as long as its lines are indented.
+    ...pairs(
+      all,
+      /^(?:(?:export|default|const|let|var|async|await|function|class) )*(?!(?:import|export|default|module|if|for|try)\b)([\w$]+)(.*(?:\n[ \t].*)*)/gm,
+    ),
+    ...pairs(all, /([\w$]+)\s*[:=]\s*(?=([\w$.]+))/g),
+    ...pairs(all, /([\w$]+)(?: as |: )([\w$]+)/g, [2, 1]),
+    ...imported.map(([, name, required]) => ({ name: (name ?? required)!, words: defaults })),
+  ];
 }

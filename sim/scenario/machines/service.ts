@@ -7,6 +7,7 @@ import { map, nameOf, positiveDuration, text } from '../notation/values.ts';
 import { withRunPath } from './command.ts';
 import type { MachineKind } from './kind.ts';
 import { entriesOf, type InitProgram, type Machines, type ServiceSpec } from './spec.ts';
+import { readVariables, variables, writeVariables } from './variables.ts';
 
 /** Why other databases cannot be simulated, by the names that people try. */
 const unsupported: readonly (readonly [RegExp, string, string])[] = [
@@ -37,8 +38,6 @@ const kind = z
     }),
   )
   .pipe(nameOf('service', names));
-
-import { readVariables, variables, writeVariables } from './variables.ts';
 
 const scalar = z.union([z.string(), z.number(), z.boolean()]);
 

@@ -155,7 +155,7 @@ class SimulatedTestWorld implements TestWorld {
     this.#clientHosts = clients;
     this.#waits = waits;
     this.#faults = new TestFaults(world, context.faults);
-    this.#requests = new TestRequests(context);
+    this.#requests = new TestRequests(context, (text) => this.note(text));
   }
 
   get now(): number {
@@ -217,7 +217,9 @@ class SimulatedTestWorld implements TestWorld {
       if (this.#context.faults.started.length > 0) client.closeIdleConnections();
       return client.fetch(resource, { ...init, ...(operation !== undefined && { operation }) });
     };
-    return this.#requests.send((operation) => this.use(programClients, sendAs(operation), id));
+    return this.#requests.send(`${init?.method ?? 'GET'} ${resource}`, (operation) =>
+      this.use(programClients, sendAs(operation), id),
+    );
   }
 
   async connect(port: number, machine: HostId, id: HostId = 'c1'): Promise<TestConnection> {

@@ -23,17 +23,19 @@ export function scheduleOf(seed: string, count: number): 'free' | 'turns' | { le
 
 export class TestRequests {
   readonly #run: DriverContext;
+  readonly #note: (text: string) => void;
   #interruptions: Interruptions | undefined;
   /** The requests that the body has begun since it last had to wait. */
   #round: { count: number } | undefined;
   #sent = 0;
 
-  constructor(run: DriverContext) {
+  constructor(run: DriverContext, note: (text: string) => void) {
+    this.#note = note;
     this.#run = run;
   }
 
   /** @param perform sends the request. If it gets the id of an operation, the accesses of the request must be logged under that */
-  async send<T>(perform: (operation?: string) => Promise<T>): Promise<T> {
+  async send<T>(title: string, perform: (operation?: string) => Promise<T>): Promise<T> {
     const { world, faults, seed } = this.#run;
     this.#round ??= { count: 0 };
     const round = this.#round;
@@ -49,6 +51,7 @@ export class TestRequests {
     const during = (interruption?: Interruption) => interruptions.during(id, interruption, () => perform(id));
     if (schedule === 'turns') return during({ by: 'others' });
     if (index === schedule.lead) return during({ by: 'others', after: schedule.after });
+    this.#note(`this seed sends ${title} late, although the test has begun it together with another request`);
     // By then, the one that begins has been sent.
     await undefined;
     const isLate = new Promise<void>((resolve) => world.at(world.nowUs + headStartUsMax, resolve));
