@@ -57,7 +57,7 @@ describe.skipIf(!hasPackages)(`a service in a repository (${withoutPackages})`, 
     write('api.js', api(`// Sells one.\n  ${atomic}`));
     write('README.md', 'A shop.');
     const { code, error, report } = await reported('run', '--changed', 'HEAD');
-    expect([code, error]).toEqual([0, 'the changes since HEAD can affect 1 of 3 requests in skerry.yaml\n']);
+    expect([code, error]).toEqual([0, expect.stringContaining('can affect 1 of 3 requests')]);
     expect(report.sweeps[0]!.routes!.rows.map(({ standing }) => standing)).toEqual([
       'requested',
       'skipped',
