@@ -17,7 +17,7 @@ const proofAdvice: Partial<Record<SweepReason['type'], string>> = {
   interrupted: 'Give the sweep more time with --budget.',
   'never-collided': `Add a request that writes, and use at least two clients. ${waiver}`,
   'lost-premise':
-    'The bug may still be there. Give the test the data that it needs again, with init or setup. If the change is intended, sweep the scenario with skerry run, keep what it finds, and delete this test.',
+    'The bug may still be there. Give the test the data that it needs again, for example with an sql step under workload.setup. If the change is intended, sweep the scenario with skerry run, keep what it finds, and delete this test.',
   'missing-env-file': 'Add that file, or put its variables into env in the scenario and run that.',
   'kept-apart':
     "Confirm the fix on a real Postgres: use skerry's container, or run a regression test with SKERRY_ENGINE=installed on Linux.",
@@ -44,7 +44,8 @@ export function adviceOn(
     );
     return `If they did, as with a lost update, add this to the test: premise: [${steps.join(', ')}]. Otherwise, sweep the scenario with skerry run, and keep the finding again.`;
   }
-  if (reason.type === 'never-succeeded' && regression !== undefined) return proofAdvice['lost-premise'];
+  if (reason.type === 'never-succeeded' && regression !== undefined)
+    return `If its route was renamed, update the request in the scenario, and its name here if that changes. Otherwise: ${proofAdvice['lost-premise']}`;
   if (reason.type === 'never-worked' && reason.writes.length === 0)
     return `Add a request that writes. ${waiver}`;
   if (reason.type === 'never-changed') return varyingAdvice(reason.idleFields);

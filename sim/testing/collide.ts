@@ -56,12 +56,13 @@ export interface CollideOptions extends Pick<TestOptions, 'signal'> {
   /** Also kill the program after each write of each request. */
   readonly crashes?: boolean;
   /**
-   * Is called after each collision, and throws if the result is wrong. It may await only `query`. By default, each result must be one that
+   * Is called after each collision, and throws or returns `false` if the result is wrong. It must await each `query`, and nothing else. By default, each result must be one that
    * the same requests also have one at a time, as with `model: self`.
    */
   check?(collision: Collision): unknown;
 }
 
+const optionNames = ['scenario', 'setup', 'login', 'before', 'requests', 'crashes', 'check', 'signal'];
 /** More requests have too many orders. */
 const requestsMax = 4;
 
@@ -117,6 +118,9 @@ const invalid = (path: string, message: string, hint?: string): ScenarioError =>
 /** @param errors gets what `check` throws, by its message */
 async function loadTest(options: CollideOptions, errors: Map<string | undefined, unknown>): Promise<Loaded> {
   const { scenario: file = 'skerry.yaml', before = [], requests, crashes = false, check } = options;
+  const unknown = Object.keys(options).find((name) => !optionNames.includes(name));
+  if (unknown !== undefined)
+    throw invalid(unknown, `there is no option "${unknown}"`, hintFor(unknown, optionNames));
   if (!Array.isArray(requests) || requests.length < (crashes ? 1 : 2) || requests.length > requestsMax)
     throw invalid(
       'requests',
@@ -262,12 +266,18 @@ function assertionOf(
     body: structuredClone(output),
   });
   return async (calls, queryOn) => {
+    let pending = 0;
+    const query = async (text: string, parameters?: readonly unknown[], service = postgres) => {
+      pending += 1;
+      // The result comes so late that a check which does not wait for it has ended by then.
+      for (let turn = 0; turn < 10; turn += 1) await undefined;
+      pending -= 1;
+      return (await queryOn(service, text, parameters)) as never;
+    };
     try {
-      await check({
-        responses: calls.map(responseOf),
-        query: async (text, parameters, service = postgres) =>
-          (await queryOn(service, text, parameters)) as never,
-      });
+      const result = await check({ responses: calls.map(responseOf), query });
+      if (pending > 0) throw new Error('the check has ended without awaiting its query');
+      if (result === false) throw new Error('the check has returned false');
       return undefined;
     } catch (error) {
       const message = (error instanceof Error ? error.message : String(error)) || 'the check has failed';

@@ -50,7 +50,12 @@ test.each<[string, string[][], string[][], string | undefined]>([
   ['an entry that expires between any two reads', [load, load, []], [load, load, []], undefined],
 ])('%s', (_, together, inTurn, source) => {
   expect(stampedeViolation(readsOf(...together), readsOf(...inTurn), new Map())?.cause).toEqual(
-    source && { name: `cache stampede in GET / on ${source}`, kind: 'cache stampede', severity: 'warning' },
+    source &&
+      expect.objectContaining({
+        name: `cache stampede in GET / on ${source}`,
+        kind: 'cache stampede',
+        severity: 'warning',
+      }),
   );
 });
 

@@ -67,7 +67,22 @@ test.each([
   ],
   [
     'a helper whose namesake another request calls',
-    `«a:function help() { ⟦x⟧(); }» go(«c:() => { mine.help(); }»);`,
+    `«a:function help() { ⟦x⟧(); }» «c:function help() {}» go(«c:() => { mine.help(); }»);`,
+    'a',
+  ],
+  [
+    'a loader whose result another request takes from memory',
+    `«a:function load() { ⟦x⟧(); }» «a,c:function get() { return cached ??= load(); }»${other}`,
+    'a,c',
+  ],
+  [
+    'a callback in a handler, whose variable has a common name',
+    `go(«a:() => { const rows = map(«a:() => { ⟦x⟧(); }»); }»); go(«c:() => { rows; }»);`,
+    'a',
+  ],
+  [
+    'a named handler',
+    `«a:function add() { ⟦x⟧(); }»\napp.post('/a', add);\napp.post('/c', «c:() => { app.db; }»);`,
     'a',
   ],
   ...[

@@ -2,6 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { adviceFor } from '../../reports/terminal/advice.ts';
 import { routeLines, routeSummaries } from '../../reports/words/routes.ts';
+import { includesRouteOf } from '../../sim/cli/run/baseline.ts';
 import type { Scenario, Sweep } from '../../sim/index.ts';
 import { unexecutedIn } from '../../sim/pages/unexecuted.ts';
 import { testedRoutes, withRoutes } from '../../sim/routes/table.ts';
@@ -104,6 +105,12 @@ describe('the standing of a route', () => {
       'skipped',
       'requested',
     ]);
+  });
+
+  test('a limited sweep can only miss the accepted findings of its own routes', () => {
+    const scenario = scenarioWith({ requests: { a: 'PUT /a/{key}', b: 'PUT /b' }, routes: ['a'] });
+    const entries = [{ routes: ['PUT /b', 'PUT /a/{id}'] }, { routes: ['PUT /b'] }, {}];
+    expect(entries.map((entry) => includesRouteOf(entry, scenario))).toEqual([true, false, false]);
   });
 
   test('two programs may have the same route', () => {

@@ -107,6 +107,12 @@ describe('collide', () => {
     [{ requests: ['sell', 'sell'] }, /"sell" needs \{item\}.*add "add"/s],
     [{ requests: ['add', 'ad'] }, /no request called "ad".*did you mean "add"/s],
     [{ requests: ['add', { request: 'POST /a', client: 'ann' }] }, /no client "ann"/],
+    [{ requests: ['add', 'add'], crash: true } as never, /no option "crash".*"crashes"/s],
+    [{ requests: ['add', 'add'], check: () => false }, /has returned false/],
+    [
+      { requests: ['add', 'add'], check: ({ query }) => void query('select').catch(() => {}) },
+      /without awaiting its query/,
+    ],
     [{ requests: ['add'] }, /two to 4 requests/],
     [{ requests: ['add', 'add'], scenario: 'nowhere.yaml' }, /nowhere\.yaml cannot be read/],
   ])('rejects %j', async (options, message) => {

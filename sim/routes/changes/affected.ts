@@ -27,11 +27,13 @@ export type Affected =
   | { readonly everything: { readonly file: string; readonly line?: number } };
 
 const contains = (outer: Span, inner: Span): boolean => outer.from <= inner.from && inner.to <= outer.to;
+const outermostAmong = (functions: readonly TracedFunction[]): TracedFunction[] =>
+  functions.filter((each) => !functions.some((other) => other !== each && contains(other, each)));
 const isShared = ({ runs }: TracedFunction): boolean => runs.some(({ request }) => request === undefined);
 const requestsOf = ({ runs }: TracedFunction): string[] => runs.flatMap(({ request }) => request ?? []);
 
 /**
- * The requests that have run a changed function, or that may call it in a branch which they have not taken.
+ * The requests that have run a changed function, or that may call it on another occasion.
  * @param edits by the files of the trace
  */
 export function affectedBy(
@@ -47,7 +49,7 @@ export function affectedBy(
       if (changed === undefined)
         return { everything: { file, line: text.slice(0, edit.from).split('\n').length } };
       for (const request of changed.flatMap(requestsOf)) requests.add(request);
-      for (const each of changed) names.add(nameOf(each, text));
+      for (const each of outermostAmong(changed)) names.add(nameOf(each, text));
     }
   }
   return { requests: [...new Set([...requests, ...possibleCallers(names, files, textOf)])] };
@@ -88,10 +90,9 @@ function addedFunctions(
   functions: readonly TracedFunction[],
   text: string,
 ): TracedFunction[] | undefined {
-  const inside = functions.filter((each) => contains(edit, each) && !isShared(each));
-  const added = inside
-    .filter((each) => !inside.some((other) => other !== each && contains(other, each)))
-    .sort((left, right) => left.from - right.from);
+  const added = outermostAmong(functions.filter((each) => contains(edit, each) && !isShared(each))).sort(
+    (left, right) => left.from - right.from,
+  );
   const between = [edit.from, ...added.flatMap(({ from, to }) => [from, to]), edit.to];
   let rest = withoutComments(
     between.flatMap((from, at) => (at % 2 === 0 ? text.slice(from, between[at + 1]) : [])).join('ƒ'),
@@ -107,7 +108,10 @@ const nameOf = ({ name, from }: TracedFunction, text: string): string =>
   /([\w$]+)\s*[=:][^=;\n]*$/.exec(text.slice(Math.max(0, from - 200), from))?.[1] ??
   '';
 
-/** The requests that have skipped code which mentions one of these names, or the name of a function that does. */
+/**
+ * The requests whose code mentions one of these names, or the name of a function that does. A mention is only innocent if the request has
+ * run it, and has then called a function of that name, which is evidently another one or has not reached the change.
+ */
 function possibleCallers(
   changed: ReadonlySet<string>,
   files: CodeTrace['files'],
@@ -116,20 +120,17 @@ function possibleCallers(
   const all = Object.entries(files).flatMap(([file, functions]) => {
     const text = textOf(file);
     const wordsIn = ({ from, to }: Span) => text.slice(from, to).match(/[\w$]+/g) ?? [];
-    return functions
-      .filter((each) => !isShared(each))
-      .map((each) => {
-        const inner = functions.filter((other) => other !== each && contains(each, other));
-        const unrunBy = (request: string) => inner.filter((other) => !requestsOf(other).includes(request));
-        return {
-          name: nameOf(each, text),
-          words: wordsIn(each),
-          runs: each.runs.map(({ request, skipped }) => ({
-            request: request!,
-            words: [...skipped, ...unrunBy(request!)].flatMap(wordsIn),
-          })),
-        };
-      });
+    return outermostAmong(functions.filter((each) => !isShared(each))).map((outer) => {
+      const parts = functions.filter((each) => contains(outer, each));
+      const skippedBy = (request: string) =>
+        parts.flatMap((part) => {
+          const runs = part.runs.filter((run) => run.request === request);
+          return runs.length === 0 ? part : runs.flatMap(({ skipped }) => skipped);
+        });
+      const requests = [...new Set(parts.flatMap(requestsOf))];
+      const runs = requests.map((request) => ({ request, words: skippedBy(request).flatMap(wordsIn) }));
+      return { name: nameOf(outer, text), words: wordsIn(outer), runs };
+    });
   });
   const aliases = aliasesIn(
     Object.entries(files).map(([file, functions]) => sharedCode(textOf(file), functions)),
@@ -141,7 +142,15 @@ function possibleCallers(
     count = names.size;
     for (const { name } of [...all, ...aliases].filter(mentionsOne)) names.add(name);
   }
-  return all.flatMap(({ runs }) => runs.filter(mentionsOne)).map(({ request }) => request);
+  const called = new Set(all.flatMap(({ name, runs }) => runs.map(({ request }) => `${request} ${name}`)));
+  return all.flatMap(({ words, runs }) =>
+    runs
+      .filter(
+        (run) =>
+          mentionsOne(run) || words.some((word) => names.has(word) && !called.has(`${run.request} ${word}`)),
+      )
+      .map(({ request }) => request),
+  );
 }
 
 /** A file without the functions that only run for requests. */
@@ -161,7 +170,10 @@ function aliasesIn(codes: readonly string[]): { readonly name: string; readonly 
   const wordsIn = (code: string) => code.match(/[\w$]+/g) ?? [];
   const pairs = (code: string, pattern: RegExp, [ofName, ofValue] = [1, 2]) =>
     [...code.matchAll(pattern)].map((match) => ({ name: match[ofName!]!, words: wordsIn(match[ofValue!]!) }));
-  const all = codes.join(';\n');
+  // A router is not called by the code that mentions it.
+  const all = codes
+    .join(';\n')
+    .replace(/^(await )?[\w$]+\.(get|post|put|patch|delete|all|route|use|register)\(/gm, '(');
   const defaults = [...all.matchAll(/(?:export default|module\.exports =) ([\w$]+)/g)].map(
     ([, name]) => name!,
   );
