@@ -1,4 +1,7 @@
 /** Finds the routes of a service while it runs. */
+import { readFileSync } from 'node:fs';
+import { unguarded } from '../guards/guards.ts';
+import { expectSlowEvent } from '../guards/pump.ts';
 import type { InspectedThread, ProgramInspector } from '../world/programs/inspector.ts';
 import { adonis } from './frameworks/adonis.ts';
 import { authJs } from './frameworks/auth-js.ts';
@@ -41,6 +44,7 @@ export class RouteFinder implements ProgramInspector {
   /** The threads that have started last on each machine. */
   readonly #latest = new Map<string, (typeof globalThis)[]>();
   readonly #serving = new Set<typeof globalThis>();
+  readonly #files = new Set<string>();
 
   started({ host, global, builtin }: InspectedThread): void {
     const earlier = this.#latest.get(host) ?? [];
@@ -48,6 +52,10 @@ export class RouteFinder implements ProgramInspector {
     this.#latest.set(host, [...earlier, global].slice(-threadsMax));
     const channels: Untyped = builtin('diagnostics_channel');
     channels.subscribe('http.server.request.start', () => this.#serving.add(global));
+  }
+
+  loading(file: string): void {
+    this.#files.add(file);
   }
 
   /** Call it inside the simulation, once the service listens. `sources` names the readers that have found something. */
@@ -76,12 +84,14 @@ export class RouteFinder implements ProgramInspector {
   ) {
     const routes: ServiceRoute[] = [];
     const sources: string[] = [];
+    const files = this.#files;
     let objects: object[] | undefined;
     let lastAnswer: ReturnType<AskService> | undefined;
     const service: RunningService = {
       ask: (...request) => (lastAnswer = ask(...request)),
       routes,
       objectsWith(...keys) {
+        if (objects === undefined && !mentionAll(files, keys)) return [];
         objects ??= threads.flatMap(objectsOf);
         return objects.filter((object) =>
           keys.every((key) => Object.getOwnPropertyDescriptor(object, key)?.value !== undefined),
@@ -104,5 +114,23 @@ export class RouteFinder implements ProgramInspector {
       }
     }
     return { routes: mergeRoutes(routes), sources };
+  }
+}
+
+/** Whether some file names all of these keys. If none does, a search of the whole heap for such an object is not worth its time. */
+function mentionAll(files: Iterable<string>, keys: readonly string[]): boolean {
+  expectSlowEvent();
+  return [...files].some((file) => {
+    const code = unguarded(() => contentOf(file));
+    return keys.every((key) => code?.includes(key) ?? true);
+  });
+}
+
+/** Undefined for a module that is only on a simulated disk. */
+function contentOf(file: string): Buffer | undefined {
+  try {
+    return readFileSync(file);
+  } catch {
+    return undefined;
   }
 }

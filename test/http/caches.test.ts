@@ -5,6 +5,7 @@ import { adviceFor } from '../../reports/terminal/advice.ts';
 import { coveredLines } from '../../reports/words/covered.ts';
 import { writeScenario } from '../../sim/index.ts';
 import { check, type ScenarioValue } from '../../sim/main.ts';
+import { withPremiseOf } from '../../sim/races/premise.ts';
 import { loadInput } from '../../sim/testing/input.ts';
 import { projectOf } from '../process/projects.ts';
 
@@ -159,7 +160,10 @@ test.each(['an invalidation that stays on its replica', 'a cache that is filled 
     const [broken, fixed] = [true, false].map((hasBug) => scenarioOf(cases[title]![0], hasBug));
     const { shrunk } = (await sweepOf(broken!)).failure!;
     const { catalogue } = (await loadInput(broken!, {})).loaded;
-    const written = writeScenario(shrunk!.scenario, catalogue) as ScenarioValue;
+    const written = writeScenario(
+      withPremiseOf(shrunk!.scenario, shrunk!.outcome.violations[0]!),
+      catalogue,
+    ) as ScenarioValue;
     const verdictWith = async ({ machines }: ScenarioValue) =>
       (await check({ ...written, machines }, { jobs: 0, twice: false })).verdict;
     expect([await verdictWith(broken!), await verdictWith(fixed!)]).toEqual(['failed', 'passed']);

@@ -4,6 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { coveredLines } from '../../reports/words/covered.ts';
 import { writeScenario } from '../../sim/index.ts';
 import { check, type ScenarioValue } from '../../sim/main.ts';
+import { withPremiseOf } from '../../sim/races/premise.ts';
 import { loadInput } from '../../sim/testing/input.ts';
 import { projectOf } from '../process/projects.ts';
 
@@ -227,7 +228,7 @@ describe.each([
     const [broken, fixed] = [true, false].map((hasBug) => scenarioOf(handler, hasBug, options));
     const { shrunk } = (await sweepOf(broken!)).failure!;
     const written = writeScenario(
-      shrunk!.scenario,
+      withPremiseOf(shrunk!.scenario, shrunk!.outcome.violations[0]!),
       (await loadInput(broken!, {})).loaded.catalogue,
     ) as ScenarioValue;
     const verdictWith = async ({ machines }: ScenarioValue) =>

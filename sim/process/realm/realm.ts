@@ -171,7 +171,10 @@ export class Realm {
       evaluate: ({ script }) => script.runInContext(this.global),
       builtin: (name) => this.builtin(name),
       addon: (file) => addons.load(file),
-      loading: (file, run) => addons.loading(file, run),
+      loading: (file, run) => {
+        for (const inspector of host.run.inspectors) inspector.loading?.(file);
+        return addons.loading(file, run);
+      },
       loaded: (file, exports) => {
         clientLibraries.adapt(file, exports);
         addons.loaded(file, exports);

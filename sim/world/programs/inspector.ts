@@ -11,7 +11,8 @@ export interface InspectedThread {
 
 export interface ProgramInspector {
   started?(thread: InspectedThread): void;
-  /** Called when a module has run, with its real path. */
+  /** Called before a module runs, and when it has run, with its real path. */
+  loading?(file: string): void;
   loaded?(file: string, exports: () => unknown): void;
   /** Called when the program of a machine looks up an unknown name, or connects to a port on which nothing listens. */
   unreached?(machine: string, address: { readonly host?: string; readonly port?: number }): void;
