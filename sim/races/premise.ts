@@ -64,13 +64,11 @@ export async function sendInTurn(
   // A burst that no order has judged is about load, so only its first request matters.
   const order = stated.length > 0 ? stated : isBurst(round) ? [0] : [...round.keys()];
   const lab = new Lab(system, seed);
-  const seen =
-    round.length === 0 || isStartUp(round)
-      ? undefined
-      : await unlessAbandoned(
-          lab.observe({ state, round, probes: [], settleUs: recoveryUs }, { order }),
-        ).finally(() => lab.close());
-  if (seen === undefined) return { steps: [], isRace: false };
+  if (round.length === 0 || isStartUp(round)) return { steps: [], isRace: false };
+  const seen = await unlessAbandoned(
+    lab.observe({ state, round, probes: [], settleUs: recoveryUs }, { order }),
+  ).finally(() => lab.close());
+  if (seen === undefined) return { steps: [], isRace: false, hasFailed: true };
   const calls = order.map((at) => seen.calls[at]!);
   const added = seen.changes.flatMap(({ place, before }) =>
     before === undefined ? dataIn([place], lab.entries) : [],

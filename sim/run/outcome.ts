@@ -125,7 +125,7 @@ export interface SerialResults {
 
 /** What the last requests of a script get one at a time. */
 export interface OneAtATime {
-  /** Empty if a check fails even then. */
+  /** Empty for a start-up, and if it has failed. */
   readonly steps: readonly (PremiseStep & {
     readonly f: string;
     readonly gets: string;
@@ -137,6 +137,8 @@ export interface OneAtATime {
   })[];
   /** Whether the script sends several requests together. */
   readonly isRace: boolean;
+  /** A check fails even then. */
+  readonly hasFailed?: true;
   readonly worksInBackground?: true;
   /** They use transactions, which the engine of their database cannot overlap. */
   readonly areKeptApart?: true;

@@ -50,7 +50,7 @@ export function unproven(scenario: Scenario, outcomes: readonly Outcome[]): Swee
 function unconfirmed({ premise }: Scenario, outcomes: readonly Outcome[]): SweepReason[] {
   const seen = outcomes.find(({ oneAtATime }) => oneAtATime)?.oneAtATime;
   if (seen === undefined) return [];
-  if (premise?.length && seen.steps.length === 0) return [{ type: 'fails-in-turn' }];
+  if (premise?.length && seen.hasFailed) return [{ type: 'fails-in-turn' }];
   const lost = lostPremise(premise ?? [], seen);
   if (lost !== undefined) return [{ type: 'lost-premise', ...lost }];
   // If one request works and another is refused, they evidently still compete.

@@ -44,7 +44,7 @@ test('a request that is refused even if it comes first no longer competes', () =
 });
 
 test('a premise that could not be checked confirms nothing', () => {
-  expect(doubtOf([writes, refused], [])).toBe('fails-in-turn');
+  expect(doubtOf([writes, refused], [], { hasFailed: true })).toBe('fails-in-turn');
 });
 
 test('both requests of a lost update must still work and change something, wherever that is', () => {
