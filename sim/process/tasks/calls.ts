@@ -44,7 +44,7 @@ export function followRequest(
   // The body arrives in the async context of the connection, and body parsers go on from there.
   Object.defineProperty(request, 'emit', hidden(tasks.bind(request.emit)));
   if ((operation ?? sender) !== undefined) accesses.receivers.add(host.id);
-  accesses.receive(host.id, task, request);
+  accesses.receive(host.id, task, request.method!, request.url!.split('?')[0]!);
   if (operation !== undefined && accesses.isFollowing)
     accesses.open.set(task, {
       host: host.id,

@@ -255,13 +255,8 @@ export class Accesses {
   }
 
   /** Notes a request that a machine has received. */
-  receive(
-    host: HostId,
-    task: Task,
-    { method = '', url = '' }: { readonly method?: string | undefined; readonly url?: string | undefined },
-  ): void {
-    if (this.isFollowing)
-      this.received.set(`${host} ${guessRoute(task)}`, { host, method, path: url.split('?')[0]! });
+  receive(host: HostId, task: Task, method: string, path: string): void {
+    if (this.isFollowing) this.received.set(`${host} ${guessRoute(task)}`, { host, method, path });
   }
 
   subscribe(listener: AccessListener): void {

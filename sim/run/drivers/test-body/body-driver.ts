@@ -217,9 +217,7 @@ class SimulatedTestWorld implements TestWorld {
       if (this.#context.faults.started.length > 0) client.closeIdleConnections();
       return client.fetch(resource, { ...init, ...(operation !== undefined && { operation }) });
     };
-    return this.#requests.send(`${init?.method ?? 'GET'} ${resource}`, (operation) =>
-      this.use(programClients, sendAs(operation), id),
-    );
+    return this.#requests.send(resource, (operation) => this.use(programClients, sendAs(operation), id));
   }
 
   async connect(port: number, machine: HostId, id: HostId = 'c1'): Promise<TestConnection> {

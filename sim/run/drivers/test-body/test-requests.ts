@@ -35,7 +35,7 @@ export class TestRequests {
   }
 
   /** @param perform sends the request. If it gets the id of an operation, the accesses of the request must be logged under that */
-  async send<T>(title: string, perform: (operation?: string) => Promise<T>): Promise<T> {
+  async send<T>(resource: string, perform: (operation?: string) => Promise<T>): Promise<T> {
     const { world, faults, seed } = this.#run;
     this.#round ??= { count: 0 };
     const round = this.#round;
@@ -51,7 +51,9 @@ export class TestRequests {
     const during = (interruption?: Interruption) => interruptions.during(id, interruption, () => perform(id));
     if (schedule === 'turns') return during({ by: 'others' });
     if (index === schedule.lead) return during({ by: 'others', after: schedule.after });
-    this.#note(`this seed sends ${title} late, although the test has begun it together with another request`);
+    this.#note(
+      `this seed sends the request for ${resource} late, although the test has begun it together with another request`,
+    );
     // By then, the one that begins has been sent.
     await undefined;
     const isLate = new Promise<void>((resolve) => world.at(world.nowUs + headStartUsMax, resolve));
