@@ -4,7 +4,7 @@
  */
 import { CookieJar } from '../http/client/cookies.ts';
 import type { Received } from '../http/messages.ts';
-import { localScheme } from '../http/requests/local-steps.ts';
+import { staysOnClient } from '../http/requests/local-steps.ts';
 import type { FullStep } from '../http/requests/notation.ts';
 import { find } from '../http/responses/captures.ts';
 import { fillJson, variablesIn } from '../http/template.ts';
@@ -408,7 +408,7 @@ export class Learner {
     const { jar } = session;
     session.jar = new CookieJar();
     for (const request of account === 'own' ? setup : [])
-      if (request.step.capture && !request.step.request.includes(localScheme)) await session.perform(request);
+      if (request.step.capture && !staysOnClient(request.step)) await session.perform(request);
     session.jar = jar;
     if (await session.renew()) return;
     if (

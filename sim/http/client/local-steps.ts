@@ -1,6 +1,6 @@
 /** Performs the steps `sql` and `sign` of a scenario. */
 import type { ProcessHost } from '../../world/programs/process-host.ts';
-import { localKindOf } from '../requests/local-steps.ts';
+import { localUrls } from '../requests/local-steps.ts';
 import type { SignStep, StatementStep } from '../requests/notation.ts';
 import { signToken } from '../servers/tokens.ts';
 
@@ -9,7 +9,7 @@ const { Response } = globalThis;
 
 /** A failure has the status 500, so that the set-up tries again: a service that has just started may still be creating its tables. */
 export async function performLocally(host: ProcessHost, url: string, body: string): Promise<Response> {
-  const isSql = localKindOf(url) === 'sql';
+  const isSql = url === localUrls.sql;
   try {
     return new Response(JSON.stringify(await (isSql ? firstRow : signed)(host, JSON.parse(body))));
   } catch (error) {

@@ -8,7 +8,7 @@ import { EventLoop } from '../../process/loop/event-loop.ts';
 import { derive, NodeLibrary } from '../../process/node-library.ts';
 import { addHttp } from '../../process/web/web.ts';
 import type { ProcessHost } from '../../world/programs/process-host.ts';
-import { localScheme } from '../requests/local-steps.ts';
+import { localUrls } from '../requests/local-steps.ts';
 import { Connections } from './connections.ts';
 import { clientFetch } from './fetch.ts';
 import { performLocally } from './local-steps.ts';
@@ -37,7 +37,7 @@ export function clientOn(host: Host<never>) {
   const connections = new Connections(library, host.clock);
   return {
     fetch: (url: string, init?: RequestInit) =>
-      String(url).startsWith(localScheme)
+      Object.values(localUrls).includes(url)
         ? performLocally(host as ProcessHost, url, String(init?.body))
         : clientFetch(connections, url, init),
     closeIdleConnections: () => connections.closeIdle(),

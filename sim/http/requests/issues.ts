@@ -11,7 +11,6 @@ import type { Issue } from '../../scenario/problem.ts';
 import type { WorkloadSpec } from '../../scenario/scenario.ts';
 import { isComparedSerially } from '../../scenario/serial.ts';
 import { escapeHint, templateProblem } from '../template.ts';
-import { localKindOf } from './local-steps.ts';
 import type { RequestSettings } from './notation.ts';
 import {
   builtInVariables,
@@ -37,7 +36,7 @@ export function requestIssues(spec: WorkloadSpec, machines: readonly string[], e
     ...planIssues(plan, machines),
     ...routeIssues(settings, steps, spec),
     ...[...plan.setup, ...plan.login]
-      .filter(({ url }) => localKindOf(url) === 'sql' && entries && postgresPrimaries(entries).length === 0)
+      .filter(({ local }) => local?.kind === 'sql' && entries && postgresPrimaries(entries).length === 0)
       .map(({ path }): Issue => {
         const hint = 'with SQLite, add the rows in your seed data';
         return {

@@ -1,20 +1,23 @@
 /**
  * The steps `sql` and `sign` take the form of requests, so that they are filled in, captured from and repeated like any other step.
- * Those with a URL of this scheme never leave their client: `client/local-steps.ts` performs them.
+ * Those with one of these URLs never leave their client: `client/local-steps.ts` performs them.
  */
+import type { Outgoing } from '../messages.ts';
 import type { FullStep, SetUpStep, SignStep, StatementStep } from './notation.ts';
 
-export const localScheme = 'skerry:';
+export const localUrls = { sql: 'skerry:sql', sign: 'skerry:sign' };
 /** Where a provider takes claims from a client, and answers with `{ token }`. */
 export const signPath = '/skerry/sign';
 
-/** The kind of step that a URL or the line of a request stands for. Undefined for an ordinary request. */
-export const localKindOf = (request: string): string | undefined =>
-  /\bskerry[:/](sql|sign)$/.exec(request)?.[1];
+/** Whether a step is performed without sending anything. */
+export const staysOnClient = ({ local }: Pick<FullStep, 'local'>): boolean =>
+  local !== undefined && local.by === undefined;
 
 /** What messages call a request. */
-export const stepTitle = ({ method, url }: { readonly method: string; readonly url: string }): string =>
-  localKindOf(url) ? `the step "${localKindOf(url)}"` : `${method} ${url}`;
+export const stepTitle = (
+  { local }: Pick<FullStep, 'local'>,
+  { method, url }: Pick<Outgoing, 'method' | 'url'>,
+): string => (local ? `the step "${local.kind}"` : `${method} ${url}`);
 
 /** Signing counts as a read, so a client that logs in again gets a new token first. */
 export function asRequest(step: SetUpStep): FullStep {
@@ -22,17 +25,23 @@ export function asRequest(step: SetUpStep): FullStep {
   if ('request' in step) return step;
   if ('sql' in step) {
     const { capture = {}, ...json } = step;
-    return { request: `POST ${localScheme}sql`, json, capture };
+    return { request: `POST ${localUrls.sql}`, local: { kind: 'sql' }, json, capture };
   }
   const { by, as = 'token', ...json } = step;
-  const url = by === undefined ? `${localScheme}sign` : `http://${by}${signPath}`;
-  return { request: `POST ${url}`, json, capture: { [as]: '$.token' }, read: true };
+  const url = by === undefined ? localUrls.sign : `http://${by}${signPath}`;
+  return {
+    request: `POST ${url}`,
+    local: { kind: 'sign', by },
+    json,
+    capture: { [as]: '$.token' },
+    read: true,
+  };
 }
 
 /** The inverse of `asRequest`. */
 export function asWritten(step: FullStep): FullStep | StatementStep | SignStep {
-  const { request, json, capture = {} } = step;
-  const [kind, [as], [, , by]] = [localKindOf(request), Object.keys(capture), request.split('/')];
+  const { local: { kind, by } = {}, json, capture = {} } = step;
+  const [as] = Object.keys(capture);
   if (kind === undefined) return step;
   if (kind === 'sql') return { ...(json as StatementStep), ...(as && { capture }) };
   return { ...(json as SignStep), ...(by && { by }), ...(as !== 'token' && { as }) };

@@ -249,6 +249,8 @@ interface StepOptions {
 
 export interface FullStep extends StepOptions {
   readonly request: string;
+  /** Set if it stands for a step `sql` or `sign`. Scenarios cannot write this key. */
+  readonly local?: { readonly kind: 'sql' | 'sign'; readonly by?: string | undefined };
 }
 
 export type WrittenStep = string | FullStep;

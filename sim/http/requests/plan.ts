@@ -9,7 +9,7 @@ import { asRequest } from './local-steps.ts';
 import type { FullStep, RequestSettings, WrittenFlow, WrittenStep } from './notation.ts';
 
 /** An HTTP request whose texts may contain placeholders; see `template.ts`. */
-export interface RequestTemplate {
+export interface RequestTemplate extends Pick<FullStep, 'local'> {
   /** The name of its operation. The requests of a flow are numbered: `checkout/2`. */
   readonly name: string;
   /** Where the scenario has it. */
@@ -100,7 +100,7 @@ function templateOf(
   shared: readonly (readonly [string, unknown])[],
 ): RequestTemplate {
   const step: FullStep = typeof written === 'string' ? { request: written } : written;
-  const { capture = {}, retries = 0, status, form } = step;
+  const { capture = {}, retries = 0, status, form, local } = step;
   const [, method = '', address = '', inline, resultAt] =
     /^(\S+) ((?:\{\{ *[^\s{}]+ *\}\}|\S)+)(?: (?!-> \S+$)(.+?))?(?: -> (\S+))?$/s.exec(step.request) ?? [];
   const { url, body, json } = withEscapedSelections({ url: address, body: inline, json: step.json });
@@ -120,6 +120,7 @@ function templateOf(
     ...(json !== undefined && { json }),
     ...(form !== undefined && { form }),
     ...(resultAt !== undefined && { resultAt }),
+    ...(local && { local }),
     capture,
     retries,
     ...(status !== undefined && { status }),

@@ -3,7 +3,7 @@ import type { WorkloadContext } from '../../scenario/catalogue/content.ts';
 import type { CookieJar } from '../client/cookies.ts';
 import { parsed, type Received } from '../messages.ts';
 import { fill } from '../requests/fill.ts';
-import { localKindOf, stepTitle } from '../requests/local-steps.ts';
+import { stepTitle } from '../requests/local-steps.ts';
 import type { RequestTemplate } from '../requests/plan.ts';
 import { find } from '../responses/captures.ts';
 import { variablesIn } from '../template.ts';
@@ -134,14 +134,15 @@ export class Logins {
       if (!isSource(at) && !(request.isRead ? at < last : isUnfinished)) continue;
       // A token is signed with its earlier claims, since a later step may have captured another user under the same name.
       const later =
-        localKindOf(request.url) === 'sign' ? {} : { ...variables.knownValues(host.id), ...identity.values };
+        request.local?.kind === 'sign' ? {} : { ...variables.knownValues(host.id), ...identity.values };
       const known = { ...values, ...later };
       const outgoing = fill(request, known, plan.target);
       const response = await sendUnrecorded(this.#user, identity, outgoing, `${host.id}.login`, true).catch(
         () => undefined,
       );
       const hasWorked = response !== undefined && isSuccess(response);
-      if (!hasWorked) failure ??= `${stepTitle(outgoing)} got ${response?.answer.label ?? 'no response'}`;
+      if (!hasWorked)
+        failure ??= `${stepTitle(request, outgoing)} got ${response?.answer.label ?? 'no response'}`;
       if (response === undefined || response.status > 500) return failure;
       const captured = hasWorked ? this.#capture(request, response, identity) : false;
       const hasLoggedIn = hasWorked && !request.isRead && (captured || identity.jar.cookies.length > 0);

@@ -5,7 +5,7 @@ import type { SetUpFailure } from '../../scenario/catalogue/content.ts';
 import { listens, send } from '../client/exchange.ts';
 import type { Outgoing, Received } from '../messages.ts';
 import { fill } from '../requests/fill.ts';
-import { localKindOf, localScheme, stepTitle } from '../requests/local-steps.ts';
+import { staysOnClient, stepTitle } from '../requests/local-steps.ts';
 import type { RequestTemplate } from '../requests/plan.ts';
 import { capturedMax, find } from '../responses/captures.ts';
 import type { Bindings, Identity } from './memory.ts';
@@ -84,11 +84,14 @@ export async function sendInOrder(
     const { path, capture } = request;
     const values = { ...variables.knownValues(host.id), ...variables.firstValues(request, host) };
     const outgoing = fill(request, values, plan.target);
-    const [asked, label] = [stepTitle(outgoing), isShared ? request.name : `${host.id}.${request.name}`];
+    const [asked, label] = [
+      stepTitle(request, outgoing),
+      isShared ? request.name : `${host.id}.${request.name}`,
+    ];
     const response = await sendUnrecorded(user, identity, outgoing, label).catch((error: Error) => error);
     if (!('status' in response)) return { path, message: `${asked} got no response: ${response.message}` };
     if (!isSuccess(response)) {
-      if (outgoing.url.startsWith(localScheme)) return { path, message: response.text };
+      if (staysOnClient(request)) return { path, message: response.text };
       const message = `${asked} got ${response.answer.label} ${excerptOf(response)}`.trim();
       if (isServerFailure(response.answer.kind)) return { path, message };
       return { path, message, hint: `if that is expected, write status: ${response.status}` };
@@ -130,19 +133,19 @@ export async function tryCaptures(user: User): Promise<SetUpFailure | undefined>
 
 /** @param isNeeded whether an empty list is a mistake, too */
 function missingCapture(
-  { capture, path, method, url }: RequestTemplate,
+  request: RequestTemplate,
   response: Received,
   isNeeded: boolean,
 ): SetUpFailure | undefined {
-  for (const [name, query] of Object.entries(capture)) {
+  for (const [name, query] of Object.entries(request.capture)) {
     const found = find(query, response);
     if (found !== undefined && (found.length > 0 || !isNeeded)) continue;
     const hint = /^(header|cookie) /.test(query)
       ? `the response has the headers ${[...new Set(response.headers.keys())].join(', ')}`
       : `it is ${response.status} ${excerptOf(response) || 'without a body'}`;
     return {
-      path: [...path, 'capture', name],
-      message: `${query} matches nothing in ${localKindOf(url) === 'sql' ? 'the first row of the result' : `the response to ${stepTitle({ method, url })}`}`,
+      path: [...request.path, 'capture', name],
+      message: `${query} matches nothing in ${request.local?.kind === 'sql' ? 'the first row of the result' : `the response to ${stepTitle(request, request)}`}`,
       hint,
     };
   }

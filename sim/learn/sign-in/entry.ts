@@ -1,5 +1,4 @@
 /** The steps with which a client signs in. */
-import { localKindOf } from '../../http/requests/local-steps.ts';
 import type { FullStep } from '../../http/requests/notation.ts';
 import { type ServiceRoute, titleOf } from '../../routes/route.ts';
 import { type LearntRequest, type SignIn, unobserved } from '../knowledge.ts';
@@ -30,8 +29,7 @@ export const learntFrom = (
 
 /** A step that was not found by trying a route. `sql` and `sign` pass for reads, so that they are not taken for a sign-up to test. */
 export function learntStep(step: FullStep, role: string): LearntRequest {
-  const kind = localKindOf(step.request);
-  const [method = '', path = ''] = kind === undefined ? step.request.split(/[ ?]/) : ['GET', kind];
+  const [method = '', path = ''] = step.local ? ['GET', step.local.kind] : step.request.split(/[ ?]/);
   return { id: `${method} ${path} #${role}`, route: { method, path }, step, ...unobserved() };
 }
 

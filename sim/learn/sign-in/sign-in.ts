@@ -1,7 +1,6 @@
 /** Gets accounts: one for each client if anybody may sign up, and that of an administrator if the service has one. */
 import { CookieJar } from '../../http/client/cookies.ts';
 import type { Received } from '../../http/messages.ts';
-import { localKindOf } from '../../http/requests/local-steps.ts';
 import type { FullStep } from '../../http/requests/notation.ts';
 import { escapeTemplate } from '../../http/template.ts';
 import { type Guess, guesses } from '../../project/guesses.ts';
@@ -128,7 +127,7 @@ export class SignInSearch {
     );
     if (at >= 0)
       Object.assign(signIn, {
-        renewal: steps.slice(at).filter(({ step }) => !localKindOf(step.request)),
+        renewal: steps.slice(at).filter(({ step }) => !step.local),
         identity: identityIn(steps[at]!.step),
       });
   }
@@ -385,8 +384,7 @@ export class SignInSearch {
 
   /** Adds the last step first: among equal sources the first is chosen, and the tokens from the login are the valid ones. */
   #addSources(steps: readonly LearntRequest[], origin: 'self' | 'guest'): void {
-    const mayAddUser = ({ route, step }: LearntRequest) =>
-      isWrite(route) || localKindOf(step.request) === 'sql';
+    const mayAddUser = ({ route, step }: LearntRequest) => isWrite(route) || step.local?.kind === 'sql';
     for (const request of steps.toReversed().filter(mayAddUser)) {
       const response = this.#responses.get(request);
       if (response === undefined) continue;
