@@ -169,7 +169,7 @@ export async function learnService(
   );
   const isReady = testsWrite(knowledge, coverage) && !knowledge.signIn?.isUnrepeatable;
   // A later draft would be a mere guess again, so machines that were watched stay once they start.
-  if (isReady || (project?.madeUp && trial.port !== undefined)) files.acceptMachines();
+  if (isReady || (project?.isWatched && trial.port !== undefined)) files.acceptMachines();
   return {
     ...{ project, trial, coverage, notes, isLate },
     machines: machinesIn(files),

@@ -194,6 +194,7 @@ export function projectOf(
     unset,
     variables: names,
     databases: databases.map(prepared),
+    isWatched: true,
     madeUp: [...madeUp],
   };
 }

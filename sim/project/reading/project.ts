@@ -17,7 +17,9 @@ export interface ServiceProject {
   readonly workers?: Readonly<Record<string, NodeCommand>>;
   /** Set if the program is only a stand-in: why the start command cannot be simulated. */
   readonly refusal?: UsageError | undefined;
-  /** Only if a command was watched: the variables whose values were private, and have been made up. */
+  /** Set if it comes from watching a command, and not from the project's files. */
+  readonly isWatched?: true;
+  /** The variables whose values were private, and have been made up. */
   readonly madeUp?: readonly string[];
   readonly databases: readonly Database[];
   /** Whether the program listens only on localhost. */
