@@ -33,7 +33,7 @@ import {
   unscheduled,
 } from './experiment.ts';
 import type { Order } from './judge.ts';
-import { distinctBy, duplicateOf, labelOf, withValues } from './moves.ts';
+import { distinctBy, duplicateOf, labelAfter, labelOf, withValues } from './moves.ts';
 import { StartUps } from './start-up.ts';
 import type { TestedSystem } from './system.ts';
 
@@ -306,11 +306,12 @@ export class Bench {
     });
   }
 
-  /** A schedule may begin with any request of a test, but their labels still count up in the order in which it lists them. */
+  /** A schedule may begin with any request of a test, but the assertion gets them in the order in which the test lists them. */
   async #assert(round: Round, calls: readonly Call[]): Promise<string | undefined> {
-    const { assertion, requests = [] } = this.#system.targeted ?? {};
+    const { assertion, before = [], requests = [] } = this.#system.targeted ?? {};
     if (assertion === undefined || round.length !== requests.length) return undefined;
-    const placeOf = (call: Call) => Number(String(labelOf(round[calls.indexOf(call)]!)).split('.')[1]);
+    const labels: unknown[] = requests.map(({ client }, at) => labelAfter(before.length + at, client));
+    const placeOf = (call: Call) => labels.indexOf(labelOf(round[calls.indexOf(call)]!));
     return assertion(
       calls.toSorted((left, right) => placeOf(left) - placeOf(right)),
       (id, text, parameters) => {

@@ -14,6 +14,8 @@ export const withValues = (move: ClientMove, values: Values): ClientMove => ({
   value: { ...valuesOf(move), ...values },
 });
 export const labelOf = (move: ClientMove): unknown => valuesOf(move).label;
+/** The label of a move that follows so many others. */
+export const labelAfter = (count: number, client: string): string => `${client}.${count + 1}`;
 /** The label of the move from whose response a value comes. */
 export const sourceOf = (value: unknown): unknown => Object(value).from;
 
@@ -74,7 +76,7 @@ export class Moves {
     const fresh = this.requestOf(move).variables.flatMap((variable) =>
       variable.source === 'fresh' ? [[variable.name, variable.valueAt(length + 1)]] : [],
     );
-    return withValues(move, { label: `${move.client}.${length + 1}`, ...Object.fromEntries(fresh) });
+    return withValues(move, { label: labelAfter(length, move.client), ...Object.fromEntries(fresh) });
   }
 
   /** Takes later values from some pools. By default, those that are not known to say which thing the request is about. */

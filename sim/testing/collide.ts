@@ -2,7 +2,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { omissionLines } from '../../reports/index.ts';
 import type { FullStep, RequestSettings, SetUpStep } from '../http/requests/notation.ts';
-import { planRequests, type RequestPlan } from '../http/requests/plan.ts';
+import { type Flow, planRequests, type RequestPlan } from '../http/requests/plan.ts';
 import { readDraft } from '../load/drafts.ts';
 import type { Loaded } from '../load/load.ts';
 import { ModuleError } from '../modules/module-error.ts';
@@ -136,7 +136,7 @@ async function loadTest(options: CollideOptions, errors: Map<string | undefined,
     {
       extends: file,
       name: colliding!
-        .map(({ name }) => name.replace(/^[a-z]+(?= \/)/, (method) => method.toUpperCase()))
+        .map(({ title }) => title)
         .join(' and ')
         .slice(0, 200),
       workload: { model: 'self', requests: added, ...stagesOf(written, options) },
@@ -156,7 +156,7 @@ async function loadTest(options: CollideOptions, errors: Map<string | undefined,
     crashes,
     ...(check && { assertion: assertionOf(check, postgresPrimaries(machines)[0], errors) }),
   };
-  checkCaptures(targeted, loaded);
+  checkCaptures(targeted, loaded, plan);
   const names = [...targeted.before, ...targeted.requests].map(({ f }) => f);
   return { ...limitedTo(loaded, names), set: undefined, targeted, ...(check && { isInMemory: true }) };
 }
@@ -164,6 +164,8 @@ async function loadTest(options: CollideOptions, errors: Map<string | undefined,
 interface Entry {
   /** Its name under `requests`. */
   readonly name: string;
+  /** What the name of the test calls it. */
+  readonly title: string;
   readonly client: string;
 }
 
@@ -181,17 +183,17 @@ function entryOf(
   const [, method, path] = /^(\S+) (\S+)/.exec(step.request ?? '') ?? [];
   const isNamed = method === undefined && Object.keys(step).join() === 'request';
   if (isNamed && (client === 'c1' || !Object.hasOwn(listed, step.request)))
-    return { name: step.request, client };
+    return { name: step.request, title: step.request, client };
   const entry = isNamed ? listed[step.request] : step;
-  const title = isNamed
-    ? step.request
-    : `${method?.toLowerCase() ?? 'request'} ${path ?? ''}`.trim().slice(0, 80);
-  const stem = client === 'c1' ? title : `${title} as ${client}`;
-  let name = stem;
-  for (let count = 2; !isDeepStrictEqual(added[name] ?? entry, entry); count += 1)
-    name = `${stem} no. ${count}`;
-  added[name] = entry;
-  return { name, client };
+  const [stem, title] = [method?.toLowerCase(), method].map((word = 'request') => {
+    const subject = isNamed ? step.request : `${word} ${path ?? ''}`.trim().slice(0, 80);
+    return client === 'c1' ? subject : `${subject} as ${client}`;
+  });
+  let suffix = '';
+  for (let count = 2; !isDeepStrictEqual(added[stem + suffix] ?? entry, entry); count += 1)
+    suffix = ` no. ${count}`;
+  added[stem + suffix] = entry;
+  return { name: stem + suffix, title: title + suffix, client };
 }
 
 /** The workload of a scenario file as it is written, with what it inherits. */
@@ -215,13 +217,14 @@ const stagesOf = (written: RequestSettings, options: CollideOptions): Record<str
     ),
   );
 
+const nameOf = ({ steps: [first] }: Flow): string => String(first!.path[2]);
+
 function stepsOf(
   { name, client }: Entry,
   { flows }: RequestPlan,
   clients: number,
   path: string,
 ): TargetedTest['before'] {
-  const nameOf = ({ steps: [first] }: RequestPlan['flows'][number]) => String(first!.path[2]);
   const flow = flows.find((other) => nameOf(other) === name);
   if (flow === undefined)
     throw invalid(path, `the scenario has no request called "${name}"`, hintFor(name, flows.map(nameOf)));
@@ -234,9 +237,9 @@ function stepsOf(
 function checkCaptures(
   { before, requests }: TargetedTest,
   { scenario: { workload }, catalogue }: Loaded,
+  { flows }: RequestPlan,
 ): void {
-  const listed = workloadOf(workload, catalogue).serial!.requests;
-  const moves = new Moves(listed, workload.clients);
+  const moves = new Moves(workloadOf(workload, catalogue).serial!.requests, workload.clients);
   const known = new Set<string>();
   for (const [at, move] of [...before, ...requests].entries()) {
     const { variables, captures } = moves.requestOf(move);
@@ -245,11 +248,11 @@ function checkCaptures(
         variable.source === 'capture' && variable.initial === undefined && !known.has(variable.name),
     )?.name;
     if (lacking !== undefined) {
-      const producer = listed.find((other) => lacking in other.captures)!.name.replace(/\/\d+$/, '');
+      const producer = flows.find(({ steps }) => steps.some(({ capture }) => lacking in capture));
       throw invalid(
         'before',
         `"${move.f}" needs {${lacking}}, which nothing has captured by then`,
-        `add "${producer}"`,
+        producer && `add "${nameOf(producer)}"`,
       );
     }
     if (at < before.length) for (const name of Object.keys(captures)) known.add(name);
