@@ -6,12 +6,11 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import type { FullStep } from '../http/requests/notation.ts';
-import { asText } from '../http/template.ts';
 import { guesses } from '../project/guesses.ts';
 import { isWrite } from '../routes/route.ts';
-import type { LearntRequest, SentField, ServiceKnowledge } from './knowledge.ts';
+import type { LearntRequest, RouteFeature, SentField, ServiceKnowledge } from './knowledge.ts';
 import { withFields } from './requests/fields.ts';
-import { freeName } from './requests/names.ts';
+import { featureName, freeName } from './requests/names.ts';
 import { effectsOf, hasWorked, type Reaction } from './requests/reaction.ts';
 import type { RequestPlace } from './requests/reads.ts';
 import { type RequestAttempt, RequestSearch } from './requests/search.ts';
@@ -84,7 +83,7 @@ export class BehaviourSearch {
       if (!isWrite(request.route)) {
         // Other parameters of a read only select among the same data.
         if (found.seen.read.some((table) => !behaviour.seen.read.includes(table)))
-          this.#add(request, found, path.at(-1)!);
+          this.#add(request, found, { path });
       } else if (effectsOf(behaviour.seen).length === 0 && effectsOf(found.seen).length > 0) {
         // An update without fields has tested nothing.
         this.#extend(request, found);
@@ -96,7 +95,7 @@ export class BehaviourSearch {
         (session.sourcesIn(found.fields.map(({ value }) => value)).length > 0 &&
           this.#dependentsOf(request).length > 0)
       )
-        this.#add(request, found, path.at(-1)!);
+        this.#add(request, found, { path });
       else quiet.push(found);
     }
     if (quiet.length > 0) await this.#merge(request, quiet);
@@ -159,7 +158,7 @@ export class BehaviourSearch {
         isDeepStrictEqual(seen.statements, found.seen.statements),
       );
       if (found.works && isNew && effectsOf(found.seen).length > 0 && (await this.#isHarmless(found.seen)))
-        this.#add(request, found, `${field.path.at(-1)} ${asText(field.value).split('@')[0]}`);
+        this.#add(request, found, field);
     }
   }
 
@@ -189,7 +188,7 @@ export class BehaviourSearch {
     }
     const rest = { ...others[0]!, step: stepWith(others), fields: others.flatMap(({ fields }) => fields) };
     if (others.length > 0 && hasWorked(await session.attempt({ ...request, step: rest.step })))
-      this.#add(request, rest, rest.fields[0]!.path.at(-1)!);
+      this.#add(request, rest, { path: rest.fields[0]!.path });
     for (const attempt of kept) this.#extend(request, { ...attempt, step: stepWith([attempt]) });
   }
 
@@ -229,9 +228,9 @@ export class BehaviourSearch {
     request.missed.push(...missed.filter((path) => !this.#tried.has(path.join('.'))));
   }
 
-  #add(from: LearntRequest, found: RequestAttempt, feature: string): void {
+  #add(from: LearntRequest, found: RequestAttempt, feature: RouteFeature): void {
     const { requests } = this.#session.knowledge;
-    const id = freeName(`${this.#request.id} #with ${feature}`, requests.keys());
+    const id = freeName(`${this.#request.id} #with ${featureName(feature)}`, requests.keys());
     const request = { ...from, id, feature, isAuxiliary: false, missed: [] };
     this.#extend(request, found);
     requests.set(id, { ...request, plainStep: undefined });

@@ -7,6 +7,7 @@ import { isWrite, type ServiceRoute, titleOf } from '../routes/route.ts';
 import { isReadEverywhere } from './behaviours.ts';
 import type { Obstacle, ServiceKnowledge } from './knowledge.ts';
 import { isLogout } from './requests/names.ts';
+import { valuesSent } from './requests/sent.ts';
 import { isRequestTo, neededRequests } from './scenario/workload.ts';
 
 /** Each completes the sentence "These routes were left out because …". */
@@ -93,16 +94,14 @@ function unsentIn(knowledge: ServiceKnowledge, written: readonly FullStep[]): Ro
     .toSorted((left, right) => Number(isWrite(right)) - Number(isWrite(left)))
     .flatMap((route) => {
       const some = requests.filter((request) => titleOf(request.route) === titleOf(route));
-      const has = (steps: readonly FullStep[], name: string) =>
-        new RegExp(`["?&[]${name.replace(/\W/g, '.')}(\\\\?"|[=[\\]])`, 'i').test(JSON.stringify(steps));
       const ofOwner = written.filter((step) => isRequestTo(route, step));
       const isSent = (path: readonly string[]) =>
-        has(ofOwner, path.at(-1)!) ||
-        some.some(
-          ({ fields, step }) =>
-            has([step], path.at(-1)!) &&
-            fields.some((field) => path.every((key, at) => field.path[at] === key)),
-        );
+        [
+          ...ofOwner,
+          ...some.flatMap(({ fields, step }) =>
+            fields.some((field) => path.every((key, at) => field.path[at] === key)) ? step : [],
+          ),
+        ].some((step) => valuesSent(route, step, path).length > 0);
       const names = some
         .flatMap(({ missed }) => missed)
         .filter((path) => !isSent(path) && !isReadEverywhere(knowledge, path))

@@ -71,8 +71,8 @@ export interface LearntRequest {
   step: FullStep;
   /** The step with which it first worked, if optional fields have been added since. */
   plainStep?: FullStep | undefined;
-  /** For a further request to its route: the field or the value that sets it apart. */
-  readonly feature?: string | undefined;
+  /** For a further request to its route: the field that sets it apart, with its value if only that is new. */
+  readonly feature?: RouteFeature | undefined;
   /** The tables, keys and files that the request has read. */
   readonly read: readonly string[];
   /** The tables, keys and files that the request has changed. */
@@ -90,6 +90,8 @@ export interface LearntRequest {
   /** Whether it only belongs in the scenario if another request needs its response. */
   isAuxiliary?: boolean;
 }
+
+export type RouteFeature = Pick<SentField, 'path'> & { readonly value?: unknown };
 
 /** The rest of a request whose effects do not matter. */
 export const unobserved = (): Pick<LearntRequest, 'read' | 'changed' | 'fields' | 'missed'> => ({

@@ -3,7 +3,9 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeEach, expect, test } from 'vitest';
-import { noKnowledge, unobserved } from '../../sim/learn/knowledge.ts';
+import type { FullStep } from '../../sim/http/requests/notation.ts';
+import { coverageOf } from '../../sim/learn/coverage.ts';
+import { type LearntRequest, noKnowledge, unobserved } from '../../sim/learn/knowledge.ts';
 import { ScenarioFiles } from '../../sim/learn/scenario/files.ts';
 import { workloadText } from '../../sim/learn/scenario/text.ts';
 import { workloadOf } from '../../sim/learn/scenario/workload.ts';
@@ -154,4 +156,55 @@ test.each([
   const { requests, variables } = workloadOf(knowledge, {}, {});
   expect(requests['post-members']![0]!.json).toEqual({ email });
   expect(variables.other_email?.[0]).toBe(email.startsWith('{') ? 'c2@example.com' : undefined);
+});
+
+function knowing(request: Partial<LearntRequest>) {
+  const { route = { method: 'POST', path: '/orders' } } = request;
+  const knowledge = { ...noKnowledge(), routes: [route] };
+  const step = { request: `${route.method} ${route.path}` };
+  knowledge.requests.set('a', { id: 'a', route, step, ...unobserved(), ...request });
+  return knowledge;
+}
+
+test.each<[Partial<FullStep>, boolean]>([
+  [{ json: { cart: { coupon: 'a' } } }, true],
+  [{ form: { 'cart[coupon]': 'a' } }, true],
+  [{ request: 'POST /orders {"cart":{"coupon":{value}}}' }, true],
+  [{ json: { coupon: 'a' } }, false],
+  [{ json: { cart: { kind: 'coupon' } } }, false],
+  [{ request: 'POST /orders?coupon=a' }, false],
+  [{ headers: { coupon: 'a' } }, false],
+  [{ capture: { coupon: '$.id' } }, false],
+])("the owner's request %j sends the field cart.coupon: %s", (keys, isSent) => {
+  const [step, path] = [{ request: 'POST /orders', ...keys }, ['body', 'cart', 'coupon']];
+  expect(coverageOf(knowing({ missed: [path] }), [step]).unsent).toEqual(
+    isSent ? [] : [['POST /orders', ['cart.coupon']]],
+  );
+  const { requests } = workloadOf(knowing({ feature: { path } }), { mine: [step] }, {});
+  expect(Object.keys(requests)).toEqual(isSent ? [] : ['post-orders-with-coupon']);
+});
+
+test.each<[LearntRequest['route']['encoding'], string, FullStep]>([
+  [undefined, 'headers.x-key', { request: 'POST /a', headers: { 'X-Key': 1 } }],
+  [undefined, 'query.filter.tag', { request: 'GET /a?filter%5Btag%5D={key}' }],
+  [undefined, 'body.items.0.note', { request: 'POST /a', json: { items: [{}, { note: '' }] } }],
+  [{ kind: 'trpc', isWrapped: true }, 'body.tag', { request: 'GET /a?input={"json":{"tag":{value}}}' }],
+  [
+    { kind: 'graphql', document: '' },
+    'body.draft.tag',
+    { request: 'POST /a', json: { variables: { tag: 1 } } },
+  ],
+])('with the encoding %j, %s is sent by %j', (encoding, place, step) => {
+  const route = { method: step.request.split(' ')[0]!, path: '/a', ...(encoding && { encoding }) };
+  const knowledge = knowing({ route, missed: [place.split('.')] });
+  expect([[], [step]].map((written) => coverageOf(knowledge, written).unsent.length)).toEqual([1, 0]);
+});
+
+test.each([
+  ['paid', []],
+  ['unpaid', ['post-orders-with-status-paid']],
+])("if the owner's request has the status %s, the learnt ones are %j", (status, names) => {
+  const knowledge = knowing({ feature: { path: ['body', 'status'], value: 'paid' } });
+  const mine = [{ request: 'POST /orders', json: { status } }];
+  expect(Object.keys(workloadOf(knowledge, { mine }, {}).requests)).toEqual(names);
 });

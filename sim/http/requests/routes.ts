@@ -20,7 +20,12 @@ export interface RequestLine extends Omit<RouteName, 'operation'> {
 export const titleOf = ({ method, path, operation }: RouteName): string =>
   `${method} ${path}${operation === undefined ? '' : ` (${operation})`}`;
 
-export function lineOf({ method, url, body, json }: RequestTemplate): RequestLine {
+export function lineOf({
+  method,
+  url,
+  body,
+  json,
+}: Pick<RequestTemplate, 'method' | 'url' | 'body' | 'json'>): RequestLine {
   const [path = '', query] = url.replace(/^https?:\/\/[^/?]*/, '').split('?');
   return { method, path: path || '/', content: [query, body ?? JSON.stringify(json)].join(' ') };
 }
@@ -40,7 +45,8 @@ function fits(pattern: string, path: string, forHole: string): boolean {
   return new RegExp(`^${source}$`, 'i').test(withHoles(path));
 }
 
-const mentions = ({ content = '' }: RequestLine, operation: string | undefined): boolean =>
+/** Whether a request calls an operation. */
+export const mentions = ({ content = '' }: RequestLine, operation: string | undefined): boolean =>
   operation === undefined || content.split(/\\.|\W/).includes(operation);
 
 /** The routes that serve a request: those with the most specific path. There are several if it calls several operations. */

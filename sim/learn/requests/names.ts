@@ -1,7 +1,9 @@
 /** What the names of routes, fields and headers suggest. They only decide what is tried; the service decides what works. */
 
+import { asText } from '../../http/template.ts';
 import { guesses, wordsOf } from '../../project/guesses.ts';
 import type { ServiceRoute } from '../../routes/route.ts';
+import type { RouteFeature } from '../knowledge.ts';
 
 /** A cache for `nounOf`. Each field is compared with each column, and a large application has a thousand columns. */
 const nouns = new Map<string, string>();
@@ -57,3 +59,7 @@ export function freeName(stem: string, taken: Iterable<string>): string {
 /** The headers that browsers and proxies add by themselves, and the standard ones for credentials. */
 export const usualHeader =
   /^(accept|access-control-|content-|sec-|if-(none|modified|unmodified|range)|proxy-|cf-|x-(forwarded|real|request|correlation|client-ip|http-method)|trace|sentry|upgrade)|^(host|connection|cookie|authorization|user-agent|origin|referr?er|cache-control|pragma|priority|dnt|te|expect|range|forwarded|keep-alive|baggage|transfer-encoding)$/i;
+
+/** `coupon` for a field, and `status paid` for a value. Addresses lose their domain. */
+export const featureName = ({ path, value }: RouteFeature): string =>
+  value === undefined ? path.at(-1)! : `${path.at(-1)} ${asText(value).split('@')[0]}`;

@@ -1,11 +1,19 @@
 /** Turns what was learnt into the keys of a workload. */
 import type { FullStep } from '../../http/requests/notation.ts';
+import { lineOf, mentions, type RequestLine } from '../../http/requests/routes.ts';
 import { variablesIn } from '../../http/template.ts';
 import { guesses, wordsOf } from '../../project/guesses.ts';
 import { shapeOf } from '../../routes/paths.ts';
 import { isWrite, type ServiceRoute } from '../../routes/route.ts';
-import type { HeaderTemplates, LearntRequest, ServiceKnowledge, ValueSource } from '../knowledge.ts';
-import { freeName, routeSubject } from '../requests/names.ts';
+import type {
+  HeaderTemplates,
+  LearntRequest,
+  RouteFeature,
+  ServiceKnowledge,
+  ValueSource,
+} from '../knowledge.ts';
+import { featureName, freeName, routeSubject } from '../requests/names.ts';
+import { valuesSent } from '../requests/sent.ts';
 
 export interface LearntWorkload {
   readonly headers: HeaderTemplates;
@@ -26,15 +34,16 @@ const nameOf = ({ variable, origin, resource, field }: ValueSource): string =>
     ? variable
     : `${origin === 'self' ? 'my' : origin === 'guest' ? 'guest' : resource.replace(/^(?![a-z])/, 'item')}_${field}`;
 
-/** The method and the path of a step. */
-const lineOf = ({ request }: FullStep): string =>
-  /^\S+ [^\s?]*/.exec(request.replace(/(?<=^\S+ )https?:\/\/[^/\s]*/, ''))?.[0] ?? '';
+function lineOfStep({ request, json }: FullStep): RequestLine {
+  const [method = '', url = '', ...body] = request.split(' ');
+  return lineOf({ method, url, json, ...(body.length > 0 && { body: body.join(' ') }) });
+}
 
 /** The route of a step, as far as the step tells. None if it goes to one of these other machines. */
 export function routeOf(step: FullStep, others: readonly string[]): ServiceRoute[] {
-  const [method, path = ''] = lineOf(step).split(' ');
+  const { method, path } = lineOfStep(step);
   return path.startsWith('/') && !others.some((name) => step.request.includes(`//${name}/`))
-    ? [{ method: method!, path, isAssumed: true }]
+    ? [{ method, path, isAssumed: true }]
     : [];
 }
 
@@ -42,19 +51,12 @@ export function routeOf(step: FullStep, others: readonly string[]): ServiceRoute
  * Whether a step goes to a route.
  * @param value what a literal segment must have to pass for a parameter. By default a word does not, since `/users/me` may be another route
  */
-export function isRequestTo(
-  { method, path, operation = '' }: ServiceRoute,
-  step: FullStep,
-  value = /\d/,
-): boolean {
-  const [parts, others] = [`${method} ${path}`, lineOf(step)].map((line) => shapeOf(line).split('/'));
+export function isRequestTo(route: ServiceRoute, step: FullStep, value = /\d/): boolean {
+  const line = lineOfStep(step);
+  const [parts, others] = [route, line].map(({ method, path }) => shapeOf(`${method} ${path}`).split('/'));
   const fits = (part: string, at: number) =>
     part === others![at] || (part === '{}' && value.test(others![at]!));
-  return (
-    parts!.length === others!.length &&
-    parts!.every(fits) &&
-    new RegExp(`\\b${operation}\\b`).test(JSON.stringify(step))
-  );
+  return parts!.length === others!.length && parts!.every(fits) && mentions(line, route.operation);
 }
 
 /** Converts a user's step for learning: drops its captures, and changes the names from `workloadOf` back to variables like `v12`. */
@@ -100,7 +102,18 @@ function requestName({ route, feature }: LearntRequest): string {
     parts[at + 1]?.startsWith('{') ? routeSubject({ method, path: part }) : part.replace(/\{.*\}/, ''),
   );
   const stem = operation ?? (encoding?.kind === 'trpc' ? parts.at(-1)! : [method, ...words].join(' '));
-  return wordsOf(feature === undefined ? stem : `${stem} with ${feature}`).replaceAll(' ', '-');
+  return wordsOf(feature === undefined ? stem : `${stem} with ${featureName(feature)}`).replaceAll(' ', '-');
+}
+
+/** Whether a step goes to the route of a learnt request, and sends what was learnt beyond the plainest request to it. */
+function covers(step: FullStep, { route, feature, plainStep, fields }: LearntRequest): boolean {
+  const sends = ({ path, value }: RouteFeature) =>
+    valuesSent(route, step, path).some(
+      (sent) => value === undefined || featureName({ path, value: sent }) === featureName({ path, value }),
+    );
+  if (!isRequestTo(route, step)) return false;
+  if (feature !== undefined) return sends(feature);
+  return !plainStep || fields.every(({ path }) => path[0] === 'parameters' || sends({ path }));
 }
 
 /** @param written the flows that the user has added or changed, by their names. They take the place of those for the same routes */
@@ -143,16 +156,9 @@ export function workloadOf(
     .filter(({ after }) => !requests.some(({ id }) => id === after))
     .flatMap(withFollowers)) {
     const { capture, ...plain } = stepOf(request);
-    const covers = (step: FullStep) =>
-      isRequestTo(request.route, step) &&
-      (request.feature?.split(' ') ?? []).every((word) => JSON.stringify(step).includes(word)) &&
-      (request.feature !== undefined ||
-        !request.plainStep ||
-        request.fields.every(
-          ({ path }) => path[0] === 'parameters' || JSON.stringify(step).includes(path.at(-1)!),
-        )) &&
-      Object.keys(capture ?? {}).every((name) => step.capture?.[name]);
-    if (writtenSteps.some(covers)) continue;
+    const replaces = (step: FullStep) =>
+      covers(step, request) && Object.keys(capture ?? {}).every((name) => step.capture?.[name]);
+    if (writtenSteps.some(replaces)) continue;
     const chain = chainOf(request);
     const add = (stem: string, steps: readonly FullStep[]) => {
       flows[freeName(stem, Object.keys({ ...flows, ...written }))] = [
@@ -204,15 +210,16 @@ export function workloadOf(
  * requests of its own, so two members can collide.
  */
 function withOtherClients(requests: LearntWorkload['requests'], { signIn }: ServiceKnowledge) {
-  let text = JSON.stringify(requests);
   const pools = new Map<string, string[]>();
   const guestActs = variablesIn(requests).some((name) => name.startsWith('guest'));
   for (const [field, template] of Object.entries(guestActs ? {} : (signIn?.identity ?? {}))) {
     const values = ['c2', 'c1', 'guest'].map((client) => String(template).replace('{client}', client));
     if (values[0] === values[1]) continue;
-    const name = `other_${wordsOf(field).replaceAll(' ', '_')}`;
-    text = text.replaceAll(`:${JSON.stringify(values[2])}`, `:"{${name}}"`);
-    pools.set(name, values);
+    pools.set(`other_${wordsOf(field).replaceAll(' ', '_')}`, values);
   }
-  return { requests: JSON.parse(text) as LearntWorkload['requests'], pools };
+  const named = JSON.parse(JSON.stringify(requests), function (_, value) {
+    const [name] = [...pools].find(([, values]) => values.at(-1) === value) ?? [];
+    return name === undefined || Array.isArray(this) ? value : `{${name}}`;
+  });
+  return { requests: named as LearntWorkload['requests'], pools };
 }
