@@ -5,10 +5,9 @@ import { fileURLToPath } from 'node:url';
 import { isDeepStrictEqual } from 'node:util';
 import type { BaselineEntry } from '../../reports/result.ts';
 import type { BugIdentity, Cause } from '../check/index.ts';
-import { planRequests } from '../http/requests/plan.ts';
+import { planRequests, stepsOf } from '../http/requests/plan.ts';
 import { lineOf, titleOf } from '../http/requests/routes.ts';
 import { relativePath } from '../paths.ts';
-import { stepsOf } from '../routes/programs.ts';
 import type { Scenario } from '../scenario/scenario.ts';
 import { hashOf } from './failure-file.ts';
 

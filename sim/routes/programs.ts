@@ -1,9 +1,7 @@
 /** The programs to which the requests of a scenario go. */
-import type { RequestPlan, RequestTemplate } from '../http/requests/plan.ts';
+import { originOf, type RequestPlan, stepsOf } from '../http/requests/plan.ts';
 import { entryNamedBy } from '../scenario/hosts.ts';
 import type { Machines } from '../scenario/machines/spec.ts';
-
-const originOf = (url: string): string => /^https?:\/\/[\w.:-]+(?=$|[/?])/.exec(url)?.[0] ?? '';
 
 /** The entry of the program that serves a URL, also through a balancer. Undefined for any other kind of machine. */
 export function programAt(url: string, machines: Machines): string | undefined {
@@ -12,11 +10,6 @@ export function programAt(url: string, machines: Machines): string | undefined {
   if (spec?.kind === 'balancer') return programAt(String(spec.balancer), machines);
   return spec?.kind === 'program' ? name : undefined;
 }
-
-export const stepsOf = ({ flows, observe }: RequestPlan): RequestTemplate[] => [
-  ...flows.flatMap(({ steps }) => steps),
-  ...observe,
-];
 
 /** By the entry of each program that gets requests after the logins: the first origin at which clients reach it. */
 export function programsOf(plan: RequestPlan, machines: Machines): Map<string, string> {

@@ -3,7 +3,7 @@ import { readFileSync, realpathSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import type { RequestSettings } from '../http/requests/notation.ts';
-import { planRequests, type RequestTemplate } from '../http/requests/plan.ts';
+import { planRequests, type RequestTemplate, stepsOf } from '../http/requests/plan.ts';
 import { isSelected } from '../http/requests/routes.ts';
 import type { Loaded } from '../load/load.ts';
 import { learntFileOf } from '../load/scenario-files.ts';
@@ -11,7 +11,6 @@ import { relativePath } from '../paths.ts';
 import { sha256 } from '../program-hash.ts';
 import { type Affected, affectedBy } from '../routes/changes/affected.ts';
 import { type ChangedFile, changedSince } from '../routes/changes/git.ts';
-import { stepsOf } from '../routes/programs.ts';
 import { readYaml } from '../scenario/notation/yaml.ts';
 import { runOne } from './one-run.ts';
 

@@ -92,6 +92,15 @@ export function planRequests(settings: RequestSettings): RequestPlan {
   return { target: base, pools, setup, login, flows, observe };
 }
 
+/** The requests after the logins. */
+export const stepsOf = ({ flows, observe }: RequestPlan): RequestTemplate[] => [
+  ...flows.flatMap(({ steps }) => steps),
+  ...observe,
+];
+
+/** Empty unless a URL begins with an origin that has no variables. */
+export const originOf = (url: string): string => /^https?:\/\/[\w.:-]+(?=$|[/?])/.exec(url)?.[0] ?? '';
+
 function templateOf(
   written: WrittenStep,
   name: string,

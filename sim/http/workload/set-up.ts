@@ -6,7 +6,7 @@ import { listens, send } from '../client/exchange.ts';
 import type { Outgoing, Received } from '../messages.ts';
 import { fill } from '../requests/fill.ts';
 import { staysOnClient, stepTitle } from '../requests/local-steps.ts';
-import type { RequestTemplate } from '../requests/plan.ts';
+import { originOf, type RequestTemplate, stepsOf } from '../requests/plan.ts';
 import { capturedMax, find } from '../responses/captures.ts';
 import type { Bindings, Identity } from './memory.ts';
 import { isSuccess, type User } from './user.ts';
@@ -22,12 +22,12 @@ const warmUp = { attempts: 20, pauseMs: 250 };
 
 /** Waits until the programs listen that the requests name. */
 export async function awaitPrograms(user: User): Promise<SetUpFailure | undefined> {
-  const { target, setup, login, flows, observe } = user.plan;
-  const requests = [...setup, ...login, ...flows.flatMap(({ steps }) => steps), ...observe];
+  const { target, setup, login } = user.plan;
+  const requests = [...setup, ...login, ...stepsOf(user.plan)];
   const places = new Map<string, SetUpFailure['path']>();
   for (const { url, path } of [{ url: target, path: ['workload', 'target'] }, ...requests]) {
-    const origin = /^https?:\/\/[\w.:-]+(?=$|[/?])/.exec(url)?.[0];
-    if (origin !== undefined && !places.has(origin)) places.set(origin, path);
+    const origin = originOf(url);
+    if (origin !== '' && !places.has(origin)) places.set(origin, path);
   }
   await user.host.clock.sleep(bootMs);
   for (const [origin, path] of places) {

@@ -11,7 +11,7 @@ import { drawHangUpMs, type Sender, sendWithRetries } from '../client/exchange.t
 import { bodyText, type Outgoing, type Received } from '../messages.ts';
 import { fill, type Template } from '../requests/fill.ts';
 import { isGraphQl, isReadRequest } from '../requests/graphql.ts';
-import type { RequestPlan, RequestTemplate } from '../requests/plan.ts';
+import { type RequestPlan, type RequestTemplate, stepsOf } from '../requests/plan.ts';
 import { capturedMax, find } from '../responses/captures.ts';
 import { modelReply, wholeReply } from '../responses/replies.ts';
 import { variablesIn } from '../template.ts';
@@ -137,10 +137,9 @@ export class User {
       request: template,
       ...bindings
     } = isDescribed(value) ? value : {};
-    const { flows, observe } = this.plan;
     const request =
       template === undefined
-        ? [...flows.flatMap(({ steps }) => steps), ...observe].find(({ name }) => name === f)!
+        ? stepsOf(this.plan).find(({ name }) => name === f)!
         : unlisted(f, template, Object.keys(bindings));
     return (await this.perform(request, bindings, invocation, { gate }))?.reply;
   }
