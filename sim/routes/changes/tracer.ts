@@ -1,8 +1,9 @@
 /** Finds out which functions of the user's code each request runs, with V8's own counters. */
-import { type Profiler, Session } from 'node:inspector';
+import type { Profiler } from 'node:inspector';
 import { fileURLToPath } from 'node:url';
 import { unguarded } from '../../guards/guards.ts';
 import { expectSlowEvent } from '../../guards/pump.ts';
+import { startCounters } from '../../harness/v8-counters.ts';
 import type { SourceFile } from '../../modules/sources.ts';
 import { isInPackage } from '../../paths.ts';
 import type { CodeTrace, Span, TracedFunction } from './affected.ts';
@@ -10,27 +11,14 @@ import { lineStartsIn } from './git.ts';
 
 /** Must be created before the programs are loaded: V8 cannot count inside functions that it has already compiled. */
 export class CodeTracer {
-  readonly #session = new Session();
+  readonly #takeCounts = startCounters('blocks');
   readonly #taken: (readonly [request: string | undefined, Profiler.ScriptCoverage[]])[] = [];
-
-  constructor() {
-    this.#session.connect();
-    this.#session.post('Profiler.enable');
-    this.#session.post('Profiler.startPreciseCoverage', { callCount: true, detailed: true });
-  }
 
   /** Puts what has run since the last call down to a request, or else to the start of the system. */
   readonly note = (request: string | undefined): void => {
     expectSlowEvent();
-    // A session that is connected to its own thread answers synchronously.
-    unguarded(() =>
-      this.#session.post('Profiler.takePreciseCoverage', (_, taken) =>
-        this.#taken.push([
-          request,
-          taken.result.filter(({ url }) => !isInPackage(url) && !url.startsWith('node:')),
-        ]),
-      ),
-    );
+    const scripts = unguarded(this.#takeCounts);
+    this.#taken.push([request, scripts.filter(({ url }) => !isInPackage(url) && !url.startsWith('node:'))]);
   };
 
   trace(sources: readonly SourceFile[]): CodeTrace {

@@ -1,5 +1,5 @@
 /** Finds out which functions a thread calls for the first time, with V8's own counters. */
-import { type Profiler, Session } from 'node:inspector';
+import { startCounters } from '../../harness/v8-counters.ts';
 
 /**
  * The least time between two queries of V8's counters. A query takes some milliseconds, which is longer than a small
@@ -9,14 +9,8 @@ const everyMs = 200;
 
 /** A thread can have only one instance of this class, and none while it has a `LineCounter`. */
 export class FirstCalls {
-  readonly #session = new Session();
+  readonly #takeCounts = startCounters('functions');
   #askedMs = Number.NEGATIVE_INFINITY;
-
-  constructor() {
-    this.#session.connect();
-    this.#session.post('Profiler.enable');
-    this.#session.post('Profiler.startPreciseCoverage', { callCount: false, detailed: false });
-  }
 
   /**
    * The places of the functions that were called for the first time since the last query. Empty if that query was only
@@ -24,11 +18,7 @@ export class FirstCalls {
    */
   take(): string[] {
     if (performance.now() - this.#askedMs < everyMs) return [];
-    let scripts: readonly Profiler.ScriptCoverage[] = [];
-    // Sessions within a process call back at once.
-    this.#session.post('Profiler.takePreciseCoverage', (_, taken) => {
-      scripts = taken?.result ?? [];
-    });
+    const scripts = this.#takeCounts();
     this.#askedMs = performance.now();
     return scripts
       .filter(({ url }) => url.startsWith('file:'))

@@ -1,7 +1,8 @@
 /** Finds out which lines of a user's module are executed, with V8's own counters. */
-import { type Profiler, Session } from 'node:inspector';
+import type { Profiler } from 'node:inspector';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { tokenizer } from 'acorn';
+import { startCounters } from '../../harness/v8-counters.ts';
 import { packageRoot } from '../../installation.ts';
 import { near } from '../../modules/module-error.ts';
 import type { Compiled, SourceFile } from '../../modules/sources.ts';
@@ -23,22 +24,12 @@ interface Word {
 
 /** Must be started before the module is loaded: V8 cannot count inside functions that it has already compiled. */
 export class LineCounter {
-  readonly #session = new Session();
+  readonly #takeCounts = startCounters('blocks');
   readonly #words = new WeakMap<Compiled, readonly Word[]>();
 
-  constructor() {
-    this.#session.connect();
-    this.#session.post('Profiler.enable');
-    this.#session.post('Profiler.startPreciseCoverage', { callCount: true, detailed: true });
-  }
-
   /** What was executed since the last call. */
-  async take(sources: readonly SourceFile[]): Promise<ExecutedLines[]> {
-    const scripts = await new Promise<Profiler.ScriptCoverage[]>((resolve, reject) => {
-      this.#session.post('Profiler.takePreciseCoverage', (error, taken) =>
-        error === null ? resolve(taken.result) : reject(error),
-      );
-    });
+  take(sources: readonly SourceFile[]): ExecutedLines[] {
+    const scripts = this.#takeCounts();
     return sources.filter(isUsers).flatMap((source) => {
       // The last form is the one that runs.
       const compiled = source.compiled.at(-1);

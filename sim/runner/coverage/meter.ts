@@ -10,8 +10,8 @@ export class CoverageMeter {
   #isLoaded = false;
 
   /** The lines that were executed since the last call, for a job that is too long to be run again without its faults. */
-  async lines(module: Pick<LoadedModule, 'sources'> | undefined): Promise<Coverage> {
-    const files = await this.#counter.take(module?.sources() ?? []);
+  lines(module: Pick<LoadedModule, 'sources'> | undefined): Coverage {
+    const files = this.#counter.take(module?.sources() ?? []);
     return combinedCoverage([
       { operations: [], faults: [], files: files.map((lines) => fileOf(lines, 'faultFree')) },
     ]);
@@ -27,14 +27,14 @@ export class CoverageMeter {
     module: Pick<LoadedModule, 'sources'> | undefined,
     run: (scenario: Scenario, record: 'lean' | 'full') => Promise<Outcome>,
   ): Promise<Coverage> {
-    const take = async () => (module === undefined ? [] : this.#counter.take(module.sources()));
-    const before = await take();
+    const take = () => (module === undefined ? [] : this.#counter.take(module.sources()));
+    const before = take();
     const loading = this.#isLoaded ? [] : before;
     this.#isLoaded = true;
     const { record } = await run(scenario, 'full');
-    const faults = await take();
+    const faults = take();
     await run({ ...scenario, without: faultKinds }, 'lean');
-    const faultFree = await take();
+    const faultFree = take();
     const files = [
       ...[...loading, ...faultFree].map((lines) => fileOf(lines, 'faultFree')),
       ...faults.map((lines) => fileOf(lines, 'faults')),
