@@ -4,7 +4,8 @@ import { atTheEnd, exposing, failed, passed, type Violation } from '../check/ind
 import type { Check, FinishedRun } from '../scenario/catalogue/content.ts';
 import { grace } from '../scenario/catalogue/grace.ts';
 import { withOptions } from '../scenario/catalogue/with-options.ts';
-import { afterSignal, gracefulShutdown, isClient, judgeDeployments } from './deployments.ts';
+import { isClient } from '../scenario/hosts.ts';
+import { afterSignal, gracefulShutdown, judgeDeployments } from './deployments.ts';
 
 /** What programs expose about open HTTP requests. An entry changes whenever its response makes progress. */
 interface Exposed {

@@ -11,14 +11,12 @@ import {
   type Verdict,
 } from '../check/index.ts';
 import type { FinishedRun } from '../scenario/catalogue/content.ts';
+import { isClient } from '../scenario/hosts.ts';
 
 type Forwarded = NonNullable<FinishedRun['forwarded']>[number];
 type Release = Forwarded['to'];
 
 export const gracefulShutdown = 'graceful-shutdown';
-
-/** The clients of a workload or test. No machine of a scenario can have such a name. */
-export const isClient = (host: string): boolean => /^(c\d+|test)$/.test(host);
 
 export const afterSignal = (us: number): string =>
   `${us < 1000 ? 'right' : `${(us / 1_000_000).toFixed(3)} s`} after SIGTERM`;

@@ -20,7 +20,7 @@ import { distinctBy, duplicateOf, labelOf, type MoveSequence, type Moves, withVa
 import { type Meeting, ranks } from './pairs.ts';
 import { affects, dataOf, type Profiler } from './profiles.ts';
 import type { Declarations } from './result.ts';
-import { nameOf, namesOf, roughly, sidesOf } from './violation.ts';
+import { evidenceOf, nameOf, namesOf, roughly, sidesOf } from './violation.ts';
 
 /** Of the reads that a write does not seem to concern, so many go to each replica after it. */
 const unrelatedMax = 8;
@@ -236,14 +236,12 @@ function staleViolation({ calls: [fresh, stale], mismatch }: Disagreement, seen:
     check: serialEquivalenceCheck,
     message: `${roughly(lateUs)} after ${occasion}, ${nameOf(stale)} returned ${got} on ${staleOn}, but ${gets} on ${freshOn}; ${allowance}`,
     ...shownByOperations([...round, fresh, stale].map(({ operation }) => operation)),
-    evidence: {
-      type: 'serial',
-      rows: [...shown]
+    evidence: evidenceOf(
+      [...shown]
         .sort((left, right) => left.operation.call - right.operation.call)
         .map((call) => ({ operation: call.operation, ...(call === stale && { place: 0 }) })),
-      wrongPlace: 0,
-      culprits: culprits.map(({ operation }) => operation.call),
-      conflicts: [
+      culprits,
+      [
         ...(filler ? marked(filler, loaded, 'cached read') : []),
         ...writes.flatMap((write) =>
           marked(
@@ -253,10 +251,7 @@ function staleViolation({ calls: [fresh, stale], mismatch }: Disagreement, seen:
           ),
         ),
       ],
-      spansMachines: false,
-      differences: [],
-      changes: [],
-    },
+    ),
     cause: staleCause(stale, round),
   };
 }

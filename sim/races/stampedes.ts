@@ -25,7 +25,7 @@ import { kindOfLoad, loadsBeyond, loadsOf } from './loads.ts';
 import { distinctBy, duplicateOf } from './moves.ts';
 import type { SearchContext, TriedItem } from './search.ts';
 import type { TestedSystem } from './system.ts';
-import { namesOf, roughly } from './violation.ts';
+import { evidenceOf, namesOf, roughly } from './violation.ts';
 
 /** The usual lifetimes of entries, in seconds. A burst comes just after each, since a cache may treat an entry that has only just expired in another way. */
 const lifetimes = [
@@ -233,22 +233,17 @@ export function stampedeViolation(
     check: serialEquivalenceCheck,
     message: `when ${namesOf(calls)} arrived together ${occasion}, ${host} ${store === 'call' ? 'called' : 'queried'} ${source} for ${loaders.length === calls.length ? 'each' : loaders.length} of them; one at a time, it only does so for ${sharers === 1 ? 'the first' : sharers}`,
     ...shownByOperations(culprits.map(({ operation }) => operation)),
-    evidence: {
-      type: 'serial',
-      rows: [...seen.earlier, ...calls].flatMap(({ operation, isUnsent }) => (isUnsent ? [] : { operation })),
-      wrongPlace: 0,
-      culprits: culprits.map(({ operation }) => operation.call),
-      conflicts: culprits.flatMap((call, at) =>
+    evidence: evidenceOf(
+      [...seen.earlier, ...calls].flatMap(({ operation, isUnsent }) => (isUnsent ? [] : { operation })),
+      culprits,
+      culprits.flatMap((call, at) =>
         marked(
           call,
           loads.filter((load) => call.footprint.includes(load)),
           at === 0 ? 'load' : 'repeated load',
         ),
       ),
-      spansMachines: false,
-      differences: [],
-      changes: [],
-    },
+    ),
     cause: stampedeCause(calls[0]!, groups.flat(), entries),
   };
 }

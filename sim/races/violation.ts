@@ -143,6 +143,22 @@ export function violationOf(seen: Observed, fit: Fit, entries: ReadonlyMap<strin
   };
 }
 
+/** The evidence of a violation that compares no answers or data with a serial order. */
+export const evidenceOf = (
+  rows: SerialEvidence['rows'],
+  culprits: readonly Call[],
+  conflicts: SerialEvidence['conflicts'],
+): SerialEvidence => ({
+  type: 'serial',
+  rows,
+  wrongPlace: 0,
+  culprits: culprits.map(({ operation }) => operation.call),
+  conflicts,
+  spansMachines: false,
+  differences: [],
+  changes: [],
+});
+
 type Named = Pick<Cause, 'name' | 'identity'>;
 
 const withLeftovers = (cause: Cause, leaves: string | undefined): Named =>

@@ -21,6 +21,9 @@ export const changesMembers = ({ faults, nemesis }: Pick<Scenario, 'faults' | 'n
 /** Runs the body of a test. */
 export const testHostId: HostId = 'test';
 
+/** The clients of a workload or test. No machine of a scenario can have such a name. */
+export const isClient = (id: HostId): boolean => id === testHostId || parsed(id).prefix === clientPrefix;
+
 interface Server {
   readonly id: HostId;
   readonly role: Role;

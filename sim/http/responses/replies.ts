@@ -2,6 +2,7 @@
 import { always } from '../../../protocols/assert.ts';
 import { Refused } from '../../../protocols/host.ts';
 import { isServerFailure } from '../../check/index.ts';
+import { writtenValue } from '../../scenario/catalogue/key-writes.ts';
 import type { Reply } from '../../scenario/catalogue/session.ts';
 import { endsAtEmptyData, isSingular, select } from '../../scenario/json-path.ts';
 import type { Received } from '../messages.ts';
@@ -55,13 +56,12 @@ export function modelReply(response: Received, { value, resultAt, wasRepeated, i
   throw Object.assign(new Refused(`status ${answer.label}`), { answer });
 }
 
-/** Clients write numbers, which may return as text. All other text was there before them, and counts as nothing. */
-const written = (value: unknown): unknown =>
-  typeof value !== 'string' ? value : /^-?\d+$/.test(value) ? Number(value) : null;
-
 /** The value at a path, or the list of values if the path can select several. */
 function valueAt(path: string, body: unknown): unknown {
-  const values = select(body, path).map(({ value }) => written(value));
+  // Text that is no number was there before the clients, and counts as nothing.
+  const values = select(body, path)
+    .map(({ value }) => writtenValue(value))
+    .map((value) => (typeof value === 'string' ? null : value));
   // JSON leaves out what is undefined, so an empty object is no mistake in the path.
   always(values.length > 0 || endsAtEmptyData(body, path), `the response contains ${path}`);
   return isSingular(path) ? (values[0] ?? null) : values.filter((value) => value !== null);
