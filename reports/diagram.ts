@@ -80,7 +80,7 @@ export interface ConditionSpan {
 
 /** A run with at most this many messages is small: all are drawn. */
 const smallRunMax = 80;
-/** In a larger run, only this many messages are shown: those that matter most, with the rounds that they belong to. */
+/** In a larger run, only this many messages are shown: those that matter most, with the exchanges that they belong to. */
 const arrowsMax = 24;
 const withRoundsMax = 48;
 /** A step that concerns more machines concerns the whole run: a lane for each would leave no room for anything else. */
@@ -206,7 +206,7 @@ class Flow {
     events.flatMap((event) => this.#arrivals.get(event) ?? []);
 
   /** What these events have sent, and the answers to it. */
-  rounds(events: readonly number[]): Arrow[] {
+  exchanges(events: readonly number[]): Arrow[] {
     const asked = new Set(events.flatMap(this.sentIn));
     const firstEvent = Math.min(...events);
     const answers = this.arrows.filter(({ from, to, sent }) => {
@@ -298,7 +298,7 @@ const isNotable = ({ message, lost, isLate }: Arrow): boolean =>
 
 /**
  * The messages that matter, in this order: those that the counterexample names, those that carried operations, those that made a machine
- * log something, others that were lost on the way, and the rest of their rounds, so that a quorum looks like one.
+ * log something, others that were lost on the way, and the rest of their exchanges, so that a quorum looks like one.
  */
 function selectedArrows(steps: readonly CounterexampleStep[], marks: readonly Mark[], flow: Flow): Arrow[] {
   const chosen = new Set<Arrow>();
@@ -340,7 +340,7 @@ function selectedArrows(steps: readonly CounterexampleStep[], marks: readonly Ma
     .flatMap((event) => flow.sentIn(event).filter((arrow) => arrow.lost !== undefined));
   add([...new Set(lost)].slice(0, lostMax));
   for (const path of paths.toReversed()) {
-    const missing = flow.rounds(path).filter((arrow) => !chosen.has(arrow));
+    const missing = flow.exchanges(path).filter((arrow) => !chosen.has(arrow));
     if (chosen.size + missing.length <= withRoundsMax) for (const arrow of missing) chosen.add(arrow);
   }
   return [...chosen];

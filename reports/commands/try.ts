@@ -71,7 +71,7 @@ export interface TryReport {
 }
 
 /** Whether everything that was asked for has been sent, has succeeded, and has captured what it should. */
-export const hasSucceeded = ({ stage, requests, unsent, end, unsupported }: TryReport): boolean =>
+export const haveAllSucceeded = ({ stage, requests, unsent, end, unsupported }: TryReport): boolean =>
   stage === 'requests' &&
   unsent.length === 0 &&
   (end ?? unsupported) === undefined &&
@@ -93,7 +93,7 @@ export function tryData(report: TryReport): object {
   });
   const { signsIn: _, requests, setUp, ...rest } = report;
   return {
-    ok: hasSucceeded(report),
+    ok: haveAllSucceeded(report),
     ...rest,
     requests: requests.map(plain),
     setUp: setUp && plain(setUp),
@@ -137,7 +137,7 @@ export function tryLines(report: TryReport, style: Style): string[] {
       : [],
     [
       ...(unsent.length > 0 ? [`not sent: ${unsent.join(', ')}`] : []),
-      ...(hasSucceeded(report) ? [] : absenceLines([{ absences: report.absences ?? [] }])),
+      ...(haveAllSucceeded(report) ? [] : absenceLines([{ absences: report.absences ?? [] }])),
     ].map((line) => palette.faint(`- ${line}`)),
   ];
   return paragraphs

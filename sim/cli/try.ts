@@ -1,7 +1,7 @@
 /** `skerry try`: sends a few requests to a service once, and shows what each of them does. */
 
 import { existsSync } from 'node:fs';
-import { hasSucceeded, tryData, tryLines } from '../../reports/commands/try.ts';
+import { haveAllSucceeded, tryData, tryLines } from '../../reports/commands/try.ts';
 import { version } from '../installation.ts';
 import { defaultScenario } from '../load/scenario-files.ts';
 import { masked } from '../project/secrets/secrets.ts';
@@ -52,5 +52,5 @@ async function tryOnce(given: ParsedArgs, { terminal }: CommandContext): Promise
       terminal.print(line);
   if (report.unsupported !== undefined) return exitCodes.unsupported;
   if (report.stage !== 'requests') return exitCodes.inconclusive;
-  return hasSucceeded(report) ? exitCodes.ok : exitCodes.violation;
+  return haveAllSucceeded(report) ? exitCodes.ok : exitCodes.violation;
 }

@@ -373,8 +373,8 @@ const packetCandidates = (scene: Scene): Candidate[] =>
     score: (event.type === 'deliver' ? 1 : 4) + scene.recency(event.atUs),
   }));
 
-/** A packet is late if it was under way for this many times the median latency. */
-const lateFactor = 3;
+/** A delay that is known to matter is shown from this many times the median latency. Without that knowledge, `cluster.ts` asks for more. */
+const visibleDelayFactor = 3;
 
 /** Which aspect of a packet a random choice decided, by the event that shows it. */
 const aspects = { lost: 'loss', duplicated: 'duplicate', deliver: 'delay' } as const;
@@ -382,10 +382,11 @@ const aspects = { lost: 'loss', duplicated: 'duplicate', deliver: 'delay' } as c
 /** @param draws the random choices that matter */
 function decisivePackets(trace: readonly TraceEvent[], draws: Tape): TracedPacket[] {
   const packets = packetsOf(trace);
-  const lateUs = lateFactor * medianDelayUs(packets);
+  const visibleDelayUs = visibleDelayFactor * medianDelayUs(packets);
   return packets.filter(({ event: { from, to, message, type, ...event }, ordinal, underWayUs }) => {
     const isDecisive = draws.get(`${from}>${to} ${message} ${aspects[type]}`)?.has(ordinal) === true;
-    const isVisible = 'why' in event ? event.why === 'lost' : type === 'duplicated' || underWayUs >= lateUs;
+    const isVisible =
+      'why' in event ? event.why === 'lost' : type === 'duplicated' || underWayUs >= visibleDelayUs;
     return isDecisive && isVisible;
   });
 }

@@ -406,10 +406,10 @@ function burstsOf(meetings: readonly Meeting[], profiler: Profiler, moves: Moves
       { state: walk.slice(0, -1), round: walk.slice(-1), probes: [], situations: [situation], rank: 0 },
     ];
   });
-  return [...writes, ...reads].map((meeting) => burstOf(meeting, profiler, writes.includes(meeting)));
+  return [...writes, ...reads].map((meeting) => plannedBurst(meeting, profiler, writes.includes(meeting)));
 }
 
-function burstOf(meeting: Meeting, profiler: Profiler, isCompared: boolean): Planned {
+function plannedBurst(meeting: Meeting, profiler: Profiler, isCompared: boolean): Planned {
   const hasDatabase = entriesOf(profiler.system.scenario.machines, 'service').length > 0;
   const size = burstSizes[hasDatabase && profiler.profiles.size > fewRequests ? 'small' : 'large'];
   const burst = { size, usualUs: durationUsOf(meeting.situations[0]!.call), isCompared };
@@ -435,7 +435,9 @@ function limitsOf(profiler: Profiler, moves: Moves): Planned[] {
       leader && leader !== profile ? duplicateOf(leader.situations[0]!.walk[0]!, 's') : undefined;
     const itemsAfter = (reached: MoveSequence) =>
       meetingsOf(profiler, moves, { ...situation, walk: reached }).map((meeting) => ({
-        ...(meeting.round.length > 1 ? itemOf(meeting, profiler) : burstOf(meeting, profiler, true).item),
+        ...(meeting.round.length > 1
+          ? itemOf(meeting, profiler)
+          : plannedBurst(meeting, profiler, true).item),
         // The repetitions must come at the same pace as in the search, without a rest for workers after each.
         state: meeting.state.map((move) => [move]),
       }));

@@ -300,11 +300,11 @@ type Sides = Pick<Deviation & { part: 'data' }, 'observed' | 'serial'>;
 
 /** Whether a row or key differs only in what reads change, too. A request that has not got through may or may not have done that. */
 function isRoutine({ observed, serial }: Sides, routine: Routine): boolean {
-  const isOneThing =
+  const isSameRowOrKey =
     observed?.place === serial?.place &&
     (!isSql(observed!) ||
       (observed!.before !== undefined && JSON.stringify(observed!.key) === JSON.stringify(serial!.key)));
-  return isOneThing
+  return isSameRowOrKey
     ? routine.includes({ ...observed!, before: serial!.after })
     : [observed, serial].every((change) => change === undefined || routine.includes(change));
 }

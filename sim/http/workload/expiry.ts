@@ -176,9 +176,9 @@ export class Expiry {
     if (login.isRenewing || login.isLost || this.#control?.login === login) return;
     const { credentials, refusal, sinceMs } = login;
     const hasExpired = this.#nowMs() - sinceMs >= secondMs && credentials.haveExpired();
-    const isRefused = refusal !== undefined && !this.#hasLoggedOut(login);
+    const isLockedOut = refusal !== undefined && !this.#hasLoggedOut(login);
     const isControl = areFaultsOver && this.#control === undefined && this.#youngestSuspect() === login;
-    if (!hasExpired && !isRefused && !isControl) return;
+    if (!hasExpired && !isLockedOut && !isControl) return;
 
     login.isRenewing = true;
     const next = await logIn();
@@ -195,7 +195,7 @@ export class Expiry {
       this.#readyMs = this.#nowMs() + ageMs + secondMs;
     } else {
       const ageMs = (refusal?.atMs ?? 0) - sinceMs;
-      if (isRefused && !hasExpired && !(login.suspect && login.suspect.ageMs <= ageMs))
+      if (isLockedOut && !hasExpired && !(login.suspect && login.suspect.ageMs <= ageMs))
         login.suspect = { credentials, ageMs, status: refusal.status };
       this.#switch(login, next);
     }

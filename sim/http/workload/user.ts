@@ -235,7 +235,7 @@ export class User {
         value,
         resultAt: request.resultAt,
         wasRepeated: note.wasRepeated === true,
-        isRefusal: refusals?.includes(response.status) === true,
+        promisesNoEffect: refusals?.includes(response.status) === true,
       });
     };
     const sentMs = this.#context.elapsedMs();

@@ -1,10 +1,10 @@
-/** Says which of the packages on a stack has asked for something, as opposed to the ORM and the driver that have carried it out. */
+/** Says which of the packages on a stack has asked for something, as opposed to the ORM and the client library that have carried it out. */
 import { readFileSync } from 'node:fs';
 import { withSlashes } from '../../paths.ts';
 import type { SourceLocation } from '../../source-location.ts';
 
 /** The libraries that speak to a server, or lend its connections. Programs hand them to packages that do not depend on them. */
-const drivers = /^(pg|pg-pool|pg-protocol|postgres|ioredis|@redis\/client|better-sqlite3)$/;
+const clientLibraries = /^(pg|pg-pool|pg-protocol|postgres|ioredis|@redis\/client|better-sqlite3)$/;
 /** The arguments of a call may take this many lines. */
 const callLines = 4;
 /** A longer line is minified, and contains much more than one call. */
@@ -53,7 +53,7 @@ function packageIn(folder: string): Package {
  */
 export function framesOfCallingPackage(stacks: readonly (readonly SourceLocation[])[]): SourceLocation[] {
   const folders = [...new Set(stacks.flat().map(({ file }) => packageFolderOf(file)!))].filter(
-    (folder) => !drivers.test(packageIn(folder).name),
+    (folder) => !clientLibraries.test(packageIn(folder).name),
   );
   const isTool = (folder: string) =>
     folders.some((other) => packageIn(other).dependencies.has(packageIn(folder).name));
