@@ -6,6 +6,7 @@ import { dirname, extname, join, resolve } from 'node:path';
 import { isSeq, parseDocument } from 'yaml';
 import { z } from 'zod';
 import type { BaselineEntry } from '../../reports/result.ts';
+import { groupBy } from '../check/collections.ts';
 import { type Cause, faultClasses, isSameCause, mayShow } from '../check/index.ts';
 import { fileProblem, ModuleError, near } from '../modules/module-error.ts';
 import { writeWhole } from '../modules/whole-file.ts';
@@ -133,6 +134,17 @@ export class Baseline {
     for (const { at, entry, likeness } of pairs.sort((left, right) => right.likeness - left.likeness))
       if (likeness > 0 && !found.includes(entry)) found[at] ??= entry;
     return found;
+  }
+
+  /** The entries that the findings of several scenarios probably stand for. */
+  renamesIn(findings: readonly NamedFinding[]): Map<BaselineEntry, NamedFinding> {
+    const renames = new Map<BaselineEntry, NamedFinding>();
+    for (const all of groupBy(findings, ({ file }) => file).values()) {
+      const causes = all.map(({ cause }) => cause);
+      for (const [at, entry] of this.renamed(all[0]!, causes).entries())
+        if (entry) renames.set(entry, all[at]!);
+    }
+    return renames;
   }
 
   /** Whether a whole sweep of a scenario should show the finding of an entry. */

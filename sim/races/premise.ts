@@ -49,6 +49,24 @@ export function withPremiseOf(scenario: Scenario, { evidence }: Violation): Scen
 }
 
 /**
+ * A regression test with the premise that `sendInTurn` has seen, if that has shown one.
+ * @param stillFails if not, what the failure has recorded counts for more than what happens today
+ */
+export function withSeenPremise(
+  scenario: Scenario,
+  oneAtATime: OneAtATime | undefined,
+  stillFails: boolean,
+): Scenario {
+  if (!oneAtATime?.steps.length || (!stillFails && lostPremise(scenario.premise ?? [], oneAtATime)))
+    return scenario;
+  const premise = oneAtATime.steps.map(({ f: _, addsAgain: __, changes, ...step }) => ({
+    ...step,
+    ...(step.succeeds && oneAtATime.steps.some((other) => other.changes.length > 0) && { changes }),
+  }));
+  return { ...scenario, premise };
+}
+
+/**
  * Sends the last group of a script in the order of its premise, from a fresh start.
  * @throws WorldEnded the system cannot be simulated
  */

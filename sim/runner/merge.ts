@@ -19,23 +19,40 @@ import { dueSeeds } from '../search/batches.ts';
 import { combinedCoverage } from '../search/coverage.ts';
 import { seedsOf } from '../search/seeds.ts';
 import { hasTimings } from '../search/timings.ts';
+import { fileTrouble, UsageError } from '../usage-error.ts';
+import { readReport } from './report-file.ts';
 import { SpillFile } from './spill-file.ts';
 
-/** Two reports that cannot be merged, because they describe different things. */
-export class MergeConflict extends Error {
-  override readonly name = 'MergeConflict';
-  /** Absent if everything in the reports differs. */
-  readonly scenario: string | undefined;
-  readonly reports: readonly [first: string, second: string];
-  /** `version`: of skerry. `program`: the protocol or the simulator. `scenario`: the values of the scenario. */
-  readonly differs: 'version' | 'program' | 'scenario';
-  constructor(differs: MergeConflict['differs'], reports: MergeConflict['reports'], scenario?: string) {
-    super(`${reports.join(' and ')} differ in their ${differs}`);
-    this.differs = differs;
-    this.reports = reports;
-    this.scenario = scenario;
-  }
+/** @throws UsageError a file is no report, or the reports do not belong together */
+export async function mergeReports(paths: readonly string[], baseline: Baseline): Promise<Result[]> {
+  const merger = new Merger();
+  for (const path of paths) merger.add(path, await reportIn(path));
+  return merger.results(baseline);
 }
+
+async function reportIn(path: string): Promise<JsonReport> {
+  const report = await readReport(path).catch((error) => {
+    if (!(error instanceof SyntaxError)) {
+      throw new UsageError(`the report ${path} cannot be read: ${fileTrouble(error)}`);
+    }
+    const hint = 'Run that shard again, or leave out its report.';
+    throw new UsageError(`the report ${path} is not JSON, or was cut off`, hint);
+  });
+  if (report?.tool !== 'skerry' || !Array.isArray(report.sweeps) || !Array.isArray(report.results)) {
+    throw new UsageError(
+      `${path} is not a report from skerry run`,
+      'skerry run … --reporter json:PATH writes one.',
+    );
+  }
+  if (report.sweeps.every(({ origin }) => origin !== undefined)) return report as JsonReport;
+  throw new UsageError(
+    `${path} does not say what was run, so it cannot be merged`,
+    `Use reports from skerry run; this one was written by another command, or by skerry ${report.version}.`,
+  );
+}
+
+const conflict = (first: string, second: string, what: string): UsageError =>
+  new UsageError(`${first} and ${second} ${what}`, 'Merge only reports from the same commit and command.');
 
 /** Takes reports in any order. The result does not depend on it, nor on how often a report or seed was added. */
 export class Merger {
@@ -45,12 +62,12 @@ export class Merger {
 
   /**
    * @param name the name of the report, for error messages
-   * @throws MergeConflict the report was written by another version, or its runs are of another program or scenario
+   * @throws UsageError the report was written by another version, or its runs are of another program or scenario
    */
   add(name: string, report: JsonReport): void {
     this.#first ??= { name, version: report.version };
     if (this.#first.version !== report.version) {
-      throw new MergeConflict('version', [this.#first.name, name]);
+      throw conflict(this.#first.name, name, 'were written by different versions of skerry');
     }
     for (const stored of storedSweeps(report, (outcome) => this.#spillFile.add(outcome))) {
       const { scenario } = stored.sweep;
@@ -87,9 +104,10 @@ class MergedSweep {
 
   add(name: string, { sweep, outcomes, findings }: StoredSweep): void {
     const [known, origin] = [this.#first.origin!, sweep.origin!];
-    const names = [this.#from, name] as const;
-    if (known.hash !== origin.hash) throw new MergeConflict('scenario', names, sweep.scenario);
-    if (known.program.hash !== origin.program.hash) throw new MergeConflict('program', names, sweep.scenario);
+    if (known.hash !== origin.hash)
+      throw conflict(this.#from, name, `ran ${sweep.scenario} with different values`);
+    if (known.program.hash !== origin.program.hash)
+      throw conflict(this.#from, name, `ran ${sweep.scenario} with different versions of its program`);
     this.#parts.set(JSON.stringify(origin.asked), sweep);
     for (const difference of sweep.nondeterministic) this.#nondeterministic.set(difference.seed, difference);
     for (const outcome of outcomes) this.#note(outcome);

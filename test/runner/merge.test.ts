@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import type { JsonReport, Result } from '../../reports/index.ts';
 import { buildFinding, judgeSweep, type Outcome, type SeedRequest } from '../../sim/index.ts';
 import { incidentPath } from '../../sim/run/settings/incidents.ts';
-import { MergeConflict, Merger } from '../../sim/runner/merge.ts';
+import { Merger } from '../../sim/runner/merge.ts';
 import { seedsOf } from '../../sim/search/seeds.ts';
 import { essence, loadedNamed, outcomeOf } from '../determinism/runs.ts';
 import { jsonReport } from '../reports/script.ts';
@@ -134,19 +134,14 @@ describe('merging', async () => {
   });
 
   test.each([
-    ['scenario', { hash: 'other' }],
-    ['program', { program: { hash: 'other', modules: [] } }],
-  ])('reports of another %s are refused', async (differs, change) => {
+    ['scenario', { hash: 'other' }, 'values'],
+    ['program', { program: { hash: 'other', modules: [] } }, 'versions of its program'],
+  ])('reports of another %s are refused', async (_, change, what) => {
     const other = await reportOf(shard(2), change);
-    expect(() => merged(first, other)).toThrow(MergeConflict);
-    expect(() => merged(first, other)).toThrow(
-      expect.objectContaining({ differs, reports: ['0.json', '1.json'] }),
-    );
+    expect(() => merged(first, other)).toThrow(`0.json and 1.json ran ${name} with different ${what}`);
   });
 
   test('reports of another version are refused', () => {
-    expect(() => merged(first, { ...second, version: '2.0.0' })).toThrow(
-      expect.objectContaining({ differs: 'version' }),
-    );
+    expect(() => merged(first, { ...second, version: '2.0.0' })).toThrow('different versions of skerry');
   });
 });

@@ -2,23 +2,21 @@
 
 import { existsSync } from 'node:fs';
 import { causeText, counted, type Result, statusOf, violationText } from '../../../reports/index.ts';
-import type { BaselineEntry } from '../../../reports/result.ts';
 import { engineLimits } from '../../../reports/words/engines.ts';
-import { groupBy } from '../../check/collections.ts';
 import type { Baseline, NamedFinding } from '../../findings/baseline.ts';
 import { isFailureFile } from '../../findings/failure-file.ts';
 import { identify } from '../../findings/identity.ts';
-import { type RegressionBase, saveRegression } from '../../findings/regression-file.ts';
-import { asRegression, parseDraft, type Scenario, type Violation } from '../../index.ts';
+import { saveRegression } from '../../findings/regression-file.ts';
+import { asRegression, type Scenario, type Violation } from '../../index.ts';
 import { loadBaseline } from '../../load/baseline.ts';
-import { readDraft } from '../../load/drafts.ts';
 import type { Loaded } from '../../load/load.ts';
+import { baseOf } from '../../load/regression-base.ts';
 import { near } from '../../modules/module-error.ts';
 import { joinPath } from '../../paths.ts';
-import { choosesEngine } from '../../project/engine-override.ts';
 import { masked } from '../../project/secrets/secrets.ts';
-import { lostPremise, withPremiseOf } from '../../races/premise.ts';
+import { withPremiseOf, withSeenPremise } from '../../races/premise.ts';
 import { causeOf } from '../../run/judging/causes.ts';
+import { mergeReports } from '../../runner/merge.ts';
 import { runOne } from '../../runner/one-run.ts';
 import { reproduce } from '../../runner/reproduce.ts';
 import { withWorkerPool } from '../../runner/worker-pool.ts';
@@ -26,7 +24,6 @@ import { fileTrouble, UsageError } from '../../usage-error.ts';
 import { jobCount, quoted, seedChoice, shellWord } from '../arguments.ts';
 import type { Command, CommandContext, ParsedArgs } from '../command.ts';
 import { type ExitCode, exitCodes } from '../exit.ts';
-import { mergeReports } from '../run/merge.ts';
 import { type CommandPlan, sweeps } from '../run/sweeps.ts';
 import { checkSeed } from '../seed.ts';
 import { loadScenarios } from '../targets.ts';
@@ -156,7 +153,6 @@ async function writeRegression(given: ParsedArgs, context: CommandContext): Prom
   return exitCodes.ok;
 }
 
-/** @param stillFails If not, what the failure has recorded counts for more than what happens today. */
 async function withPremise(
   loaded: Loaded,
   violation: Violation,
@@ -171,33 +167,7 @@ async function withPremise(
       runOne({ ...loaded, scenario }, job, { pool }),
     )
   ).outcome;
-  if (!oneAtATime?.steps.length || (!stillFails && lostPremise(scenario.premise, oneAtATime)))
-    return scenario;
-  const premise = oneAtATime.steps.map(({ f: _, addsAgain: __, changes, ...step }) => ({
-    ...step,
-    ...(step.succeeds && oneAtATime.steps.some((other) => other.changes.length > 0) && { changes }),
-  }));
-  return { ...scenario, premise };
-}
-
-/** Undefined unless the failure was found in a scenario file of the project. */
-async function baseOf({
-  file,
-  scenario,
-  catalogue,
-  module,
-  owner,
-  set = [],
-}: Loaded): Promise<RegressionBase | undefined> {
-  const isOwn = module !== undefined && owner === undefined && !/node_modules|\.json$/.test(file);
-  const draft =
-    isOwn && scenario.regression === undefined ? await readDraft(file).catch(() => undefined) : undefined;
-  if (draft === undefined) return undefined;
-  // The test must keep the values of `--set`, apart from the choice of an engine.
-  const unset = set.every(choosesEngine)
-    ? undefined
-    : parseDraft(await readDraft(file), { catalogue, set: set.filter(choosesEngine) });
-  return { file, draft, scenario: unset?.ok ? unset.scenario : scenario };
+  return withSeenPremise(scenario, oneAtATime, stillFails);
 }
 
 const slugOf = (violation: Violation): string =>
@@ -245,7 +215,7 @@ async function accept(given: ParsedArgs, context: CommandContext): Promise<ExitC
     throw new UsageError(`${path} could not be written: ${fileTrouble(error)}`);
   };
   if (reason === 'renamed') {
-    const renames = renamesIn(findings, baseline);
+    const renames = baseline.renamesIn(findings);
     await baseline.update(renames).catch(unwritable);
     for (const [{ finding }, { cause }] of renames) terminal.print(`renamed: ${finding} → ${cause.name}`);
     terminal.say(
@@ -268,20 +238,6 @@ async function accept(given: ParsedArgs, context: CommandContext): Promise<ExitC
       : `Added ${counted(added.length, 'finding')} to ${path}. Commit that file, and only new findings will fail.`,
   );
   return exitCodes.ok;
-}
-
-/** The entries that findings probably stand for. */
-function renamesIn(findings: readonly Found[], baseline: Baseline): Map<BaselineEntry, NamedFinding> {
-  return new Map(
-    [...groupBy(findings, ({ file }) => file).values()].flatMap((all) =>
-      baseline
-        .renamed(
-          all[0]!,
-          all.map(({ cause }) => cause),
-        )
-        .flatMap((entry, at) => (entry === undefined ? [] : [[entry, all[at]!] as const])),
-    ),
-  );
 }
 
 async function findingOf(target: string, given: ParsedArgs, context: CommandContext): Promise<Found[]> {

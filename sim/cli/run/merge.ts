@@ -1,13 +1,11 @@
 /** `skerry merge`: combines several reports into one. */
-import { type JsonReport, type ReportedFinding, type Result, statusOf } from '../../../reports/index.ts';
-import type { Baseline } from '../../findings/baseline.ts';
+import { type ReportedFinding, type Result, statusOf } from '../../../reports/index.ts';
 import { saveFailure } from '../../findings/failure-file.ts';
 import { loadBaseline } from '../../load/baseline.ts';
 import { type Loaded, loadFromValue } from '../../load/load.ts';
 import { ModuleError } from '../../modules/module-error.ts';
-import { MergeConflict, Merger } from '../../runner/merge.ts';
-import { readReport } from '../../runner/report-file.ts';
-import { badScenarios, fileTrouble, UsageError } from '../../usage-error.ts';
+import { mergeReports } from '../../runner/merge.ts';
+import { badScenarios, UsageError } from '../../usage-error.ts';
 import { shellWord } from '../arguments.ts';
 import type { Command, CommandContext, ParsedArgs } from '../command.ts';
 import { codeOf, type ExitCode, exitCodes, exitCodesHelp, worst } from '../exit.ts';
@@ -59,52 +57,6 @@ async function mergeCommand(given: ParsedArgs, { terminal }: CommandContext): Pr
     ...results.map((result) => codeOf(statusOf(result))),
     ...(isCutShort ? [exitCodes.inconclusive] : []),
   ]);
-}
-
-/** @throws UsageError a file is no report, or the reports do not belong together */
-export async function mergeReports(paths: readonly string[], baseline: Baseline): Promise<Result[]> {
-  const merger = new Merger();
-  for (const path of paths) add(merger, path, await reportIn(path));
-  return merger.results(baseline);
-}
-
-async function reportIn(path: string): Promise<JsonReport> {
-  const report = await readReport(path).catch((error) => {
-    if (!(error instanceof SyntaxError)) {
-      throw new UsageError(`the report ${path} cannot be read: ${fileTrouble(error)}`);
-    }
-    const hint = 'Run that shard again, or leave out its report.';
-    throw new UsageError(`the report ${path} is not JSON, or was cut off`, hint);
-  });
-  if (report?.tool !== 'skerry' || !Array.isArray(report.sweeps) || !Array.isArray(report.results)) {
-    throw new UsageError(
-      `${path} is not a report from skerry run`,
-      'skerry run … --reporter json:PATH writes one.',
-    );
-  }
-  if (report.sweeps.every(({ origin }) => origin !== undefined)) return report as JsonReport;
-  throw new UsageError(
-    `${path} does not say what was run, so it cannot be merged`,
-    `Use reports from skerry run; this one was written by another command, or by skerry ${report.version}.`,
-  );
-}
-
-function add(merger: Merger, path: string, report: JsonReport): void {
-  try {
-    merger.add(path, report);
-  } catch (error) {
-    if (!(error instanceof MergeConflict)) throw error;
-    const { scenario, reports, differs } = error;
-    const what = {
-      version: 'were written by different versions of skerry',
-      program: `ran ${scenario} with different versions of its program`,
-      scenario: `ran ${scenario} with different values`,
-    }[differs];
-    throw new UsageError(
-      `${reports.join(' and ')} ${what}`,
-      'Merge only reports from the same commit and command.',
-    );
-  }
 }
 
 /** Saves the failure file again locally, since the original is on the machine that ran the shard. */
