@@ -66,7 +66,7 @@ export async function work(job: Job, context: JobContext): Promise<JobResult> {
       runGuarded(variant, job.seed, catalogue, { record }, context.heartbeat, realTime),
     ));
   const result = await performJob(job, { scenario, catalogue, realTime }, context.heartbeat);
-  return job.coverage ? { ...result, coverage: measured || (await meter!.lines(module)) } : result;
+  return job.coverage ? { ...result, coverage: measured || meter!.lines(module) } : result;
 }
 
 const resolvedOf = async ({ scenario, module, services, executed }: Shared): Promise<Resolved> =>
