@@ -11,7 +11,7 @@ import type { Forwarded, OrderlyStop, Release } from '../../world/programs/deplo
 import type { ProcessHost } from '../../world/programs/process-host.ts';
 import { modulesOn } from '../client/on-machine.ts';
 import { type Connection, IdleConnections } from './idle-connections.ts';
-import { type BalancerSpec, nameAndPortOf } from './notation.ts';
+import { type BalancerSpec, serverOf } from './notation.ts';
 import { answer, type Http, serve, statusOf } from './serving.ts';
 
 interface Replica {
@@ -69,7 +69,7 @@ class Balancer {
   #failure = '';
 
   constructor(host: ProcessHost, spec: BalancerSpec) {
-    const { name, port } = nameAndPortOf(spec.balancer);
+    const { name, port } = serverOf(spec.balancer);
     const { sockets } = host;
     const modules = modulesOn(host);
     this.#host = host;

@@ -53,14 +53,14 @@ export interface Route {
 const origin = /^http:\/\/([\w-]+)(?::(\d{1,5}))?(?=$|\/)/;
 
 /** The machine and the port of a valid URL. */
-export function nameAndPortOf(url: string): { readonly name: string; readonly port: number } {
+export function serverOf(url: string): { readonly name: string; readonly port: number } {
   const [, name = '', port = '80'] = origin.exec(url) ?? [];
   return { name, port: Number(port) };
 }
 
 const url = (example: string) =>
   text(1_000).superRefine((value, context) => {
-    const { name, port } = nameAndPortOf(value);
+    const { name, port } = serverOf(value);
     if (name !== '' && port >= 1 && port <= 65_535) return;
     const message = `"${value}" is not the URL of a machine`;
     report(context, { code: 'invalid-value', expected: ['URL'], message, hint: `write ${example}` });
@@ -219,7 +219,7 @@ export const balancerKind: MachineKind<BalancerSpec> = {
     lag: formatDuration(lagUs),
   }),
   checkEntry: (name, { balancer }, machines, context) =>
-    checkTarget(nameAndPortOf(balancer).name, ['program'], machines, context, [name, 'balancer']),
+    checkTarget(serverOf(balancer).name, ['program'], machines, context, [name, 'balancer']),
 };
 
 export const mockKind: MachineKind<MockSpec> = {
@@ -246,13 +246,7 @@ export const mockKind: MachineKind<MockSpec> = {
       if (webhook === undefined) continue;
       // A webhook may go to one replica of an entry.
       const path = [name, 'routes', key, 'webhook', 'url'];
-      checkTarget(
-        entryNamedBy(nameAndPortOf(webhook.url).name),
-        ['program', 'balancer'],
-        machines,
-        context,
-        path,
-      );
+      checkTarget(entryNamedBy(serverOf(webhook.url).name), ['program', 'balancer'], machines, context, path);
     }
   },
 };
