@@ -3,26 +3,8 @@
 import type { AccessOrigin, Claim, Dialled } from '../../world/programs/accesses.ts';
 import type { ListeningSocket, SocketErrorCode, StreamSocket } from '../../world/sockets/api.ts';
 import { noteRefusedConnection } from '../missing.ts';
-import { nodeInternals } from '../node-library.ts';
+import { streamBinding, writeMethods } from './stream-base.ts';
 import { attempt, LoopHandle, statusOf, UvRequest, type UvStatus } from './system.ts';
-
-/** Node passes the sizes of reads and writes through an array in this binding. */
-interface StreamBinding {
-  readonly streamBaseState: Int32Array;
-  readonly kReadBytesOrError: number;
-  readonly kArrayBufferOffset: number;
-  readonly kBytesWritten: number;
-  /** Each version of Node has either this field or `kLastWriteErr`. */
-  readonly kLastWriteWasAsync?: number;
-  readonly kLastWriteErr?: number;
-}
-
-let binding: StreamBinding | undefined;
-
-function streamBinding(): StreamBinding {
-  binding ??= nodeInternals().binding('stream_wrap');
-  return binding!;
-}
 
 /** A write that has not fitted into the send buffer. */
 interface PendingWrite {
@@ -121,36 +103,6 @@ export abstract class StreamHandle extends LoopHandle {
     );
     this.#writes.push({ rest, complete });
     return request === null ? writeRequest : 0;
-  }
-
-  /** @param chunks unless `areBuffers`, each is followed by its encoding */
-  writev(
-    request: UvRequest | null,
-    chunks: readonly (Uint8Array | string)[],
-    areBuffers: boolean,
-  ): WriteResult {
-    const buffers: Uint8Array[] = [];
-    for (let at = 0; at < chunks.length; at += areBuffers ? 1 : 2) {
-      const chunk = chunks[at]!;
-      buffers.push(typeof chunk === 'string' ? Buffer.from(chunk, chunks[at + 1] as BufferEncoding) : chunk);
-    }
-    return this.writeBuffer(request, Buffer.concat(buffers));
-  }
-
-  writeUtf8String(request: UvRequest | null, text: string): WriteResult {
-    return this.writeBuffer(request, Buffer.from(text));
-  }
-
-  writeLatin1String(request: UvRequest | null, text: string): WriteResult {
-    return this.writeBuffer(request, Buffer.from(text, 'latin1'));
-  }
-
-  writeAsciiString(request: UvRequest | null, text: string): WriteResult {
-    return this.writeLatin1String(request, text);
-  }
-
-  writeUcs2String(request: UvRequest | null, text: string): WriteResult {
-    return this.writeBuffer(request, Buffer.from(text, 'ucs2'));
   }
 
   shutdown(request: UvRequest): UvStatus {
@@ -339,3 +291,5 @@ function detached({ key, origin }: Claim): Claim {
   const text = key();
   return { key: () => text, origin };
 }
+
+Object.assign(StreamHandle.prototype, writeMethods);

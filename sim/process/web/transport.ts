@@ -1,11 +1,9 @@
 /** One of Node's stream handles, as a protocol on top of it sees it: a socket, a TLS connection, or a wrapped `Duplex`. */
+import { streamBinding } from '../net/stream-base.ts';
 import { type NodeLibrary, nodeInternals, type Untyped } from '../node-library.ts';
 
 /** The result of a function of libuv: 0, or the negative number of an error. */
 export type TransportStatus = number;
-
-/** Node passes the sizes of reads and writes through an array in this binding. */
-export const streamBinding = (): Untyped => nodeInternals().binding('stream_wrap');
 
 export const uv = (): Readonly<Record<`UV_${'EOF' | 'EPIPE' | 'ECANCELED'}`, TransportStatus>> =>
   nodeInternals().binding('uv');

@@ -1,8 +1,9 @@
 /** The handle of an HTTP/2 stream. Node's JavaScript reads and writes it like that of a socket. */
 import type { EventLoop } from '../../loop/event-loop.ts';
+import { streamBinding, writeMethods } from '../../net/stream-base.ts';
 import { nodeInternals } from '../../node-library.ts';
 import type { Answered } from '../observed.ts';
-import { emitRead, streamBinding, type TransportStatus, uv } from '../transport.ts';
+import { emitRead, type TransportStatus, uv } from '../transport.ts';
 import { type HeaderField, type PackedFields, unpack, valueIn } from './fields.ts';
 import { encodeFrame, frameType, words } from './frames.ts';
 import { ReceiveWindow, realBinding, type Settings, setting } from './settings.ts';
@@ -195,29 +196,6 @@ export class Http2Stream {
     this.#connection.sender.schedule();
     return request === null ? writeRequest : 0;
   }
-
-  /** @param chunks unless `areBuffers`, each is followed by its encoding */
-  writev(request: WriteRequest | null, chunks: readonly (Uint8Array | string)[], areBuffers: boolean) {
-    const buffers = chunks.flatMap((chunk, at) => {
-      if (!areBuffers && at % 2 === 1) return [];
-      return typeof chunk === 'string' ? [Buffer.from(chunk, chunks[at + 1] as BufferEncoding)] : [chunk];
-    });
-    return this.writeBuffer(request, Buffer.concat(buffers));
-  }
-
-  writeUtf8String(request: WriteRequest | null, text: string) {
-    return this.writeBuffer(request, Buffer.from(text));
-  }
-
-  writeLatin1String(request: WriteRequest | null, text: string) {
-    return this.writeBuffer(request, Buffer.from(text, 'latin1'));
-  }
-
-  writeAsciiString(request: WriteRequest | null, text: string) {
-    return this.writeLatin1String(request, text);
-  }
-
-  writeUcs2String(request: WriteRequest | null, text: string) {
-    return this.writeBuffer(request, Buffer.from(text, 'ucs2'));
-  }
 }
+
+Object.assign(Http2Stream.prototype, writeMethods);
