@@ -1,8 +1,8 @@
 /** Reads the lines of the user's code that a counterexample points to, so that reports can show them. */
-import { readFileSync } from 'node:fs';
 import type { ReportedFinding, SourceExcerpt } from '../../reports/index.ts';
 import type { Counterexample, Finding, Pattern, SourceLocation, Violation } from '../index.ts';
 import { shippedPath } from '../installation.ts';
+import { readSource } from '../modules/whole-file.ts';
 import { locationText } from '../source-location.ts';
 
 /** The number of lines shown before and after the line in question. */
@@ -41,17 +41,11 @@ function guideTo(pattern: Pattern, { steps }: Counterexample): string {
 }
 
 function excerptAt({ file, line }: SourceLocation): SourceExcerpt | undefined {
-  try {
-    const firstLine = Math.max(1, line - context);
-    const lines = readFileSync(file, 'utf8')
-      .split(/\r?\n/)
-      .slice(firstLine - 1, line + context);
-    return {
-      firstLine,
-      lines: lines.map((text) => (text.length > lengthMax ? `${text.slice(0, lengthMax)}…` : text)),
-    };
-  } catch {
-    // The code was generated, or is only on a simulated disk.
-    return undefined;
-  }
+  const [source, firstLine] = [readSource(file), Math.max(1, line - context)];
+  if (source === '') return undefined;
+  const lines = source.split(/\r?\n/).slice(firstLine - 1, line + context);
+  return {
+    firstLine,
+    lines: lines.map((text) => (text.length > lengthMax ? `${text.slice(0, lengthMax)}…` : text)),
+  };
 }

@@ -1,5 +1,4 @@
 /** What a baseline entry says about a bug, and how that is compared with a finding. */
-import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { isDeepStrictEqual } from 'node:util';
@@ -7,6 +6,7 @@ import type { BaselineEntry } from '../../reports/result.ts';
 import type { BugIdentity, Cause } from '../check/index.ts';
 import { planRequests, stepsOf } from '../http/requests/plan.ts';
 import { lineOf, titleOf } from '../http/requests/routes.ts';
+import { readSource } from '../modules/whole-file.ts';
 import { relativePath } from '../paths.ts';
 import type { Scenario } from '../scenario/scenario.ts';
 import { hashOf } from './failure-file.ts';
@@ -51,13 +51,8 @@ function sourceAt({ file, line }: NonNullable<BugIdentity['thrownAt']>, folder: 
 }
 
 function linesOf(path: string): string[] {
-  try {
-    return readFileSync(path, 'utf8')
-      .split('\n')
-      .map((line) => line.trim().slice(0, sourceLengthMax));
-  } catch {
-    return [];
-  }
+  const text = readSource(path);
+  return text === '' ? [] : text.split('\n').map((line) => line.trim().slice(0, sourceLengthMax));
 }
 
 /** @param folder that of the baseline */

@@ -1,5 +1,15 @@
-/** Writes files as a whole. */
+/** Reads and writes files as a whole. */
+import { readFileSync } from 'node:fs';
 import { realpath, rename, rm, stat, writeFile } from 'node:fs/promises';
+
+/** Empty if it cannot be read: code may be generated, or only be on a simulated disk or on another computer. */
+export function readSource(file: string): string {
+  try {
+    return readFileSync(file, 'utf8');
+  } catch {
+    return '';
+  }
+}
 
 /**
  * Writes a file atomically: readers see either the old content or the new one, even after a crash.

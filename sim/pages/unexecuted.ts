@@ -1,13 +1,14 @@
 /** Reads the lines that a sweep has never run, for its page. */
-import { readFileSync } from 'node:fs';
+
 import type { UnexecutedCode } from '../../reports/page/data.ts';
 import type { FileCoverage } from '../index.ts';
+import { readSource } from '../modules/whole-file.ts';
 
 /** Longer lines are cut off, and further lines of a file are only counted, since it is probably a bundle. */
 const [lengthMax, linesMax] = [200, 300];
 
 /** Each run of such lines is shown with the line before it, which tends to say whose code it is. */
-export function unexecutedIn(files: readonly FileCoverage[], read = textOf): UnexecutedCode[] {
+export function unexecutedIn(files: readonly FileCoverage[], read = readSource): UnexecutedCode[] {
   return files.flatMap(({ file, lines, faultFree, faults }) => {
     const executed = new Set([...faultFree, ...faults]);
     const missed = lines.filter((line) => !executed.has(line));
@@ -23,13 +24,4 @@ export function unexecutedIn(files: readonly FileCoverage[], read = textOf): Une
     }
     return { file, count: missed.length, excerpts };
   });
-}
-
-function textOf(file: string): string {
-  try {
-    return readFileSync(file, 'utf8');
-  } catch {
-    // The report is being merged on a machine that lacks the code.
-    return '';
-  }
 }

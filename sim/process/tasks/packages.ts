@@ -1,5 +1,5 @@
 /** Says which of the packages on a stack has asked for something, as opposed to the ORM and the client library that have carried it out. */
-import { readFileSync } from 'node:fs';
+import { readSource } from '../../modules/whole-file.ts';
 import { withSlashes } from '../../paths.ts';
 import type { SourceLocation } from '../../source-location.ts';
 
@@ -22,18 +22,9 @@ const sources = new Map<string, readonly string[]>();
 export const packageFolderOf = (file: string): string | undefined =>
   /^.*\/node_modules\/(@[^/]+\/)?[^/]+/.exec(withSlashes(file))?.[0];
 
-function textOf(file: string): string {
-  try {
-    return readFileSync(file, 'utf8');
-  } catch {
-    // The code was generated, or is only on a simulated disk.
-    return '';
-  }
-}
-
 function packageIn(folder: string): Package {
   if (!packages.has(folder)) {
-    const manifest = JSON.parse(textOf(`${folder}/package.json`).trim() || '{}');
+    const manifest = JSON.parse(readSource(`${folder}/package.json`).trim() || '{}');
     const needed = {
       ...manifest.dependencies,
       ...manifest.peerDependencies,
@@ -64,7 +55,7 @@ export function framesOfCallingPackage(stacks: readonly (readonly SourceLocation
 
 /** The words that stand in quotes in the call at a line. */
 export function quotedAt({ file, line }: SourceLocation): string[] {
-  if (!sources.has(file)) sources.set(file, textOf(file).split('\n'));
+  if (!sources.has(file)) sources.set(file, readSource(file).split('\n'));
   const lines = sources.get(file)!.slice(line - 1, line - 1 + callLines);
   return lines.flatMap((text) =>
     text.length > lengthMax ? [] : (text.match(/(?<=["'`])\w+(?=["'`])/g) ?? []),
