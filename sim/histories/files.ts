@@ -4,17 +4,7 @@ import { open, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { pipeline, Readable } from 'node:stream';
 import { TextDecoder } from 'node:util';
-
-/** The history cannot be read. `message` names the file and the reason. */
-export class HistoryFileError extends Error {
-  override readonly name = 'HistoryFileError';
-  /** How to fix it. */
-  readonly hint: string | undefined;
-  constructor(message: string, hint?: string) {
-    super(message);
-    this.hint = hint;
-  }
-}
+import { UsageError } from '../usage-error.ts';
 
 export interface HistoryPlace {
   /** The file, or `-` for standard input. */
@@ -33,7 +23,7 @@ const inFolder = ['history.edn', 'history.edn.gz', 'history.txt', 'history.jsonl
 /**
  * Finds the history for a path: a file, a result folder of Jepsen or Maelstrom (`store/<test>/<time>`),
  * or standard input (`-`).
- * @throws HistoryFileError there is no history
+ * @throws UsageError there is no history
  */
 export async function findHistory(path: string): Promise<HistoryPlace> {
   if (path === '-') {
@@ -54,7 +44,7 @@ export async function findHistory(path: string): Promise<HistoryPlace> {
     const isMaelstrom = (await stat(join(path, 'node-logs')).catch(() => undefined)) !== undefined;
     return { path: file, name: file, isMaelstrom, bytes: inside.size };
   }
-  throw new HistoryFileError(
+  throw new UsageError(
     `${path} is a folder without a history`,
     `A Jepsen or Maelstrom folder contains ${inFolder.slice(0, 3).join(', ')}. Specify store/<test>/<time>, or the file itself.`,
   );
@@ -67,7 +57,7 @@ const options = { highWaterMark: chunkBytes };
  * Reads text in chunks and decompresses gzip. It is UTF-8, or UTF-16 if it begins with a byte order mark, as PowerShell
  * writes it. Invalid characters become U+FFFD.
  * @param onText gets each piece, and how many bytes of the file are read so far; answers whether to go on
- * @throws HistoryFileError it cannot be read to the end
+ * @throws UsageError it cannot be read to the end
  */
 export async function readText(
   place: HistoryPlace,
@@ -151,22 +141,19 @@ async function uncompressed(file: AsyncIterable<Buffer>): Promise<AsyncIterable<
   return unpacked;
 }
 
-function troubleOf(name: string, { code, message }: NodeJS.ErrnoException): HistoryFileError {
+function troubleOf(name: string, { code, message }: NodeJS.ErrnoException): UsageError {
   switch (code) {
     case 'ENOENT':
     case 'ENOTDIR':
-      return new HistoryFileError(`there is no file ${name}`);
+      return new UsageError(`there is no file ${name}`);
     case 'EACCES':
     case 'EPERM':
-      return new HistoryFileError(
-        `${name} cannot be read: permission denied`,
-        "Check the file's permissions.",
-      );
+      return new UsageError(`${name} cannot be read: permission denied`, "Check the file's permissions.");
     case 'EISDIR':
-      return new HistoryFileError(`${name} is a folder`, 'Specify a file in that folder.');
+      return new UsageError(`${name} is a folder`, 'Specify a file in that folder.');
     case 'Z_BUF_ERROR':
-      return new HistoryFileError(`${name} is a truncated compressed file`);
+      return new UsageError(`${name} is a truncated compressed file`);
     default:
-      return new HistoryFileError(`${name} cannot be read (${code ?? message})`);
+      return new UsageError(`${name} cannot be read (${code ?? message})`);
   }
 }

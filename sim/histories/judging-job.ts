@@ -9,8 +9,9 @@ import { witnessesOf } from '../check/witnesses.ts';
 import { whereOf } from '../guards/nondeterminism.ts';
 import { locationText } from '../source-location.ts';
 import type { JobContext } from '../threads/job.ts';
+import { UsageError } from '../usage-error.ts';
 import { checkerFrom, isModelFile } from './checkers.ts';
-import { HistoryFileError, readText } from './files.ts';
+import { readText } from './files.ts';
 import { type Complaint, type Judged, type JudgingJob, type JudgingReply, progressAt } from './judged.ts';
 
 const complaintsMax = 10;
@@ -23,7 +24,7 @@ export async function work(job: JudgingJob, context: Pick<JobContext, 'shared'>)
   } catch (error) {
     const where = job.checker !== undefined && isModelFile(job.checker) ? whereOf(error) : undefined;
     if (where === undefined) {
-      if (error instanceof RangeError || error instanceof HistoryFileError) return { refusal: error.message };
+      if (error instanceof RangeError || error instanceof UsageError) return { refusal: error.message };
       throw error;
     }
     return { refusal: `${locationText(where)}: the model threw an error: ${(error as Error).message}` };

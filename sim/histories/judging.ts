@@ -37,7 +37,7 @@ const quickLimits = { steps: 20_000, budgetMs: 1000 };
 
 /**
  * Judges the history in a file. If the signal is aborted, it returns what has been found so far.
- * @throws HistoryFileError if the file cannot be read
+ * @throws UsageError if the file cannot be read
  * @throws RangeError if there is no such checker or format, if an option has an invalid value, or if a user's model throws an error
  * @throws ModuleError if a user's model cannot be loaded
  */

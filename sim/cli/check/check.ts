@@ -4,7 +4,6 @@ import { printable } from '../../../reports/printable.ts';
 import { checkers, checkersFor } from '../../check/checkers.ts';
 import { formats } from '../../check/formats/detect.ts';
 import { operationLine } from '../../check/formats/write.ts';
-import { HistoryFileError } from '../../histories/files.ts';
 import type { Judged } from '../../histories/judged.ts';
 import { judgeFile } from '../../histories/judging.ts';
 import { UsageError } from '../../usage-error.ts';
@@ -100,7 +99,6 @@ async function checkCommand(given: ParsedArgs, context: CommandContext): Promise
     },
   })
     .catch((error) => {
-      if (error instanceof HistoryFileError) throw new UsageError(error.message, error.hint);
       if (error instanceof RangeError) throw new UsageError(error.message);
       throw error;
     })
