@@ -61,7 +61,9 @@ function suite(library: string): void {
       setInterval(() => steps.shift()?.(), 1000);`);
     return inSteps({ machines: { app: { run } } }, function* (world) {
       const contents = () =>
-        ['a', 'b', 'log', 'words'].map((table) => world.programs.sqlite.contentsOn('app')[table]);
+        ['a', 'b', 'log', 'words'].map((table) =>
+          world.programs.sqlite.queryNow('app', ['app'], `select * from ${table}`),
+        );
       const [saved, log] = [contents(), trackChanges(world)];
       const undo = () => expect([log.undo(), contents(), log.changes()]).toEqual([true, saved, []]);
       const id = '9007199254740993';

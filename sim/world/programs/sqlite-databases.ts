@@ -38,25 +38,6 @@ export class SqliteDatabases {
   }
 
   /**
-   * The committed rows of each table that a machine has opened.
-   * @throws Error a database is locked
-   */
-  contentsOn(host: string): Record<string, object[]> {
-    const contents: Record<string, object[]> = {};
-    for (const database of this.all.filter(({ hosts }) => hosts.has(host))) {
-      const rowsOf = (text: string) => database.queryNow(text, []) ?? [];
-      for (const { name } of rowsOf(
-        "select name from sqlite_master where type = 'table' and name not like 'sqlite%'",
-      ) as { name: string }[])
-        contents[name] = [
-          ...(contents[name] ?? []),
-          ...rowsOf(`select * from "${name.replaceAll('"', '""')}"`),
-        ];
-    }
-    return contents;
-  }
-
-  /**
    * The rows from all databases that have the tables of a query.
    * @param name a machine or its entry; undefined for all machines
    * @param hosts the machines that `name` stands for
