@@ -92,7 +92,7 @@ const roundEventsMax = 2000;
 /** The most lost messages that are shown although they did not matter enough for the counterexample. */
 const lostMax = 4;
 /** A message is late if it was under way for this many times the median. */
-const lateFactor = 4;
+export const lateFactor = 4;
 
 /** Undefined if the run was not recorded, or violated nothing. */
 export function buildDiagram({

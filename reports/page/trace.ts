@@ -1,7 +1,7 @@
 /** Finds what a diagram draws in a whole trace: messages with their sending, and whatever lasts. */
-import { countWhile } from '../../sim/check/collections.ts';
+import { countWhile, upperMedian } from '../../sim/check/collections.ts';
 import type { Operation, TraceEvent, TraceEventOf } from '../../sim/index.ts';
-import type { Arrow } from '../diagram.ts';
+import { type Arrow, lateFactor } from '../diagram.ts';
 
 export interface DiagramMark {
   readonly host: string;
@@ -55,9 +55,6 @@ export interface Stretch {
 
 type PacketEvent = TraceEventOf<'deliver' | 'lost' | 'duplicated'>;
 
-/** A message that took more than this many times the median is late. */
-const lateFactor = 4;
-
 /** Finds events of a trace by the number of the loop's event. */
 export class TraceIndex {
   readonly #trace: readonly TraceEvent[];
@@ -109,10 +106,7 @@ export class TraceIndex {
   }
 
   get medianUs(): number {
-    if (this.#medianUs === undefined) {
-      const times = this.#arrivals.map((packet) => this.underWayUs(packet));
-      this.#medianUs = times.sort((left, right) => left - right)[Math.floor(times.length / 2)] ?? 0;
-    }
+    this.#medianUs ??= upperMedian(this.#arrivals.map((packet) => this.underWayUs(packet)));
     return this.#medianUs;
   }
 

@@ -37,3 +37,7 @@ export function countWhile<Item>(sorted: ArrayLike<Item>, holds: (item: Item) =>
   }
   return low;
 }
+
+/** The greater of the two middle values, if their number is even. 0 without any. */
+export const upperMedian = (values: readonly number[]): number =>
+  values.toSorted((left, right) => left - right)[values.length >> 1] ?? 0;

@@ -1,5 +1,8 @@
 /** Plain JSON data: comparing it, indexing by it, and showing it. `undefined` counts as `null` throughout. */
 
+export const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
+  typeof value === 'object' && value !== null;
+
 /** Deep equality; the order of an object's keys does not matter. */
 export function same(left: unknown, right: unknown): boolean {
   if (left === right) return true;

@@ -1,4 +1,5 @@
 /** The steps that a counterexample could have, each with a score: events, operations, packets, and the start of the recovery phase. */
+import { addTo, upperMedian } from '../check/collections.ts';
 import type { Conflict, Operation, Subject, Violation } from '../check/index.ts';
 import type { Tape } from '../kernel/choices.ts';
 import type { SourceLocation } from '../source-location.ts';
@@ -382,7 +383,8 @@ const aspects = { lost: 'loss', duplicated: 'duplicate', deliver: 'delay' } as c
 /** @param draws the random choices that matter */
 function decisivePackets(trace: readonly TraceEvent[], draws: Tape): TracedPacket[] {
   const packets = packetsOf(trace);
-  const visibleDelayUs = visibleDelayFactor * medianDelayUs(packets);
+  const delays = packets.flatMap(({ event, underWayUs }) => (event.type === 'deliver' ? underWayUs : []));
+  const visibleDelayUs = visibleDelayFactor * upperMedian(delays);
   return packets.filter(({ event: { from, to, message, type, ...event }, ordinal, underWayUs }) => {
     const isDecisive = draws.get(`${from}>${to} ${message} ${aspects[type]}`)?.has(ordinal) === true;
     const isVisible =
@@ -413,18 +415,10 @@ function packetsOf(trace: readonly TraceEvent[]): TracedPacket[] {
     const sent = isAtOnce ? event.event : event.cause;
     const underWayUs = event.atUs - (atUsOf.get(sent) ?? event.atUs);
     const link = `${event.from} ${event.to} ${event.message}`;
-    links.set(link, [...(links.get(link) ?? []), { event, sent, underWayUs }]);
+    addTo(links, link, { event, sent, underWayUs });
   }
   return [...links.values()].flatMap((packets) => {
     const order = [...new Set(packets.map(({ sent }) => sent))].sort((left, right) => left - right);
     return packets.map((packet) => ({ ...packet, ordinal: order.indexOf(packet.sent) }));
   });
-}
-
-function medianDelayUs(packets: readonly TracedPacket[]): number {
-  const delays = packets
-    .filter(({ event }) => event.type === 'deliver')
-    .map(({ underWayUs }) => underWayUs)
-    .sort((left, right) => left - right);
-  return delays[Math.floor(delays.length / 2)] ?? 0;
 }

@@ -2,7 +2,7 @@
  * The story of a cluster of programs. Few programs log their decisions, so their messages have to tell it: those that the operations in
  * evidence have caused, and those that faults have kept from arriving in time.
  */
-import { addTo } from '../check/collections.ts';
+import { addTo, upperMedian } from '../check/collections.ts';
 import type { Operation } from '../check/index.ts';
 import type { TraceEvent, TraceEventOf } from '../world/events.ts';
 import type { Candidate } from './candidates.ts';
@@ -82,8 +82,8 @@ class Flow {
       last.set(event.isStream ? `${this.#sentBy(event)} ${identityOf(event)}` : String(event.seq), event);
     }
     const all = [...last.values()].sort((left, right) => left.seq - right.seq);
-    const delays = all.map((event) => this.underWayUs(event)).sort((left, right) => left - right);
-    this.#lateUs = Math.max(reactionUsMax, lateFactor * (delays[delays.length >> 1] ?? 0));
+    const delays = all.map((event) => this.underWayUs(event));
+    this.#lateUs = Math.max(reactionUsMax, lateFactor * upperMedian(delays));
     // Operations and statements already say what has reached a client of HTTP or a service in time.
     const isToldAnyway = ({ from, to, content }: Passage) =>
       [from, to].some(

@@ -2,7 +2,7 @@
  * The one rule for noise: a value may differ if two runs of the same serial order differ in it. A *template* is what such runs have in
  * common (Plotkin, *A Note on Inductive Generalization*, 1970): JSON data in which some parts are `Varying`. Lists have no order.
  */
-import { addTo } from '../check/collections.ts';
+import { addTo, groupBy } from '../check/collections.ts';
 
 /** The fields that lead to a part of some data. `*` is any element of a list, or any field with a varying name. */
 export type FieldPath = readonly string[];
@@ -141,11 +141,7 @@ export function unmatched(
   templates: readonly unknown[],
   values: readonly unknown[],
 ): [template: number, value: number][] {
-  const equal = new Map<string, number[]>();
-  for (const [at, value] of values.entries()) {
-    const text = JSON.stringify(value);
-    equal.set(text, [...(equal.get(text) ?? []), at]);
-  }
+  const equal = groupBy(values.keys(), (at) => JSON.stringify(values[at]));
   const open = [...templates.keys()].filter(
     (at) => equal.get(JSON.stringify(templates[at]))?.shift() === undefined,
   );

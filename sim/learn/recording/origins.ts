@@ -1,9 +1,10 @@
 /** Remembers the values of recorded responses, to tell where those of later requests came from. */
 
+import { isObject } from '../../check/plain.ts';
 import { guesses, wordsOf } from '../../project/guesses.ts';
 import type { RouteLink } from '../../routes/route.ts';
 import type { RecordedExchange } from './har.ts';
-import { isIdName, isObject, type Vocabulary } from './vocabulary.ts';
+import { isIdName, type Vocabulary } from './vocabulary.ts';
 
 interface Origin extends RouteLink {
   readonly isId: boolean;

@@ -1,6 +1,8 @@
 /** Decides which parts of a recording may be copied into a scenario: only words that already occur in the program's own code. */
+
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
+import { isObject } from '../../check/plain.ts';
 import { relativePath } from '../../paths.ts';
 import { foldersBelow, textIn } from '../../project/commands/files.ts';
 import { flattened, type Schema } from '../../routes/json-schema.ts';
@@ -29,9 +31,6 @@ export const sourceText = (folder: string): string =>
     .filter((file) => codeFile.test(file) && !dataFile.test(file))
     .map((file) => `/${file}\n${textIn(join(folder, file))}`)
     .join('\n');
-
-export const isObject = (value: unknown): value is Record<string, unknown> =>
-  typeof value === 'object' && value !== null;
 
 export class Vocabulary {
   readonly #names: Set<string>;

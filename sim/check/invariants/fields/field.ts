@@ -1,5 +1,5 @@
 /** Fields of exposed state as scenarios name them: `term`, `slots.*.promised`, `leader per term`. */
-import { show } from '../../plain.ts';
+import { isObject, show } from '../../plain.ts';
 
 const name = '[^\\s.,*]+';
 const step = `(?:${name}|[*])`;
@@ -83,6 +83,3 @@ export function keysOf(parent: unknown): Iterable<unknown> {
   if (parent instanceof Map || Array.isArray(parent)) return parent.keys();
   return isObject(parent) ? Object.keys(parent) : [];
 }
-
-export const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
-  typeof value === 'object' && value !== null;

@@ -1,6 +1,5 @@
 /** Copies of exposed values, which are live objects that their program goes on changing. */
-import { canonical, idOf } from '../../plain.ts';
-import { isObject } from './field.ts';
+import { canonical, idOf, isObject } from '../../plain.ts';
 
 /** Plain data, with maps as objects, sets as sorted lists and bytes as lists. Functions and undefined fields are left out. */
 export function snapshotOf(value: unknown): unknown {

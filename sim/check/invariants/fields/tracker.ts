@@ -1,7 +1,7 @@
 /** Finds out which values of a field change on a machine. */
-import { idOf } from '../../plain.ts';
+import { idOf, isObject } from '../../plain.ts';
 import type { Observation } from '../invariant.ts';
-import { isObject, keysOf, type Sighting, type StateField } from './field.ts';
+import { keysOf, type Sighting, type StateField } from './field.ts';
 import { matches, snapshotOf } from './snapshot.ts';
 
 /** What was last seen at a place of the state. */
