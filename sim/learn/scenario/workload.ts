@@ -34,7 +34,7 @@ const nameOf = ({ variable, origin, resource, field }: ValueSource): string =>
     ? variable
     : `${origin === 'self' ? 'my' : origin === 'guest' ? 'guest' : resource.replace(/^(?![a-z])/, 'item')}_${field}`;
 
-function lineOfStep({ request, json }: FullStep): RequestLine {
+function lineOfStep({ request, form, json = form }: FullStep): RequestLine {
   const [method = '', url = '', ...body] = request.split(' ');
   return lineOf({ method, url, json, ...(body.length > 0 && { body: body.join(' ') }) });
 }
