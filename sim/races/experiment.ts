@@ -1,9 +1,9 @@
 /** An experiment is a state, a few requests and a schedule. All of it is plain data, and can be written as a script. */
 import { answerOf, isThrottled, type Operation, type Violation } from '../check/index.ts';
 import type { OperationTraits } from '../scenario/catalogue/serial-support.ts';
+import { isStart } from '../scenario/hosts.ts';
 import type { Interruption } from '../scenario/interruption.ts';
 import type { ScriptedOperation } from '../scenario/scenario.ts';
-import { isStart } from '../scenario/serial.ts';
 import type { Change } from '../world/programs/changes.ts';
 import { changedBy, type Footprint, isSql } from '../world/programs/footprints.ts';
 

@@ -1,10 +1,10 @@
 /** Saved failures as regression tests. */
 
 import type { Catalogue } from './catalogue/catalogue.ts';
+import { isStart } from './hosts.ts';
 import { withExistingHosts } from './hosts-named.ts';
 import { systemOf } from './machines/system.ts';
 import type { Scenario } from './scenario.ts';
-import { isStart } from './serial.ts';
 
 /** A saved failure only has to say whether it still happens, however little it does. */
 export const nothingRequired: Scenario['atLeast'] = { operations: 0, overlapping: [0, 1], faults: 0 };

@@ -2,16 +2,11 @@
 
 import { z } from 'zod';
 
-import { isClient } from './hosts.ts';
 import { jsonPath } from './json-path.ts';
 import { nameOf, whole } from './notation/values.ts';
 
 /** The value of `model` that compares the system with itself, given the same operations one at a time. */
 export const selfModel = 'self';
-
-/** In a script, the operation with which a machine that runs a program starts. */
-export const isStart = ({ f, client }: { readonly f: string; readonly client: string }): boolean =>
-  f === 'start-up' && !isClient(client);
 
 /** Whether runs are judged by serial runs of the same system.  */
 export const isComparedSerially = ({ model }: { readonly model?: string | undefined }): boolean =>
