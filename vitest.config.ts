@@ -1,88 +1,48 @@
 import { availableParallelism } from 'node:os';
+import { posix } from 'node:path';
 import { defineConfig } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 import { plainExports } from './test/plain-exports.ts';
 import { SkippedReporter } from './test/skipped-reporter.ts';
+import { v8Flags } from './test/v8-flags.ts';
 
 const isLong = process.env.SKERRY_LONG === '1';
 const isRelease = process.env.SKERRY_RELEASE === '1';
 
+const testsIn = (folder: string, names: string): string[] =>
+  names.split(' ').map((name) => `${posix.join('test', folder, name)}.test.ts`);
+
 /**
  * Tests that start the built program, real servers or other slow processes, and long searches, the slowest first. They
- * run with `SKERRY_PROGRAMS=1`, or if the command names them. The very first searches the whole heap, which is still small then.
+ * run with `SKERRY_PROGRAMS=1`, or if the command names any tests. The very first searches the whole heap, which is still small then.
  */
 const programs = [
   'test/packages/routes.test.ts',
   'test/reports/docs.test.ts',
   'test/package.test.ts',
-  'test/packages/',
-  'test/determinism/versions.test.ts',
-  'test/pages/',
-  'test/project/migrations.test.ts',
-  'test/cli/',
   'test/learn/',
-  'test/testing/pools.test.ts',
-  'test/testing/endless.test.ts',
-  'test/protocols/real-hosts.test.ts',
-  'test/determinism/process.test.ts',
-  'test/runner/sweep-workers.test.ts',
-  'test/process/maelstrom.test.ts',
-  'test/reports/counterexamples.test.ts',
-  'test/protocols/raft/properties.test.ts',
-  'test/scenario/fuzz.test.ts',
-  'test/services/machines.test.ts',
-  'test/services/inside-stores.test.ts',
-  'test/services/server.test.ts',
-  'test/services/changes.test.ts',
-  'test/services/real-machine.test.ts',
-  'test/services/volatile-functions.test.ts',
-  'test/http/serial-equivalence.test.ts',
-  'test/http/races.test.ts',
-  'test/http/load.test.ts',
-  'test/http/caches.test.ts',
+  'test/packages/',
+  'test/cli/',
+  'test/pages/',
   'test/http/verdicts/',
-  'test/http/models.test.ts',
-  'test/http/clusters.test.ts',
+  'test/http/servers/',
   'test/functions/',
-  'test/http/servers/mock.test.ts',
-  'test/runner/explore.test.ts',
-  'test/runner/mutation.test.ts',
-  'test/runner/report-file.test.ts',
-  'test/search/shrink.test.ts',
-  'test/testing/check.test.ts',
-  'test/testing/collide.test.ts',
-  'test/testing/fast-check.test.ts',
-  'test/world/nemesis.test.ts',
-  'test/run/vacuity.test.ts',
-  'test/testing/simulate.test.ts',
-  'test/protocols/raft/raft.test.ts',
-  'test/run/settings/draw.test.ts',
-  'test/scenario/mixed.test.ts',
-  'test/search/permissions.test.ts',
-  'test/run/read-back.test.ts',
-  'test/run/data-invariants.test.ts',
-  'test/exports.test.ts',
-  'test/platforms/engines.test.ts',
-  'test/reports/commands.test.ts',
-  'test/search/aimed.test.ts',
-  'test/process/conformance.test.ts',
-  'test/process/net.test.ts',
-  'test/process/network.test.ts',
-  'test/process/child-processes.test.ts',
-  'test/http/findings.test.ts',
-  'test/http/cases.test.ts',
-  'test/http/sign-in.test.ts',
-  'test/services/date.test.ts',
-  'test/http/servers/outside-hosts.test.ts',
-  'test/http/servers/shutdown.test.ts',
-  'test/runner/coverage.test.ts',
-  'test/runner/run-memory.test.ts',
-  'test/search/evidence.test.ts',
-  'test/contract/node.test.ts',
-  'test/protocols/*/*sockets.test.ts',
-  'test/zoo/correct.test.ts',
-  'test/zoo/known-bad.test.ts',
-  'test/zoo/shrunk.test.ts',
+  'test/services/',
+  'test/testing/',
+  ...testsIn('http', 'load caches races serial-equivalence cases findings sign-in functions logins'),
+  ...testsIn('http', 'models clusters hung-requests'),
+  ...testsIn('process', 'maelstrom conformance net network child-processes unsupported machines tls'),
+  ...testsIn('process', 'runtime project orders tasks modules'),
+  ...testsIn('determinism', 'versions process'),
+  ...testsIn('reports', 'counterexamples crashes commands shrunk'),
+  ...testsIn('runner', 'sweep-workers explore mutation report-file coverage run-memory'),
+  ...testsIn('search', 'shrink permissions aimed evidence strategies'),
+  ...testsIn('protocols', 'real-hosts raft/properties raft/raft replication/compression */*sockets'),
+  ...testsIn('run', 'vacuity settings/draw read-back data-invariants'),
+  ...testsIn('scenario', 'fuzz mixed'),
+  ...testsIn('zoo', 'correct known-bad shrunk minimal regressions'),
+  ...testsIn('.', 'project/migrations world/nemesis findings/triage threads/workers platforms/engines'),
+  ...testsIn('.', 'contract/node probes/node exports'),
 ];
 /** These only run for a release, or if the command names them. `SKERRY_LONG=1` adds those of the zoo. */
 const forReleases = [
@@ -90,17 +50,17 @@ const forReleases = [
   'test/cli/starter.test.ts',
   'test/check/models/references.test.ts',
   'test/protocols/transactions/crashes.test.ts',
-  ...['faults', 'pins', 'saved-failures', 'swarm', 'syncs'].map((name) => `test/zoo/${name}.test.ts`),
+  ...testsIn('zoo', 'faults pins saved-failures swarm syncs'),
 ];
 /** `npm run check` runs these, which only read the source code. */
 const houseRules = ['test/house.test.ts', 'test/house/'];
 const onlyPrograms = process.env.SKERRY_PROGRAMS === '1';
 const named = process.argv.slice(2).filter((word) => word.startsWith('test/'));
-/** Naming a folder above them is not enough, except for `test/zoo` and for patterns. */
+/** Naming a folder above a file is not enough, except for `test/zoo`. */
 const isNamed = (path: string) =>
   named.some(
     (word) =>
-      word.startsWith(path.replace(/(\/\*.*|\/|\.test\.ts)$/, '')) ||
+      word.startsWith(path.replace(/(\/|\.test\.ts)$/, '')) ||
       (/^test\/zoo\/?$/.test(word) && path.startsWith(word)),
   );
 const patternsOf = (paths: readonly string[]) => paths.map((path) => path.replace(/\/$/, '/**/*.test.ts'));
@@ -121,7 +81,7 @@ const leftOut =
     : 'slow tests (npm run test:programs), the architecture (npm run check), further seeds and versions (.ci/release)';
 
 const others = [
-  ...(onlyPrograms || isRelease ? [] : programs),
+  ...(onlyPrograms || isRelease || named.length > 0 ? [] : programs),
   ...(isRelease ? [] : forReleases),
   ...houseRules,
 ].filter((path) => !(isLong && path.startsWith('test/zoo/')));
@@ -138,8 +98,7 @@ export default defineConfig({
     setupFiles: ['test/fixed-seed.ts', ...(isLong ? [] : ['test/one-processor.cjs'])],
     // Not threads: a simulation drains the microtask queue of a main thread, and replaces globals while it does.
     pool: 'forks',
-    // Most runs then end before their objects have to be moved to the old generation.
-    execArgv: ['--min-semi-space-size=64', '--max-semi-space-size=64'],
+    execArgv: [...v8Flags],
     // Files share the modules of a process: no module keeps state, and loading them again takes a third of the time.
     isolate: false,
     server: { deps: { external: [/\/dist\/[^/]+\.js$/] } },

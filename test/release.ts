@@ -17,3 +17,6 @@ interface Declare {
 
 /** Declares a slow test of a feature that a cheaper test already tries. It only exists for a release. */
 export const releaseTest = (isRelease ? test : () => {}) as Declare;
+
+/** How often to repeat a random experiment: `count` times for a release, and otherwise a fifth of that. */
+export const repetitions = (count: number): number => (isRelease ? count : Math.ceil(count / 5));

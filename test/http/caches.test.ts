@@ -1,4 +1,5 @@
 /** Caches in small services without a database: replicas that disagree, stampedes, and writes that change nothing. */
+
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { adviceFor } from '../../reports/terminal/advice.ts';
@@ -8,6 +9,7 @@ import { check, type ScenarioValue } from '../../sim/main.ts';
 import { withPremiseOf } from '../../sim/races/premise.ts';
 import { loadInput } from '../../sim/testing/input.ts';
 import { projectOf } from '../process/projects.ts';
+import { isRelease, releaseTest, sample } from '../release.ts';
 
 /** `read` and `write` are the bodies of two handlers. In all code, `bug` says whether to have the defect. */
 interface Service {
@@ -60,10 +62,15 @@ function scenarioOf(
 
 const sweepOf = (scenario: ScenarioValue) => check(scenario, { seeds: 1, bail: true, twice: false, jobs: 0 });
 
-async function linesAfter(scenario: ScenarioValue, write: (result: never) => string[] = coveredLines) {
-  const [sweep, { loaded }] = [await sweepOf(scenario), await loadInput(scenario, {})];
+type Writer = (result: never) => string[];
+
+async function linesAbout(sweep: object, scenario: ScenarioValue, write: Writer = coveredLines) {
+  const { loaded } = await loadInput(scenario, {});
   return write({ sweep, scenario: loaded.scenario, findings: [] } as never).join('\n');
 }
+
+const linesAfter = async (scenario: ScenarioValue, write?: Writer) =>
+  linesAbout(await sweepOf(scenario), scenario, write);
 
 const forgetting = 'await store(body); await (bug ? hear() : tell());';
 const expiring = (ms: number | string, load: string) =>
@@ -143,18 +150,23 @@ const cases: Readonly<Record<string, [Service, report: RegExp]>> = {
   ],
 };
 
-describe.each(Object.entries(cases))('%s', (_, [service, report]) => {
-  test('fails with its defect', async () => {
-    const { text } = await sweepOf(scenarioOf(service, true));
-    expect(text.replace(/\n +(?=[a-z\d(])/g, ' ')).toMatch(report);
-  });
+const oneOfEachKind = ['an invalidation that stays on its replica', 'a cold cache'];
 
-  test('passes without it', async () => {
-    expect(await sweepOf(scenarioOf(service))).toMatchObject({ verdict: 'passed', findings: [] });
-  });
-});
+describe.each(Object.entries(cases).filter(([title]) => isRelease || oneOfEachKind.includes(title)))(
+  '%s',
+  (_, [service, report]) => {
+    test('fails with its defect', async () => {
+      const { text } = await sweepOf(scenarioOf(service, true));
+      expect(text.replace(/\n +(?=[a-z\d(])/g, ' ')).toMatch(report);
+    });
 
-test.each(['an invalidation that stays on its replica', 'a cache that is filled at the start'])(
+    test('passes without it', async () => {
+      expect(await sweepOf(scenarioOf(service))).toMatchObject({ verdict: 'passed', findings: [] });
+    });
+  },
+);
+
+test.each(sample(['an invalidation that stays on its replica', 'a cache that is filled at the start']))(
   'the failure file of %s fails as a regression test until the bug is fixed',
   async (title) => {
     const [broken, fixed] = [true, false].map((hasBug) => scenarioOf(cases[title]![0], hasBug));
@@ -176,13 +188,13 @@ test('responses that name their replica are no race, and a pass lists that field
     write: 'await store(body); return { by: id };',
   };
   const scenario = scenarioOf({ ...named, start: 'const id = crypto.randomUUID();' });
-  const { verdict, outcomes } = await sweepOf(scenario);
-  expect(verdict).toBe('passed');
-  expect(outcomes[0]!.notCompared).toContainEqual({ reason: 'replica', path: ['show', 'by'] });
-  expect(await linesAfter(scenario)).toContain('reads from each replica of api after a write');
+  const sweep = await sweepOf(scenario);
+  expect(sweep.verdict).toBe('passed');
+  expect(sweep.outcomes[0]!.notCompared).toContainEqual({ reason: 'replica', path: ['show', 'by'] });
+  expect(await linesAbout(sweep, scenario)).toContain('reads from each replica of api after a write');
 });
 
-test('a read that uses up what it shows is no stale replica', async () => {
+releaseTest('a read that uses up what it shows is no stale replica', async () => {
   const read = "return fs.rename('/price', '/seen').then(() => fs.readFile('/seen', 'utf8'), () => ({}));";
   const { findings } = await check(
     scenarioOf({ read, write: 'await store(body);', workload: { clients: 1 } }),
@@ -238,10 +250,12 @@ describe('a write that stores what is there', () => {
     );
   });
 
-  test.each([
-    ['another fixed value', { price: 2 }],
-    ['a variable whose first value is there', { price: '{value}' }],
-  ])('is told from one with %s', async (_, json) => {
+  test.each(
+    sample([
+      ['another fixed value', { price: 2 }],
+      ['a variable whose first value is there', { price: '{value}' }],
+    ]),
+  )('is told from one with %s', async (_, json) => {
     expect((await sweepOf(scenarioOf({ ...service, json }))).verdict).toBe('passed');
   });
 });

@@ -1,4 +1,5 @@
 /** Workloads that are functions: the server gets what they send, and serial runs send it again with their own ids. */
+
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
@@ -8,6 +9,7 @@ import { Memory } from '../../sim/http/workload/memory.ts';
 import { References } from '../../sim/http/workload/references.ts';
 import { check, type ScenarioValue, type WorkloadContext } from '../../sim/main.ts';
 import { projectOf } from '../process/projects.ts';
+import { repetitions } from '../release.ts';
 
 const encode = (text: string) => new TextEncoder().encode(text);
 
@@ -38,8 +40,9 @@ const requests = fc.record({
 });
 
 test('the server gets exactly the bytes that the workload has sent, also in serial runs and in both directions', async () => {
+  const count = repetitions(60);
   const folder = projectOf({
-    'requests.json': fc.sample(requests, 60),
+    'requests.json': fc.sample(requests, count),
     // Experiments repeat requests without the function, so the server itself checks that it knows each of them.
     'server.mjs': `
       import { createServer } from 'node:http';
@@ -86,8 +89,8 @@ test('the server gets exactly the bytes that the workload has sent, also in seri
   const { text, outcomes } = await check(scenario, { seeds: 1, shrink: false });
   expect(text).toBe('');
   expect(outcomes).toMatchObject([{ verdict: 'passed' }, { seed: '1+random', verdict: 'passed' }]);
-  // The first seed only watches 90 requests, and repeats the others. The second goes through the whole function.
-  for (const { operations } of outcomes) expect(operations.ok).toBeGreaterThanOrEqual(121);
+  // The first seed watches at most 90 requests, and repeats the others. The second goes through the whole function.
+  for (const { operations } of outcomes) expect(operations.ok).toBeGreaterThan(2 * count);
 });
 
 describe('the template of a request', () => {

@@ -1,4 +1,5 @@
 /** Bugs that take more than two requests, in small services without a database. Each is tried with and without its defect. */
+
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { coveredLines } from '../../reports/words/covered.ts';
@@ -7,6 +8,7 @@ import { check, type ScenarioValue } from '../../sim/main.ts';
 import { withPremiseOf } from '../../sim/races/premise.ts';
 import { loadInput } from '../../sim/testing/input.ts';
 import { projectOf } from '../process/projects.ts';
+import { isRelease, releaseTest, sample } from '../release.ts';
 
 /** The handler returns a status. In both pieces of code, `bug` says whether to have the defect. */
 function scenarioOf(
@@ -156,20 +158,30 @@ const cases: Case[] = [
   ],
 ];
 
-describe.each(cases)('%s', (_, handler, report, options) => {
-  test('fails with its defect', async () => {
-    expect((await sweepOf(scenarioOf(handler, true, options))).text.replace(/\n +(?=[a-z\d])/g, ' ')).toMatch(
-      report,
-    );
-  });
+const oneOfEachKind = [
+  'a limit of 100',
+  'a limiter that loses a slot with each refusal',
+  'a semaphore that a request enters twice',
+  'a seed that replicas write when they start',
+];
 
-  test('passes without it', async () => {
-    expect(await sweepOf(scenarioOf(handler, false, options))).toMatchObject({
-      verdict: 'passed',
-      findings: [],
+describe.each(cases.filter(([title]) => isRelease || oneOfEachKind.includes(title)))(
+  '%s',
+  (_, handler, report, options) => {
+    test('fails with its defect', async () => {
+      expect(
+        (await sweepOf(scenarioOf(handler, true, options))).text.replace(/\n +(?=[a-z\d])/g, ' '),
+      ).toMatch(report);
     });
-  });
-});
+
+    test('passes without it', async () => {
+      expect(await sweepOf(scenarioOf(handler, false, options))).toMatchObject({
+        verdict: 'passed',
+        findings: [],
+      });
+    });
+  },
+);
 
 test('a pass lists its bursts, its start-ups and the limits that it has not reached', async () => {
   const handler = 'await sleep(5); return ++count > 500 ? 429 : 200;';
@@ -189,7 +201,7 @@ test.each([
   expect((await sweepOf(scenarioOf(handler, false, { more: { send: 'POST /' } }))).verdict).toBe(verdict);
 });
 
-test('a session that ends during a collision is no race', async () => {
+releaseTest('a session that ends during a collision is no race', async () => {
   const handler = `if (url === '/login') return response.setHeader('set-cookie', 'until=' + (Date.now() + 3_000)) && 200;
     if (Date.now() > headers.cookie.slice(6)) return 401; await sleep(200); return 200;`;
   const { verdict, outcomes } = await sweepOf(
@@ -199,7 +211,7 @@ test('a session that ends during a collision is no race', async () => {
   expect(outcomes[0]!.notCompared).toContainEqual({ reason: 'expired', path: ['send'] });
 });
 
-test('it does not matter which replica has won what when they start', async () => {
+releaseTest('it does not matter which replica has won what when they start', async () => {
   const start = `const claim = (file) => fs.writeFile(file, os.hostname(), { flag: 'wx' }).catch(() => {});
     const os = await import('node:os'); await claim('/migrated'); await claim('/leader');`;
   expect(await sweepOf(scenarioOf('return 200;', false, { start, api: shared }))).toMatchObject({
@@ -219,10 +231,12 @@ test('a replica can only start before the requests of a script', async () => {
   );
 });
 
-describe.each([
-  ['a burst and its retry', 2],
-  ['a start-up', -2],
-])('the failure file of %s', (_, index) => {
+describe.each(
+  sample([
+    ['a burst and its retry', 2],
+    ['a start-up', -2],
+  ]),
+)('the failure file of %s', (_, index) => {
   test('fails as a regression test until the bug is fixed', async () => {
     const [, handler, , options] = cases.at(index)!;
     const [broken, fixed] = [true, false].map((hasBug) => scenarioOf(handler, hasBug, options));

@@ -1,6 +1,7 @@
 /** Clients log in again when their session has expired. */
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
+import { firstViolation } from '../first-violation.ts';
 import { sweepOf } from './servers/scenarios.ts';
 
 const fixture = (name: string) => fileURLToPath(new URL(`fixtures/${name}`, import.meta.url));
@@ -13,16 +14,18 @@ const withToken = { requests, headers: { authorization: '{token}' } };
 /** The service crashes if a client is welcomed twice. */
 const login = [signUp, 'POST /welcome/{client}', logIn];
 
-async function outcomeOf(env: object, workload: object, more = {}) {
-  const scenario = {
+function scenarioOf(env: object, workload: object, more = {}) {
+  return {
     machines: { api: { run: fixture('sessions.js'), env } },
     duration: '4s',
     workload: { target: 'http://api:3000', clients: 2, rate: 4, ...workload },
     faults: [{ at: '2s', kill: { targets: ['api'], storage: 'keep' }, restartAfter: '100ms' }],
     ...more,
   };
-  return (await sweepOf(scenario, 1)).outcomes[0]!;
 }
+
+const outcomeOf = async (...args: Parameters<typeof scenarioOf>) =>
+  (await sweepOf(scenarioOf(...args), 1)).outcomes[0]!;
 
 test.each([
   ['a token from a login after a sign-up', {}, { ...withToken, login }],
@@ -63,8 +66,8 @@ test('the final reads log in again', async () => {
 });
 
 test('a service that loses its sessions in a crash fails', async () => {
-  const { violations } = await outcomeOf({ STORE: 'memory' }, { ...withToken, login: [logIn] });
-  expect(violations).toMatchObject([{ check: 'progress' }]);
+  const scenario = scenarioOf({ STORE: 'memory' }, { ...withToken, login: [logIn] });
+  expect(await firstViolation(scenario)).toMatchObject({ check: 'progress' });
 });
 
 test('a run is inconclusive if the login cannot be repeated', async () => {

@@ -1,8 +1,10 @@
 /** How `model: self` aims at races and crashes, and which designs it accepts. Each handler is tried with and without its defect. */
+
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import { check, type ScenarioValue } from '../../sim/main.ts';
 import { projectOf } from '../process/projects.ts';
+import { releaseTest, sample } from '../release.ts';
 
 const run = fileURLToPath(new URL('fixtures/designs.js', import.meta.url));
 
@@ -29,30 +31,35 @@ const edit = [
   { request: 'PUT /doc', headers: { 'if-match': '{etag}' } },
 ];
 
-describe.each<[title: string, workload: object, shrunk: RegExp]>([
-  ['a link that a GET uses up', { requests: { open: 'GET /confirm' } }, /^open open$/],
-  [
-    'a request that needs two others before it',
-    { requests: orders },
-    /^create pay (ship refund|refund \w+)$/,
-  ],
-  ['a bonus that each user gets once', { login, requests: { bonus: 'POST /bonus' } }, /^bonus bonus$/],
-  ['a cookie that works once', { login, requests: { rotate: 'POST /rotate' } }, /rotate rotate$/],
-  ['500 instead of 503 under contention', { requests: { work: 'POST /exclusive' } }, /^work work$/],
-  ['a random version that is read and sent back', { requests: { edit } }, /edit\/2 edit\/2$/],
-  [
-    'a partial write whose client hangs up without any fault',
-    { requests: { add: { request: 'POST /bonus', partial: true, retries: 1 } } },
-    /^add add$/,
-  ],
-  ['a rate limiter', { requests: { send: 'POST /limited' } }, /^send send$/],
-  ['a write that is finished in the background', { requests: later }, /^add add$/],
-  [
-    'another response of an eventually consistent service',
-    { consistency: 'eventual', requests: { pay: 'POST /bonus', count: 'GET /state/count' } },
-    /^pay pay$/,
-  ],
-])('%s', (_, workload, shrunk) => {
+describe.each(
+  sample<[title: string, workload: object, shrunk: RegExp]>(
+    [
+      ['a link that a GET uses up', { requests: { open: 'GET /confirm' } }, /^open open$/],
+      ['a bonus that each user gets once', { login, requests: { bonus: 'POST /bonus' } }, /^bonus bonus$/],
+      ['a cookie that works once', { login, requests: { rotate: 'POST /rotate' } }, /rotate rotate$/],
+      ['500 instead of 503 under contention', { requests: { work: 'POST /exclusive' } }, /^work work$/],
+      ['a random version that is read and sent back', { requests: { edit } }, /edit\/2 edit\/2$/],
+      [
+        'a partial write whose client hangs up without any fault',
+        { requests: { add: { request: 'POST /bonus', partial: true, retries: 1 } } },
+        /^add add$/,
+      ],
+      [
+        'a request that needs two others before it',
+        { requests: orders },
+        /^create pay (ship refund|refund \w+)$/,
+      ],
+      ['a rate limiter', { requests: { send: 'POST /limited' } }, /^send send$/],
+      ['a write that is finished in the background', { requests: later }, /^add add$/],
+      [
+        'another response of an eventually consistent service',
+        { consistency: 'eventual', requests: { pay: 'POST /bonus', count: 'GET /state/count' } },
+        /^pay pay$/,
+      ],
+    ],
+    2,
+  ),
+)('%s', (_, workload, shrunk) => {
   test('fails with its defect, with only the requests that matter', async () => {
     const { failure } = await sweepOf(scenarioOf(workload, true));
     expect(failure!.shrunk!.check).toBe('serial-equivalence');
@@ -80,7 +87,7 @@ test('a read during a write does not let a serial run send a newer version than 
 test('the overlapping requests of a script take turns, even if it only gives their times', async () => {
   const script = ['c1', 'c2'].map((client) => ({ client, at: '1s', f: 'open' }));
   const scenario = scenarioOf({ requests: { open: 'GET /confirm' }, script }, true);
-  const { outcomes } = await check(scenario, { seeds: 4, bail: false, jobs: 0 });
+  const { outcomes } = await check(scenario, { seeds: 4, bail: false, shrink: false, twice: false, jobs: 0 });
   expect(outcomes.map(({ verdict }) => verdict)).toEqual(Array(4).fill('failed'));
 });
 
@@ -92,7 +99,7 @@ test('a script under timed faults is inconclusive, since nothing compares it', a
   expect([verdict, text]).toEqual(['inconclusive', expect.stringContaining('interrupt')]);
 });
 
-test('a few starts of a service carry all collisions, because its files are put back', async () => {
+releaseTest('a few starts of a service carry all collisions, because its files are put back', async () => {
   const { pay, ship, refund } = orders;
   const [outcome] = (
     await sweepOf(scenarioOf({ variables: { order: ['a', 'b'] }, requests: { pay, ship, refund } }))
@@ -101,7 +108,7 @@ test('a few starts of a service carry all collisions, because its files are put 
   expect(outcome!.processes).toBeLessThan(4);
 });
 
-test('a sweep reports each of its races, with any number of workers', async () => {
+releaseTest('a sweep reports each of its races, with any number of workers', async () => {
   const scenario = scenarioOf({ requests: { work: 'POST /exclusive', open: 'GET /confirm' } }, true);
   const runsWith = async (jobs: number) => {
     const { findings, outcomes } = await check(scenario, { seeds: 1, bail: false, jobs });
@@ -144,7 +151,7 @@ describe('a cache that a slow read fills with an old value', () => {
     expect(outcomes[0]!.notCompared).toContainEqual({ reason: 'stale', path: ['show'] });
   });
 
-  test('still fails if the value stays for longer than declared', async () => {
+  releaseTest('still fails if the value stays for longer than declared', async () => {
     expect((await sweepOf(scenarioOf(cache({ stale: '30s' }), true))).verdict).toBe('failed');
   });
 });

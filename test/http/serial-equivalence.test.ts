@@ -1,11 +1,12 @@
 /** Services with `model: self`, from the scenario to the verdict. */
+
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import { buildCounterexample, type SerialEvidence } from '../../sim/index.ts';
 import { check, type ScenarioError, type ScenarioValue } from '../../sim/main.ts';
 import { projectOf } from '../process/projects.ts';
-import { releaseTest, sample } from '../release.ts';
+import { isRelease, releaseTest, repetitions, sample } from '../release.ts';
 
 const path = (name: string) => fileURLToPath(new URL(name, import.meta.url));
 const [shop, visitor] = ['shop', 'visitor'].map((name) => path(`fixtures/${name}.yaml`)) as [string, string];
@@ -14,11 +15,11 @@ const withBugs = (base: string, bugs: string, workload: object = {}) =>
   ({ extends: base, machines: { shop: { env: { BUGS: bugs } } }, workload }) as ScenarioValue;
 
 const verdictOf = async (scenario: ScenarioValue, seeds: number) =>
-  (await check(scenario, { seeds, shrink: false, jobs: 0 })).verdict;
+  (await check(scenario, { seeds, shrink: false, jobs: 0, ...(!isRelease && { twice: false }) })).verdict;
 
 /** The violation of the first seed that fails. */
 async function found(scenario: ScenarioValue, shrink = false) {
-  const { failure } = await check(scenario, { seeds: 1, bail: true, shrink, jobs: 0 });
+  const { failure } = await check(scenario, { seeds: 1, bail: true, shrink, twice: false, jobs: 0 });
   const [violation] = failure!.run!.outcome.violations;
   expect(violation!.check).toBe('serial-equivalence');
   return violation!.evidence as SerialEvidence;
@@ -32,11 +33,11 @@ describe.each(sample(['lost-update', 'double-charge', 'webhook-order']))('%s', (
   });
 
   test('is not found in the fixed twin', async () => {
-    expect(await verdictOf(scenario('fixed'), 3)).toBe('passed');
+    expect(await verdictOf(scenario('fixed'), repetitions(3))).toBe('passed');
   });
 });
 
-test('a GraphQL query may see a part of a write, and reads the final state', async () => {
+releaseTest('a GraphQL query may see a part of a write, and reads the final state', async () => {
   const main = `
     const { setTimeout: sleep } = require('node:timers/promises');
     const accounts = [0, 0];
@@ -117,15 +118,18 @@ describe('a service with logins, sequences that skip, tokens and reads of two st
     );
   });
 
-  test('passes with a field that varies by itself, and says that it was not compared', async () => {
+  releaseTest('passes with a field that varies by itself, and says that it was not compared', async () => {
     const { verdict, outcomes } = await check(withBugs(shop, 'took'), { seeds: 2 });
     expect(verdict).toBe('passed');
     expect(outcomes[0]!.notCompared).toContainEqual({ reason: 'varying', path: ['list', 'took'] });
   });
 });
 
-test('the requests of a function pass if the service is correct, and find its race otherwise', async () => {
+releaseTest('the requests of a function pass if the service is correct', async () => {
   expect(await verdictOf(withBugs(visitor, ''), 3)).toBe('passed');
+});
+
+test('the requests of a function find a race', async () => {
   expect((await found(withBugs(visitor, 'unlocked'))).rows).not.toEqual([]);
 });
 
@@ -154,7 +158,10 @@ describe('a transfer between two accounts in a store', () => {
   test('may be lost or complete if it is one write', async () => {
     // With one client no writes overlap, which a sweep would otherwise demand.
     expect(
-      await verdictOf({ ...transfers('one-write'), atLeast: { operations: 0 } } as ScenarioValue, 6),
+      await verdictOf(
+        { ...transfers('one-write'), atLeast: { operations: 0 } } as ScenarioValue,
+        repetitions(6),
+      ),
     ).toBe('passed');
   });
 

@@ -1,7 +1,9 @@
 /** The pages in docs/races about caches in memory quote code that runs. */
+
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { check, type ScenarioValue } from '../../sim/main.ts';
+import { releaseTest, sample } from '../release.ts';
 import { fencesOf, wording } from '../reports/fences.ts';
 import { hasServers, withoutServers } from '../services/servers.ts';
 import { hasPackages, inPackages, withoutPackages } from './installed.ts';
@@ -38,7 +40,7 @@ test.each(pages)('the page $page quotes its fix as a fix, and its bug as a bug',
 });
 
 describe.runIf(hasPackages && hasServers)(`caches (${withoutPackages}; ${withoutServers})`, () => {
-  test.each(pages)('the bug of $page is reported in the words of its page', async (subject) => {
+  test.each(sample(pages))('the bug of $page is reported in the words of its page', async (subject) => {
     const { text, failure } = await sweepOf('broken', subject);
     const [quoted] = fencesOf(textOf(subject.page)).filter(({ language }) => language === 'text');
     expect(wording(text)).toContain(wording(quoted!.body));
@@ -49,7 +51,7 @@ describe.runIf(hasPackages && hasServers)(`caches (${withoutPackages}; ${without
     expect((await sweepOf('uncached', pages[1]!)).findings).toEqual([]);
   });
 
-  test('the fixes pass', async () => {
+  releaseTest('the fixes pass', async () => {
     expect(await sweepOf('fixed', pages[0]!)).toMatchObject({ verdict: 'passed', findings: [] });
   });
 });

@@ -1,7 +1,8 @@
 /** How the findings in a service with Postgres are named, explained and kept. */
+
 import { describe, expect, test } from 'vitest';
 import { check, type ScenarioValue } from '../../sim/main.ts';
-import { sample } from '../release.ts';
+import { releaseTest, sample } from '../release.ts';
 import { hasServers, withoutServers } from '../services/servers.ts';
 import { hasPackages, inPackages, withoutPackages } from './installed.ts';
 
@@ -83,7 +84,7 @@ describe.runIf(hasPackages && hasServers)(`findings (${withoutPackages}; ${witho
         ],
         ['missing transaction', [killed], 'partial write in POST /move/{id}', /makes this change permanent/],
       ],
-      3,
+      2,
     ),
   )(
     '%s in %j is named and explained, and its usual fix passes',
@@ -137,7 +138,7 @@ describe.runIf(hasPackages && hasServers)(`findings (${withoutPackages}; ${witho
     expect(text).toMatch(explanation);
   });
 
-  test('requests that each wait for a second connection are a pool deadlock', async () => {
+  releaseTest('requests that each wait for a second connection are a pool deadlock', async () => {
     const { findings, text } = await once(
       scenarioOf(
         twice('POST /nested/1'),
@@ -149,17 +150,19 @@ describe.runIf(hasPackages && hasServers)(`findings (${withoutPackages}; ${witho
     expect(text).toMatch(/has 2 connections to db.*select 2 … never returns/s);
   });
 
-  test('a hang does not hide a race of the same run, which comes first', async () => {
+  releaseTest('a hang does not hide a race of the same run, which comes first', async () => {
     const { findings } = await once(
       scenarioOf([...twice('POST /deposit/1'), ['POST /silent/1', { at: '2s', client: 'c2' }]]),
     );
     expect(findings.map(({ severity }) => severity)).toEqual(['data', 'error']);
   });
 
-  test.each([
-    ['a race', overtaken],
-    ['a partial write', [killed]],
-  ])('the regression test of %s still fails after a statement and a pause are added', async (_, requests) => {
+  test.each(
+    sample([
+      ['a race', overtaken],
+      ['a partial write', [killed]],
+    ]),
+  )('the regression test of %s still fails after a statement and a pause are added', async (_, requests) => {
     const kept = scenarioOf(requests, { DRIFT: '1' }, { regression: 'serial-equivalence' });
     const { failing } = await check(kept, { seeds: 2, twice: false });
     expect(failing).toEqual([expect.stringContaining('+timing')]);

@@ -1,9 +1,11 @@
 /** The pages in docs/races about more than two requests quote code that runs, and the pools of libraries are watched for deadlocks. */
+
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { check, type ScenarioValue } from '../../sim/main.ts';
 import { asRegression } from '../../sim/scenario/regression.ts';
 import { loadInput } from '../../sim/testing/input.ts';
+import { releaseTest, sample } from '../release.ts';
 import { fencesOf, wording } from '../reports/fences.ts';
 import { hasServers, withoutServers } from '../services/servers.ts';
 import { hasPackages, inPackages, withoutPackages } from './installed.ts';
@@ -37,7 +39,7 @@ test.each(pages)('the page $page quotes its fix as a fix, and its bug as a bug',
 describe.runIf(hasPackages && hasServers)(`load (${withoutPackages}; ${withoutServers})`, () => {
   const run = inPackages('load/api.js');
 
-  test.each(pages)(
+  test.each(sample(pages))(
     'the bug of $page is reported in the words of its page',
     async ({ page, request, pattern, count }) => {
       const { text, failure } = await sweepOf({ run, args: ['broken'], count: count ?? 1 }, { request });
@@ -47,7 +49,7 @@ describe.runIf(hasPackages && hasServers)(`load (${withoutPackages}; ${withoutSe
     },
   );
 
-  test('the fixes pass, and the report says what was tried', async () => {
+  releaseTest('the fixes pass, and the report says what was tried', async () => {
     const requests = { note: 'POST /notes', join: 'POST /members', export: 'POST /exports' };
     const { verdict, outcomes, findings } = await sweepOf({ run, args: ['fixed'], count: 2 }, requests);
     expect([verdict, findings]).toEqual(['passed', []]);
@@ -74,12 +76,14 @@ describe.runIf(hasPackages && hasServers)(`load (${withoutPackages}; ${withoutSe
 
   const pools = inPackages('load/pools.js');
 
-  test.each([
-    ['pg', 14],
-    ['sequelize', 5],
-    ['knex', 10],
-    ['postgres', 10],
-  ])('the pool of %s deadlocks with its %i connections, at the line that waits', async (library, size) => {
+  test.each(
+    sample([
+      ['pg', 14],
+      ['sequelize', 5],
+      ['knex', 10],
+      ['postgres', 10],
+    ]),
+  )('the pool of %s deadlocks with its %i connections, at the line that waits', async (library, size) => {
     const { text } = await sweepOf({ run: pools, args: [library] }, { note: 'POST /notes' });
     expect(text).toContain(`the pool of api has ${size} connections to db`);
     expect(text).toMatch(/waits here for a second one: \S*pools\.js:\d+/);

@@ -1,4 +1,5 @@
 /** How `skerry init` finds the routes of real frameworks. */
+
 import { describe, expect, test } from 'vitest';
 import { runGuarded } from '../../sim/harness/guarded.ts';
 import { parsed, type Received } from '../../sim/http/messages.ts';
@@ -7,6 +8,7 @@ import { RouteFinder } from '../../sim/routes/finder.ts';
 import { type ServiceRoute, titleOf } from '../../sim/routes/route.ts';
 import type { Driver } from '../../sim/run/driver.ts';
 import { bodyDriver } from '../../sim/run/drivers/test-body/body-driver.ts';
+import { sample } from '../release.ts';
 import { hasPackages, inPackages, withoutPackages } from './installed.ts';
 
 async function routesOf(...command: string[]): Promise<Record<string, ServiceRoute>> {
@@ -43,7 +45,7 @@ async function routesOf(...command: string[]): Promise<Record<string, ServiceRou
 }
 
 describe.skipIf(!hasPackages)(`the routes of a running program (${withoutPackages})`, () => {
-  test.each(['express', 'express-4'])(
+  test.each(sample(['express', 'express-4']))(
     '%s has nested routers, a document with a wrong base, and a hidden sign-up',
     async (name) => {
       const routes = await routesOf('./express.js', name);

@@ -1,7 +1,8 @@
 /** Programs that use real Postgres and Redis through pg and ioredis. */
+
 import { describe, expect, test } from 'vitest';
 import { assertBody, type BodyOptions, check, type TestWorld } from '../../sim/main.ts';
-import { isRelease } from '../release.ts';
+import { isRelease, releaseTest } from '../release.ts';
 import { hasServers, withoutServers } from '../services/servers.ts';
 import { hasPackages, inPackages, withoutPackages } from './installed.ts';
 
@@ -25,19 +26,23 @@ const acknowledgedIn = (world: TestWorld) =>
 describe.skipIf(!hasPackages || !hasServers)(
   `programs with services (${withoutPackages}; ${withoutServers})`,
   () => {
-    test('repeat exactly under crashes, with one worker and with two', { timeout: 3_600_000 }, async () => {
-      const fingerprintsWith = async (jobs: number) => {
-        const { outcomes } = await check(file('locked.yaml'), {
-          seeds: process.env.SKERRY_LONG === '1' ? 300 : isRelease ? 8 : 2,
-          jobs,
-          twice: false,
-        });
-        return outcomes.map(({ seed, verdict, fingerprint }) => ({ seed, verdict, fingerprint }));
-      };
-      const first = await fingerprintsWith(1);
-      expect(first.filter(({ verdict }) => verdict !== 'passed')).toEqual([]);
-      expect(await fingerprintsWith(2)).toEqual(first);
-    });
+    releaseTest(
+      'repeat exactly under crashes, with one worker and with two',
+      { timeout: 3_600_000 },
+      async () => {
+        const fingerprintsWith = async (jobs: number) => {
+          const { outcomes } = await check(file('locked.yaml'), {
+            seeds: process.env.SKERRY_LONG === '1' ? 300 : isRelease ? 8 : 2,
+            jobs,
+            twice: false,
+          });
+          return outcomes.map(({ seed, verdict, fingerprint }) => ({ seed, verdict, fingerprint }));
+        };
+        const first = await fingerprintsWith(1);
+        expect(first.filter(({ verdict }) => verdict !== 'passed')).toEqual([]);
+        expect(await fingerprintsWith(2)).toEqual(first);
+      },
+    );
 
     test('have counterexamples with statements, their results and their lines', async () => {
       const { failure } = await check(file('unlocked.yaml'), {
@@ -62,7 +67,7 @@ describe.skipIf(!hasPackages || !hasServers)(
         db: { ...db, init: file('migrate.js'), user: 'app', password: 'p@ss word', database: 'bank' },
       };
       const seen = new Set<string>();
-      await assertBody('a migration', { machines, seeds: 3 }, async (world) => {
+      await assertBody('a migration', { machines, seeds: 2 }, async (world) => {
         seen.add(
           JSON.stringify(
             await world.query('db', 'select migration.*, balance from migration, account limit 1'),

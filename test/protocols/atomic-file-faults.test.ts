@@ -2,10 +2,11 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { AtomicFile } from '../../protocols/atomic-file.ts';
 import { isDiskError } from '../../protocols/host.ts';
+import { repetitions } from '../release.ts';
 import { quiet } from './crash-disk.ts';
 import { FaultyDisk, type PowerLossKind } from './faulty-disk.ts';
 
-const runs = process.env.SKERRY_LONG === '1' ? 20_000 : 1_500;
+const runs = process.env.SKERRY_LONG === '1' ? 20_000 : repetitions(1_500);
 const bytesOf = (text: string) => new TextEncoder().encode(text);
 const read = async (disk: FaultyDisk) => {
   const value = await new AtomicFile(disk, 'vote').read();

@@ -3,10 +3,11 @@ import { describe, expect, test } from 'vitest';
 import { CorruptFile } from '../../protocols/checksum.ts';
 import { isDiskError } from '../../protocols/host.ts';
 import { Journal } from '../../protocols/journal.ts';
+import { repetitions } from '../release.ts';
 import { quiet } from './crash-disk.ts';
 import { FaultyDisk, type PowerLossKind } from './faulty-disk.ts';
 
-const runs = process.env.SKERRY_LONG === '1' ? 20_000 : 1_500;
+const runs = process.env.SKERRY_LONG === '1' ? 20_000 : repetitions(1_500);
 const bytesOf = (text: string) => new TextEncoder().encode(text);
 const textOf = (bytes: Uint8Array) => new TextDecoder().decode(bytes);
 const drawZero = () => 0;

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { loadFromValue } from '../../sim/load/load.ts';
 import { explore } from '../../sim/runner/explore.ts';
+import { callingThread } from '../../sim/runner/perform.ts';
 import { shortForm } from '../../sim/scenario/machines/spec.ts';
 import { loadedNamed } from '../determinism/runs.ts';
 
@@ -22,18 +23,18 @@ async function small(protocol: string) {
 }
 
 test('a bug that needs one crash is found, and not looked for with more changes', async () => {
-  const { verdict, outcomes, explored } = await explore(
-    await small('zoo/two-phase-commit-forgets-vote'),
-    3,
-    {},
-  );
+  const { verdict, outcomes, explored } = await explore(await small('zoo/two-phase-commit-forgets-vote'), 3, {
+    pool: callingThread,
+  });
   expect({ verdict, explored }).toEqual({ verdict: 'failed', explored: { changes: 1 } });
   const broken = outcomes.filter((outcome) => outcome.verdict === 'failed');
   expect(broken.every(({ seed }) => /^1\+fault-free~p\d crashes~\d+~1$/.test(seed))).toBe(true);
 });
 
 test('the correct protocol survives every single change', async () => {
-  const { verdict, outcomes, explored } = await explore(await small('transactions/two-phase-commit'), 1, {});
+  const { verdict, outcomes, explored } = await explore(await small('transactions/two-phase-commit'), 1, {
+    pool: callingThread,
+  });
   expect({ verdict, explored }).toEqual({ verdict: 'passed', explored: { changes: 1 } });
   expect(outcomes.length).toBeGreaterThan(30);
 });

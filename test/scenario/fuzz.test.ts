@@ -2,6 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { formatProblem, readScenario } from '../../sim/scenario/index.ts';
 import { formatPath } from '../../sim/scenario/problem.ts';
+import { repetitions } from '../release.ts';
 import { catalogue, EXAMPLE, parse } from './fixture.ts';
 
 /** Parses a text. If it is not a scenario, it has problems, and each has a place in the text and a message. */
@@ -70,7 +71,7 @@ describe('the parser never throws', () => {
       fc.property(fc.array(pieces, { maxLength: 60 }), fc.constantFrom('', ' '), (parts, glue) =>
         expectAnswer(parts.join(glue)),
       ),
-      { numRuns: 300 },
+      { numRuns: repetitions(300) },
     );
   });
 
@@ -87,7 +88,7 @@ describe('the parser never throws', () => {
           text = text.slice(0, at) + insert + text.slice(at + remove);
         expectAnswer(text);
       }),
-      { numRuns: 500 },
+      { numRuns: repetitions(500) },
     );
   });
 
@@ -100,7 +101,7 @@ describe('the parser never throws', () => {
         for (const { index, word } of swaps) changed[index] = word;
         expectAnswer(changed.join(''));
       }),
-      { numRuns: 500 },
+      { numRuns: repetitions(500) },
     );
   });
 
@@ -134,7 +135,7 @@ describe('the parser never throws', () => {
         if (!parsed.ok)
           for (const problem of parsed.problems) expect(formatProblem(problem)).toMatch(/^x\.ts: ./s);
       }),
-      { numRuns: 300 },
+      { numRuns: repetitions(300) },
     );
   });
 });

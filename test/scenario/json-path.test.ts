@@ -1,7 +1,9 @@
 /** The one language for paths into JSON. */
+
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { formatJsonPath, jsonPathProblem, select, withoutSelected } from '../../sim/scenario/json-path.ts';
+import { repetitions } from '../release.ts';
 
 const page = {
   items: [
@@ -45,6 +47,7 @@ test('the path of a match selects that value again', () => {
       for (const match of select(value, '$..*'))
         expect(select(value, formatJsonPath(match.steps))).toEqual([match]);
     }),
+    { numRuns: repetitions(100) },
   );
 });
 

@@ -23,7 +23,7 @@ import { minimal } from '../../sim/search/shrink/minimal.ts';
 import { nodes } from '../../sim/search/shrink/reductions.ts';
 import { toScript } from '../../sim/search/shrink/script.ts';
 import { loadedNamed, outcomeOf } from '../determinism/runs.ts';
-import { releaseTest } from '../release.ts';
+import { releaseTest, sample } from '../release.ts';
 import { failingRun } from '../zoo/pins.ts';
 
 describe('delta debugging', () => {
@@ -67,7 +67,7 @@ describe('delta debugging', () => {
 const operationsIn = ({ record }: Outcome) =>
   record!.history.map(({ call: _, return: __, ...operation }) => operation);
 
-test.each(['raft/chaos', 'raft/overthrow'])(
+test.each(sample(['raft/overthrow', 'raft/chaos']))(
   'clients observe the same in a run of %s and in its script',
   async (name) => {
     const { scenario } = await loadedNamed(name);
@@ -244,7 +244,7 @@ describe('a shrunk failure', () => {
       expect(slow.file).toBe(fast.file);
     });
 
-    test('and says so if real time ended it', async () => {
+    releaseTest('and says so if real time ended it', async () => {
       const late = await shrunkBy(500, 2_000);
       expect(late).toMatchObject({ isCutShort: true, ranOutOfTime: true });
       expect(late.violations[0]?.check).toBe('election-safety');

@@ -1,9 +1,11 @@
 /** Real servers under the preloaded library, without a world. */
+
 import { createHash } from 'node:crypto';
 import { describe, expect, test } from 'vitest';
 import { Choices } from '../../sim/kernel/choices.ts';
 import { QueryError } from '../../sim/services/dialect.ts';
 import { censor } from '../../sim/services/redis/engine.ts';
+import { isRelease } from '../release.ts';
 import { freshService, hasServers, withoutServers } from './servers.ts';
 
 type Below = (limit: number) => number;
@@ -90,7 +92,7 @@ describe.skipIf(!hasServers)(`a real server (${withoutServers})`, () => {
     '%s gives the same results for the same seed, and others for others',
     (name) => {
       const seeds = Array.from(
-        { length: process.env.SKERRY_LONG === '1' ? 100 : 4 },
+        { length: process.env.SKERRY_LONG === '1' ? 100 : isRelease ? 4 : 2 },
         (_, index) => index + 1,
       );
       const first = seeds.map((seed) => fingerprint(name, seed));

@@ -1,7 +1,9 @@
 /** Every volatile function of Postgres and of the extensions that come with it repeats, is unsupported, or is excluded with a reason. */
-import { describe, expect, test } from 'vitest';
+
+import { describe, expect } from 'vitest';
 import { QueryError } from '../../sim/services/dialect.ts';
 import { ServiceLimit } from '../../sim/services/engine.ts';
+import { releaseTest } from '../release.ts';
 import { freshService, hasServers, withoutServers } from './servers.ts';
 
 /** Functions that reach the real machine, and end the run. */
@@ -168,7 +170,7 @@ function callAll(): Map<string, Result> {
 }
 
 describe.skipIf(!hasServers)(`the volatile functions of Postgres (${withoutServers})`, () => {
-  test('repeat, are unsupported, or are excluded with a reason', () => {
+  releaseTest('repeat, are unsupported, or are excluded with a reason', () => {
     const [first, second] = [callAll(), callAll()];
     const problems = [...first].flatMap(([signature, { kind, text }]) => {
       const name = signature.split('(')[0]!;

@@ -8,6 +8,7 @@ import { Nemesis } from '../../sim/world/faults/nemesis.ts';
 import { FaultScript } from '../../sim/world/faults/script.ts';
 import type { FaultKind, FaultOf, NemesisSpec } from '../../sim/world/spec.ts';
 import type { World } from '../../sim/world/world.ts';
+import { sample } from '../release.ts';
 import { type LooseHost, ms, run, seconds, serversOf, worldOf } from './fixture.ts';
 
 const kinds: readonly FaultKind[] = ['partition', 'packet', 'kill', 'pause', 'clock'];
@@ -182,7 +183,7 @@ describe('a nemesis', () => {
     }
   });
 
-  test.each([3, 4, 5])(
+  test.each(sample([3, 4, 5], 2))(
     'never takes down, pauses or isolates a majority of %d servers if that is ruled out',
     async (size) => {
       let most = 0;

@@ -1,7 +1,9 @@
 /** Deployments behind a load balancer, as their clients see them. */
+
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { remedies } from '../../../reports/words/patterns.ts';
+import { firstViolation } from '../../first-violation.ts';
 import { isRelease } from '../../release.ts';
 import { fencesOf, wording } from '../../reports/fences.ts';
 import { fixture, sweepOf } from './scenarios.ts';
@@ -19,7 +21,7 @@ test('the page about dropped requests quotes the program, and has a section for 
 });
 
 test('its bug fails as the page says, and its fix passes', async () => {
-  const [violation] = (await sweepOf({ extends: `./${folder}/bug.yaml` }, 1)).outcomes[0]!.violations;
+  const violation = await firstViolation(`${folder}/bug.yaml`);
   expect(violation).toMatchObject({ evidence: { mistake: 'early shutdown' } });
   const plain = (text: string) => wording(text).replace(/\s+/g, ' ').trim();
   expect(plain(violation!.message)).toContain(plain(quoted('text')[0]!));

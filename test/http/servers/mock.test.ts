@@ -1,10 +1,12 @@
 /** Mocks for outside HTTP APIs. */
+
 import { describe, expect, test } from 'vitest';
 import { formatScenario, parseScenario } from '../../../sim/index.ts';
 import { assertBody, type TestWorld } from '../../../sim/main.ts';
 import { loadInput } from '../../../sim/testing/input.ts';
+import { firstViolation } from '../../first-violation.ts';
 import { sample } from '../../release.ts';
-import { fixture, problemOf, sweepOf, violationOf } from './scenarios.ts';
+import { fixture, problemOf, sweepOf } from './scenarios.ts';
 
 const shop = fixture('shop.js');
 const webhook = { url: 'http://shop:8080/webhooks', json: { sequence: '{id}', plan: '{plan}' } };
@@ -90,7 +92,7 @@ describe.each(
   });
 
   test('fails with the default faults of the mock', async () => {
-    expect(await violationOf(scenario(bug))).toMatchObject({ check: 'serial-equivalence' });
+    expect(await firstViolation(scenario(bug), 100)).toMatchObject({ check: 'serial-equivalence' });
   });
 
   test('passes without the bug', async () => {

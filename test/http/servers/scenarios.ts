@@ -12,8 +12,4 @@ export const problemOf = (scenario: object) =>
   );
 
 export const sweepOf = (scenario: object, seeds: number) =>
-  check(scenario as ScenarioValue, { seeds, jobs: 0, bail: true, shrink: false });
-
-/** The violation of the first seed that fails. */
-export const violationOf = async (scenario: object) =>
-  (await sweepOf(scenario, 100)).outcomes.find(({ verdict }) => verdict === 'failed')?.violations[0];
+  check(scenario as ScenarioValue, { seeds, jobs: 0, bail: true, shrink: false, twice: false });

@@ -2,7 +2,8 @@
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import { assertBody, checkBody } from '../../../sim/main.ts';
-import { fixture, sweepOf, violationOf } from './scenarios.ts';
+import { firstViolation } from '../../first-violation.ts';
+import { fixture, sweepOf } from './scenarios.ts';
 
 const run = fixture('replica.js');
 
@@ -89,7 +90,7 @@ describe('the scenario shutdown', () => {
   });
 
   test('is found with the default checks', async () => {
-    expect(await violationOf(scenario('bug'))).toMatchObject({ check: 'graceful-shutdown' });
+    expect(await firstViolation(scenario('bug'), 100)).toMatchObject({ check: 'graceful-shutdown' });
   });
 
   test('is not found in the fixed twin', async () => {

@@ -1,10 +1,15 @@
 /** Small services, each of which stands for a way in which a verdict could be wrong. */
+
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import { check } from '../../../sim/main.ts';
+import { firstViolation } from '../../first-violation.ts';
+import { repetitions } from '../../release.ts';
+
+const fileOf = (name: string) => fileURLToPath(new URL(`fixtures/cases/${name}.yaml`, import.meta.url));
 
 const sweep = (name: string, seeds: number) =>
-  check(fileURLToPath(new URL(`fixtures/cases/${name}.yaml`, import.meta.url)), {
+  check(fileOf(name), {
     seeds,
     jobs: 0,
     bail: true,
@@ -21,7 +26,7 @@ describe('a correct service passes', () => {
     ['if it ends a response whose source has gone', 'body-never-ends/fixed', 2],
     ['if it syncs its folder', 'lost-rename/fixed', 3],
   ])('%s', async (_, name, seeds) => {
-    expect(await sweep(name, seeds)).toMatchObject({ verdict: 'passed', text: '' });
+    expect(await sweep(name, repetitions(seeds))).toMatchObject({ verdict: 'passed', text: '' });
   });
 });
 
@@ -34,8 +39,7 @@ describe('a service fails', () => {
     ['if lost data shows as a 404', 'wiped/posts', 'linearizable'],
     ['if it loses a rename', 'lost-rename/scenario', 'linearizable'],
   ])('%s', async (_, name, by) => {
-    const { failure } = await sweep(name, 30);
-    expect(failure?.outcome.violations[0]?.check).toBe(by);
+    expect(await firstViolation(fileOf(name), 30)).toMatchObject({ check: by });
   });
 });
 

@@ -2,40 +2,43 @@
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import { check, type ScenarioValue } from '../../../sim/main.ts';
+import { firstViolation } from '../../first-violation.ts';
 
 const run = fileURLToPath(new URL('fixtures/moods.mjs', import.meta.url));
 const api = 'http://api:8080';
 
 /** One run in which the service is restarted. */
-function sweep(MOOD: string, requests: object = { read: `GET ${api}/` }, more: object = {}) {
-  const scenario = {
+function scenarioOf(MOOD: string, requests: object = { read: `GET ${api}/` }, more: object = {}) {
+  return {
     machines: { api: { run, env: { MOOD } } },
     duration: '5s',
     workload: { clients: 2, rate: 4, requests },
     faults: [{ at: '4s', kill: { targets: ['api'], storage: 'keep' }, restartAfter: '100ms' }],
     ...more,
   } as unknown as ScenarioValue;
-  return check(scenario, { seeds: 1, shrink: false, twice: false });
 }
 
-const failedByProgress = { verdict: 'failed', outcomes: [{ violations: [{ check: 'progress' }] }] };
+const sweep = (...args: Parameters<typeof scenarioOf>) =>
+  check(scenarioOf(...args), { seeds: 1, shrink: false, twice: false });
+const violatedBy = async (...args: Parameters<typeof scenarioOf>) =>
+  (await firstViolation(scenarioOf(...args)))?.check;
 
 describe('after a restart', () => {
   test.each(['always busy', 'not found', 'hangs up', 'fails often'])(
     'a service fails in the mood "%s"',
     async (mood) => {
-      expect(await sweep(mood)).toMatchObject(failedByProgress);
+      expect(await violatedBy(mood)).toBe('progress');
     },
   );
 
   test('a service may be busy now and then, as it was before, but not always', async () => {
     const requests = { read: `GET ${api}/limited` };
     expect((await sweep('', requests)).verdict).toBe('passed');
-    expect(await sweep('always busy', requests)).toMatchObject(failedByProgress);
+    expect(await violatedBy('always busy', requests)).toBe('progress');
   });
 
   test('a service fails even if the recovery phase is shorter than the bound of the check', async () => {
-    expect(await sweep('always busy', undefined, { recovery: '1s' })).toMatchObject(failedByProgress);
+    expect(await violatedBy('always busy', undefined, { recovery: '1s' })).toBe('progress');
   });
 
   test.each(['sold out', 'out of quota'])(
@@ -58,7 +61,7 @@ describe('after a restart', () => {
     const { verdict, outcomes } = await sweep('warms up');
     expect([verdict, outcomes[0]!.virtualUs]).toEqual(['passed', 40_000_000]);
     const bounded = await sweep('warms up', undefined, { checks: [{ progress: { within: '3s' } }] });
-    expect(bounded).toMatchObject(failedByProgress);
+    expect(bounded).toMatchObject({ verdict: 'failed', outcomes: [{ violations: [{ check: 'progress' }] }] });
   });
 
   test('the run of a service that works is not extended', async () => {

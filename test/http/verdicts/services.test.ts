@@ -1,6 +1,8 @@
 /** Correct services of many shapes pass the default checks under the default nemesis, and each fails with one defect. */
+
 import { fileURLToPath } from 'node:url';
 import { describe } from 'vitest';
+import { sample } from '../../release.ts';
 import { type Service, testService } from './services.ts';
 
 const api = 'http://api:8080';
@@ -53,4 +55,4 @@ const services: Readonly<Record<string, Service>> = {
 
 const folder = fileURLToPath(new URL('fixtures/services', import.meta.url));
 
-describe.each(Object.entries(services))('%s', (_, service) => testService(folder, service));
+describe.each(sample(Object.entries(services), 6))('%s', (_, service) => testService(folder, service));

@@ -1,6 +1,9 @@
 /** Tests a correct service and its variant with a defect, with the default checks and the default nemesis. */
+
 import { expect, test } from 'vitest';
 import { check, type ScenarioValue } from '../../../sim/main.ts';
+import { firstViolation } from '../../first-violation.ts';
+import { repetitions } from '../../release.ts';
 
 export interface Service {
   /** The program of each machine. One of them has a defect if `DEFECT` is set. */
@@ -12,29 +15,32 @@ export interface Service {
 }
 
 const seeds =
-  process.env.SKERRY_LONG === '1' ? Math.ceil(200 / Number(process.env.SKERRY_LONG_SHARE ?? 1)) : 2;
+  process.env.SKERRY_LONG === '1'
+    ? Math.ceil(200 / Number(process.env.SKERRY_LONG_SHARE ?? 1))
+    : repetitions(2);
 
 /** @param folder contains the programs */
 export function testService(folder: string, { machines, workload, by }: Service): void {
-  const sweep = (env: Readonly<Record<string, string>>, count: number) => {
+  const scenarioWith = (env: Readonly<Record<string, string>>) => {
     const programs = Object.entries(machines).map(([name, file]) => [
       name,
       { run: `${folder}/${file}.mjs`, env },
     ]);
-    const scenario = {
+    return {
       machines: Object.fromEntries(programs),
       workload: { clients: 2, rate: 4, requests: { read: 'GET http://api:8080/' }, ...workload },
       nemesis: {},
     } as unknown as ScenarioValue;
-    return check(scenario, { seeds: count, bail: true, shrink: false, twice: false });
   };
 
-  test(`passes ${seeds} seeds`, async () => {
-    expect(await sweep({}, seeds)).toMatchObject({ verdict: 'passed', text: '' });
+  test('passes', async () => {
+    expect(await check(scenarioWith({}), { seeds, bail: true, shrink: false, twice: false })).toMatchObject({
+      verdict: 'passed',
+      text: '',
+    });
   });
 
   test(`with a defect fails ${by}`, async () => {
-    const { failure } = await sweep({ DEFECT: '1' }, 100);
-    expect(failure?.outcome.violations[0]?.check).toBe(by);
+    expect(await firstViolation(scenarioWith({ DEFECT: '1' }), 100)).toMatchObject({ check: by });
   });
 }
