@@ -306,7 +306,7 @@ function collisionsOf(meetings: readonly Meeting[], profiler: Profiler, scenario
     const schedules =
       round.length > 1
         ? 2 + accesses / (share === 'likely' ? 12 : 3)
-        : disturbances(round[0]!, usual, allowedIn(scenario)).length;
+        : disturbances(round[0]!, usual, allowedIn(scenario, profiler.lab)).length;
     if (schedules === 0) return [];
     const work =
       (3 + schedules) *

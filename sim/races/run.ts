@@ -222,7 +222,7 @@ class RaceRun {
     const context = {
       system: this.#systemOf(steady),
       lab,
-      allowed: allowedFor(this.#system),
+      allowed: allowedFor(this.#system, lab),
       others: agenda.others,
     };
     const tried = await this.#workThrough(parts[index]!, context);

@@ -4,7 +4,6 @@
  * Systematic Testing of Multithreaded Programs*, PLDI 2007, §4), or that two requests take turns.
  */
 import { isCrashPoint, isOn } from '../run/drivers/interruptions.ts';
-import { entryNamedBy } from '../scenario/hosts.ts';
 import { callFaults, type Interruption } from '../scenario/interruption.ts';
 import type { Scenario } from '../scenario/scenario.ts';
 import { allowsFault } from '../world/faults/permissions.ts';
@@ -20,6 +19,7 @@ import {
   writtenBy,
 } from '../world/programs/footprints.ts';
 import { type Call, type ClientMove, durationUsOf, type Round, roundUs } from './experiment.ts';
+import type { Lab } from './lab.ts';
 import { distinctBy, withValues } from './moves.ts';
 import type { TestedSystem } from './system.ts';
 
@@ -169,14 +169,15 @@ export function startUpSchedules(round: Round, lead: Call): Round[] {
 /** The faults that may strike the program or mock on a machine. */
 export type AllowedFaults = (host: string) => readonly Interruption['by'][];
 
+/** @param lab knows the entry of each machine once it has started a world */
 export const allowedIn =
-  (scenario: Scenario): AllowedFaults =>
+  (scenario: Scenario, lab: Pick<Lab, 'entries'>): AllowedFaults =>
   (host) =>
-    faultsOn(host, scenario);
+    faultsOn(host, lab.entries.get(host) ?? host, scenario);
 
 /** A targeted test says itself whether it wants crashes. */
-export const allowedFor = ({ scenario, targeted }: TestedSystem): AllowedFaults =>
-  targeted === undefined ? allowedIn(scenario) : () => (targeted.crashes ? ['kill'] : []);
+export const allowedFor = ({ scenario, targeted }: TestedSystem, lab: Pick<Lab, 'entries'>): AllowedFaults =>
+  targeted === undefined ? allowedIn(scenario, lab) : () => (targeted.crashes ? ['kill'] : []);
 
 /** The kinds of faults that some moves have, on any machine. */
 export const allowedLike =
@@ -184,8 +185,12 @@ export const allowedLike =
   () =>
     moves.flatMap(({ interrupt }) => interrupt?.by ?? []);
 
-function faultsOn(host: string, { nemesis, faults, without = [], machines }: Scenario): Interruption['by'][] {
-  const spec = machines[host] ?? machines[entryNamedBy(host)];
+function faultsOn(
+  host: string,
+  entry: string,
+  { nemesis, faults, without = [], machines }: Scenario,
+): Interruption['by'][] {
+  const spec = machines[entry];
   if (spec?.kind === 'mock') return callFaults.filter((by) => (spec.faults?.[by]?.[0] ?? 0) > 0);
   if (spec?.kind !== 'program') return [];
   const hits = (targets: unknown) =>

@@ -269,7 +269,7 @@ test('a write that only answers { ok: false } has not worked, and the fields tha
   expect(lines).toContain('read by a handler, but never sent: currency in PUT /price');
 });
 
-test('a capture of a long list does not look like an endless loop', async () => {
+releaseTest('a capture of a long list does not look like an endless loop', async () => {
   const read = 'return Array.from({ length: 2000 }, (_, id) => ({ id, name: "n" + id }));';
   const scenario = scenarioOf({
     read,

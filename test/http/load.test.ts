@@ -8,7 +8,7 @@ import { check, type ScenarioValue } from '../../sim/main.ts';
 import { withPremiseOf } from '../../sim/races/premise.ts';
 import { loadInput } from '../../sim/testing/input.ts';
 import { projectOf } from '../process/projects.ts';
-import { isRelease, releaseTest, sample } from '../release.ts';
+import { isRelease, releaseTest } from '../release.ts';
 
 /** The handler returns a status. In both pieces of code, `bug` says whether to have the defect. */
 function scenarioOf(
@@ -231,13 +231,11 @@ test('a replica can only start before the requests of a script', async () => {
   );
 });
 
-describe.each(
-  sample([
-    ['a burst and its retry', 2],
-    ['a start-up', -2],
-  ]),
-)('the failure file of %s', (_, index) => {
-  test('fails as a regression test until the bug is fixed', async () => {
+for (const [title, index] of [
+  ['a burst and its retry', 2],
+  ['a start-up', -2],
+] as const)
+  releaseTest(`the failure file of ${title} fails as a regression test until the bug is fixed`, async () => {
     const [, handler, , options] = cases.at(index)!;
     const [broken, fixed] = [true, false].map((hasBug) => scenarioOf(handler, hasBug, options));
     const { shrunk } = (await sweepOf(broken!)).failure!;
@@ -249,4 +247,3 @@ describe.each(
       (await check({ ...written, machines }, { jobs: 0, twice: false })).verdict;
     expect([await verdictWith(broken!), await verdictWith(fixed!)]).toEqual(['failed', 'passed']);
   });
-});

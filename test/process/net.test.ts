@@ -1,9 +1,9 @@
 /** Programs that reach each other over `net`, `http` and `fetch`. */
+
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import { assertBody, type BodyOptions, check, type ScenarioValue, type TestWorld } from '../../sim/main.ts';
-import { loadedNamed } from '../determinism/runs.ts';
-import { failingRun } from '../zoo/pins.ts';
+import { isRelease, sample } from '../release.ts';
 
 const program = (name: string) => fileURLToPath(new URL(`fixtures/machines/${name}`, import.meta.url));
 const api = program('api.ts');
@@ -14,6 +14,10 @@ const simulated = (machines: BodyOptions['machines'], body: (world: TestWorld) =
     await world.sleep('50ms');
     await body(world);
   });
+
+/** The first failed run of a scenario that expects one. */
+const failureOf = async (file: string) =>
+  (await check(file, { jobs: 0, twice: false })).outcomes.find(({ verdict }) => verdict === 'failed')!;
 
 describe('an HTTP server', () => {
   test('answers requests', () =>
@@ -109,9 +113,13 @@ describe('requests of the scenario', () => {
     fileURLToPath(new URL(`../../scenarios/programs/${name}.yaml`, import.meta.url));
 
   test('find the bug of a service that repeats writes, and none in one that does not', async () => {
-    const { seed, violations } = await failingRun(await loadedNamed('programs/notes-with-retries'));
+    const { seed, violations } = await failureOf(notes('notes-with-retries'));
     expect(violations[0]?.check).toBe('linearizable');
-    const correct = await check(notes('notes'), { seeds: [seed, '2+events'], jobs: 0 });
+    const correct = await check(notes('notes'), {
+      seeds: sample([seed, '2+events']),
+      jobs: 0,
+      twice: isRelease,
+    });
     expect(correct.verdict).toBe('passed');
   });
 
@@ -125,9 +133,11 @@ describe('requests of the scenario', () => {
 test('copies of a Yjs document converge, unless they do not catch up', async () => {
   const editors = (name: string) =>
     fileURLToPath(new URL(`../../scenarios/programs/yjs/${name}.yaml`, import.meta.url));
-  const { seed, violations } = await failingRun(await loadedNamed('programs/yjs/no-catching-up'));
+  const { seed, violations } = await failureOf(editors('no-catching-up'));
   expect(violations[0]?.check).toBe('convergence');
-  expect((await check(editors('convergence'), { seeds: [seed], jobs: 0 })).verdict).toBe('passed');
+  expect((await check(editors('convergence'), { seeds: [seed], jobs: 0, twice: isRelease })).verdict).toBe(
+    'passed',
+  );
 });
 
 test('a request that is never answered violates a check', async () => {

@@ -1,4 +1,5 @@
 /** Mocks that answer under the name of an outside host, and those that accept mail. */
+
 import { readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
@@ -7,6 +8,7 @@ import { assertBody } from '../../../sim/main.ts';
 import { workplace } from '../../cli/skerry.ts';
 import { hasPackages, inPackages, withoutPackages } from '../../packages/installed.ts';
 import { projectOf } from '../../process/projects.ts';
+import { releaseTest } from '../../release.ts';
 import { problemOf, sweepOf } from './scenarios.ts';
 
 const { folder, write, start } = workplace('built');
@@ -108,7 +110,7 @@ describe.skipIf(!hasPackages)(`mail (${withoutPackages})`, () => {
     );
   });
 
-  test('random tokens in messages do not make final states differ', async () => {
+  releaseTest('random tokens in messages do not make final states differ', async () => {
     const api = programOf(`import mailer from 'nodemailer';
       import { randomBytes } from 'node:crypto';
       import { createServer } from 'node:http';

@@ -3,7 +3,6 @@
 import { expect, test } from 'vitest';
 import { check, type ScenarioValue } from '../../../sim/main.ts';
 import { firstViolation } from '../../first-violation.ts';
-import { repetitions } from '../../release.ts';
 
 export interface Service {
   /** The program of each machine. One of them has a defect if `DEFECT` is set. */
@@ -15,9 +14,7 @@ export interface Service {
 }
 
 const seeds =
-  process.env.SKERRY_LONG === '1'
-    ? Math.ceil(200 / Number(process.env.SKERRY_LONG_SHARE ?? 1))
-    : repetitions(2);
+  process.env.SKERRY_LONG === '1' ? Math.ceil(200 / Number(process.env.SKERRY_LONG_SHARE ?? 1)) : 2;
 
 /** @param folder contains the programs */
 export function testService(folder: string, { machines, workload, by }: Service): void {
