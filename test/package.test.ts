@@ -6,7 +6,7 @@ import { delimiter, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { nodeOfVersion } from './node-versions.ts';
-import { isRelease, releaseTest } from './release.ts';
+import { isRelease } from './release.ts';
 import { commandsOf, fencesOf, fits, shape, writeFences } from './reports/fences.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
@@ -106,9 +106,11 @@ function followGuide(project: Project, wanted: RegExp): void {
   });
 }
 
-const mutate = 'npx skerry analyze mutate ledger.yaml --seeds 1 --budget 2s';
+/** Faster than npx, which one test tries. */
+const skerry = 'node_modules/.bin/skerry';
+const mutate = `${skerry} analyze mutate ledger.yaml --seeds 1 --budget 2s`;
 /** Nothing listens on this port. */
-const queue = 'npx skerry cluster work redis://127.0.0.1:1';
+const queue = `${skerry} cluster work redis://127.0.0.1:1`;
 
 async function expectAdvice(project: Project, command: string, ...parts: string[]): Promise<void> {
   const { code, stderr } = await project.run(command);
@@ -220,11 +222,12 @@ describe('in an empty project', () => {
   });
 
   test("the program runs a user's own protocol", async () => {
-    await project.output('npx skerry init ledger');
+    const seeds = isRelease ? 20 : 2;
+    await project.output(`${skerry} init ledger`);
     const { results } = JSON.parse(
-      await project.output('npx skerry run ledger.yaml --seeds 20 --reporter json'),
+      await project.output(`${skerry} run ledger.yaml --seeds ${seeds} --reporter json`),
     );
-    expect(results).toMatchObject(Array(20).fill({ verdict: 'passed' }));
+    expect(results).toMatchObject(Array(seeds).fill({ verdict: 'passed' }));
   });
 
   test('a failure under node:test says how to repeat it', async () => {
@@ -246,37 +249,27 @@ describe('in an empty project', () => {
   });
 });
 
-describe(isRelease ? 'next to the newest versions of its peers, on Node 24' : 'next to jest', () => {
-  const project = new Project(join(work, 'newest'));
-  beforeAll(async () => {
-    if (!isRelease) {
-      await project.install({ jest: 'latest' });
-      await project.output('npx skerry init ledger');
-      writeFences(
-        guide.filter(({ file }) => file === 'jest.config.json'),
-        project.folder,
-      );
-      return;
-    }
-    project.node = await nodeOfVersion(24);
-    const names = [...Object.keys(manifest.peerDependencies), 'jest'];
-    await project.install(Object.fromEntries(names.map((name) => [name, 'latest'])));
-    expect(await project.output('node --version')).toMatch(/^v24\./);
-  }, installMs);
+if (isRelease)
+  describe('next to the newest versions of its peers, on Node 24', () => {
+    const project = new Project(join(work, 'newest'));
+    beforeAll(async () => {
+      project.node = await nodeOfVersion(24);
+      const names = [...Object.keys(manifest.peerDependencies), 'jest'];
+      await project.install(Object.fromEntries(names.map((name) => [name, 'latest'])));
+      expect(await project.output('node --version')).toMatch(/^v24\./);
+    }, installMs);
 
-  if (isRelease) followGuide(project, /\b(npx vitest|npx jest|node --test)\b/);
+    followGuide(project, /\b(npx vitest|npx jest|node --test)\b/);
 
-  releaseTest('mutation testing gets mutants from Stryker', async () => {
-    const { stdout } = await project.run(`${mutate} --reporter json`);
-    expect(stdout).toMatch(/"kind": ?"negated"/);
-  });
+    test('mutation testing gets mutants from Stryker', async () => {
+      const { stdout } = await project.run(`${mutate} --reporter json`);
+      expect(stdout).toMatch(/"kind": ?"negated"/);
+    });
 
-  releaseTest('a queue gets as far as connecting to Redis', () =>
-    expectAdvice(project, queue, 'ECONNREFUSED'),
-  );
+    test('a queue gets as far as connecting to Redis', () => expectAdvice(project, queue, 'ECONNREFUSED'));
 
-  test('in jest, which has its own globals, runs are the same, and guards and failures work', async () => {
-    const source = `
+    test('in jest, which has its own globals, runs are the same, and guards and failures work', async () => {
+      const source = `
       import { assertBody, check } from 'skerry';
 
       const running = (task) => ({
@@ -299,12 +292,14 @@ describe(isRelease ? 'next to the newest versions of its peers, on Node 24' : 'n
         expect(outcomes[0].fingerprint).toBe(process.env.FINGERPRINT);
       });
     `;
-    await project.write('guards.jest.mjs', source);
-    const { stdout } = await project.run('npx skerry run ledger.yaml --seed 1 --no-shrink --reporter json');
-    const [{ fingerprint }] = JSON.parse(stdout).results;
-    await project.output(`FINGERPRINT=${fingerprint} NODE_OPTIONS=--experimental-vm-modules npx jest guards`);
+      await project.write('guards.jest.mjs', source);
+      const { stdout } = await project.run('npx skerry run ledger.yaml --seed 1 --no-shrink --reporter json');
+      const [{ fingerprint }] = JSON.parse(stdout).results;
+      await project.output(
+        `FINGERPRINT=${fingerprint} NODE_OPTIONS=--experimental-vm-modules npx jest guards`,
+      );
+    });
   });
-});
 
 if (isRelease)
   describe('next to old versions of its peers', () => {

@@ -17,7 +17,7 @@ import { coursePage, lessonPage, playgroundPage } from '../pages/page.ts';
 import { joinPath } from '../paths.ts';
 import { runFully } from '../runner/one-run.ts';
 import { findFailingSeed } from '../runner/sweep.ts';
-import { withWorkerPool } from '../runner/worker-pool.ts';
+import { type JobRunner, withWorkerPool } from '../runner/worker-pool.ts';
 import { shellArguments, shellWord } from '../shell.ts';
 import { badScenarios, fileTrouble, UsageError } from '../usage-error.ts';
 import { near, quoted } from './arguments.ts';
@@ -60,7 +60,7 @@ ordinary programs can be watched, but not changed.`,
   run: playCommand,
 };
 
-async function playCommand(given: ParsedArgs, { terminal }: CommandContext): Promise<ExitCode> {
+async function playCommand(given: ParsedArgs, { terminal, pool }: CommandContext): Promise<ExitCode> {
   given.atMost(1);
   const [target] = given.positional;
   if (target === undefined) {
@@ -68,7 +68,8 @@ async function playCommand(given: ParsedArgs, { terminal }: CommandContext): Pro
     return exitCodes.ok;
   }
   const folder = given.text('site') ?? folderDefault;
-  const path = (await writeLessons(target, given, folder)) ?? (await writePlayground(target, given, folder));
+  const path =
+    (await writeLessons(target, given, folder, pool)) ?? (await writePlayground(target, given, folder, pool));
   terminal.print(path);
   const isOpen = terminal.isLive && !given.flag('site') && (await isOpened(path));
   if (!isOpen) terminal.say('Open this page in a browser.');
@@ -89,13 +90,22 @@ async function printOffers({ palette, print, printText, columns }: Terminal): Pr
   print(`${palette.strong('Any protocol or scenario')}: ${palette.command('skerry play raft')}`);
 }
 
-async function writePlayground(target: string, given: ParsedArgs, folder: string): Promise<string> {
+async function writePlayground(
+  target: string,
+  given: ParsedArgs,
+  folder: string,
+  pool?: JobRunner,
+): Promise<string> {
   const set = given.list('set');
   const loaded = await scenarioOf(target, set);
-  const sought = async () => (expectsFailure(loaded) ? findFailingSeed(loaded) : undefined);
+  const sought = async () => (expectsFailure(loaded) ? findFailingSeed(loaded, { pool }) : undefined);
   const seed = checkSeed(given.text('seed')) ?? (await sought()) ?? loaded.scenario.seeds[0] ?? '1';
   const record = async () => {
-    const finding = buildFinding(loaded.scenario, await runFully(loaded, seed), loaded.catalogue.checks);
+    const finding = buildFinding(
+      loaded.scenario,
+      await runFully(loaded, seed, { pool }),
+      loaded.catalogue.checks,
+    );
     return { ...finding, replay: `skerry replay ${shellArguments([target, '--seed', seed], set)}` };
   };
   return write(folder, loaded.name.replace(/\W+/g, '-'), await playgroundPage(loaded, seed, record));
@@ -136,14 +146,19 @@ async function lessonsNamed(target: string): Promise<{ files: string[]; place?: 
 }
 
 /** Returns the path of the page to begin with; undefined if the target is not a lesson. */
-async function writeLessons(target: string, given: ParsedArgs, folder: string): Promise<string | undefined> {
+async function writeLessons(
+  target: string,
+  given: ParsedArgs,
+  folder: string,
+  pool?: JobRunner,
+): Promise<string | undefined> {
   const { files, place, isBuiltIn } = await lessonsNamed(target);
   if (files.length === 0) return undefined;
   const needless = ['seed', 'set'].find((name) => given.flag(name));
   if (needless !== undefined)
     throw new UsageError(`--${needless} does not apply to lessons`, 'Change their scenarios instead.');
   const lessons: LoadedLesson[] = [];
-  for (const file of files) lessons.push(await checkedLesson(file, isBuiltIn === true));
+  for (const file of files) lessons.push(await checkedLesson(file, isBuiltIn === true, pool));
   const course = files.length > 1 ? lessons.map(entryOf) : undefined;
   const paths: string[] = [];
   for (const [index, { lesson, scenarios }] of lessons.entries()) {
@@ -157,14 +172,14 @@ async function writeLessons(target: string, given: ParsedArgs, folder: string): 
 }
 
 /** @param isTested our own lessons are rehearsed by the tests */
-async function checkedLesson(file: string, isTested: boolean): Promise<LoadedLesson> {
+async function checkedLesson(file: string, isTested: boolean, pool?: JobRunner): Promise<LoadedLesson> {
   const loaded = await loadLesson(file).catch((error: unknown) => {
     throw error instanceof LessonError ? badScenarios(error.problems) : error;
   });
   const mistakes = isTested
     ? []
-    : await withWorkerPool(undefined, (pool) =>
-        rehearse(loaded, (variant, seed) => runFully(variant, seed, { pool })),
+    : await withWorkerPool(pool, (workers) =>
+        rehearse(loaded, (variant, seed) => runFully(variant, seed, { pool: workers })),
       );
   if (mistakes.length === 0) return loaded;
   const hint = `skerry play ${shellWord(loaded.scenarios[0]!.file)} shows the run, with every event`;

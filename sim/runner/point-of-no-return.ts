@@ -3,12 +3,13 @@ import { availableParallelism } from 'node:os';
 import { type Outcome, type PointOfNoReturn, pointOfNoReturn, redrawnRunsMax } from '../index.ts';
 import type { Loaded } from '../load/load.ts';
 import type { Job } from './job-data.ts';
-import { withWorkerPool } from './worker-pool.ts';
+import { type JobRunner, withWorkerPool } from './worker-pool.ts';
 
 export interface PointOfNoReturnOptions {
   /** The budget, in events of the loop. Runs that are too long for it are not examined. */
   readonly events: number;
   readonly signal?: AbortSignal;
+  readonly pool?: JobRunner;
   /** Called after each run. */
   readonly onRun?: (done: number) => void;
 }
@@ -28,7 +29,7 @@ export async function findPointOfNoReturn(
   const endUs = (violation.atUs ?? virtualUs) + 1;
   if (events * redrawnRunsMax(endUs) > options.events) return undefined;
   let done = 0;
-  return withWorkerPool(undefined, (pool) =>
+  return withWorkerPool(options.pool, (pool) =>
     pointOfNoReturn(seed, endUs, record.trace, async (seeds) => {
       const failures: boolean[] = seeds.map(() => false);
       const end = await pool.run(loaded, {

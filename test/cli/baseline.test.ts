@@ -2,6 +2,7 @@
 import { readFileSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, expect, test } from 'vitest';
+import { isRelease, releaseTest } from '../release.ts';
 import { workplace } from './skerry.ts';
 
 const { folder, write, skerry, reported } = workplace();
@@ -23,7 +24,7 @@ createServer(async ({ method, url }, response) => {
 
 const standings = ({ groups }: { groups: readonly { state: string; title: string }[] }) =>
   groups.map(({ state, title }) => `${state} ${/\/\w+/.exec(title)}`);
-const run = (...words: string[]) => reported('run', '--seeds', '2', ...words);
+const run = (...words: string[]) => reported('run', '--seeds', isRelease ? '2' : '1', ...words);
 
 beforeAll(() => {
   writeService(['/draft', '/seat', '/coupon']);
@@ -108,7 +109,7 @@ test('a warning only fails if the scenario says so', async () => {
   expect(await run('--bail', '--set', 'warnings=fail')).toMatchObject({ code: 1 });
 });
 
-test('a harmless race that was kept fails its regression test, without any setting', async () => {
+releaseTest('a harmless race that was kept fails its regression test, without any setting', async () => {
   await skerry('keep', 'skerry.yaml', 'draft', '--seed', '1');
   expect(read('regressions/draft.yaml')).not.toContain('warnings:');
   expect(await skerry('run', 'regressions/draft.yaml')).toMatchObject({ code: 1 });
@@ -125,6 +126,7 @@ test('a mistake in the baseline is reported with its line', async () => {
 
 test('an accepted crash that keeps a request from ever succeeding makes the sweep inconclusive', async () => {
   write('skerry-baseline.yaml', '');
+  write('skerry.yaml', read('skerry.yaml').replace(/draft: .*coupon, /, 'seat: POST /seat, '));
   write(
     'api.mjs',
     read('api.mjs').replace('  const isUsed', "  if (url === '/gift') throw new Error('no gifts');\n$&"),

@@ -187,7 +187,20 @@ describe('input', slow, () => {
 
   test('a history written by replay gives the same verdict as the run', async () => {
     const history = 'raft.jsonl';
-    const replay = await skerry('replay', 'raft/partition', '--seed', '3', '--history', history);
+    const replay = await skerry(
+      'replay',
+      write(
+        'raft.yaml',
+        scenario('raft', {
+          nodes: '3',
+          faults: '[{ at: 1s, for: 500ms, partition: { groups: [[n1, c1], [n2, n3, c2]] } }]',
+        }),
+      ),
+      '--seed',
+      '3',
+      '--history',
+      history,
+    );
     expect(replay.code).toBe(0);
     expect(await skerry('check', history, '--model', 'kv')).toMatchObject({ code: 0, error: '' });
 

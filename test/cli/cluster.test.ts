@@ -1,6 +1,6 @@
 /**
- * The same protocols as real processes: five servers and a thousand operations, during which a server is killed and
- * restarted with its files.
+ * The same protocols as real processes: hundreds of operations, during which a server is killed and restarted with its
+ * files.
  */
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
@@ -16,7 +16,7 @@ import {
 } from '../../sim/index.ts';
 import { drive } from '../../sim/real/drive.ts';
 import { optionValues } from '../../sim/real/protocol.ts';
-import { sample } from '../release.ts';
+import { isRelease, sample } from '../release.ts';
 import { Cluster, idsOf } from './cluster.ts';
 import { workplace } from './skerry.ts';
 
@@ -44,7 +44,7 @@ const asMap = (history: History) => {
 const machine = ({ lastApplied, stateHash }: Record<string, unknown>) =>
   lastApplied === undefined ? undefined : [lastApplied, stateHash];
 
-const operations = 1000;
+const [servers, operations] = isRelease ? [5, 1000] : [3, 400];
 
 const kinds: readonly Kind[] = [
   {
@@ -113,12 +113,12 @@ function tokensGrow(history: History): string | undefined {
   return undefined;
 }
 
-describe('five processes, one of which is killed and comes back', { timeout: 120_000 }, () => {
+describe(`${servers} processes, one of which is killed and comes back`, { timeout: 120_000 }, () => {
   test.each(sample(kinds))('$protocol', async (kind) => {
     const { protocol: name, operations, options = [], victim, judge, agreed } = kind;
     const protocol = catalogue.protocols.get(name)!;
     const workload = catalogue.workloads.get(kind.workload)!;
-    const cluster = await Cluster.start(place, name, idsOf(protocol, 5), options);
+    const cluster = await Cluster.start(place, name, idsOf(protocol, servers), options);
     try {
       const killed = await cluster.until(
         'the server that is to be killed',
@@ -165,7 +165,7 @@ describe('five processes, one of which is killed and comes back', { timeout: 120
         const shown = states
           .map(([, state]) => JSON.stringify(agreed(state!)))
           .filter((text) => text !== undefined);
-        return shown.length >= 5 && new Set(shown).size === 1;
+        return shown.length >= servers && new Set(shown).size === 1;
       });
     } finally {
       await cluster.end();

@@ -34,12 +34,16 @@ export class Cluster {
     this.#words = words;
   }
 
-  /** Resolves when all of them listen. `words` go to every server. */
+  /**
+   * Resolves when all of them listen. `words` go to every server.
+   * @param up the servers that are started
+   */
   static async start(
     workplace: Workplace,
     protocol: string,
     ids: readonly string[],
     words: readonly string[] = [],
+    up = ids,
   ): Promise<Cluster> {
     const ports = await freePorts(ids.length);
     const addresses = Object.fromEntries(ids.map((id, index) => [id, `127.0.0.1:${ports[index]}`]));
@@ -47,7 +51,7 @@ export class Cluster {
     // Files of an earlier cluster may belong to another protocol.
     for (const id of ids) rmSync(join(workplace.folder, 'data', id), { recursive: true, force: true });
     try {
-      await Promise.all(ids.map((id) => cluster.boot(id)));
+      await Promise.all(up.map((id) => cluster.boot(id)));
     } catch (error) {
       await cluster.end();
       throw error;

@@ -1,12 +1,16 @@
 import { execFileSync } from 'node:child_process';
+import { quote } from 'shell-quote';
 import { expect, test } from 'vitest';
 import { main, skerryHere } from './skerry.ts';
 
-/** The completions that bash offers for the last word. */
-async function completed(...words: readonly string[]): Promise<string[]> {
+/**
+ * The completions that bash offers for the last word.
+ * @param program the shell command that takes the place of skerry
+ */
+async function completed(program: string, words: readonly string[]): Promise<string[]> {
   const { out } = await skerryHere('completion');
   const session = `
-    skerry() { "${process.execPath}" "${main}" "$@"; }
+    skerry() { ${program}; }
     ${out}
     COMP_WORDS=(skerry "$@"); COMP_CWORD=$#
     _skerry_yargs_completions
@@ -16,8 +20,11 @@ async function completed(...words: readonly string[]): Promise<string[]> {
     .split('\n');
 }
 
+test('bash gets its completions from the program', async () => {
+  expect(await completed(`"${process.execPath}" "${main}" "$@"`, ['re'])).toEqual(['replay']);
+});
+
 test.each([
-  [['re'], ['replay']],
   [['run', 'raft/part'], ['raft/partition']],
   [
     ['run', 'raft/partition', '--sh'],
@@ -33,5 +40,6 @@ test.each([
   [['run', '--reporter', 'ju'], ['junit']],
   [['run', '--seed', 'raft'], ['']],
 ])('%j becomes one of %j', async (words, expected) => {
-  expect(await completed(...words)).toEqual(expected);
+  const { out } = await skerryHere('--get-yargs-completions', 'skerry', ...words);
+  expect(await completed(`printf %s ${quote([out])}`, words)).toEqual(expected);
 });

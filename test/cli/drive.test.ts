@@ -1,7 +1,7 @@
-/** `skerry cluster drive` as a child process. */
+/** `skerry cluster drive`, against servers in processes of their own. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, describe, expect, test } from 'vitest';
+import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { nodeHost } from '../../protocols/node-host.ts';
 import { freePorts } from '../contract/node.ts';
 import { Cluster } from './cluster.ts';
@@ -9,12 +9,20 @@ import { withEnoughTime } from './enough-time.ts';
 import { protocol as sound } from './fixtures/sound.ts';
 import { fixture, workplace } from './skerry.ts';
 
-const place = workplace('built');
+const place = workplace();
 const { folder, skerry, start, write } = place;
 const slow = { timeout: 60_000 };
 
 let cluster: Cluster | undefined;
 afterEach(() => cluster?.end());
+
+/** For the tests that do no harm to their servers. */
+let store: Cluster;
+const storePlace = workplace();
+beforeAll(async () => {
+  store = await Cluster.start(storePlace, fixture('sound'), ['n1', 'n2']);
+});
+afterAll(() => store.end());
 
 const read = (path: string): string => readFileSync(join(folder, path), 'utf8');
 const brisk = ['--set', 'rate=2000'];
@@ -44,9 +52,8 @@ describe('0: done', slow, () => {
   });
 
   test('a second run is not confused by data from the first; --model selects another model', async () => {
-    cluster = await Cluster.start(place, fixture('sound'), ['n1']);
     const operations = ['--operations', '100', ...brisk];
-    const words = [fixture('sound'), '--servers', cluster.servers, ...operations, '--check'];
+    const words = [fixture('sound'), '--servers', store.servers, ...operations, '--check'];
     const check = { verdict: 'passed', model: 'kv' };
     expect(await driven(...words)).toMatchObject({ code: 0, report: { check } });
     const unlike = ['--set', 'deletes=0', '--set', 'cas=0'];
@@ -117,12 +124,11 @@ describe('0: done', slow, () => {
   });
 
   test('--duration limits the run, --set changes the workload', async () => {
-    cluster = await Cluster.start(place, fixture('sound'), ['n1']);
     const { code, report } = await withEnoughTime(
       500,
       (budget) =>
         driven(
-          ...[fixture('sound'), '--servers', cluster!.servers, '--budget', budget, ...brisk, '--check'],
+          ...[fixture('sound'), '--servers', store.servers, '--budget', budget, ...brisk, '--check'],
           ...['--set', 'gets=0', '--set', 'cas=0', '--set', 'deletes=0'],
         ),
       ({ report }) => report.operations.ok > 0,
@@ -185,8 +191,9 @@ describe('1: broken', slow, () => {
     );
     cluster = await Cluster.start(place, './careless.ts', ['n1']);
     const words = ['./careless.ts', '--servers', cluster.servers, '--operations', '20', ...brisk];
-    const { code, report } = await driven(...words);
-    expect(report.uncaught[0]).toContain('Error: let go');
+    // In this process, vitest would see the rejection, too.
+    const { code, out } = await start(['cluster', 'drive', ...words, '--reporter', 'json']).ended;
+    expect(JSON.parse(out).uncaught[0]).toContain('Error: let go');
     expect(code).toBe(1);
   });
 });
@@ -201,9 +208,13 @@ describe('2: unknown', slow, () => {
   });
 
   test('too few servers answer for any operation to succeed', async () => {
-    cluster = await Cluster.start(place, 'raft', ['n1', 'n2', 'n3'], ['--set', 'requestTimeout=100ms']);
-    await cluster.kill('n2');
-    await cluster.kill('n3');
+    cluster = await Cluster.start(
+      place,
+      'raft',
+      ['n1', 'n2', 'n3'],
+      ['--set', 'requestTimeout=100ms'],
+      ['n1'],
+    );
     const words = ['raft', '--servers', cluster.servers, '--operations', '10', '--check'];
     const { code, report } = await withEnoughTime(
       300,
@@ -216,16 +227,7 @@ describe('2: unknown', slow, () => {
 });
 
 test('130: interrupted; the history so far is kept', slow, async () => {
-  cluster = await Cluster.start(place, fixture('sound'), ['n1']);
-  const words = [
-    'cluster',
-    'drive',
-    fixture('sound'),
-    '--servers',
-    cluster.servers,
-    '--operations',
-    '1000000',
-  ];
+  const words = ['cluster', 'drive', fixture('sound'), '--servers', store.servers, '--operations', '1000000'];
   const { child, ended } = start([...words, '--check', '--history', 'cut.jsonl', '--reporter', 'json']);
   await until(() => read('cut.jsonl').split('\n').length > 40);
   child.kill('SIGINT');
@@ -236,10 +238,9 @@ test('130: interrupted; the history so far is kept', slow, async () => {
 });
 
 test('64: servers of another protocol, or too few of them', slow, async () => {
-  cluster = await Cluster.start(place, fixture('sound'), ['n1', 'n2']);
-  const other = await skerry('cluster', 'drive', 'raft', '--servers', cluster.servers);
+  const other = await skerry('cluster', 'drive', 'raft', '--servers', store.servers);
   expect(other).toMatchObject({ code: 64, out: '', error: expect.stringMatching(/n1 .*store.*raft/) });
-  const few = await skerry('cluster', 'drive', fixture('sound'), '--servers', cluster.servers.split(',')[0]!);
+  const few = await skerry('cluster', 'drive', fixture('sound'), '--servers', store.servers.split(',')[0]!);
   expect(few).toMatchObject({ code: 64, out: '', error: expect.stringContaining('n2') });
 });
 

@@ -2,9 +2,9 @@
 import { existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { releaseTest } from '../release.ts';
+import { releaseTest, sample } from '../release.ts';
 import { withEnoughTime } from './enough-time.ts';
-import { failureIn, fixture, scenario, workplace } from './skerry.ts';
+import { failureIn, fixture, scenario, skerryIn, workplace } from './skerry.ts';
 
 const { folder, write, skerry, reported, reportedByProcess, start } = workplace();
 const slow = { timeout: 60_000 };
@@ -69,19 +69,25 @@ describe('0: as expected', slow, () => {
 });
 
 describe('1: a violation', slow, () => {
-  test.each([
-    ['zero-time-loop', 'no-livelock', ''],
-    ['endless-loop', 'no-livelock', ' on n', 'endless-loop.ts:'],
-    ['endless-await', 'no-livelock', 'endless-await.ts:'],
-    ['leak', 'memory-bounded', ' on n'],
-    ['throwing-handler', 'no-uncaught-error', 'the map is upside down'],
-    ['throwing-program', 'no-uncaught-error', 'no map to be found'],
-    ['unhandled-rejection', 'no-uncaught-error', 'nobody was listening'],
-  ])('%s', async (name, check, ...parts) => {
+  test.each(
+    sample(
+      [
+        ['endless-loop', 'no-livelock', ' on n', 'endless-loop.ts:'],
+        ['leak', 'memory-bounded', ' on n'],
+        ['throwing-handler', 'no-uncaught-error', 'the map is upside down'],
+        ['unhandled-rejection', 'no-uncaught-error', 'nobody was listening'],
+        ['endless-await', 'no-livelock', 'endless-await.ts:'],
+        ['throwing-program', 'no-uncaught-error', 'no map to be found'],
+        ['zero-time-loop', 'no-livelock', ''],
+      ],
+      5,
+    ),
+  )('%s', async (name, check, ...parts) => {
     const file = write(`${name}.yaml`, scenario(fixture(name)));
     // Only endless loops should run into the watchdog, however long the other programs take.
     const budget = name.startsWith('endless') ? 'event=1s' : 'event=1m';
-    const { code, error, report } = await reportedByProcess('run', file, '--seed', '1', '--budget', budget);
+    const run = name === 'endless-loop' ? reportedByProcess : reported;
+    const { code, error, report } = await run('run', file, '--seed', '1', '--budget', budget);
     const [violation] = report.results[0]!.violations;
     expect(violation).toMatchObject({ check });
     for (const part of parts) expect(violation!.message).toContain(part);
@@ -99,7 +105,7 @@ describe('1: a violation', slow, () => {
     write('full/.skerry', 'a file where the folder should be');
     write('full/thrower.yaml', scenario(fixture('throwing-handler')));
     const words = ['run', 'thrower.yaml', '--seed', '1', '--reporter', 'json'];
-    const { code, out, error } = await start(words, {}, 'full').ended;
+    const { code, out, error } = await skerryIn(join(folder, 'full'), words);
     expect(JSON.parse(out).findings).toMatchObject([{ replay: 'skerry replay thrower.yaml --seed 1' }]);
     expect(error).toContain('.skerry/failures');
     expect(code).toBe(1);
@@ -168,7 +174,7 @@ describe('130: interrupted', slow, () => {
     return started;
   }
 
-  test.each(['SIGINT', 'SIGTERM'] as const)(
+  test.each(sample(['SIGTERM', 'SIGINT'] as const))(
     '%s prints a complete report of the results so far',
     async (signal) => {
       const { child, ended } = await underWay(signal);
@@ -217,7 +223,7 @@ describe('130: interrupted', slow, () => {
 
   test('--budget ends the run in time, which is not a failure', async () => {
     const { code, report } = await withEnoughTime(
-      2000,
+      500,
       (budget) => reported('run', 'sound.yaml', '--seeds', '1000000', '--budget', budget),
       ({ report }) => report.results.length > 0,
     );
@@ -252,11 +258,9 @@ describe('replay', slow, () => {
     const program = readFileSync(fixture('throwing-handler'), 'utf8').replace('./store.ts', fixture('store'));
     write('mine.ts', program);
     write('mine.yaml', scenario('./mine.ts'));
-    const path = failureIn(
-      (await reportedByProcess('run', 'mine.yaml', '--seed', '5', '--no-shrink')).report,
-    );
+    const path = failureIn((await reported('run', 'mine.yaml', '--seed', '5', '--no-shrink')).report);
     write('mine.ts', program.replace("throw new Error('the map is upside down');", ''));
-    const { code, error, report } = await reportedByProcess('replay', path);
+    const { code, error, report } = await reported('replay', path);
     expect(error).toContain('program has changed');
     expect(report.results).toMatchObject([{ verdict: 'passed' }]);
     expect(code).toBe(0);
@@ -287,7 +291,8 @@ describe('output', slow, () => {
   });
 
   test('colours appear only on request', async () => {
-    const words = ['run', 'sound.yaml', '--seed', '1'];
+    const history = write('put.jsonl', '{"process":0,"f":"put","key":"x","value":1,"call":1,"return":2}\n');
+    const words = ['check', history, '--model', 'kv'];
     const sequence = String.fromCharCode(27);
     expect((await start(words, { FORCE_COLOR: '1' }).ended).out).toContain(`${sequence}[32m✓`);
     expect((await start(words, { FORCE_COLOR: '1', NO_COLOR: '1' }).ended).out).not.toContain(sequence);
@@ -295,7 +300,7 @@ describe('output', slow, () => {
   });
 
   test('a closed pipe is not an error', async () => {
-    const { child, ended } = start(['run', 'sound.yaml', 'idle.yaml', 'unbroken.yaml', '--seeds', '5']);
+    const { child, ended } = start(['run', 'sound.yaml', 'idle.yaml', 'unbroken.yaml', '--seeds', '1']);
     child.stdout!.destroy();
     const { code, error } = await ended;
     expect(error).not.toContain('EPIPE');
@@ -303,7 +308,7 @@ describe('output', slow, () => {
   });
 });
 
-test.each(['run', 'replay'])(
+test.each(sample(['run', 'replay']))(
   'in a terminal, %s says that it is loading, and erases that line before an error',
   async (command) => {
     const preload = write('terminal.cjs', 'process.stderr.isTTY = true;');

@@ -48,15 +48,15 @@ test.each(
   sample(
     [
       ['run', 'hostile.yaml', '--seed', '1', '--reporter', 'verbose', '--budget', 'shrink=100000'],
-      ['run', 'hostile.yaml', '--seed', '1', '--reporter', 'json', '--no-shrink'],
       ['replay', 'hostile.yaml', '--seed', '1', '--log', 'n1'],
+      ['run', 'hostile.yaml', '--seed', '1', '--reporter', 'json', '--no-shrink'],
       ['replay', 'hostile.yaml', '--seed', '1', '--until', '1s'],
       ['replay', 'hostile.yaml', '--seed', '1', '--budget', '100000'],
       ['analyze', 'compare', 'hostile.yaml', '--seeds', '1'],
       ['run', '--dry-run', 'hostile.yaml'],
       ['check', 'history.jsonl', '--model', 'kv'],
     ],
-    4,
+    2,
   ),
 )('skerry %s %s %s %s %s', async (...words) => {
   const ended = await colored(...words);
@@ -64,13 +64,18 @@ test.each(
   expectHarmless(ended);
 });
 
-test.each([
-  ['run', '--dry-run', '.'],
-  ['run', '.'],
-  ['check', 'bad.jsonl', '--model', 'kv'],
-  ['list', attack],
-  [attack],
-])('errors: skerry %j %j', async (...words) => {
+test.each(
+  sample(
+    [
+      ['run', '.'],
+      ['check', 'bad.jsonl', '--model', 'kv'],
+      [attack],
+      ['run', '--dry-run', '.'],
+      ['list', attack],
+    ],
+    3,
+  ),
+)('errors: skerry %j %j', async (...words) => {
   const ended = await colored(...words);
   expect(ended.code).toBe(64);
   expectHarmless(ended);

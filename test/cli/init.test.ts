@@ -5,9 +5,9 @@ import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { environmentOf } from '../../sim/project/reading/environment.ts';
 import { hasPackages, inPackages } from '../packages/installed.ts';
-import { isRelease } from '../release.ts';
+import { isRelease, releaseTest } from '../release.ts';
 import { hasServers } from '../services/servers.ts';
-import { workplace } from './skerry.ts';
+import { skerryIn, workplace } from './skerry.ts';
 
 const { folder, write, start } = workplace('built');
 const slow = { timeout: 240_000 };
@@ -68,7 +68,7 @@ test.each([
 describe('skerry init', slow, () => {
   test('finds the port by running the program, tries an OpenAPI document, and copies nothing from .env', async () => {
     const answer = `{ responses: { '200': { description: fine } } }`;
-    const { skerry, scenario } = project('plain', {
+    const { path, skerry, scenario } = project('plain', {
       'package.json':
         '{ "scripts": { "start": "npm run serve -- --fast", "serve": "tsc && MODE=x node dist/main.js" } }',
       'src/main.ts': `
@@ -86,7 +86,7 @@ describe('skerry init', slow, () => {
     expect(scenario()).not.toContain('very-secret');
     expect(parse(scenario()).machines.app.env).toMatchObject({ BASE: '4000', MODE: 'x' });
     expect(parse(scenario()).machines.app.args).toEqual(['--fast']);
-    expect(await skerry('run', '--dry-run')).toMatchObject({ code: 0, error: '' });
+    expect(await skerryIn(path('.'), ['run', '--dry-run'])).toMatchObject({ code: 0, error: '' });
     // These machines have worked, so they stay.
     const before = scenario();
     write('plain/.env.example', 'BASE=6000');
@@ -139,19 +139,20 @@ describe('skerry init', slow, () => {
     expect(await skerry('init')).toMatchObject({ code: 64, error: expect.stringContaining('next build') });
   });
 
-  test.skipIf(!hasServers)('finds a database that only a framework connects to', async () => {
-    const { skerry, scenario } = project('framework', {
-      'package.json': '{ "dependencies": { "@adonisjs/redis": "*" } }',
-      '.env.example': 'REDIS_CONNECTION=main\nREDIS_HOST=127.0.0.1',
-      'main.js': '',
+  if (isRelease)
+    test.skipIf(!hasServers)('finds a database that only a framework connects to', async () => {
+      const { skerry, scenario } = project('framework', {
+        'package.json': '{ "dependencies": { "@adonisjs/redis": "*" } }',
+        '.env.example': 'REDIS_CONNECTION=main\nREDIS_HOST=127.0.0.1',
+        'main.js': '',
+      });
+      await skerry('init', 'main.js');
+      expect(parse(scenario()).machines.app.env).toEqual({ REDIS_CONNECTION: 'main', REDIS_HOST: 'cache' });
     });
-    await skerry('init', 'main.js');
-    expect(parse(scenario()).machines.app.env).toEqual({ REDIS_CONNECTION: 'main', REDIS_HOST: 'cache' });
-  });
 
   const endless = 'setTimeout(() => {\n  for (;;);\n});';
 
-  test('gives up on a program with an endless loop', async () => {
+  releaseTest('gives up on a program with an endless loop', async () => {
     const { code, out } = await project('endless', { 'main.js': endless }).skerry('init', 'main.js');
     expect(out).toMatch(/is stuck in an infinite loop \(at main.js:\d/);
     expect(code).toBe(2);

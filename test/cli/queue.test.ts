@@ -5,14 +5,14 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { freePorts } from '../contract/node.ts';
-import { releaseTest } from '../release.ts';
+import { isRelease, releaseTest } from '../release.ts';
 import { readOnlyStore, scenario, workplace } from './skerry.ts';
 
 const hasRedis = spawnSync('redis-server', ['--version']).status === 0;
 const [port] = await freePorts(1);
 const url = `redis://127.0.0.1:${port}`;
 
-const { folder, write, skerry, start } = workplace('built');
+const { folder, write, skerry, start } = workplace();
 const reportIn = (name: string) =>
   JSON.parse(readFileSync(join(folder, name), 'utf8'), (key, value) => (key === 'wallMs' ? 0 : value));
 
@@ -44,20 +44,31 @@ describe.skipIf(!hasRedis)('a queue (skipped without redis-server)', { timeout: 
 
   test('a killed worker costs no seed, and no seed counts twice', async () => {
     write('small.yaml', scenario('raft', { duration: '1s', recovery: '1s' }));
-    const command = ['run', 'small.yaml', '--seeds', '400', '--reporter'];
-    const workers = [1, 2, 3].map(() => start(['cluster', 'work', url, '--jobs', '1']));
+    const command = ['run', 'small.yaml', '--seeds', isRelease ? '400' : '30', '--reporter'];
+    const work = () => start(['cluster', 'work', url, '--jobs', '1']);
+    const victim = work();
+    const others = isRelease ? [work(), work()] : [];
     const run = start([...command, 'json:queue.json', '--queue', url]);
-    const [victim, ...others] = workers;
     let said = '';
-    victim!.child.stderr!.on('data', (text) => {
+    victim.child.stderr!.on('data', (text) => {
       said += text;
     });
     // It names the scenario when it begins its first task.
     while (!said.includes('small')) await sleep(20);
-    victim!.child.kill('SIGKILL');
+    victim.child.kill('SIGKILL');
+    if (!isRelease) {
+      await victim.ended;
+      // Otherwise the lock on its task would last for another fifteen seconds.
+      const expire =
+        "for _, key in ipairs(redis.call('keys', 'bull:skerry:*:lock')) do redis.call('del', key) end";
+      spawnSync('redis-cli', ['-p', String(port), 'eval', expire, '0']);
+      others.push(work());
+    }
     const { code } = await run.ended;
     for (const { child } of others) child.kill('SIGTERM');
-    expect(await Promise.all(others.map(({ ended }) => ended))).toMatchObject([{ code: 0 }, { code: 0 }]);
+    expect(await Promise.all(others.map(({ ended }) => ended))).toMatchObject(
+      others.map(() => ({ code: 0 })),
+    );
     const alone = await skerry(...command, 'json:alone.json');
     expect(code).toBe(alone.code);
     expect(reportIn('queue.json')).toEqual(reportIn('alone.json'));
@@ -77,7 +88,7 @@ describe.skipIf(!hasRedis)('a queue (skipped without redis-server)', { timeout: 
     const { code } = await start([...command, 'json:races.json', '--queue', url]).ended;
     worker.child.kill('SIGTERM');
     await worker.ended;
-    await skerry(...command, 'json:races-alone.json');
+    await start([...command, 'json:races-alone.json']).ended;
     expect(code).toBe(1);
     expect(reportIn('races.json')).toEqual(reportIn('races-alone.json'));
   });
@@ -114,7 +125,7 @@ describe.skipIf(!hasRedis)('a queue (skipped without redis-server)', { timeout: 
         for (const worker of workers) worker.kill('SIGKILL');
       });
       expect(kills).toBeGreaterThan(20);
-      expect(code).toBe((await skerry(...command, 'json:alone.json')).code);
+      expect(code).toBe((await start([...command, 'json:alone.json']).ended).code);
       // A comparison as values would take minutes, and fill the screen.
       const [here, there] = ['queue.json', 'alone.json'].map((name) =>
         readFileSync(join(folder, name), 'utf8')

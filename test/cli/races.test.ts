@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
+import { isRelease } from '../release.ts';
 import { hasServers, withoutServers } from '../services/servers.ts';
 import { failureIn, workplace } from './skerry.ts';
 
@@ -34,7 +35,7 @@ describe.skipIf(!hasServers)(`a lost update in Redis (${withoutServers})`, () =>
   beforeAll(async () => {
     write('skerry.yaml', scenario);
     write('api.mjs', service(`'SET likes ' + (await ask('GET likes') + 1)`));
-    file = failureIn((await reported('run', '--bail')).report);
+    file = failureIn((await reported('run', '--bail', '--seeds', '1')).report);
   });
 
   test('replays without the server', async () => {
@@ -84,7 +85,7 @@ describe.skipIf(!hasServers)(`a service with a read (${withoutServers})`, () => 
   const run = (handler: string) => {
     write('skerry.yaml', scenario.replace('like: ', 'likes: GET http://api/, like: '));
     write('api.mjs', serving(handler));
-    return skerry('run', 'skerry.yaml', '--bail');
+    return skerry('run', 'skerry.yaml', '--bail', ...(isRelease ? [] : ['--seeds', '1']));
   };
   const counting = `
     if (method === 'GET') return ask('GET likes');

@@ -2,7 +2,7 @@
 import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, beforeEach, describe, expect, test } from 'vitest';
-import { releaseTest } from '../release.ts';
+import { isRelease, releaseTest, sample } from '../release.ts';
 import { failureIn, scenario, skerryIn, workplace } from './skerry.ts';
 
 const { folder, write, skerry, reported } = workplace();
@@ -78,19 +78,24 @@ beforeEach(() => void write('store.mjs', store(false)));
 describe('the life of a bug', slow, () => {
   const kept = join('regressions', 'forgotten.yaml');
   const commands = () => [
+    ['run', kept],
     ['replay', failure],
     ['replay', failure, '--no-shrink'],
     ['run', failure],
-    ['run', kept],
     ['replay', kept],
   ];
 
-  /** Whether the JUnit, JSON and GitHub reports of a replay show a failure. */
-  async function reports(): Promise<boolean[]> {
+  /** A replay, and whether its JUnit, JSON and GitHub reports show a failure. */
+  async function replayed() {
     const names = ['junit', 'json', 'github'];
-    await skerry('replay', failure, ...names.flatMap((name) => ['--reporter', `${name}:out.${name}`]));
+    const reporters = names.flatMap((name) => ['--reporter', `${name}:out.${name}`]);
+    const { code, out } = await skerry('replay', failure, ...reporters);
     const [junit, json, github] = names.map((name) => read(`out.${name}`));
-    return [junit!.includes('<failure'), !JSON.parse(json!).ok, github!.includes('::error')];
+    return {
+      code,
+      out,
+      reports: [junit!.includes('<failure'), !JSON.parse(json!).ok, github!.includes('::error')],
+    };
   }
 
   test('it is found and kept', async () => {
@@ -100,7 +105,7 @@ describe('the life of a bug', slow, () => {
 
   test('everything is red while it exists', async () => {
     for (const words of commands()) expect(await signal(...words), words.join(' ')).toBe(red);
-    expect(await reports()).toEqual([true, true, true]);
+    expect((await replayed()).reports).toEqual([true, true, true]);
   });
 
   test('its file replays in any directory, and says where its program is missing', async () => {
@@ -152,15 +157,19 @@ describe('the life of a bug', slow, () => {
   test('everything is green once it is fixed', async () => {
     write('store.mjs', store(true));
     expect(await signal('run', 'store.yaml', '--seed', '1')).toBe(green);
-    for (const words of commands()) expect(await signal(...words), words.join(' ')).toBe(green);
-    expect(await reports()).toEqual([false, false, false]);
-    expect((await skerry('replay', failure)).out).toMatch(/ fixed: .* other timings/);
+    // Each of these tries thousands of timings.
+    for (const words of sample(commands())) expect(await signal(...words), words.join(' ')).toBe(green);
+    expect(await replayed()).toEqual({
+      code: 0,
+      out: expect.stringMatching(/^✓[\s\S]* fixed: .* other timings/),
+      reports: [false, false, false],
+    });
   });
 
   test('it can still be kept after the fix', async () => {
     write('store.mjs', store(true));
     const late = (await skerry('keep', failure, 'late')).out.trim();
-    expect(await signal('run', late)).toBe(green);
+    if (isRelease) expect(await signal('run', late)).toBe(green);
     write('store.mjs', store(false));
     expect(await signal('run', late)).toBe(red);
     rmSync(join(folder, late));

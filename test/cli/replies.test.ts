@@ -2,10 +2,11 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
+import { isRelease } from '../release.ts';
 import { hasServers, withoutServers } from '../services/servers.ts';
 import { failureIn, workplace } from './skerry.ts';
 
-const here = workplace('built');
+const here = workplace();
 
 const scenario = `schema: 1
 name: a key outlives its expiry
@@ -48,6 +49,7 @@ describe.skipIf(!hasServers)(`a failure file with services (${withoutServers})`,
       '1',
       '--jobs',
       '1',
+      ...(isRelease ? [] : ['--budget', 'shrink=200']),
     );
     const file = failureIn(report);
     const stored = JSON.parse(readFileSync(join(here.folder, file), 'utf8'));

@@ -4,6 +4,7 @@ import { symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { hasPackages, inPackages, withoutPackages } from '../packages/installed.ts';
+import { releaseTest } from '../release.ts';
 import { workplace } from './skerry.ts';
 
 const { folder, write, skerry, reported } = workplace();
@@ -94,7 +95,7 @@ describe.skipIf(!hasPackages)(`a service in a repository (${withoutPackages})`, 
     expect(code).toBe(2);
   });
 
-  test('a change to the documentation selects nothing', async () => {
+  releaseTest('a change to the documentation selects nothing', async () => {
     write('api.js', api(atomic));
     const { code, out } = await skerry('run', '--changed', 'HEAD');
     expect([code, out]).toEqual([0, expect.stringContaining('covered: nothing')]);

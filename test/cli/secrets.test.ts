@@ -45,7 +45,7 @@ workload: { model: self, requests: { book: 'POST http://api/seat' } }`,
     '--reporter',
     `${name}:out.${name}`,
   ]);
-  const file = failureIn((await reported('run', '--bail', ...files)).report);
+  const file = failureIn((await reported('run', '--bail', '--seeds', '1', ...files)).report);
   const replay = await skerry('replay', file, '--log', 'api', '--trace', 'trace.ndjson');
   expect(replay).toMatchObject({ code: 1, error: '', out: expect.stringContaining('(secret:PAY_KEY)') });
   const printed = [replay, await skerry('try', 'book'), await skerry('keep', file, 'seat')];

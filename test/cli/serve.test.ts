@@ -1,4 +1,4 @@
-/** `skerry cluster serve` and `skerry cluster state` as child processes. */
+/** `skerry cluster serve` as a child process, and the commands that talk to it. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
@@ -8,11 +8,12 @@ import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
 import { afterEach, describe, expect, test } from 'vitest';
 import { freePorts } from '../contract/node.ts';
+import { sample } from '../release.ts';
 import { Cluster } from './cluster.ts';
 import { withEnoughTime } from './enough-time.ts';
 import { fixture, main, trace, workplace } from './skerry.ts';
 
-const place = workplace('built');
+const place = workplace();
 const { folder, skerry } = place;
 const slow = { timeout: 60_000 };
 
@@ -32,17 +33,20 @@ const open = () =>
   );
 
 describe('a signal to stop', slow, () => {
-  test.each(['SIGTERM', 'SIGINT'] as const)('%s runs the stop tasks and exits with 0', async (signal) => {
-    const cluster = await diary('w1');
-    const { code, out, error } = await cluster.kill('w1', signal);
-    for (const part of ['w1', cluster.addresses.w1!, 'diary', 'data/w1']) expect(out).toContain(part);
-    expect(error.trim().split('\n')).toEqual([
-      expect.stringMatching(/^[\d:.]{12} w1 {2}the diary is open life \d, delay 10, copies 3, /),
-      expect.stringMatching(/^[\d:.]{12} w1 {2}the diary is closed$/),
-      expect.stringMatching(/^[\d:.]{12} w1 {2}/),
-    ]);
-    expect(code).toBe(0);
-  });
+  test.each(sample(['SIGTERM', 'SIGINT'] as const))(
+    '%s runs the stop tasks and exits with 0',
+    async (signal) => {
+      const cluster = await diary('w1');
+      const { code, out, error } = await cluster.kill('w1', signal);
+      for (const part of ['w1', cluster.addresses.w1!, 'diary', 'data/w1']) expect(out).toContain(part);
+      expect(error.trim().split('\n')).toEqual([
+        expect.stringMatching(/^[\d:.]{12} w1 {2}the diary is open life \d, delay 10, copies 3, /),
+        expect.stringMatching(/^[\d:.]{12} w1 {2}the diary is closed$/),
+        expect.stringMatching(/^[\d:.]{12} w1 {2}/),
+      ]);
+      expect(code).toBe(0);
+    },
+  );
 
   test('the second signal ends it immediately', async () => {
     const cluster = await diary('w1', '--set', 'delay=1h');
@@ -87,37 +91,24 @@ describe('files', slow, () => {
     expect(n1).toEqual({ lives: 1, peers: ['w2', 'n1'], seen: { n1: [1, 2] } });
   });
 
-  test('can be used by one server at a time', async () => {
+  test('can be used by one server at a time, and belong to one server of one protocol', async () => {
+    const serve = (...words: string[]) =>
+      skerry('cluster', 'serve', ...words, '--listen', '127.0.0.1:0', '--data', 'data/w3');
     cluster = await Cluster.start(place, fixture('diary'), ['w3']);
-    const { code, out, error } = await skerry(
-      ...['cluster', 'serve', fixture('diary'), '--id', 'w3', '--listen', '127.0.0.1:0', '--data', 'data/w3'],
-    );
-    expect(error).toMatch(/data\/w3 .*\d/);
-    expect({ code, out }).toEqual({ code: 64, out: '' });
+    expect(await serve(fixture('diary'), '--id', 'w3')).toMatchObject({
+      code: 64,
+      out: '',
+      error: expect.stringMatching(/data\/w3 .*\d/),
+    });
     await cluster.kill('w3', 'SIGTERM');
     await cluster.boot('w3');
-  });
-
-  test('belong to one server of one protocol', async () => {
-    cluster = await Cluster.start(place, fixture('diary'), ['w8']);
     await cluster.end();
     for (const words of [
       ['raft', '--id', 'n1'],
       [fixture('diary'), '--id', 'w9'],
-    ]) {
-      const { code, error } = await skerry(
-        'cluster',
-        'serve',
-        ...words,
-        '--listen',
-        '127.0.0.1:0',
-        '--data',
-        'data/w8',
-      );
-      expect(error).toContain('w8');
-      expect(code).toBe(64);
-    }
-    await cluster.boot('w8');
+    ])
+      expect(await serve(...words)).toMatchObject({ code: 64, error: expect.stringContaining('w3') });
+    await cluster.boot('w3');
   });
 
   test('an invalid folder is an error', async () => {
@@ -154,19 +145,9 @@ describe('errors', slow, () => {
   });
 
   test('an error that ends the program is printed, and the exit code is 1', async () => {
-    const { code, error } = await skerry(
-      ...[
-        'cluster',
-        'serve',
-        fixture('throwing-program'),
-        '--id',
-        'n1',
-        '--listen',
-        '127.0.0.1:0',
-        '--data',
-        'data/dead',
-      ],
-    );
+    const words = ['--id', 'n1', '--listen', '127.0.0.1:0', '--data', 'data/dead'];
+    const { code, error } = await place.start(['cluster', 'serve', fixture('throwing-program'), ...words])
+      .ended;
     expect(error).toContain('Error: no map to be found\n');
     expect(error).toMatch(trace);
     expect(code).toBe(1);

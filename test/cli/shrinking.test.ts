@@ -1,7 +1,8 @@
 /** Unexpected failures are shrunk, explained and saved; `replay` does the same on request. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, test } from 'vitest';
+import { beforeAll, describe, expect, test } from 'vitest';
+import type { JsonReport } from '../../reports/formats/json.ts';
 import { failureIn, fixture, scenario, workplace } from './skerry.ts';
 
 const { folder, write, skerry, reported } = workplace();
@@ -10,9 +11,10 @@ const slow = { timeout: 60_000 };
 const forgetful = {
   nodes: '1',
   // No write after the crash hides the loss, so every seed fails.
-  workload: '{ type: kv, clients: 3, rate: 30, keys: 1, cas: 0, deletes: 0, writesUntil: 1900ms }',
+  workload: '{ type: kv, clients: 3, rate: 30, keys: 1, cas: 0, deletes: 0, writesUntil: 600ms }',
+  duration: '1500ms',
   faults:
-    '[{ at: 1s, for: 300ms, pause: { targets: [c1] } }, { at: 2s, kill: { targets: [n1] }, restartAfter: 100ms }]',
+    '[{ at: 200ms, for: 200ms, pause: { targets: [c1] } }, { at: 700ms, kill: { targets: [n1] }, restartAfter: 100ms }]',
 };
 write('forgetful.yaml', scenario(fixture('forgetful'), forgetful));
 const expected = { ...forgetful, expect: '{ verdict: failed, by: linearizable }', seeds: '[1]' };
@@ -20,11 +22,18 @@ write('expected.yaml', scenario(fixture('forgetful'), expected));
 
 const dataOf = (path: string) => JSON.parse(readFileSync(join(folder, path), 'utf8'));
 
+/** The first run, and the text of its failure file, which later runs of the same seed overwrite. */
+let found: { readonly code: number | null; readonly report: JsonReport };
+let saved: string;
+beforeAll(async () => {
+  found = await reported('run', 'forgetful.yaml', '--seed', '1');
+  saved = readFileSync(join(folder, failureIn(found.report)), 'utf8');
+});
+
 describe('run shrinks the first unexpected failure', slow, () => {
-  test('saves the smallest run', async () => {
-    const { code, report } = await reported('run', 'forgetful.yaml', '--seed', '1');
-    expect(code).toBe(1);
-    const { seed, shrunk } = dataOf(failureIn(report));
+  test('saves the smallest run', () => {
+    expect(found.code).toBe(1);
+    const { seed, shrunk } = JSON.parse(saved);
     expect(seed).toBe('1');
     expect(shrunk).toMatchObject({
       check: 'linearizable',
@@ -36,9 +45,8 @@ describe('run shrinks the first unexpected failure', slow, () => {
     expect(shrunk.fingerprint).toMatch(/^[0-9a-f]{16}$/);
   });
 
-  test('the JSON report contains the smallest run with its record', async () => {
-    const { report } = await reported('run', 'forgetful.yaml', '--seed', '1');
-    const finding = report.findings[0]!;
+  test('the JSON report contains the smallest run with its record', () => {
+    const finding = found.report.findings[0]!;
     expect(finding).toMatchObject({ seed: '1', shrunk: { after: { faults: 1, operations: 2 } } });
     const run = finding.run!;
     expect(run.history).toHaveLength(2);
@@ -86,7 +94,7 @@ describe('run shrinks the first unexpected failure', slow, () => {
 
 describe('replay', slow, () => {
   test('shows the shrunk run of a failure file, or the original one with --no-shrink', async () => {
-    const path = failureIn((await reported('run', 'forgetful.yaml', '--seed', '1')).report);
+    const path = write(failureIn(found.report), saved);
     const [small] = (await reported('replay', path)).report.findings;
     expect(small).toMatchObject({
       replay: `skerry replay ${path}`,
@@ -118,7 +126,11 @@ describe('replay', slow, () => {
   test('--point-of-no-return repeats the run with other futures', async () => {
     // Here a write may hide the loss, so not every future fails.
     const workload = '{ type: kv, clients: 3, rate: 30, keys: 1, cas: 0, deletes: 0 }';
-    write('chance.yaml', scenario(fixture('forgetful'), { ...forgetful, workload }));
+    const faults = '[{ at: 300ms, kill: { targets: [n1] }, restartAfter: 20ms }]';
+    write(
+      'chance.yaml',
+      scenario(fixture('forgetful'), { nodes: '1', duration: '600ms', recovery: '200ms', workload, faults }),
+    );
     const path = failureIn((await reported('run', 'chance.yaml', '--seeds', '10', '--no-shrink')).report);
     const { report } = await reported('replay', path, '--no-shrink', '--point-of-no-return');
     const { samples } = report.findings[0]!.pointOfNoReturn!;
@@ -137,16 +149,16 @@ describe('replay', slow, () => {
 
   test('warns that the scenario file has changed only if it has, also after --set', async () => {
     write('changing.yaml', scenario(fixture('forgetful'), forgetful));
-    const found = await reported(
+    const { report } = await reported(
       'run',
       'changing.yaml',
       '--seed',
       '1',
       '--set',
-      'duration=4s',
+      'duration=2s',
       '--no-shrink',
     );
-    const replay = () => skerry('replay', failureIn(found.report), '--no-shrink');
+    const replay = () => skerry('replay', failureIn(report), '--no-shrink');
     expect(await replay()).toMatchObject({ code: 1, error: '' });
     write('changing.yaml', scenario(fixture('forgetful'), { ...forgetful, recovery: '2s' }));
     expect(await replay()).toMatchObject({ code: 1, error: expect.stringContaining('changing.yaml') });

@@ -11,7 +11,7 @@ import { afterAll, beforeAll } from 'vitest';
 import type { JsonReport } from '../../reports/formats/json.ts';
 import { program } from '../../sim/cli/program.ts';
 import { openTerminal } from '../../sim/cli/terminal/terminal.ts';
-import type { WorkerPool } from '../../sim/runner/worker-pool.ts';
+import type { JobRunner, WorkerPool } from '../../sim/runner/worker-pool.ts';
 
 /** The built program. */
 export const main = fileURLToPath(new URL('../../dist/skerry.js', import.meta.url));
@@ -114,15 +114,27 @@ export function skerryIn(folder: string, words: readonly string[]): Promise<Ende
 
 const commandMsMax = 300_000;
 
-let sharedPool: Promise<WorkerPool> | undefined;
+/** By the user's module that they have loaded, the most recently used one last. */
+const pools = new Map<string | undefined, WorkerPool>();
+const modulesMax = 2;
 
-/** Workers of the built package, which outlive each command. Its code is also faster than the sources as vitest runs them. */
-function builtPool(): Promise<WorkerPool> {
-  sharedPool ??= import(new URL('../../dist/main.js', import.meta.url).href).then(
-    (built) => new built.WorkerPool(),
-  );
-  return sharedPool;
-}
+/**
+ * Workers of the built package, which outlive each command. Its code is also faster than the sources as vitest runs them. A single pool
+ * would start new workers whenever the module changes, so built-in protocols and the latest modules each have their own.
+ */
+const builtWorkers: JobRunner = {
+  async run(loaded, batch) {
+    const built = await import(new URL('../../dist/main.js', import.meta.url).href);
+    const pool: WorkerPool = pools.get(loaded.module) ?? new built.WorkerPool();
+    pools.delete(loaded.module);
+    pools.set(loaded.module, pool);
+    for (const module of [...pools.keys()].filter(Boolean).slice(0, -modulesMax)) {
+      await pools.get(module)!.close();
+      pools.delete(module);
+    }
+    return pool.run(loaded, batch);
+  },
+};
 
 /** Runs a command in this process. */
 export async function skerryHere(...words: readonly string[]): Promise<Ended> {
@@ -137,11 +149,7 @@ export async function skerryHere(...words: readonly string[]): Promise<Ended> {
   const terminal = openTerminal({ stdout: stream('stdout'), stderr: stream('stderr') });
   // A command that outlasts its test must not hold up the later ones.
   const signal = AbortSignal.timeout(commandMsMax);
-  const code = await program(words, {
-    terminal,
-    signal,
-    pool: await builtPool(),
-  });
+  const code = await program(words, { terminal, signal, pool: builtWorkers });
   return { code, out: texts.stdout, error: withoutProgress(texts.stderr) };
 }
 

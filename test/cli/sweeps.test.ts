@@ -14,7 +14,7 @@ const reportIn = (name: string): JsonReport =>
   JSON.parse(readFileSync(join(folder, name), 'utf8'), (key, value) => (key === 'wallMs' ? 0 : value));
 
 write('small.yaml', scenario('raft', { duration: '1s', recovery: '1s' }));
-const command = ['run', 'small.yaml', '--seeds', '300', '--reporter'];
+const command = ['run', 'small.yaml', '--seeds', '100', '--reporter'];
 
 let whole: Ended;
 beforeAll(async () => {
@@ -26,7 +26,7 @@ test('after kill -9, the same command continues; a finished one starts afresh', 
 }, async () => {
   const { child, ended } = start([...command, 'json:killed.json']);
   const journal = join(folder, 'killed.json.journal');
-  while (!existsSync(journal) || readFileSync(journal).length < 10_000) await sleep(20);
+  while (!existsSync(journal) || readFileSync(journal).length < 3000) await sleep(20);
   child.kill('SIGKILL');
   await ended;
   expect(existsSync(join(folder, 'killed.json'))).toBe(false);

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { workplace } from './skerry.ts';
 
-const { write, skerry } = workplace('built');
+const { write, skerry } = workplace();
 
 write('package.json', '{}');
 write(

@@ -5,9 +5,9 @@ import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import type { ServiceProbe } from '../../sim/learn/requests/reaction.ts';
 import { seededAccounts } from '../../sim/learn/sign-in/seeded-accounts.ts';
-import { workplace } from '../cli/skerry.ts';
+import { skerryIn, workplace } from '../cli/skerry.ts';
 import { hasPackages, inPackages, withoutPackages } from '../packages/installed.ts';
-import { releaseTest } from '../release.ts';
+import { isRelease, releaseTest } from '../release.ts';
 import { hasServers } from '../services/servers.ts';
 
 const { folder, write, start } = workplace('built');
@@ -28,7 +28,7 @@ function service(name: string, routes: string, files: Readonly<Record<string, st
       const ended = await start(['init', ...words], { NODE_DEBUG: 'skerry' }, name).ended;
       return { ...ended, workload: parse(text('skerry.learnt.yaml')).workload };
     },
-    run: () => start(['run', '--seeds', '1', '--set', 'workload.rounds=1', '--jobs', '1'], {}, name).ended,
+    run: () => skerryIn(join(folder, name), ['run', '--seeds', '1', '--set', 'workload.rounds=1']),
   };
 }
 
@@ -109,12 +109,13 @@ describe.skipIf(!hasPackages)(`skerry init (${withoutPackages})`, { timeout: 240
     },
   );
 
-  test.skipIf(!hasServers)(
-    'learns each behaviour of a route from a saved state, and reports crashes and leaks',
-    async () => {
-      const { init } = service(
-        'behaviours',
-        `import { spawn } from 'node:child_process';
+  if (isRelease)
+    test.skipIf(!hasServers)(
+      'learns each behaviour of a route from a saved state, and reports crashes and leaks',
+      async () => {
+        const { init } = service(
+          'behaviours',
+          `import { spawn } from 'node:child_process';
       import pg from 'pg';
       const db = new pg.Pool({ connectionString: process.env.DATABASE_URL, max: 2, connectionTimeoutMillis: 500 });
       const row = async (sql, ...values) => (await db.query(sql, values)).rows[0];
@@ -142,71 +143,74 @@ describe.skipIf(!hasPackages)(`skerry init (${withoutPackages})`, { timeout: 240
         if (speed === 'fast') await row('insert into courier values (1)');
         return row('insert into purchase values ($1) returning true as done', req.params.id);
       });`,
-        {
-          'schema.sql': `create table setting (is_closed bool); insert into setting values (false);
+          {
+            'schema.sql': `create table setting (is_closed bool); insert into setting values (false);
           create table voucher (code text); create table shelf (id serial, label text, is_locked bool);
           create table log (key text); create table courier (n int); create table purchase (shelf int);`,
-        },
-      );
-      const { out, error, workload } = await init();
-      const orders = (json: object) => ({
-        request: 'POST /v2/shelves/{shelve_id}/orders',
-        json: { speed: 'slow', ...json },
-      });
-      expect(workload.requests, out + error).toMatchObject({
-        'post-tags-with-hidden': { json: { hidden: true } },
-        'post-close': { request: 'POST /v2/close' },
-        'post-shelves-with-is-locked': { json: { isLocked: true } },
-        'post-shelve-orders-with-promo': orders({ promo: '{voucher_code}' }),
-        'post-shelve-orders-with-speed-fast': orders({ speed: 'fast' }),
-        'post-shelve-orders-with-x-once': { ...orders({}), headers: { 'x-once': 'x-once-{key}' } },
-      });
-      // A locked shelf takes no orders.
-      expect(workload.requests['post-shelves'].json).toEqual({ label: 'label-{key}' });
-      expect(workload.unsent).toEqual({ 'POST /v2/shelves/{id}/orders': ['signature'] });
-      expect(JSON.stringify(workload.requests)).not.toMatch(/v1|x-theme/);
-      expect(out).toContain('7 of 9 routes and 6 of 8 writes work');
-      expect(out).toContain('1 of these writes changed no database or file: POST /v2/previews');
-      expect(out).toContain('a request that works needs the command xdg-open: mock');
-      expect(out).toMatch(
-        /a bug: POST \/v2\/audits does not return its connection to db\n.*ReferenceError: audit is not/,
-      );
-      expect(out).toContain('a bug: POST /v2/alarms crashes the service: RangeError: too loud');
-      expect(out).not.toContain('a bug: POST /v1');
-      expect(out).toContain('read by a handler, but never sent: signature in POST /v2/shelves/{id}/orders');
-    },
-  );
+          },
+        );
+        const { out, error, workload } = await init();
+        const orders = (json: object) => ({
+          request: 'POST /v2/shelves/{shelve_id}/orders',
+          json: { speed: 'slow', ...json },
+        });
+        expect(workload.requests, out + error).toMatchObject({
+          'post-tags-with-hidden': { json: { hidden: true } },
+          'post-close': { request: 'POST /v2/close' },
+          'post-shelves-with-is-locked': { json: { isLocked: true } },
+          'post-shelve-orders-with-promo': orders({ promo: '{voucher_code}' }),
+          'post-shelve-orders-with-speed-fast': orders({ speed: 'fast' }),
+          'post-shelve-orders-with-x-once': { ...orders({}), headers: { 'x-once': 'x-once-{key}' } },
+        });
+        // A locked shelf takes no orders.
+        expect(workload.requests['post-shelves'].json).toEqual({ label: 'label-{key}' });
+        expect(workload.unsent).toEqual({ 'POST /v2/shelves/{id}/orders': ['signature'] });
+        expect(JSON.stringify(workload.requests)).not.toMatch(/v1|x-theme/);
+        expect(out).toContain('7 of 9 routes and 6 of 8 writes work');
+        expect(out).toContain('1 of these writes changed no database or file: POST /v2/previews');
+        expect(out).toContain('a request that works needs the command xdg-open: mock');
+        expect(out).toMatch(
+          /a bug: POST \/v2\/audits does not return its connection to db\n.*ReferenceError: audit is not/,
+        );
+        expect(out).toContain('a bug: POST /v2/alarms crashes the service: RangeError: too loud');
+        expect(out).not.toContain('a bug: POST /v1');
+        expect(out).toContain('read by a handler, but never sent: signature in POST /v2/shelves/{id}/orders');
+      },
+    );
 
-  test('keeps a request that only an earlier recording has shown, and learns for machines that somebody else wrote', async () => {
-    const scenario = `extends: ./skerry.learnt.yaml
+  releaseTest(
+    'keeps a request that only an earlier recording has shown, and learns for machines that somebody else wrote',
+    async () => {
+      const scenario = `extends: ./skerry.learnt.yaml
 schema: 1
 name: mine
 machines: { idle: ./idle.js, api: { run: ./server.js, count: 2 } }
 workload: { requests: { post-likes: null } }
 `;
-    const { init, text } = service(
-      'owned',
-      `app.post('/likes', (_, res) => res.json({}));
+      const { init, text } = service(
+        'owned',
+        `app.post('/likes', (_, res) => res.json({}));
       app.post('/doors', express.json(), ({ body }, res) => body.word === 'friend' ? res.json({ way: { in: 'x7' } }) : res.sendStatus(400));
       app.use((req, res) => res.sendStatus(req.url === '/rooms/x7' && req.method === 'PUT' ? 204 : 404));`,
-      {
-        'idle.js': 'setInterval(() => {}, 1000);',
-        'skerry.yaml': scenario,
-        'skerry.learnt.yaml': `workload: { requests: {
+        {
+          'idle.js': 'setInterval(() => {}, 1000);',
+          'skerry.yaml': scenario,
+          'skerry.learnt.yaml': `workload: { requests: {
           a: { request: POST /doors, json: { word: friend }, capture: { room: $.way.in } }, b: 'PUT /rooms/{room}', c: DELETE /gone } }`,
-      },
-    );
-    const { out, error, workload } = await init();
-    expect(workload, out + error).toEqual({
-      ...{ model: 'self', keys: 200, target: 'http://api:3000' },
-      requests: {
-        'post-likes': { request: 'POST /likes', json: {} },
-        'post-doors': { request: 'POST /doors', json: { word: 'friend' }, capture: { room: '$.way.in' } },
-        'put-room': { request: 'PUT /rooms/{room}', json: {} },
-      },
-    });
-    expect(text()).toBe(scenario);
-  });
+        },
+      );
+      const { out, error, workload } = await init();
+      expect(workload, out + error).toEqual({
+        ...{ model: 'self', keys: 200, target: 'http://api:3000' },
+        requests: {
+          'post-likes': { request: 'POST /likes', json: {} },
+          'post-doors': { request: 'POST /doors', json: { word: 'friend' }, capture: { room: '$.way.in' } },
+          'put-room': { request: 'PUT /rooms/{room}', json: {} },
+        },
+      });
+      expect(text()).toBe(scenario);
+    },
+  );
 
   test('signs in with Passport, forms, a CSRF token and a confirmation mail', async () => {
     const { init, run } = service(
@@ -239,7 +243,7 @@ workload: { requests: { post-likes: null } }
     expect((await run()).out).toMatch(/covered: (\d+) of \1 writes worked/);
   });
 
-  test('finds the kind of thing, the header and the second user that a request needs', async () => {
+  releaseTest('finds the kind of thing, the header and the second user that a request needs', async () => {
     const { out, error, workload } = await service(
       'teams',
       `import session from 'express-session';
@@ -360,10 +364,12 @@ workload: { requests: { post-likes: null } }
     },
   );
 
-  test('keeps a read that is answered from memory, once a write clears its cache or changes its answer', async () => {
-    const { workload } = await service(
-      'cached',
-      `import { readFile, writeFile } from 'node:fs/promises';
+  releaseTest(
+    'keeps a read that is answered from memory, once a write clears its cache or changes its answer',
+    async () => {
+      const { workload } = await service(
+        'cached',
+        `import { readFile, writeFile } from 'node:fs/promises';
       const load = () => readFile('/motto', 'utf8').catch(() => '');
       let motto = await load();
       app.get('/health', (_, res) => res.json({ ok: true }));
@@ -376,9 +382,15 @@ workload: { requests: { post-likes: null } }
         motto = undefined;
         res.json({});
       });`,
-    ).init();
-    expect(Object.keys(workload.requests).sort()).toEqual(['get-motto', 'get-tone', 'put-motto', 'put-tone']);
-  });
+      ).init();
+      expect(Object.keys(workload.requests).sort()).toEqual([
+        'get-motto',
+        'get-tone',
+        'put-motto',
+        'put-tone',
+      ]);
+    },
+  );
 
   test('stops when its time is up', async () => {
     const { code, out } = await service('hurry', `app.post('/likes', (_, res) => res.json({}));`).init(

@@ -10,6 +10,7 @@ import { withRecording } from '../../sim/learn/recording/routes.ts';
 import { type ServiceRoute, titleOf } from '../../sim/routes/route.ts';
 import { workplace } from '../cli/skerry.ts';
 import { hasPackages, inPackages } from '../packages/installed.ts';
+import { releaseTest } from '../release.ts';
 import { hasServers } from '../services/servers.ts';
 
 const { folder, write, start } = workplace('built');
@@ -284,7 +285,7 @@ describe.skipIf(!canIsolate || !hasServers || !hasPackages)(
       expect(read('script/skerry.yaml')).toContain('STORE: postgres://ann@db:5432/notes');
     });
 
-    test('serves a browser until Ctrl-C', async () => {
+    releaseTest('serves a browser until Ctrl-C', async () => {
       const { child, ended } = project('development')('node server.js');
       const url = await new Promise((found) =>
         child.stderr!.on('data', (text) =>

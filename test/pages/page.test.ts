@@ -25,7 +25,7 @@ import { bundleSimulator, pageText } from '../../sim/pages/page-simulator.ts';
 import { systemName } from '../../sim/scenario/machines/spec.ts';
 import { fixture, scenario as scenarioText } from '../cli/skerry.ts';
 import { loadedNamed } from '../determinism/runs.ts';
-import { sample } from '../release.ts';
+import { releaseTest, sample } from '../release.ts';
 import { failingRun } from '../zoo/pins.ts';
 import { accessibilityProblems, browserPath, fingerprintOn, pages } from './browser.ts';
 
@@ -54,6 +54,8 @@ const structural = new Set([
   'role',
   'name',
 ]);
+
+const views = ['counterexample', 'events', 'operations', 'time', 'cluster', 'scenario'];
 
 const folder = mkdtempSync(join(tmpdir(), 'skerry-page-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -241,7 +243,7 @@ describe.skipIf(browserPath === undefined)('in a browser (skipped without Chromi
       [390, true],
     ]),
   )('no view has accessibility problems (%i pixels wide, dark: %s)', async (width, isDark) => {
-    for (const view of ['counterexample', 'events', 'operations', 'time', 'cluster', 'scenario']) {
+    for (const view of sample(views, 2)) {
       const { page } = await open(address, { at: `1/${view}`, width, isDark, isStill: true });
       if (view === 'cluster') await fingerprintOn(page);
       const problems = await accessibilityProblems(page);
@@ -324,7 +326,7 @@ describe.skipIf(browserPath === undefined)('in a browser (skipped without Chromi
     );
     const data = { version: hostile, runs: [{ ...run, file: hostile }] };
     const dangerous = save(pageText(data, { whyNotRunnable: '' }));
-    for (const view of ['counterexample', 'events', 'operations', 'time', 'cluster', 'scenario']) {
+    for (const view of views) {
       const { page } = await open(dangerous, { at: `1/${view}` });
       expect(await page.title()).not.toBe('hacked');
       expect(await page.locator('main img, main script').count()).toBe(0);
@@ -332,7 +334,7 @@ describe.skipIf(browserPath === undefined)('in a browser (skipped without Chromi
     }
   });
 
-  test('100,000 events open in less than two seconds', async () => {
+  releaseTest('100,000 events open in less than two seconds', async () => {
     const run = embedded();
     const { trace } = run.run!;
     const last = trace.at(-1)!;

@@ -194,7 +194,7 @@ test('duplicate ids of a known-bad protocol are found', {
 });
 
 describe('one server crashes and restarts, on real sockets and files', { timeout: 120_000 }, () => {
-  test.each(sample(families, 3))('$protocol', async ({ came = [], ...plan }) => {
+  test.each(sample(families))('$protocol', async ({ came = [], ...plan }) => {
     const result = await play(plan);
     expect(result.verdict).toEqual({ verdict: 'passed' });
     expect(result.came).toEqual(came);

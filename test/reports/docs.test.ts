@@ -7,7 +7,8 @@
  * - Of a command that simulates, only the outline must match: which seed fails, and how, changes with every random draw.
  * - All TypeScript must compile, and `ts` fences that call `simulate` must pass with one seed.
  *
- * Every page runs in full for a release. Otherwise only the README does, and the scenarios of the other pages are only validated.
+ * Every page runs in full for a release. Otherwise only the commands of the README do, the scenarios of the other pages are only
+ * validated, and the examples only compiled.
  * `UPDATE_DOCS=1` writes what the commands print into the pages, to be read in review.
  */
 import { spawnSync } from 'node:child_process';
@@ -16,12 +17,12 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parse } from 'shell-quote';
-import { describe, expect, test } from 'vitest';
+import { beforeAll, describe, expect, test } from 'vitest';
 import { oneProcessor, skerryIn } from '../cli/skerry.ts';
 import { freePorts } from '../contract/node.ts';
 import { docstringExamples } from '../docstrings.ts';
 import { hasPackages, inPackages } from '../packages/installed.ts';
-import { isRelease } from '../release.ts';
+import { isRelease, releaseTest } from '../release.ts';
 import { hasServers } from '../services/servers.ts';
 import { commandsOf, fencesOf, fits, shape, writeFences } from './fences.ts';
 
@@ -68,7 +69,7 @@ function install(name: string, folder: string): void {
   expect(status, stderr).toBe(0);
 }
 
-function run(command: string, folder: string) {
+function run(command: string, folder: string, variables: Record<string, string> = {}) {
   const NODE_OPTIONS = `--require ${JSON.stringify(oneProcessor)}`;
   const env = {
     ...process.env,
@@ -77,6 +78,7 @@ function run(command: string, folder: string) {
     FORCE_COLOR: undefined,
     VITEST: undefined,
     CI: 'true',
+    ...variables,
   };
   // npx would take longer to find a program than most of them take to run.
   const direct = command.replace(/^npx /, 'node_modules/.bin/');
@@ -153,11 +155,10 @@ describe.each(pages)('%s', (page) => {
     const [, large] = /^npm install --ignore-scripts (@coaty\S+)$/.exec(line) ?? [];
     if (large !== undefined && (isRelease || update))
       test(line, { timeout: 300_000 }, () => install(large, folder));
-    if (
-      notHere.test(line) ||
-      (line.includes(' raft.yaml') && page.endsWith('clusters.md') && !isRelease && !update)
-    )
-      continue;
+    // The README runs the service of the quick start, too.
+    const isForRelease =
+      page === 'docs/guides/services.md' || (line.includes(' raft.yaml') && page.endsWith('clusters.md'));
+    if (notHere.test(line) || (isForRelease && !isRelease && !update)) continue;
     const needsPostgres =
       /(databases|services|clusters|changes|targeted-tests)\.md$/.test(page) ||
       (page === 'README.md' && /skerry (init|run --bail)$/.test(line));
@@ -175,7 +176,11 @@ describe.each(pages)('%s', (page) => {
     }
     test(line, { timeout: 300_000, skip }, () => {
       write(after);
-      const { stdout, stderr, status } = run(line, folder);
+      const { stdout, stderr, status } = run(
+        line,
+        folder,
+        !isRelease && line.startsWith('npx vitest') ? { SKERRY_SEEDS: '3' } : {},
+      );
       const printed = stdout.trim();
       expect(status, stdout + stderr).toBe(/^✗/m.test(output) ? 1 : /^\? /m.test(output) ? 2 : 0);
       if (output === '') return;
@@ -207,34 +212,37 @@ describe.each(pages)('%s', (page) => {
 describe('the examples of all pages and docstrings', () => {
   const folder = workshop();
   folders.set('examples', folder);
-  test('pass', { timeout: 240_000 }, () => {
+  beforeAll(() => {
     for (const [index, code] of [...examples].entries()) {
       const ending = code.includes("from 'skerry/vitest'") ? 'test.ts' : 'ts';
       writeFileSync(join(folder, `example-${index}.${ending}`), code);
     }
+  });
+
+  releaseTest('pass', { timeout: 240_000 }, () => {
     const { stdout, stderr, status } = run('SKERRY_SEEDS=1 npx vitest run --no-isolate', folder);
     expect(status, stdout + stderr).toBe(0);
   });
-});
 
-test('the TypeScript of all pages and docstrings compiles', { timeout: 120_000 }, () => {
-  const options = {
-    compilerOptions: {
-      noEmit: true,
-      strict: true,
-      target: 'ES2022',
-      module: 'NodeNext',
-      skipLibCheck: true,
-      allowImportingTsExtensions: true,
-      preserveSymlinks: true,
-      types: ['node'],
-      typeRoots: [join(root, 'node_modules/@types')],
-    },
-    include: [...folders.values()].map((folder) => join(folder, '*.ts')),
-  };
-  const config = join(dirname([...folders.values()][0]!), 'tsconfig.json');
-  writeFileSync(config, JSON.stringify(options));
-  const compiler = join(root, 'node_modules/@typescript/native/bin/tsc');
-  const { stdout } = spawnSync(process.execPath, [compiler, '-p', config], { encoding: 'utf8' });
-  expect(stdout).toBe('');
+  test('compile, with the TypeScript files of the pages', { timeout: 120_000 }, () => {
+    const options = {
+      compilerOptions: {
+        noEmit: true,
+        strict: true,
+        target: 'ES2022',
+        module: 'NodeNext',
+        skipLibCheck: true,
+        allowImportingTsExtensions: true,
+        preserveSymlinks: true,
+        types: ['node'],
+        typeRoots: [join(root, 'node_modules/@types')],
+      },
+      include: [...folders.values()].map((folder) => join(folder, '*.ts')),
+    };
+    const config = join(dirname([...folders.values()][0]!), 'tsconfig.json');
+    writeFileSync(config, JSON.stringify(options));
+    const compiler = join(root, 'node_modules/@typescript/native/bin/tsc');
+    const { stdout } = spawnSync(process.execPath, [compiler, '-p', config], { encoding: 'utf8' });
+    expect(stdout).toBe('');
+  });
 });

@@ -90,7 +90,7 @@ async function serveCommand(given: ParsedArgs, context: CommandContext): Promise
     throw new UsageError('a server with TLS needs --tls-cert and --tls-key');
   }
   if (context.signal.aborted) return exitCodes.ok;
-  const rejected = rejection(log);
+  const { rejected, stopWatching } = watchRejections(log);
   const served = await start({
     id,
     protocol,
@@ -107,6 +107,7 @@ async function serveCommand(given: ParsedArgs, context: CommandContext): Promise
     onLog: (event, detail) => log.event(event, detail),
     onUncaught: (error, during) => log.uncaught(error, during),
   }).catch((error: unknown) => {
+    stopWatching();
     const isMetrics = error instanceof ListenError && error.purpose === 'metrics';
     throw explained(error, isMetrics ? metrics! : listen, folder, isMetrics ? '--metrics' : '--listen');
   });
@@ -117,15 +118,18 @@ async function serveCommand(given: ParsedArgs, context: CommandContext): Promise
 
 /**
  * Reports promises that the program leaves rejected. Like errors in handlers they do not end the server, since a request could
- * cause them. Resolves on a disk error: the program may rely on data that is not durable.
+ * cause them. `rejected` resolves on a disk error: the program may rely on data that is not durable.
  */
-function rejection(log: ServerLog): Promise<string> {
-  return new Promise((resolve) => {
-    process.on('unhandledRejection', (error) => {
+function watchRejections(log: ServerLog) {
+  let report: (error: unknown) => void;
+  const rejected = new Promise<string>((resolve) => {
+    report = (error) => {
       log.uncaught(error, 'program');
       if (isFatal(error)) resolve('program');
-    });
+    };
+    process.on('unhandledRejection', report);
   });
+  return { rejected, stopWatching: () => void process.off('unhandledRejection', report) };
 }
 
 /** Waits for a signal to stop, or until the program fails. */

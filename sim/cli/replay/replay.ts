@@ -190,7 +190,9 @@ async function showResult(
     ...reproduction.finding,
     ...identify(loaded, reproduction.finding),
     ...sourcesOf(reproduction.finding),
-    ...(hasFailed && given.flag('point-of-no-return') && (await pointOfNoReturn(reproduction, context))),
+    ...(hasFailed &&
+      given.flag('point-of-no-return') &&
+      (await pointOfNoReturn(reproduction, options, context))),
     replay: `skerry replay ${await wordsToRepeat(subject, reproduction, options, context)}`,
   };
   // The same options must look at the same run before and after a fix, so that the two can be compared.
@@ -275,12 +277,18 @@ async function wordsToRepeat(
 /** Examines the original run, because a shrunk run leaves little to chance. */
 async function pointOfNoReturn(
   { loaded, outcome }: Reproduction,
+  { pool }: ReproduceOptions,
   { terminal, signal }: CommandContext,
 ): Promise<Pick<ReportedFinding, 'pointOfNoReturn'>> {
   const { faint, doubt } = terminal.sayPalette;
   const onRun = (runs: number): void =>
     terminal.rewrite(faint(`looking for the point of no return   ${counted(runs, 'run')}`));
-  const found = await findPointOfNoReturn(loaded, outcome, { events: pointOfNoReturnEvents, signal, onRun });
+  const found = await findPointOfNoReturn(loaded, outcome, {
+    events: pointOfNoReturnEvents,
+    pool,
+    signal,
+    onRun,
+  });
   terminal.rewrite('');
   if (found !== undefined) return { pointOfNoReturn: found };
   if (!signal.aborted) {
