@@ -7,7 +7,7 @@ import { releaseTest } from '../release.ts';
 import { Cluster } from './cluster.ts';
 import { workplace } from './skerry.ts';
 
-const place = workplace();
+const place = workplace('built');
 const scenario = (name: string) =>
   fileURLToPath(new URL(`../../scenarios/programs/${name}.yaml`, import.meta.url));
 

@@ -207,7 +207,7 @@ describe('130: interrupted', slow, () => {
     expect(await ended).toMatchObject({ code: 130, out: '', error: expect.stringMatching(/interrupted\n$/) });
   });
 
-  test('the second interrupt ends it immediately', async () => {
+  releaseTest('the second interrupt ends it immediately', async () => {
     const { child, ended } = await underWay('twice');
     child.kill('SIGINT');
     setTimeout(() => child.kill('SIGTERM'), 700);
@@ -223,11 +223,11 @@ describe('130: interrupted', slow, () => {
 
   test('--budget ends the run in time, which is not a failure', async () => {
     const { code, report } = await withEnoughTime(
-      500,
-      (budget) => reported('run', 'sound.yaml', '--seeds', '1000000', '--budget', budget),
+      2000,
+      (budget) => reported('run', 'sound.yaml', '--seeds', '100000', '--budget', budget),
       ({ report }) => report.results.length > 0,
     );
-    expect(report.sweeps[0]!.seeds).toBeLessThan(1_000_000);
+    expect(report.sweeps[0]!.seeds).toBeLessThan(100_000);
     expect(code).toBe(0);
   });
 });

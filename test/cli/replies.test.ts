@@ -6,7 +6,7 @@ import { isRelease } from '../release.ts';
 import { hasServers, withoutServers } from '../services/servers.ts';
 import { failureIn, workplace } from './skerry.ts';
 
-const here = workplace();
+const here = workplace('built');
 
 const scenario = `schema: 1
 name: a key outlives its expiry

@@ -10,7 +10,7 @@ afterAll(() => pool.close());
 
 const seeds = ['1', '2', '3', '4'];
 
-describe.each(sample(scenarioNames, 2))('%s', async (name) => {
+describe.each(sample(scenarioNames))('%s', async (name) => {
   const loaded = await loadedNamed(name);
   const scenario = shortened(loaded.scenario);
   const once = async (seed: string) => essence(await outcomeOf(scenario, seed));

@@ -70,12 +70,13 @@ describe.skipIf(!hasPackages)(`skerry init (${withoutPackages})`, { timeout: 240
     expect(error).toContain('POST http://app:3000/liar {}\n  → 200 {"success":false}');
   });
 
-  test.skipIf(!hasServers)(
-    'follows ids, constraints and the order of a process, and uses a seeded administrator',
-    async () => {
-      const { out, error, workload } = await service(
-        'bank',
-        `import pg from 'pg';
+  if (isRelease)
+    test.skipIf(!hasServers)(
+      'follows ids, constraints and the order of a process, and uses a seeded administrator',
+      async () => {
+        const { out, error, workload } = await service(
+          'bank',
+          `import pg from 'pg';
       const db = new pg.Pool({ connectionString: process.env.DATABASE_URL });
       const row = async (sql, ...values) => (await db.query(sql, values)).rows[0];
       const route = (method, path, work) => app[method](path, async (req, res) => {
@@ -92,30 +93,29 @@ describe.skipIf(!hasPackages)(`skerry init (${withoutPackages})`, { timeout: 240
       route('post', '/transfers/:id/refund', ({ params }) => row('update transfer set step = 2 where id = $1 and step = 1 returning id', params.id));
       route('post', '/transfers/:id/settle', ({ params }) => row('update transfer set step = 1 where id = $1 and step = 0 returning id', params.id));
       route('delete', '/me', ({ user }) => row('delete from users where id = $1 returning id', user.id));`,
-        {
-          'schema.sql': `create table users (id serial primary key, email text unique not null, password text not null);
+          {
+            'schema.sql': `create table users (id serial primary key, email text unique not null, password text not null);
           create table branch (id serial primary key, name text not null);
           create table account (id serial primary key, home int not null references branch, plan text not null check (plan in ('basic', 'plus')));
           create table transfer (id serial, a int not null references account, b int not null references account, step int default 0, check (a <> b));`,
-          'seed.sql': `-- password: sesame-42\ninsert into users (email, password) values ('boss@bank.test', md5('sesame-42'));`,
-        },
-      ).init();
-      expect(workload.leftOut, out + error).toEqual({ 'they would lock the clients out': ['DELETE /me'] });
-      expect(workload.requests).toMatchObject({
-        'post-branches': { headers: { 'x-session-key': '{admin_token}' } },
-        'post-accounts': { json: { home: '{branch_id}', plan: 'basic' } },
-        'post-transfers': { json: { fromAccountId: '{account_id}', toAccountId: '{account_id-2}' } },
-      });
-    },
-  );
+            'seed.sql': `-- password: sesame-42\ninsert into users (email, password) values ('boss@bank.test', md5('sesame-42'));`,
+          },
+        ).init();
+        expect(workload.leftOut, out + error).toEqual({ 'they would lock the clients out': ['DELETE /me'] });
+        expect(workload.requests).toMatchObject({
+          'post-branches': { headers: { 'x-session-key': '{admin_token}' } },
+          'post-accounts': { json: { home: '{branch_id}', plan: 'basic' } },
+          'post-transfers': { json: { fromAccountId: '{account_id}', toAccountId: '{account_id-2}' } },
+        });
+      },
+    );
 
-  if (isRelease)
-    test.skipIf(!hasServers)(
-      'learns each behaviour of a route from a saved state, and reports crashes and leaks',
-      async () => {
-        const { init } = service(
-          'behaviours',
-          `import { spawn } from 'node:child_process';
+  test.skipIf(!hasServers)(
+    'learns each behaviour of a route from a saved state, and reports crashes and leaks',
+    async () => {
+      const { init } = service(
+        'behaviours',
+        `import { spawn } from 'node:child_process';
       import pg from 'pg';
       const db = new pg.Pool({ connectionString: process.env.DATABASE_URL, max: 2, connectionTimeoutMillis: 500 });
       const row = async (sql, ...values) => (await db.query(sql, values)).rows[0];
@@ -143,40 +143,40 @@ describe.skipIf(!hasPackages)(`skerry init (${withoutPackages})`, { timeout: 240
         if (speed === 'fast') await row('insert into courier values (1)');
         return row('insert into purchase values ($1) returning true as done', req.params.id);
       });`,
-          {
-            'schema.sql': `create table setting (is_closed bool); insert into setting values (false);
+        {
+          'schema.sql': `create table setting (is_closed bool); insert into setting values (false);
           create table voucher (code text); create table shelf (id serial, label text, is_locked bool);
           create table log (key text); create table courier (n int); create table purchase (shelf int);`,
-          },
-        );
-        const { out, error, workload } = await init();
-        const orders = (json: object) => ({
-          request: 'POST /v2/shelves/{shelve_id}/orders',
-          json: { speed: 'slow', ...json },
-        });
-        expect(workload.requests, out + error).toMatchObject({
-          'post-tags-with-hidden': { json: { hidden: true } },
-          'post-close': { request: 'POST /v2/close' },
-          'post-shelves-with-is-locked': { json: { isLocked: true } },
-          'post-shelve-orders-with-promo': orders({ promo: '{voucher_code}' }),
-          'post-shelve-orders-with-speed-fast': orders({ speed: 'fast' }),
-          'post-shelve-orders-with-x-once': { ...orders({}), headers: { 'x-once': 'x-once-{key}' } },
-        });
-        // A locked shelf takes no orders.
-        expect(workload.requests['post-shelves'].json).toEqual({ label: 'label-{key}' });
-        expect(workload.unsent).toEqual({ 'POST /v2/shelves/{id}/orders': ['signature'] });
-        expect(JSON.stringify(workload.requests)).not.toMatch(/v1|x-theme/);
-        expect(out).toContain('7 of 9 routes and 6 of 8 writes work');
-        expect(out).toContain('1 of these writes changed no database or file: POST /v2/previews');
-        expect(out).toContain('a request that works needs the command xdg-open: mock');
-        expect(out).toMatch(
-          /a bug: POST \/v2\/audits does not return its connection to db\n.*ReferenceError: audit is not/,
-        );
-        expect(out).toContain('a bug: POST /v2/alarms crashes the service: RangeError: too loud');
-        expect(out).not.toContain('a bug: POST /v1');
-        expect(out).toContain('read by a handler, but never sent: signature in POST /v2/shelves/{id}/orders');
-      },
-    );
+        },
+      );
+      const { out, error, workload } = await init();
+      const orders = (json: object) => ({
+        request: 'POST /v2/shelves/{shelve_id}/orders',
+        json: { speed: 'slow', ...json },
+      });
+      expect(workload.requests, out + error).toMatchObject({
+        'post-tags-with-hidden': { json: { hidden: true } },
+        'post-close': { request: 'POST /v2/close' },
+        'post-shelves-with-is-locked': { json: { isLocked: true } },
+        'post-shelve-orders-with-promo': orders({ promo: '{voucher_code}' }),
+        'post-shelve-orders-with-speed-fast': orders({ speed: 'fast' }),
+        'post-shelve-orders-with-x-once': { ...orders({}), headers: { 'x-once': 'x-once-{key}' } },
+      });
+      // A locked shelf takes no orders.
+      expect(workload.requests['post-shelves'].json).toEqual({ label: 'label-{key}' });
+      expect(workload.unsent).toEqual({ 'POST /v2/shelves/{id}/orders': ['signature'] });
+      expect(JSON.stringify(workload.requests)).not.toMatch(/v1|x-theme/);
+      expect(out).toContain('7 of 9 routes and 6 of 8 writes work');
+      expect(out).toContain('1 of these writes changed no database or file: POST /v2/previews');
+      expect(out).toContain('a request that works needs the command xdg-open: mock');
+      expect(out).toMatch(
+        /a bug: POST \/v2\/audits does not return its connection to db\n.*ReferenceError: audit is not/,
+      );
+      expect(out).toContain('a bug: POST /v2/alarms crashes the service: RangeError: too loud');
+      expect(out).not.toContain('a bug: POST /v1');
+      expect(out).toContain('read by a handler, but never sent: signature in POST /v2/shelves/{id}/orders');
+    },
+  );
 
   releaseTest(
     'keeps a request that only an earlier recording has shown, and learns for machines that somebody else wrote',
@@ -240,7 +240,7 @@ workload: { requests: { post-likes: null } }
     const { out, error, workload } = await init();
     expect(out, error).toContain('3 of 3 writes work');
     expect(workload.requests['post-notes'].form).toEqual({ _csrf: '{csrf}', text: 'text-{key}' });
-    expect((await run()).out).toMatch(/covered: (\d+) of \1 writes worked/);
+    if (isRelease) expect((await run()).out).toMatch(/covered: (\d+) of \1 writes worked/);
   });
 
   releaseTest('finds the kind of thing, the header and the second user that a request needs', async () => {

@@ -9,12 +9,13 @@ import type { Outcome } from '../../sim/index.ts';
 import { loadCatalogue } from '../../sim/load/catalogue.ts';
 import { check } from '../../sim/main.ts';
 import { shortForm } from '../../sim/scenario/machines/spec.ts';
+import { isRelease } from '../release.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'skerry-maelstrom-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 const fixtures = fileURLToPath(new URL('fixtures', import.meta.url));
 
-async function outcomesOf(program: string, lines: string, seeds = 5): Promise<Outcome[]> {
+async function outcomesOf(program: string, lines: string, seeds = isRelease ? 5 : 2): Promise<Outcome[]> {
   const file = join(folder, 'scenario.yaml');
   const path = relative(folder, join(fixtures, program));
   writeFileSync(
@@ -35,7 +36,7 @@ const messages =
 describe('a broadcast', () => {
   test('that sends each message once loses some in a partition, and none without', async () => {
     expect(verdicts(await outcomesOf('broadcast.cjs', messages))).toEqual(['passed']);
-    const broken = await outcomesOf('broadcast.cjs', `${messages}\n${partitions}`);
+    const broken = await outcomesOf('broadcast.cjs', `${messages}\n${partitions}`, 5);
     expect(broken.some(({ violations }) => violations[0]?.check === 'elements-kept')).toBe(true);
   });
 
@@ -47,7 +48,7 @@ describe('a broadcast', () => {
 test('lin-kv is linearizable, and seq-kv is not', async () => {
   const workload = 'workload: { type: kv, clients: 3, rate: 30, keys: 2, deletes: 0 }';
   expect(verdicts(await outcomesOf('lin-kv.cjs', workload))).toEqual(['passed']);
-  const broken = await outcomesOf('seq-kv.cjs', workload);
+  const broken = await outcomesOf('seq-kv.cjs', workload, 5);
   expect(broken.some(({ violations }) => violations[0]?.check === 'linearizable')).toBe(true);
 });
 
@@ -62,7 +63,7 @@ test('a set on disk survives power losses if it is synced', async () => {
   const workload = 'workload: { type: g-set, clients: 3, rate: 20, writesUntil: 6s }';
   const kills = 'nemesis: { faults: [kill], every: 1s, lasts: 300ms }';
   expect(verdicts(await outcomesOf('synced-set.cjs', `${workload}\n${kills}`))).toEqual(['passed']);
-  const broken = await outcomesOf('unsynced-set.cjs', `${workload}\n${kills}`);
+  const broken = await outcomesOf('unsynced-set.cjs', `${workload}\n${kills}`, 5);
   expect(broken.some(({ violations }) => violations[0]?.check === 'elements-kept')).toBe(true);
 });
 
