@@ -16,7 +16,7 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, symlinkSync, writeFi
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { parse } from 'shell-quote';
+import { parse, quote } from 'shell-quote';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { oneProcessor, skerryIn } from '../cli/skerry.ts';
 import { freePorts } from '../contract/node.ts';
@@ -169,6 +169,11 @@ describe.each(pages)('%s', (page) => {
       if (words === undefined) continue;
       test(`${line} is valid`, { skip }, async () => {
         write(after);
+        // The modules of these pages import much of skerry, whose sources take longer to load than the built program.
+        if (/(extending|replicated-protocol)\.md$/.test(page)) {
+          const { status, stdout, stderr } = run(`npx skerry ${quote(words)} --dry-run`, folder);
+          return expect(status, stdout + stderr).toBe(0);
+        }
         const { code, out, error } = await skerryIn(folder, [...words, '--dry-run']);
         expect(code, out + error).toBe(0);
       });
