@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { isRelease } from '../release.ts';
+import { isRelease, releaseTest } from '../release.ts';
 import { hasServers, withoutServers } from '../services/servers.ts';
 import { failureIn, workplace } from './skerry.ts';
 
@@ -91,7 +91,7 @@ describe.skipIf(!hasServers)(`a service with a read (${withoutServers})`, () => 
     if (method === 'GET') return ask('GET likes');
     await ask('INCR likes');`;
 
-  test('needs no fresh starts if it counts all requests in its store', async () => {
+  releaseTest('needs no fresh starts if it counts all requests in its store', async () => {
     const { code, out } = await run(`await ask('INCR requests'); ${counting}`);
     expect({ code, out }).toEqual({ code: 0, out: expect.not.stringContaining('slow') });
   });

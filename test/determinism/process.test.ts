@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { sweep } from '../../sim/runner/sweep.ts';
 import { WorkerPool } from '../../sim/runner/worker-pool.ts';
-import { sample } from '../release.ts';
+import { releaseTest, sample } from '../release.ts';
 import { essence, loadedNamed, outcomeOf, scenarioNames, shortened } from './runs.ts';
 
 const pool = new WorkerPool();
@@ -51,7 +51,7 @@ describe.each(sample(scenarioNames))('%s', async (name) => {
   });
 });
 
-test('--check-determinism finds no difference', async () => {
+releaseTest('--check-determinism finds no difference', async () => {
   const loaded = await loadedNamed('raft/churn');
   const swept = await sweep(
     { ...loaded, scenario: shortened(loaded.scenario) },

@@ -301,7 +301,7 @@ workload: { requests: { post-likes: null } }
     expect(workload.requests).toHaveProperty('post-notes');
   });
 
-  test('passes ids through GraphQL and tRPC', async () => {
+  releaseTest('passes ids through GraphQL and tRPC', async () => {
     const { out, error } = await service(
       'rpc',
       `import { initTRPC } from '@trpc/server';

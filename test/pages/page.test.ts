@@ -125,7 +125,7 @@ describe.skipIf(browserPath === undefined)('in a browser (skipped without Chromi
     expect(await page.locator('main').innerText()).toContain('network.loss 5%');
   });
 
-  test('the answer of a machine that is down says that it refuses', async () => {
+  releaseTest('the answer of a machine that is down says that it refuses', async () => {
     const demo = await loadedNamed('demo/unsynced');
     const findingOf = (run: Outcome) => ({
       ...buildFinding(demo.scenario, run, demo.catalogue.checks),
