@@ -5,9 +5,9 @@ import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import type { ServiceProbe } from '../../sim/learn/requests/reaction.ts';
 import { seededAccounts } from '../../sim/learn/sign-in/seeded-accounts.ts';
-import { workplace } from '../cli/skerry.ts';
+import { skerryIn, workplace } from '../cli/skerry.ts';
 import { hasPackages, inPackages, withoutPackages } from '../packages/installed.ts';
-import { releaseTest } from '../release.ts';
+import { isRelease, releaseTest } from '../release.ts';
 import { hasServers } from '../services/servers.ts';
 
 const { folder, write, start } = workplace('built');
@@ -28,7 +28,7 @@ function service(name: string, routes: string, files: Readonly<Record<string, st
       const ended = await start(['init', ...words], { NODE_DEBUG: 'skerry' }, name).ended;
       return { ...ended, workload: parse(text('skerry.learnt.yaml')).workload };
     },
-    run: () => start(['run', '--seeds', '1', '--set', 'workload.rounds=1', '--jobs', '1'], {}, name).ended,
+    run: () => skerryIn(join(folder, name), ['run', '--seeds', '1', '--set', 'workload.rounds=1']),
   };
 }
 
@@ -70,12 +70,13 @@ describe.skipIf(!hasPackages)(`skerry init (${withoutPackages})`, { timeout: 240
     expect(error).toContain('POST http://app:3000/liar {}\n  → 200 {"success":false}');
   });
 
-  test.skipIf(!hasServers)(
-    'follows ids, constraints and the order of a process, and uses a seeded administrator',
-    async () => {
-      const { out, error, workload } = await service(
-        'bank',
-        `import pg from 'pg';
+  if (isRelease)
+    test.skipIf(!hasServers)(
+      'follows ids, constraints and the order of a process, and uses a seeded administrator',
+      async () => {
+        const { out, error, workload } = await service(
+          'bank',
+          `import pg from 'pg';
       const db = new pg.Pool({ connectionString: process.env.DATABASE_URL });
       const row = async (sql, ...values) => (await db.query(sql, values)).rows[0];
       const route = (method, path, work) => app[method](path, async (req, res) => {
@@ -92,22 +93,22 @@ describe.skipIf(!hasPackages)(`skerry init (${withoutPackages})`, { timeout: 240
       route('post', '/transfers/:id/refund', ({ params }) => row('update transfer set step = 2 where id = $1 and step = 1 returning id', params.id));
       route('post', '/transfers/:id/settle', ({ params }) => row('update transfer set step = 1 where id = $1 and step = 0 returning id', params.id));
       route('delete', '/me', ({ user }) => row('delete from users where id = $1 returning id', user.id));`,
-        {
-          'schema.sql': `create table users (id serial primary key, email text unique not null, password text not null);
+          {
+            'schema.sql': `create table users (id serial primary key, email text unique not null, password text not null);
           create table branch (id serial primary key, name text not null);
           create table account (id serial primary key, home int not null references branch, plan text not null check (plan in ('basic', 'plus')));
           create table transfer (id serial, a int not null references account, b int not null references account, step int default 0, check (a <> b));`,
-          'seed.sql': `-- password: sesame-42\ninsert into users (email, password) values ('boss@bank.test', md5('sesame-42'));`,
-        },
-      ).init();
-      expect(workload.leftOut, out + error).toEqual({ 'they would lock the clients out': ['DELETE /me'] });
-      expect(workload.requests).toMatchObject({
-        'post-branches': { headers: { 'x-session-key': '{admin_token}' } },
-        'post-accounts': { json: { home: '{branch_id}', plan: 'basic' } },
-        'post-transfers': { json: { fromAccountId: '{account_id}', toAccountId: '{account_id-2}' } },
-      });
-    },
-  );
+            'seed.sql': `-- password: sesame-42\ninsert into users (email, password) values ('boss@bank.test', md5('sesame-42'));`,
+          },
+        ).init();
+        expect(workload.leftOut, out + error).toEqual({ 'they would lock the clients out': ['DELETE /me'] });
+        expect(workload.requests).toMatchObject({
+          'post-branches': { headers: { 'x-session-key': '{admin_token}' } },
+          'post-accounts': { json: { home: '{branch_id}', plan: 'basic' } },
+          'post-transfers': { json: { fromAccountId: '{account_id}', toAccountId: '{account_id-2}' } },
+        });
+      },
+    );
 
   test.skipIf(!hasServers)(
     'learns each behaviour of a route from a saved state, and reports crashes and leaks',
@@ -177,36 +178,39 @@ describe.skipIf(!hasPackages)(`skerry init (${withoutPackages})`, { timeout: 240
     },
   );
 
-  test('keeps a request that only an earlier recording has shown, and learns for machines that somebody else wrote', async () => {
-    const scenario = `extends: ./skerry.learnt.yaml
+  releaseTest(
+    'keeps a request that only an earlier recording has shown, and learns for machines that somebody else wrote',
+    async () => {
+      const scenario = `extends: ./skerry.learnt.yaml
 schema: 1
 name: mine
 machines: { idle: ./idle.js, api: { run: ./server.js, count: 2 } }
 workload: { requests: { post-likes: null } }
 `;
-    const { init, text } = service(
-      'owned',
-      `app.post('/likes', (_, res) => res.json({}));
+      const { init, text } = service(
+        'owned',
+        `app.post('/likes', (_, res) => res.json({}));
       app.post('/doors', express.json(), ({ body }, res) => body.word === 'friend' ? res.json({ way: { in: 'x7' } }) : res.sendStatus(400));
       app.use((req, res) => res.sendStatus(req.url === '/rooms/x7' && req.method === 'PUT' ? 204 : 404));`,
-      {
-        'idle.js': 'setInterval(() => {}, 1000);',
-        'skerry.yaml': scenario,
-        'skerry.learnt.yaml': `workload: { requests: {
+        {
+          'idle.js': 'setInterval(() => {}, 1000);',
+          'skerry.yaml': scenario,
+          'skerry.learnt.yaml': `workload: { requests: {
           a: { request: POST /doors, json: { word: friend }, capture: { room: $.way.in } }, b: 'PUT /rooms/{room}', c: DELETE /gone } }`,
-      },
-    );
-    const { out, error, workload } = await init();
-    expect(workload, out + error).toEqual({
-      ...{ model: 'self', keys: 200, target: 'http://api:3000' },
-      requests: {
-        'post-likes': { request: 'POST /likes', json: {} },
-        'post-doors': { request: 'POST /doors', json: { word: 'friend' }, capture: { room: '$.way.in' } },
-        'put-room': { request: 'PUT /rooms/{room}', json: {} },
-      },
-    });
-    expect(text()).toBe(scenario);
-  });
+        },
+      );
+      const { out, error, workload } = await init();
+      expect(workload, out + error).toEqual({
+        ...{ model: 'self', keys: 200, target: 'http://api:3000' },
+        requests: {
+          'post-likes': { request: 'POST /likes', json: {} },
+          'post-doors': { request: 'POST /doors', json: { word: 'friend' }, capture: { room: '$.way.in' } },
+          'put-room': { request: 'PUT /rooms/{room}', json: {} },
+        },
+      });
+      expect(text()).toBe(scenario);
+    },
+  );
 
   test('signs in with Passport, forms, a CSRF token and a confirmation mail', async () => {
     const { init, run } = service(
@@ -236,10 +240,10 @@ workload: { requests: { post-likes: null } }
     const { out, error, workload } = await init();
     expect(out, error).toContain('3 of 3 writes work');
     expect(workload.requests['post-notes'].form).toEqual({ _csrf: '{csrf}', text: 'text-{key}' });
-    expect((await run()).out).toMatch(/covered: (\d+) of \1 writes worked/);
+    if (isRelease) expect((await run()).out).toMatch(/covered: (\d+) of \1 writes worked/);
   });
 
-  test('finds the kind of thing, the header and the second user that a request needs', async () => {
+  releaseTest('finds the kind of thing, the header and the second user that a request needs', async () => {
     const { out, error, workload } = await service(
       'teams',
       `import session from 'express-session';
@@ -297,7 +301,7 @@ workload: { requests: { post-likes: null } }
     expect(workload.requests).toHaveProperty('post-notes');
   });
 
-  test('passes ids through GraphQL and tRPC', async () => {
+  releaseTest('passes ids through GraphQL and tRPC', async () => {
     const { out, error } = await service(
       'rpc',
       `import { initTRPC } from '@trpc/server';
@@ -360,10 +364,12 @@ workload: { requests: { post-likes: null } }
     },
   );
 
-  test('keeps a read that is answered from memory, once a write clears its cache or changes its answer', async () => {
-    const { workload } = await service(
-      'cached',
-      `import { readFile, writeFile } from 'node:fs/promises';
+  releaseTest(
+    'keeps a read that is answered from memory, once a write clears its cache or changes its answer',
+    async () => {
+      const { workload } = await service(
+        'cached',
+        `import { readFile, writeFile } from 'node:fs/promises';
       const load = () => readFile('/motto', 'utf8').catch(() => '');
       let motto = await load();
       app.get('/health', (_, res) => res.json({ ok: true }));
@@ -376,9 +382,15 @@ workload: { requests: { post-likes: null } }
         motto = undefined;
         res.json({});
       });`,
-    ).init();
-    expect(Object.keys(workload.requests).sort()).toEqual(['get-motto', 'get-tone', 'put-motto', 'put-tone']);
-  });
+      ).init();
+      expect(Object.keys(workload.requests).sort()).toEqual([
+        'get-motto',
+        'get-tone',
+        'put-motto',
+        'put-tone',
+      ]);
+    },
+  );
 
   test('stops when its time is up', async () => {
     const { code, out } = await service('hurry', `app.post('/likes', (_, res) => res.json({}));`).init(
