@@ -20,3 +20,6 @@ export const releaseTest = (isRelease ? test : () => {}) as Declare;
 
 /** How often to repeat a random experiment: `count` times for a release, and otherwise a fifth of that. */
 export const repetitions = (count: number): number => (isRelease ? count : Math.ceil(count / 5));
+
+/** Options of a sweep. Only a release runs its first seed twice to compare the two runs. */
+export const onceUnlessRelease = isRelease ? {} : { twice: false };

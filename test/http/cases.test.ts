@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { type CheckOptions, check, type ScenarioValue } from '../../sim/main.ts';
 import { projectOf } from '../process/projects.ts';
-import { sample } from '../release.ts';
+import { onceUnlessRelease, sample } from '../release.ts';
 
 /** A scenario with one program, whose handler gets the text of each request as `body`, and returns the JSON of the response. */
 function serving(handler: string, workload: object, others: object = {}): ScenarioValue {
@@ -22,8 +22,8 @@ function serving(handler: string, workload: object, others: object = {}): Scenar
   return { machines: { api, ...others }, workload: { target: 'http://api', ...workload } } as ScenarioValue;
 }
 
-const once = (scenario: ScenarioValue, options: CheckOptions = {}) =>
-  check(scenario, { twice: false, ...options });
+const sweepOf = (scenario: ScenarioValue, options: CheckOptions = {}) =>
+  check(scenario, { ...onceUnlessRelease, ...options });
 
 test.each(sample(['number', 'id', 'updatedAt']))(
   'a lost update is found in a field called %s, and shrunk',
@@ -38,7 +38,7 @@ test.each(sample(['number', 'id', 'updatedAt']))(
       rounds: 2,
       requests: { add: 'POST /', read: { request: 'GET /', weight: 0 } },
     };
-    const { failure } = await once(serving(handler, workload), { seeds: 20, bail: true });
+    const { failure } = await sweepOf(serving(handler, workload), { seeds: 20, bail: true });
     expect(failure?.outcome.violations[0]).toMatchObject({
       check: 'serial-equivalence',
       evidence: { differences: [{ field: [field] }] },
@@ -63,7 +63,7 @@ test('ids that skip are accepted under any name, and the outcome says so', async
     rounds: 2,
     requests: { add: 'POST /', list: { request: 'GET /', weight: 0 } },
   };
-  const { verdict, outcomes } = await once(serving(handler, workload), { seeds: 2 });
+  const { verdict, outcomes } = await sweepOf(serving(handler, workload), { seeds: 2 });
   expect(verdict).toBe('passed');
   expect(outcomes[0]!.notCompared).toContainEqual({ reason: 'varying', path: ['add', 'total'] });
 });
@@ -82,7 +82,7 @@ test('a limit is reached although another one refuses the request first', async 
     add: { request: 'POST /books', capture: { book: '$.id' } },
     borrow: 'POST /loans/{book}',
   };
-  const { failure } = await once(serving(handler, { model: 'self', requests }), { bail: true });
+  const { failure } = await sweepOf(serving(handler, { model: 'self', requests }), { bail: true });
   expect(failure?.outcome.violations[0]?.message).toContain('the second gets 422');
 });
 
@@ -92,7 +92,7 @@ test('a GraphQL service that refuses every mutation proves nothing', async () =>
     book: { request: 'POST /', json: { query: 'mutation { book }' } },
     list: { request: 'POST /', json: { query: '{seats{seat}}' } },
   };
-  const { verdict, reasons } = await once(serving(handler, { model: 'self', requests }), { seeds: 1 });
+  const { verdict, reasons } = await sweepOf(serving(handler, { model: 'self', requests }), { seeds: 1 });
   expect({ verdict, reasons }).toMatchObject({
     verdict: 'inconclusive',
     reasons: [{ type: 'never-succeeded', f: 'book' }],
@@ -101,7 +101,7 @@ test('a GraphQL service that refuses every mutation proves nothing', async () =>
 
 test('a service that turns down every write with the status 200 proves nothing', async () => {
   const workload = { model: 'self', requests: { deposit: 'POST /', balance: 'GET /' } };
-  const { reasons } = await once(serving('return { success: false, id: Math.random() };', workload), {
+  const { reasons } = await sweepOf(serving('return { success: false, id: Math.random() };', workload), {
     seeds: 1,
   });
   expect(reasons).toEqual([{ type: 'never-worked', writes: ['deposit'] }]);
@@ -119,7 +119,7 @@ describe('what a program keeps in memory is not taken for noise, although its fi
     ]),
   )('%s', async (_, code) => {
     const handler = `const save = async (n) => (await import('node:fs/promises')).writeFile('/count', String(n)); ${code}`;
-    const { findings } = await once(serving(handler, { model: 'self', requests: { add: 'POST /' } }), {
+    const { findings } = await sweepOf(serving(handler, { model: 'self', requests: { add: 'POST /' } }), {
       seeds: 1,
       bail: true,
     });
@@ -130,7 +130,9 @@ describe('what a program keeps in memory is not taken for noise, although its fi
 test('the ids of a mock are not taken for a counter in memory', async () => {
   const handler = `return (await fetch('http://bank/charges', { method: 'POST' })).json();`;
   const bank = { routes: { 'POST /charges': { json: { id: 'ch_{id}' } } }, faults: {} };
-  const { outcomes } = await once(serving(handler, { model: 'self', requests: { pay: 'POST /' } }, { bank }));
+  const { outcomes } = await sweepOf(
+    serving(handler, { model: 'self', requests: { pay: 'POST /' } }, { bank }),
+  );
   expect(outcomes[0]).toMatchObject({ verdict: 'passed', raceCoverage: { restarted: [] } });
 });
 
@@ -148,7 +150,7 @@ test('what a webhook writes is compared, although a timer writes there, too', as
     faults: { twice: '50%' },
   };
   const workload = { model: 'self', setup: ['POST /start'], requests: { pay: 'POST /', credit: 'GET /' } };
-  const { findings } = await once(serving(handler, workload, { bank }), { seeds: 1, bail: true });
+  const { findings } = await sweepOf(serving(handler, workload, { bank }), { seeds: 1, bail: true });
   expect(findings).toMatchObject([{ severity: 'data' }]);
 });
 
@@ -159,7 +161,7 @@ test('a capture may search the whole response', async () => {
     setup,
     requests: { read: 'GET /{item}', write: { request: 'PUT /{item}', status: 200 } },
   };
-  expect((await once(serving('return { items: [{ id: 1 }] };', workload), { seeds: 1 })).verdict).toBe(
+  expect((await sweepOf(serving('return { items: [{ id: 1 }] };', workload), { seeds: 1 })).verdict).toBe(
     'passed',
   );
 });
@@ -171,7 +173,7 @@ test('an idle protocol beside a program does not make its runs longer', async ()
       ...serving('await sleep(5000); return 1;', workload, others),
       checks: ['requests-answered'],
     };
-    const { outcomes } = await once(scenario, { seeds: 1 });
+    const { outcomes } = await sweepOf(scenario, { seeds: 1 });
     return outcomes[0]!.virtualUs;
   };
   expect(await lengthWith({ store: { protocol: 'raft', count: 1 } })).toBe(await lengthWith({}));

@@ -6,7 +6,7 @@ import { describe, expect, test } from 'vitest';
 import { buildCounterexample, type SerialEvidence } from '../../sim/index.ts';
 import { check, type ScenarioError, type ScenarioValue } from '../../sim/main.ts';
 import { projectOf } from '../process/projects.ts';
-import { isRelease, releaseTest, repetitions, sample } from '../release.ts';
+import { onceUnlessRelease, releaseTest, repetitions, sample } from '../release.ts';
 
 const path = (name: string) => fileURLToPath(new URL(name, import.meta.url));
 const [shop, visitor] = ['shop', 'visitor'].map((name) => path(`fixtures/${name}.yaml`)) as [string, string];
@@ -15,11 +15,11 @@ const withBugs = (base: string, bugs: string, workload: object = {}) =>
   ({ extends: base, machines: { shop: { env: { BUGS: bugs } } }, workload }) as ScenarioValue;
 
 const verdictOf = async (scenario: ScenarioValue, seeds: number) =>
-  (await check(scenario, { seeds, shrink: false, jobs: 0, ...(!isRelease && { twice: false }) })).verdict;
+  (await check(scenario, { seeds, shrink: false, jobs: 0, ...onceUnlessRelease })).verdict;
 
 /** The violation of the first seed that fails. */
 async function found(scenario: ScenarioValue, shrink = false) {
-  const { failure } = await check(scenario, { seeds: 1, bail: true, shrink, twice: false, jobs: 0 });
+  const { failure } = await check(scenario, { seeds: 1, bail: true, shrink, jobs: 0, ...onceUnlessRelease });
   const [violation] = failure!.run!.outcome.violations;
   expect(violation!.check).toBe('serial-equivalence');
   return violation!.evidence as SerialEvidence;

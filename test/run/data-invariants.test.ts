@@ -2,7 +2,8 @@
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { type BodyOptions, check, checkBody, type TestWorld } from '../../sim/main.ts';
-import { fixture, problemOf, sweepOf, violationOf } from '../http/servers/scenarios.ts';
+import { firstViolation } from '../first-violation.ts';
+import { fixture, problemOf, sweepOf } from '../http/servers/scenarios.ts';
 import { projectOf } from '../process/projects.ts';
 import { hasServers, withoutServers } from '../services/servers.ts';
 
@@ -86,7 +87,7 @@ describe('about the calls to a mock', () => {
       workload: { rate: 10, requests: { order: 'POST http://shop:8080/orders/{value}' } },
       invariants: { 'charged once': named('eachOrderIsChargedOnce') },
     };
-    expect(await violationOf(scenario)).toMatchObject({
+    expect(await firstViolation(scenario, 100)).toMatchObject({
       check: 'invariants',
       about: { hosts: ['payments'] },
     });
@@ -106,7 +107,7 @@ describe('about the calls to a mock', () => {
   test('but not for ever', async () => {
     const scenario = paying('hasTwelveCharges');
     const idle = { ...scenario, machines: { ...scenario.machines, payer: fixture('shop.js') } };
-    expect(await violationOf(idle)).toMatchObject({ check: 'invariants' });
+    expect(await firstViolation(idle, 100)).toMatchObject({ check: 'invariants' });
   });
 
   test('a function that is async is inconclusive', async () => {

@@ -1,6 +1,8 @@
 /** What the tests of this folder have in common. */
+
 import { fileURLToPath } from 'node:url';
 import { check, type ScenarioError, type ScenarioValue } from '../../../sim/main.ts';
+import { onceUnlessRelease } from '../../release.ts';
 
 export const fixture = (name: string) => fileURLToPath(new URL(`fixtures/${name}`, import.meta.url));
 
@@ -12,4 +14,4 @@ export const problemOf = (scenario: object) =>
   );
 
 export const sweepOf = (scenario: object, seeds: number) =>
-  check(scenario as ScenarioValue, { seeds, jobs: 0, bail: true, shrink: false, twice: false });
+  check(scenario as ScenarioValue, { seeds, jobs: 0, bail: true, shrink: false, ...onceUnlessRelease });
