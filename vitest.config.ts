@@ -50,6 +50,7 @@ const forReleases = [
   'test/cli/starter.test.ts',
   'test/check/models/references.test.ts',
   'test/protocols/transactions/crashes.test.ts',
+  'test/services/volatile-functions.test.ts',
   ...testsIn('zoo', 'faults pins saved-failures swarm syncs'),
 ];
 /** `npm run check` runs these, which only read the source code. */

@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import { check, type ScenarioValue } from '../../sim/main.ts';
 import { projectOf } from '../process/projects.ts';
-import { releaseTest, sample } from '../release.ts';
+import { isRelease, onceUnlessRelease, releaseTest, sample } from '../release.ts';
 
 const run = fileURLToPath(new URL('fixtures/designs.js', import.meta.url));
 
@@ -87,7 +87,13 @@ test('a read during a write does not let a serial run send a newer version than 
 test('the overlapping requests of a script take turns, even if it only gives their times', async () => {
   const script = ['c1', 'c2'].map((client) => ({ client, at: '1s', f: 'open' }));
   const scenario = scenarioOf({ requests: { open: 'GET /confirm' }, script }, true);
-  const { outcomes } = await check(scenario, { seeds: 4, bail: false, shrink: false, twice: false, jobs: 0 });
+  const { outcomes } = await check(scenario, {
+    seeds: 4,
+    bail: false,
+    shrink: isRelease,
+    jobs: 0,
+    ...onceUnlessRelease,
+  });
   expect(outcomes.map(({ verdict }) => verdict)).toEqual(Array(4).fill('failed'));
 });
 

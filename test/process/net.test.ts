@@ -3,7 +3,7 @@
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import { assertBody, type BodyOptions, check, type ScenarioValue, type TestWorld } from '../../sim/main.ts';
-import { isRelease, sample } from '../release.ts';
+import { onceUnlessRelease, sample } from '../release.ts';
 
 const program = (name: string) => fileURLToPath(new URL(`fixtures/machines/${name}`, import.meta.url));
 const api = program('api.ts');
@@ -17,7 +17,9 @@ const simulated = (machines: BodyOptions['machines'], body: (world: TestWorld) =
 
 /** The first failed run of a scenario that expects one. */
 const failureOf = async (file: string) =>
-  (await check(file, { jobs: 0, twice: false })).outcomes.find(({ verdict }) => verdict === 'failed')!;
+  (await check(file, { jobs: 0, ...onceUnlessRelease })).outcomes.find(
+    ({ verdict }) => verdict === 'failed',
+  )!;
 
 describe('an HTTP server', () => {
   test('answers requests', () =>
@@ -118,7 +120,7 @@ describe('requests of the scenario', () => {
     const correct = await check(notes('notes'), {
       seeds: sample([seed, '2+events']),
       jobs: 0,
-      twice: isRelease,
+      ...onceUnlessRelease,
     });
     expect(correct.verdict).toBe('passed');
   });
@@ -135,9 +137,9 @@ test('copies of a Yjs document converge, unless they do not catch up', async () 
     fileURLToPath(new URL(`../../scenarios/programs/yjs/${name}.yaml`, import.meta.url));
   const { seed, violations } = await failureOf(editors('no-catching-up'));
   expect(violations[0]?.check).toBe('convergence');
-  expect((await check(editors('convergence'), { seeds: [seed], jobs: 0, twice: isRelease })).verdict).toBe(
-    'passed',
-  );
+  expect(
+    (await check(editors('convergence'), { seeds: [seed], jobs: 0, ...onceUnlessRelease })).verdict,
+  ).toBe('passed');
 });
 
 test('a request that is never answered violates a check', async () => {

@@ -1,9 +1,7 @@
 /** Every volatile function of Postgres and of the extensions that come with it repeats, is unsupported, or is excluded with a reason. */
-
-import { describe, expect } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { QueryError } from '../../sim/services/dialect.ts';
 import { ServiceLimit } from '../../sim/services/engine.ts';
-import { releaseTest } from '../release.ts';
 import { freshService, hasServers, withoutServers } from './servers.ts';
 
 /** Functions that reach the real machine, and end the run. */
@@ -170,7 +168,7 @@ function callAll(): Map<string, Result> {
 }
 
 describe.skipIf(!hasServers)(`the volatile functions of Postgres (${withoutServers})`, () => {
-  releaseTest('repeat, are unsupported, or are excluded with a reason', () => {
+  test('repeat, are unsupported, or are excluded with a reason', () => {
     const [first, second] = [callAll(), callAll()];
     const problems = [...first].flatMap(([signature, { kind, text }]) => {
       const name = signature.split('(')[0]!;
