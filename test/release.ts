@@ -1,6 +1,6 @@
 /**
- * CI tries every feature once, so that it stays within twenty minutes. `.ci/release` runs the test files that import this module again, with
- * further seeds, variants and versions. A file that only uses it through a helper must be listed there.
+ * CI tries every feature once, so that it stays within twenty minutes. `.ci/release` runs all tests again, with further
+ * seeds, variants and versions.
  */
 import { type TestFunction, type TestOptions, test } from 'vitest';
 

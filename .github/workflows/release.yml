@@ -12,7 +12,7 @@ jobs:
   release:
     name: More seeds, versions and servers, and the site
     runs-on: ubuntu-latest
-    timeout-minutes: 120
+    timeout-minutes: 180
     # The script expects root on Debian.
     container:
       image: node:20-bookworm
