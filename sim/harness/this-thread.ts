@@ -14,6 +14,7 @@ import { setRunning } from '../guards/running.ts';
 import { runsFromSource } from '../installation.ts';
 import { Heartbeat } from '../kernel/heartbeat.ts';
 import type { Pump } from '../kernel/loop.ts';
+import { capturedBy } from '../process/heap.ts';
 import { nodeInternals } from '../process/node-library.ts';
 import { placeOf } from '../threads/hang.ts';
 import type { WatchdogSetup, WorkerSetup } from '../threads/job.ts';
@@ -136,11 +137,8 @@ function interrupt(place: string): void {
     return;
   }
   const stack = stackHere();
-  const asyncHooks = nodeInternals().require('internal/async_hooks');
-  // If Node were stopped while it calls an async hook, no hook could be enabled again. Only then is this a plain array, and not a typed one.
-  const isInHook = Array.isArray(asyncHooks.getHookArrays()[1]);
   looks += 1;
-  if (isInHook ? looks < 2 * looksMax : whereItLoops(stack) === undefined && looks < looksMax) return;
+  if (whereItLoops(stack) === undefined && looks < looksMax) return;
   looks = 0;
   heartbeat.job = ++beats;
   const error = new LoopError(stack, heartbeat);
@@ -149,8 +147,23 @@ function interrupt(place: string): void {
   else for (const fail of failures) setImmediate(fail, error);
   const session = new inspector.Session();
   session.connect();
-  setImmediate(() => session.disconnect());
+  setImmediate(() => {
+    session.disconnect();
+    leaveAsyncHook();
+  });
   // Node aborts if a callback ends without having left its async context.
-  asyncHooks.clearAsyncIdStack();
+  asyncHooks().clearAsyncIdStack();
   session.post('Runtime.terminateExecution');
+}
+
+const asyncHooks = () => nodeInternals().require('internal/async_hooks');
+
+/** If the code was terminated inside an async hook, Node is still waiting for that hook to return, and would never enable another one. */
+function leaveAsyncHook(): void {
+  const { active_hooks: hooks, restoreActiveHooks } = capturedBy(
+    capturedBy(asyncHooks().emitInit).emitInitNative,
+  );
+  if (!(hooks?.call_depth > 0)) return;
+  hooks.call_depth = 0;
+  if (hooks.tmp_array !== null) restoreActiveHooks();
 }

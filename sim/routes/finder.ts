@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { unguarded } from '../guards/guards.ts';
 import { expectSlowEvent } from '../guards/pump.ts';
+import { objectsOf } from '../process/heap.ts';
 import type { InspectedThread, ProgramInspector } from '../world/programs/inspector.ts';
 import { adonis } from './frameworks/adonis.ts';
 import { authJs } from './frameworks/auth-js.ts';
@@ -15,7 +16,6 @@ import { nest } from './frameworks/nest.ts';
 import { next } from './frameworks/next.ts';
 import { trpc } from './frameworks/trpc.ts';
 import { graphql } from './graphql.ts';
-import { objectsOf } from './heap.ts';
 import { mergeRoutes, withDuplicatesMarked } from './merge.ts';
 import { openApi } from './openapi.ts';
 import type { AskService, RunningService, Untyped } from './reader.ts';

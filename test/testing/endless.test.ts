@@ -2,24 +2,22 @@ import { createHook } from 'node:async_hooks';
 import { fileURLToPath } from 'node:url';
 import { expect, onTestFinished, test } from 'vitest';
 import { checkBody } from '../../sim/testing/body.ts';
-import { releaseTest, sample } from '../release.ts';
+import { releaseTest } from '../release.ts';
 
-test.each(
-  sample<[string, () => unknown]>([
-    [
-      'statements',
-      () => {
-        for (;;);
-      },
-    ],
-    [
-      'promises',
-      async () => {
-        for (;;) await null;
-      },
-    ],
-  ]),
-)('an endless loop of %s in a body ends with its place, and spares async hooks', async (name, body) => {
+test.each<[string, () => unknown]>([
+  [
+    'statements',
+    () => {
+      for (;;);
+    },
+  ],
+  [
+    'promises',
+    async () => {
+      for (;;) await null;
+    },
+  ],
+])('an endless loop of %s in a body ends with its place, and spares async hooks', async (name, body) => {
   // Most looks at a loop of promises then find it in this hook.
   const slow = createHook({
     init() {
@@ -32,7 +30,6 @@ test.each(
     { check: 'no-livelock', message: expect.stringContaining('endless.test.ts:') },
   ]);
   expect(await checkBody('the next', { protocol: 'raft', seeds: 1 }, () => {})).toMatchObject({ ok: true });
-  // For a loop of promises, this depends on the instant at which V8 terminates it, and still fails now and then.
   const types: string[] = [];
   const later = createHook({ init: (_, type) => types.push(type) }).enable();
   clearTimeout(setTimeout(() => {}));

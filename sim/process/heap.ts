@@ -1,8 +1,8 @@
-/** Finds the objects of a running program as a debugger does. Routers are recognised by their shape, so bundled ones are found too. */
+/** Finds the objects and variables of a running program as a debugger does. */
 import { Session } from 'node:inspector';
 import { unguarded } from '../guards/guards.ts';
 import { expectSlowEvent } from '../guards/pump.ts';
-import type { Untyped } from '../process/node-library.ts';
+import type { Untyped } from './node-library.ts';
 
 type Post = (method: string, parameters?: object) => Untyped;
 
