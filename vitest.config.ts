@@ -23,7 +23,6 @@ const programs = [
   'test/learn/',
   'test/packages/',
   'test/cli/',
-  'test/pages/',
   'test/http/verdicts/',
   'test/http/servers/',
   'test/functions/',
@@ -32,7 +31,7 @@ const programs = [
   ...testsIn('http', 'load caches races serial-equivalence cases findings sign-in functions logins'),
   ...testsIn('http', 'models clusters hung-requests'),
   ...testsIn('process', 'maelstrom conformance net network child-processes unsupported machines tls'),
-  ...testsIn('process', 'runtime project orders tasks modules'),
+  ...testsIn('process', 'project orders tasks modules'),
   ...testsIn('determinism', 'versions process'),
   ...testsIn('reports', 'counterexamples crashes commands shrunk'),
   ...testsIn('runner', 'sweep-workers explore mutation report-file coverage run-memory'),
@@ -43,14 +42,14 @@ const programs = [
   ...testsIn('zoo', 'correct known-bad shrunk minimal regressions'),
   ...testsIn('.', 'project/migrations world/nemesis findings/triage threads/workers platforms/engines'),
   ...testsIn('.', 'contract/node probes/node exports'),
+  'test/pages/',
 ];
+/** Playwright enables async hooks for good, which slows down every later simulation in its process. So these run last. */
+const inBrowser = ['test/pages/', 'test/site.test.ts'];
 /** These only run for a release, or if the command names them. `SKERRY_LONG=1` adds those of the zoo. */
 const forReleases = [
-  'test/site.test.ts',
-  'test/cli/starter.test.ts',
-  'test/check/models/references.test.ts',
-  'test/protocols/transactions/crashes.test.ts',
-  'test/services/volatile-functions.test.ts',
+  ...testsIn('.', 'site check/models/references protocols/transactions/crashes'),
+  ...testsIn('.', 'cli/starter cli/devices testing/pools services/volatile-functions'),
   ...testsIn('zoo', 'faults pins saved-failures swarm syncs'),
 ];
 /** `npm run check` runs these, which only read the source code. */
@@ -70,8 +69,10 @@ const patternsOf = (paths: readonly string[]) => paths.map((path) => path.replac
 class SlowestFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
     const slowest = [...programs, ''];
-    const rank = ({ moduleId }: TestSpecification) =>
-      slowest.findIndex((path) => moduleId.includes(`/${path}`));
+    const rank = ({ moduleId }: TestSpecification) => {
+      const isAt = (path: string) => moduleId.includes(`/${path}`);
+      return inBrowser.some(isAt) ? slowest.length : slowest.findIndex(isAt);
+    };
     return (await super.sort(files)).sort((left, right) => rank(left) - rank(right));
   }
 }

@@ -15,8 +15,12 @@ interface Declare {
   (title: string, options: TestOptions, body: TestFunction): void;
 }
 
+const declareNothing: Declare = () => {};
+
 /** Declares a slow test of a feature that a cheaper test already tries. It only exists for a release. */
-export const releaseTest = (isRelease ? test : () => {}) as Declare;
+export const releaseTest: Declare & { skipIf(condition: boolean): Declare } = isRelease
+  ? test
+  : Object.assign(() => {}, { skipIf: () => declareNothing });
 
 /** How often to repeat a random experiment: `count` times for a release, and otherwise a fifth of that. */
 export const repetitions = (count: number): number => (isRelease ? count : Math.ceil(count / 5));

@@ -3,7 +3,6 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, expect, test } from 'vitest';
-import { releaseTest } from '../release.ts';
 import { Cluster } from './cluster.ts';
 import { workplace } from './skerry.ts';
 
@@ -14,7 +13,7 @@ const scenario = (name: string) =>
 let cluster: Cluster | undefined;
 afterEach(() => cluster?.end());
 
-releaseTest('it passes under the default nemesis, and its twin that trusts its locks is caught', async () => {
+test('it passes under the default nemesis, and its twin that trusts its locks is caught', async () => {
   expect(await place.skerry('run', scenario('devices'), '--seeds', '4')).toMatchObject({ code: 0 });
   expect(
     await place.skerry('run', scenario('devices-trusting-locks'), '--seeds', '30', '--bail'),

@@ -1,9 +1,11 @@
 /** `skerry cluster drive`, against servers in processes of their own. */
+
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { nodeHost } from '../../protocols/node-host.ts';
 import { freePorts } from '../contract/node.ts';
+import { releaseTest } from '../release.ts';
 import { Cluster } from './cluster.ts';
 import { withEnoughTime } from './enough-time.ts';
 import { protocol as sound } from './fixtures/sound.ts';
@@ -176,7 +178,7 @@ describe('1: broken', slow, () => {
     expect(await skerry('check', 'lost.jsonl', '--model', 'kv')).toMatchObject({ code: 1 });
   });
 
-  test('a client that does not catch an error', async () => {
+  releaseTest('a client that does not catch an error', async () => {
     const store = readFileSync(fixture('store'), 'utf8').replace(
       /'(\.\.\/)+protocols\/host\.ts'/,
       "'skerry/host'",

@@ -1,4 +1,5 @@
 /** Every exit code, with what the JSON report says about it. A real process ends with each code at least once. */
+
 import { existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
@@ -189,7 +190,7 @@ describe('130: interrupted', slow, () => {
     },
   );
 
-  test('the summary counts the scenarios that were not run', async () => {
+  releaseTest('the summary counts the scenarios that were not run', async () => {
     const options = ['--seeds', '100000', '--jobs', '1', '--reporter', 'json:two.json'];
     const { child, ended } = start(['run', 'long.yaml', 'raft/partition', ...options]);
     await expect.poll(() => statSync(join(folder, 'two.json.journal')).size, slow).toBeGreaterThan(1000);

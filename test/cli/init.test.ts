@@ -1,11 +1,12 @@
 /** `skerry init` in projects that have never heard of skerry. */
+
 import { readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { environmentOf } from '../../sim/project/reading/environment.ts';
 import { hasPackages, inPackages } from '../packages/installed.ts';
-import { isRelease, releaseTest } from '../release.ts';
+import { releaseTest } from '../release.ts';
 import { hasServers } from '../services/servers.ts';
 import { skerryIn, workplace } from './skerry.ts';
 
@@ -94,20 +95,19 @@ describe('skerry init', slow, () => {
     expect(scenario()).toBe(before);
   });
 
-  if (isRelease)
-    test.skipIf(!hasServers)(
-      'gets past a workspace, an invalid document, another kind of token and a request that is unsupported',
-      async () => {
-        const { path, skerry } = project('workspace', {
-          'package.json': '{ "workspaces": ["api"] }',
-          'compose.yaml': 'services: { store: { image: postgres } }',
-          'node_modules/knex/bin/cli.js': `require('node:fs').readFileSync('knexfile.js'); process.exit(process.env.MODE ? 0 : 1);`,
-          'api/package.json':
-            '{ "scripts": { "start": "MODE=x node main.js" }, "dependencies": { "koa": "*" } }',
-          'node_modules/.bin/knex': 'exec node "$basedir/../knex/bin/cli.js" "$@"',
-          'api/knexfile.js': '',
-          'api/openapi.yaml': `{ openapi: 3.0.0, info: { title: t, version: '1' }, paths: { /a: { fetch: 1 }, ${['/users', '/auth/signup', '/thumbnails', '/notes'].map((route) => `${route}: { post: {} }`)} } }`,
-          'api/main.js': `
+  releaseTest.skipIf(!hasServers)(
+    'gets past a workspace, an invalid document, another kind of token and a request that is unsupported',
+    async () => {
+      const { path, skerry } = project('workspace', {
+        'package.json': '{ "workspaces": ["api"] }',
+        'compose.yaml': 'services: { store: { image: postgres } }',
+        'node_modules/knex/bin/cli.js': `require('node:fs').readFileSync('knexfile.js'); process.exit(process.env.MODE ? 0 : 1);`,
+        'api/package.json':
+          '{ "scripts": { "start": "MODE=x node main.js" }, "dependencies": { "koa": "*" } }',
+        'node_modules/.bin/knex': 'exec node "$basedir/../knex/bin/cli.js" "$@"',
+        'api/knexfile.js': '',
+        'api/openapi.yaml': `{ openapi: 3.0.0, info: { title: t, version: '1' }, paths: { /a: { fetch: 1 }, ${['/users', '/auth/signup', '/thumbnails', '/notes'].map((route) => `${route}: { post: {} }`)} } }`,
+        'api/main.js': `
         const routes = {};
         const app = { post: (path, handler) => (routes[path] = handler) };
         app.post('/users', (req) => req.body?.password ?? 403);
@@ -115,17 +115,15 @@ describe('skerry init', slow, () => {
         app.post('/thumbnails', () => require('node:child_process').execSync('convert'));
         app.post('/notes', (req) => (req.headers.authorization === 'JWT t' ? 201 : 401));
         require('node:http').createServer((req, res) => res.writeHead(routes[req.url]?.(req) ?? 404).end('{"token":"t"}')).listen(80);`,
-        });
-        const { out, error } = await skerry('init');
-        expect(out, error).toContain('? store: Postgres has no tables after knex migrate:latest');
-        expect(out).toContain('POST /thumbnails → it needs the command convert');
-        expect(readFileSync(path('api/skerry.learnt.yaml'), 'utf8')).toContain(
-          "authorization: 'JWT {token}'",
-        );
-        expect(out).toContain('Next: skerry run api/skerry.yaml --bail');
-        expect(readFileSync(path('api/skerry.yaml'), 'utf8')).toContain('- knex migrate:latest');
-      },
-    );
+      });
+      const { out, error } = await skerry('init');
+      expect(out, error).toContain('? store: Postgres has no tables after knex migrate:latest');
+      expect(out).toContain('POST /thumbnails → it needs the command convert');
+      expect(readFileSync(path('api/skerry.learnt.yaml'), 'utf8')).toContain("authorization: 'JWT {token}'");
+      expect(out).toContain('Next: skerry run api/skerry.yaml --bail');
+      expect(readFileSync(path('api/skerry.yaml'), 'utf8')).toContain('- knex migrate:latest');
+    },
+  );
 
   test('shows why a program does not start', async () => {
     const { skerry } = project('broken', { 'main.js': `throw new Error('no licence');` });
@@ -139,16 +137,15 @@ describe('skerry init', slow, () => {
     expect(await skerry('init')).toMatchObject({ code: 64, error: expect.stringContaining('next build') });
   });
 
-  if (isRelease)
-    test.skipIf(!hasServers)('finds a database that only a framework connects to', async () => {
-      const { skerry, scenario } = project('framework', {
-        'package.json': '{ "dependencies": { "@adonisjs/redis": "*" } }',
-        '.env.example': 'REDIS_CONNECTION=main\nREDIS_HOST=127.0.0.1',
-        'main.js': '',
-      });
-      await skerry('init', 'main.js');
-      expect(parse(scenario()).machines.app.env).toEqual({ REDIS_CONNECTION: 'main', REDIS_HOST: 'cache' });
+  releaseTest.skipIf(!hasServers)('finds a database that only a framework connects to', async () => {
+    const { skerry, scenario } = project('framework', {
+      'package.json': '{ "dependencies": { "@adonisjs/redis": "*" } }',
+      '.env.example': 'REDIS_CONNECTION=main\nREDIS_HOST=127.0.0.1',
+      'main.js': '',
     });
+    await skerry('init', 'main.js');
+    expect(parse(scenario()).machines.app.env).toEqual({ REDIS_CONNECTION: 'main', REDIS_HOST: 'cache' });
+  });
 
   const endless = 'setTimeout(() => {\n  for (;;);\n});';
 
@@ -158,18 +155,17 @@ describe('skerry init', slow, () => {
     expect(code).toBe(2);
   });
 
-  if (isRelease)
-    test.skipIf(!hasServers)('gives up on a migration with an endless loop', async () => {
-      const { skerry } = project('endless-migration', {
-        'package.json': '{ "scripts": { "start": "node main.js", "migrate": "node migrate.js" } }',
-        'compose.yaml': 'services: { db: { image: postgres } }',
-        'main.js': '',
-        'migrate.js': endless,
-      });
-      expect((await skerry('init')).error).toMatch(
-        /"init" has failed: it is stuck in an infinite loop \(at migrate.js:\d/,
-      );
+  releaseTest.skipIf(!hasServers)('gives up on a migration with an endless loop', async () => {
+    const { skerry } = project('endless-migration', {
+      'package.json': '{ "scripts": { "start": "node main.js", "migrate": "node migrate.js" } }',
+      'compose.yaml': 'services: { db: { image: postgres } }',
+      'main.js': '',
+      'migrate.js': endless,
     });
+    expect((await skerry('init')).error).toMatch(
+      /"init" has failed: it is stuck in an infinite loop \(at migrate.js:\d/,
+    );
+  });
 
   test("names the variable with an unknown host first, and leaves the owner's machines alone", async () => {
     const text = `schema: 1\nname: mine\nextends: ./skerry.learnt.yaml\nmachines: { api: { run: ./main.js, env: { STORE: 'postgres:5432' } } }\n`;
@@ -193,7 +189,7 @@ describe('skerry init', slow, () => {
     });
   });
 
-  test.skipIf(!hasServers || !hasPackages)(
+  releaseTest.skipIf(!hasServers || !hasPackages)(
     'supplies the variables and the database that a program complains about',
     async () => {
       const { path, skerry, scenario } = project('demanding', {
@@ -211,15 +207,14 @@ describe('skerry init', slow, () => {
     },
   );
 
-  if (isRelease)
-    test.skipIf(!hasPackages || !hasServers)(
-      'leads to a race behind a login, in Postgres at localhost',
-      async () => {
-        const { path, skerry, scenario } = project('shop', {
-          'compose.yaml': `services: { store: { image: 'postgres:16', environment: [POSTGRES_DB=shop], volumes: ['./tables:/docker-entrypoint-initdb.d'] } }`,
-          'tables/1.sql': 'create table product (id serial, stock int);',
-          'package.json': '{}',
-          'server.js': `
+  releaseTest.skipIf(!hasPackages || !hasServers)(
+    'leads to a race behind a login, in Postgres at localhost',
+    async () => {
+      const { path, skerry, scenario } = project('shop', {
+        'compose.yaml': `services: { store: { image: 'postgres:16', environment: [POSTGRES_DB=shop], volumes: ['./tables:/docker-entrypoint-initdb.d'] } }`,
+        'tables/1.sql': 'create table product (id serial, stock int);',
+        'package.json': '{}',
+        'server.js': `
         const express = require('express');
         const db = new (require('pg').Pool)({ host: 'localhost' });
         const one = async (...query) => (await db.query(...query)).rows[0];
@@ -234,17 +229,17 @@ describe('skerry init', slow, () => {
           res.sendStatus(stock > 0 ? 201 : 409);
         });
         app.listen(3000);`,
-        });
-        symlinkSync(inPackages('node_modules'), path('node_modules'), 'dir');
-        expect((await skerry('init')).out).toContain('3 of 3 writes work');
-        expect(parse(scenario()).machines.store).toEqual({
-          service: 'postgres',
-          database: 'shop',
-          init: ['./tables'],
-        });
-        const { code, out, error } = await skerry('run', '--bail', '--no-shrink', '--jobs', '1');
-        expect(out, error).toContain('Race condition');
-        expect(code).toBe(1);
-      },
-    );
+      });
+      symlinkSync(inPackages('node_modules'), path('node_modules'), 'dir');
+      expect((await skerry('init')).out).toContain('3 of 3 writes work');
+      expect(parse(scenario()).machines.store).toEqual({
+        service: 'postgres',
+        database: 'shop',
+        init: ['./tables'],
+      });
+      const { code, out, error } = await skerry('run', '--bail', '--no-shrink', '--jobs', '1');
+      expect(out, error).toContain('Race condition');
+      expect(code).toBe(1);
+    },
+  );
 });

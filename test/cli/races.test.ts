@@ -1,4 +1,5 @@
 /** A race condition that only shows in the data, from its failure file to its fix. */
+
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
@@ -73,7 +74,7 @@ describe.skipIf(!hasServers)(`a lost update in Redis (${withoutServers})`, () =>
     expect(report.sweeps[0]!.reasons).toMatchObject([{ type: 'lost-premise', change: 'changes nothing' }]);
   });
 
-  test('passes if the scenario ignores its key', async () => {
+  releaseTest('passes if the scenario ignores its key', async () => {
     write('api.mjs', service(`'SET likes ' + (await ask('GET likes') + 1)`));
     const ignoring = (entry: string) => skerry('run', 'regressions', '--set', `workload.ignore=["${entry}"]`);
     expect(await ignoring('cache/views:*')).toMatchObject({ code: 1 });
@@ -107,7 +108,7 @@ describe.skipIf(!hasServers)(`a service with a read (${withoutServers})`, () => 
     });
   });
 
-  test('starts afresh for a cached read alone, and says so', async () => {
+  releaseTest('starts afresh for a cached read alone, and says so', async () => {
     const { code, out } = await run(`
       if (method === 'GET') return (cached ??= ask('GET likes'));
       await ask('INCR likes');

@@ -1,8 +1,9 @@
 /** The life of a bug: red means that it exists, for every command and every file. */
+
 import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, beforeEach, describe, expect, test } from 'vitest';
-import { isRelease, releaseTest, sample } from '../release.ts';
+import { releaseTest, sample } from '../release.ts';
 import { failureIn, scenario, skerryIn, workplace } from './skerry.ts';
 
 const { folder, write, skerry, reported } = workplace();
@@ -166,10 +167,10 @@ describe('the life of a bug', slow, () => {
     });
   });
 
-  test('it can still be kept after the fix', async () => {
+  releaseTest('it can still be kept after the fix', async () => {
     write('store.mjs', store(true));
     const late = (await skerry('keep', failure, 'late')).out.trim();
-    if (isRelease) expect(await signal('run', late)).toBe(green);
+    expect(await signal('run', late)).toBe(green);
     write('store.mjs', store(false));
     expect(await signal('run', late)).toBe(red);
     rmSync(join(folder, late));

@@ -1,4 +1,5 @@
 /** The self-test, on a Node that is broken in a way that skerry cannot notice otherwise. */
+
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
@@ -36,7 +37,7 @@ releaseTest('a Node that has passed is not tested again', async () => {
   expect((await run('app.yaml', 'passing', true)).code).toBe(0);
 });
 
-test('a scenario without programs needs no self-test', async () => {
+releaseTest('a scenario without programs needs no self-test', async () => {
   expect((await run('protocol.yaml', 'unused')).code).toBe(0);
   expect(existsSync(join(folder, 'unused/skerry'))).toBe(false);
 });

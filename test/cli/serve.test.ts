@@ -1,4 +1,5 @@
 /** `skerry cluster serve` as a child process, and the commands that talk to it. */
+
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
@@ -8,7 +9,7 @@ import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
 import { afterEach, describe, expect, test } from 'vitest';
 import { freePorts } from '../contract/node.ts';
-import { sample } from '../release.ts';
+import { releaseTest, sample } from '../release.ts';
 import { Cluster } from './cluster.ts';
 import { withEnoughTime } from './enough-time.ts';
 import { fixture, main, trace, workplace } from './skerry.ts';
@@ -174,7 +175,7 @@ describe('errors', slow, () => {
   });
 });
 
-test('a server that runs out of file descriptors continues', slow, async () => {
+releaseTest('a server that runs out of file descriptors continues', slow, async () => {
   const [port] = await freePorts(1);
   const address = `n1=127.0.0.1:${port}`;
   const words = [

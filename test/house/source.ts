@@ -87,8 +87,11 @@ export function isNameOfSomething(node: ts.Identifier): boolean {
   return 'name' in parent && parent.name === node && !ts.isShorthandPropertyAssignment(parent);
 }
 
-export const sourceOf = (path: string, text: string): Source => ({
-  path,
-  text,
-  tree: ts.createSourceFile(path, text, ts.ScriptTarget.Latest, true),
-});
+/** The test files share this module, and parsing all sources takes longer than checking them. */
+const parsed = new Map<string, Source>();
+
+export function sourceOf(path: string, text: string): Source {
+  if (parsed.get(path)?.text !== text)
+    parsed.set(path, { path, text, tree: ts.createSourceFile(path, text, ts.ScriptTarget.Latest, true) });
+  return parsed.get(path)!;
+}

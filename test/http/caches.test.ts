@@ -226,7 +226,7 @@ describe('with a model', () => {
     return { ...scenario, checks: [{ 'bounded-staleness': { within: '200ms' } }] } as ScenarioValue;
   };
 
-  test('a single client asks each replica', async () => {
+  releaseTest('a single client asks each replica', async () => {
     expect((await sweepOf(withModel(true, 'http://api'))).text).toMatch(/bounded staleness.* on api\d/is);
     expect((await sweepOf(withModel(false, 'http://api'))).verdict).toBe('passed');
   });

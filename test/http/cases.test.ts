@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { type CheckOptions, check, type ScenarioValue } from '../../sim/main.ts';
 import { projectOf } from '../process/projects.ts';
-import { onceUnlessRelease, sample } from '../release.ts';
+import { onceUnlessRelease, releaseTest, sample } from '../release.ts';
 
 /** A scenario with one program, whose handler gets the text of each request as `body`, and returns the JSON of the response. */
 function serving(handler: string, workload: object, others: object = {}): ScenarioValue {
@@ -68,7 +68,7 @@ test('ids that skip are accepted under any name, and the outcome says so', async
   expect(outcomes[0]!.notCompared).toContainEqual({ reason: 'varying', path: ['add', 'total'] });
 });
 
-test('a limit is reached although another one refuses the request first', async () => {
+releaseTest('a limit is reached although another one refuses the request first', async () => {
   const handler = `
     if (url === '/books') return { id: state.items.push({ copies: 2 }) - 1 };
     const [book, loans] = [state.items[url.split('/')[2]], state.count];

@@ -182,7 +182,7 @@ describe('a protocol that is its own model', () => {
     workload: { type: 'kv', model: 'self' },
   });
 
-  test('passes if it is linearizable, also with faults', async () => {
+  releaseTest('passes if it is linearizable, also with faults', async () => {
     expect(await verdictOf({ ...scenario('raft'), nemesis: { every: '1s', lasts: '500ms' } }, 5)).toBe(
       'passed',
     );

@@ -467,7 +467,7 @@ describe('an experiment overrules a name', () => {
         return 201;
       },
     });
-    expect([...requests.values()].map(({ feature }) => feature)).toContain('requestId');
+    expect([...requests.values()].map(({ feature }) => feature?.path.at(-1))).toContain('requestId');
   });
 
   test('a field of the body may be called header', async () => {

@@ -1,4 +1,5 @@
 /** `skerry init` works out the requests of services that are built on real frameworks and validators. */
+
 import { readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
@@ -7,7 +8,7 @@ import type { ServiceProbe } from '../../sim/learn/requests/reaction.ts';
 import { seededAccounts } from '../../sim/learn/sign-in/seeded-accounts.ts';
 import { skerryIn, workplace } from '../cli/skerry.ts';
 import { hasPackages, inPackages, withoutPackages } from '../packages/installed.ts';
-import { isRelease, releaseTest } from '../release.ts';
+import { releaseTest } from '../release.ts';
 import { hasServers } from '../services/servers.ts';
 
 const { folder, write, start } = workplace('built');
@@ -70,13 +71,12 @@ describe.skipIf(!hasPackages)(`skerry init (${withoutPackages})`, { timeout: 240
     expect(error).toContain('POST http://app:3000/liar {}\n  → 200 {"success":false}');
   });
 
-  if (isRelease)
-    test.skipIf(!hasServers)(
-      'follows ids, constraints and the order of a process, and uses a seeded administrator',
-      async () => {
-        const { out, error, workload } = await service(
-          'bank',
-          `import pg from 'pg';
+  releaseTest.skipIf(!hasServers)(
+    'follows ids, constraints and the order of a process, and uses a seeded administrator',
+    async () => {
+      const { out, error, workload } = await service(
+        'bank',
+        `import pg from 'pg';
       const db = new pg.Pool({ connectionString: process.env.DATABASE_URL });
       const row = async (sql, ...values) => (await db.query(sql, values)).rows[0];
       const route = (method, path, work) => app[method](path, async (req, res) => {
@@ -93,22 +93,22 @@ describe.skipIf(!hasPackages)(`skerry init (${withoutPackages})`, { timeout: 240
       route('post', '/transfers/:id/refund', ({ params }) => row('update transfer set step = 2 where id = $1 and step = 1 returning id', params.id));
       route('post', '/transfers/:id/settle', ({ params }) => row('update transfer set step = 1 where id = $1 and step = 0 returning id', params.id));
       route('delete', '/me', ({ user }) => row('delete from users where id = $1 returning id', user.id));`,
-          {
-            'schema.sql': `create table users (id serial primary key, email text unique not null, password text not null);
+        {
+          'schema.sql': `create table users (id serial primary key, email text unique not null, password text not null);
           create table branch (id serial primary key, name text not null);
           create table account (id serial primary key, home int not null references branch, plan text not null check (plan in ('basic', 'plus')));
           create table transfer (id serial, a int not null references account, b int not null references account, step int default 0, check (a <> b));`,
-            'seed.sql': `-- password: sesame-42\ninsert into users (email, password) values ('boss@bank.test', md5('sesame-42'));`,
-          },
-        ).init();
-        expect(workload.leftOut, out + error).toEqual({ 'they would lock the clients out': ['DELETE /me'] });
-        expect(workload.requests).toMatchObject({
-          'post-branches': { headers: { 'x-session-key': '{admin_token}' } },
-          'post-accounts': { json: { home: '{branch_id}', plan: 'basic' } },
-          'post-transfers': { json: { fromAccountId: '{account_id}', toAccountId: '{account_id-2}' } },
-        });
-      },
-    );
+          'seed.sql': `-- password: sesame-42\ninsert into users (email, password) values ('boss@bank.test', md5('sesame-42'));`,
+        },
+      ).init();
+      expect(workload.leftOut, out + error).toEqual({ 'they would lock the clients out': ['DELETE /me'] });
+      expect(workload.requests).toMatchObject({
+        'post-branches': { headers: { 'x-session-key': '{admin_token}' } },
+        'post-accounts': { json: { home: '{branch_id}', plan: 'basic' } },
+        'post-transfers': { json: { fromAccountId: '{account_id}', toAccountId: '{account_id-2}' } },
+      });
+    },
+  );
 
   test.skipIf(!hasServers)(
     'learns each behaviour of a route from a saved state, and reports crashes and leaks',
@@ -212,7 +212,7 @@ workload: { requests: { post-likes: null } }
     },
   );
 
-  test('signs in with Passport, forms, a CSRF token and a confirmation mail', async () => {
+  releaseTest('signs in with Passport, forms, a CSRF token and a confirmation mail', async () => {
     const { init, run } = service(
       'passport',
       `import session from 'express-session';
@@ -240,7 +240,7 @@ workload: { requests: { post-likes: null } }
     const { out, error, workload } = await init();
     expect(out, error).toContain('3 of 3 writes work');
     expect(workload.requests['post-notes'].form).toEqual({ _csrf: '{csrf}', text: 'text-{key}' });
-    if (isRelease) expect((await run()).out).toMatch(/covered: (\d+) of \1 writes worked/);
+    expect((await run()).out).toMatch(/covered: (\d+) of \1 writes worked/);
   });
 
   releaseTest('finds the kind of thing, the header and the second user that a request needs', async () => {

@@ -1,10 +1,11 @@
 /** The projects in examples/ do what their READMEs say. They get their packages from scenarios/packages instead of the registry. */
+
 import { spawnSync } from 'node:child_process';
 import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { main, oneProcessor, workplace } from '../cli/skerry.ts';
-import { isRelease } from '../release.ts';
+import { isRelease, releaseTest } from '../release.ts';
 import { commandsOf, fencesOf, wording } from '../reports/fences.ts';
 import { hasServers, withoutServers } from '../services/servers.ts';
 import { hasPackages, inPackages, withoutPackages } from './installed.ts';
@@ -65,7 +66,7 @@ describe.each(readdirSync('examples'))('examples/%s', (name) => {
   );
 });
 
-test.runIf(hasPackages && hasServers)(
+releaseTest.skipIf(!hasPackages || !hasServers)(
   `skerry init says that it does not start a separate worker (${withoutPackages}; ${withoutServers})`,
   () => {
     const copy = installedCopy('bullmq-worker', 'without-scenario');

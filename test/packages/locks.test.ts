@@ -1,6 +1,8 @@
 /** Defects of a lock on Redis that no pause shows, since its holder watches the time itself. */
+
 import { describe, expect, test } from 'vitest';
 import { check, type ScenarioValue } from '../../sim/main.ts';
+import { sample } from '../release.ts';
 import { hasServers, withoutServers } from '../services/servers.ts';
 import { hasPackages, inPackages, withoutPackages } from './installed.ts';
 
@@ -26,11 +28,13 @@ async function kindsWith(
 }
 
 describe.runIf(hasPackages && hasServers)(`locks (${withoutPackages}; ${withoutServers})`, () => {
-  test.each([
-    ['blind renewal', ['unnoticed loss']],
-    ['token from the clock', ['stale token']],
-    ['none', 'passed'],
-  ])('the strategy leases, with the defect "%s"', async (defect, expected) => {
+  test.each(
+    sample([
+      ['blind renewal', ['unnoticed loss']],
+      ['token from the clock', ['stale token']],
+      ['none', 'passed'],
+    ]),
+  )('the strategy leases, with the defect "%s"', async (defect, expected) => {
     expect(await kindsWith(defect)).toEqual(expected);
   });
 

@@ -8,7 +8,7 @@ import { RouteFinder } from '../../sim/routes/finder.ts';
 import { type ServiceRoute, titleOf } from '../../sim/routes/route.ts';
 import type { Driver } from '../../sim/run/driver.ts';
 import { bodyDriver } from '../../sim/run/drivers/test-body/body-driver.ts';
-import { sample } from '../release.ts';
+import { releaseTest, sample } from '../release.ts';
 import { hasPackages, inPackages, withoutPackages } from './installed.ts';
 
 async function routesOf(...command: string[]): Promise<Record<string, ServiceRoute>> {
@@ -69,19 +69,21 @@ describe.skipIf(!hasPackages)(`the routes of a running program (${withoutPackage
     },
   );
 
-  test.each([
-    ['fastify.js', { title: { type: 'string' } }],
-    ['nest.ts', { contact: { type: 'string', format: 'email' }, seats: { type: 'number', minimum: 5 } }],
-    ['koa.js', undefined],
-    ['hono.js', undefined],
-    ['hapi.js', undefined],
-  ])('%s has each route once, under its full path', async (file, fields) => {
+  test.each(
+    sample([
+      ['fastify.js', { title: { type: 'string' } }],
+      ['nest.ts', { contact: { type: 'string', format: 'email' }, seats: { type: 'number', minimum: 5 } }],
+      ['koa.js', undefined],
+      ['hono.js', undefined],
+      ['hapi.js', undefined],
+    ]),
+  )('%s has each route once, under its full path', async (file, fields) => {
     const routes = await routesOf(`./${file}`);
     expect(Object.keys(routes).sort()).toEqual(['GET /api/shows/{id}', 'POST /api/shows']);
     expect(routes['POST /api/shows']!.body?.properties).toEqual(fields);
   });
 
-  test('tRPC, GraphQL and Auth.js are found where they are mounted', async () => {
+  releaseTest('tRPC, GraphQL and Auth.js are found where they are mounted', async () => {
     const routes = await routesOf('./mounted.js');
     const document =
       'mutation($draft: Draft!) { addShow(draft: $draft) { __typename ... on Added { code show { id } } ... on Refused { message } } }';

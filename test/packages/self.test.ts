@@ -15,7 +15,7 @@ describe.runIf(hasPackages)(`model: self (${withoutPackages})`, { timeout: 300_0
   });
 
   describe.runIf(hasServers)(`with Postgres (${withoutServers})`, () => {
-    test('shows the statements of a double booking side by side, with their lines', async () => {
+    releaseTest('shows the statements of a double booking side by side, with their lines', async () => {
       const { text } = await check(scenario('unlocked'), { seeds: 50, bail: true, shrink: false });
       expect(text).toMatch(/c\d → api → db#\d +│ c\d → api → db#\d/);
       expect(text).toContain('api.js:14');

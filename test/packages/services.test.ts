@@ -62,12 +62,12 @@ describe.skipIf(!hasPackages || !hasServers)(
       has({ result: expect.stringMatching(/^\(total: \d+\)$/), where: line });
     });
 
-    test('find the data of a migration program, which is the same in every seed', async () => {
+    releaseTest('find the data of a migration program, which is the same in every seed', async () => {
       const machines = {
         db: { ...db, init: file('migrate.js'), user: 'app', password: 'p@ss word', database: 'bank' },
       };
       const seen = new Set<string>();
-      await assertBody('a migration', { machines, seeds: 2 }, async (world) => {
+      await assertBody('a migration', { machines, seeds: 3 }, async (world) => {
         seen.add(
           JSON.stringify(
             await world.query('db', 'select migration.*, balance from migration, account limit 1'),
@@ -77,7 +77,7 @@ describe.skipIf(!hasPackages || !hasServers)(
       expect([...seen]).toEqual([expect.stringContaining('"by":"app","balance":100')]);
     });
 
-    test('do not start if the migration program fails', async () => {
+    releaseTest('do not start if the migration program fails', async () => {
       const init = { run: file('migrate.js'), args: ['locked.yaml'] };
       await expect(inWorld({ db: { ...db, init } }, async () => {})).rejects.toThrow(
         /migrate\.js.*syntax error/s,

@@ -1,6 +1,8 @@
 /** Packages that speak HTTP, WebSocket and gRPC. */
+
 import { describe, expect, test } from 'vitest';
 import { assertBody, check } from '../../sim/main.ts';
+import { releaseTest } from '../release.ts';
 import { hasPackages, inPackages, withoutPackages } from './installed.ts';
 
 const program = (name: string, ...args: string[]) => ({ run: inPackages(`web/${name}`), args });
@@ -57,7 +59,7 @@ describe.skipIf(!hasPackages)(`published packages (${withoutPackages})`, () => {
     });
   });
 
-  test('grpc-js works under faults', async () => {
+  releaseTest('grpc-js works under faults', async () => {
     const { outcomes } = await check(inPackages('web/counter.yaml'), { seeds: 3, jobs: 0 });
     expect(outcomes.map(({ verdict, violations }) => violations[0] ?? verdict)).toEqual(
       Array(3).fill('passed'),

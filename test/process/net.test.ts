@@ -3,7 +3,7 @@
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import { assertBody, type BodyOptions, check, type ScenarioValue, type TestWorld } from '../../sim/main.ts';
-import { onceUnlessRelease, sample } from '../release.ts';
+import { onceUnlessRelease, releaseTest } from '../release.ts';
 
 const program = (name: string) => fileURLToPath(new URL(`fixtures/machines/${name}`, import.meta.url));
 const api = program('api.ts');
@@ -114,11 +114,11 @@ describe('requests of the scenario', () => {
   const notes = (name: string) =>
     fileURLToPath(new URL(`../../scenarios/programs/${name}.yaml`, import.meta.url));
 
-  test('find the bug of a service that repeats writes, and none in one that does not', async () => {
+  releaseTest('find the bug of a service that repeats writes, and none in one that does not', async () => {
     const { seed, violations } = await failureOf(notes('notes-with-retries'));
     expect(violations[0]?.check).toBe('linearizable');
     const correct = await check(notes('notes'), {
-      seeds: sample([seed, '2+events']),
+      seeds: [seed, '2+events'],
       jobs: 0,
       ...onceUnlessRelease,
     });

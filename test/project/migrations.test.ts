@@ -8,7 +8,7 @@ import { upFiles, upPart } from '../../sim/services/sql-migrations.ts';
 import { assertBody } from '../../sim/testing/body.ts';
 import { hasPackages, inPackages } from '../packages/installed.ts';
 import { projectOf } from '../process/projects.ts';
-import { isRelease } from '../release.ts';
+import { releaseTest } from '../release.ts';
 import { hasServers } from '../services/servers.ts';
 
 test.each([
@@ -84,25 +84,24 @@ test.each([
   expect(chosen.project.databases[0]!.init).toEqual(expected);
 });
 
-if (isRelease)
-  test.skipIf(!hasServers)(
-    'the output of a migration does not hide that it needs an addon',
-    { timeout: 120_000 },
-    async () => {
-      const folder = projectOf({
-        'skerry.yaml': {
-          schema: 1,
-          name: 'addon',
-          machines: { cache: { service: 'redis', init: 'node seed.js' } },
-        },
-        'seed.js': `console.log(process.env.REGION); require('./zip.node').compress();`,
-        'zip.node': '',
-      });
-      expect(await loadScenario(join(folder, 'skerry.yaml'))).toMatchObject({
-        problems: [{ message: expect.stringContaining('zip.node'), notes: [] }],
-      });
-    },
-  );
+releaseTest.skipIf(!hasServers)(
+  'the output of a migration does not hide that it needs an addon',
+  { timeout: 120_000 },
+  async () => {
+    const folder = projectOf({
+      'skerry.yaml': {
+        schema: 1,
+        name: 'addon',
+        machines: { cache: { service: 'redis', init: 'node seed.js' } },
+      },
+      'seed.js': `console.log(process.env.REGION); require('./zip.node').compress();`,
+      'zip.node': '',
+    });
+    expect(await loadScenario(join(folder, 'skerry.yaml'))).toMatchObject({
+      problems: [{ message: expect.stringContaining('zip.node'), notes: [] }],
+    });
+  },
+);
 
 test.skipIf(!hasPackages || !hasServers)(
   'migrations and seeds reach all services, with the variables of the application',
@@ -158,8 +157,9 @@ test.skipIf(!hasServers)(
   },
 );
 
-if (isRelease)
-  test.skipIf(!hasServers)('a migration whose imports work in only one order gets further attempts', () => {
+releaseTest.skipIf(!hasServers)(
+  'a migration whose imports work in only one order gets further attempts',
+  () => {
     const folder = projectOf({
       'migrate.mjs': `await import(Math.random() < 0.6 ? './user.mjs' : './post.mjs');`,
       'user.mjs': `import { post } from './post.mjs'; export const user = post;`,
@@ -167,9 +167,10 @@ if (isRelease)
     });
     const cache = { service: 'redis', init: Array(5).fill(join(folder, 'migrate.mjs')) } as const;
     return assertBody('a cycle', { machines: { cache }, seeds: 1 }, (world) => world.sleep('1s'));
-  });
+  },
+);
 
-test.skipIf(!hasServers)('a seed that only logs that a command is missing has failed', async () => {
+releaseTest.skipIf(!hasServers)('a seed that only logs that a command is missing has failed', async () => {
   const folder = projectOf({
     'seed.js': `try { require('child_process').execSync('psql -f seed.sql') } catch (error) { console.error(error) }`,
   });

@@ -142,6 +142,7 @@ describe.each(pages)('%s', (page) => {
   const path = join(root, page);
   const fences = fencesOf(readFileSync(path, 'utf8'));
   const folder = folders.get(page)!;
+  const validated = new Set<string>();
   let written = 0;
   const write = (count: number) => {
     writeFences(fences.slice(written, count), folder, elsewhere);
@@ -166,7 +167,9 @@ describe.each(pages)('%s', (page) => {
     // Later fences may change the files that init writes, so it always runs.
     if (!isRelease && !update && page !== 'README.md' && !line.startsWith('npx skerry init')) {
       const words = argumentsOfRun(line);
-      if (words === undefined) continue;
+      // Each scenario is validated once for each page.
+      if (words === undefined || validated.has(words[1]!)) continue;
+      validated.add(words[1]!);
       test(`${line} is valid`, { skip }, async () => {
         write(after);
         // The modules of these pages import much of skerry, whose sources take longer to load than the built program.

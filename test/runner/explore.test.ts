@@ -4,6 +4,7 @@ import { explore } from '../../sim/runner/explore.ts';
 import { callingThread } from '../../sim/runner/perform.ts';
 import { shortForm } from '../../sim/scenario/machines/spec.ts';
 import { loadedNamed } from '../determinism/runs.ts';
+import { releaseTest } from '../release.ts';
 
 /** A single transfer, in a world where servers may crash. */
 async function small(protocol: string) {
@@ -22,7 +23,7 @@ async function small(protocol: string) {
   });
 }
 
-test('a bug that needs one crash is found, and not looked for with more changes', async () => {
+releaseTest('a bug that needs one crash is found, and not looked for with more changes', async () => {
   const { verdict, outcomes, explored } = await explore(await small('zoo/two-phase-commit-forgets-vote'), 3, {
     pool: callingThread,
   });

@@ -1,7 +1,7 @@
 /** A failure costs as few runs as possible, and its file still has the replies of all that it rests on. */
 
 import { join } from 'node:path';
-import { describe, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { runGuarded } from '../../sim/harness/guarded.ts';
 import { loadCatalogue } from '../../sim/load/catalogue.ts';
 import type { Loaded } from '../../sim/load/load.ts';
@@ -14,6 +14,7 @@ import { withWorkerPool } from '../../sim/runner/worker-pool.ts';
 import { asShrunk, scriptFor } from '../../sim/search/shrink/shrink.ts';
 import { loadInput } from '../../sim/testing/input.ts';
 import { projectOf } from '../process/projects.ts';
+import { releaseTest } from '../release.ts';
 import { hasServers, withoutServers } from '../services/servers.ts';
 
 const losesUpdates = `
@@ -40,8 +41,9 @@ async function load(program: string, others: object, workload: object): Promise<
   return (await loadInput({ machines: { api, ...others }, workload } as ScenarioValue, {})).loaded;
 }
 
-describe.skipIf(!hasServers)(`with a service (${withoutServers})`, () => {
-  test('the record and the replies of a confirmed race take no further run', async () => {
+releaseTest.skipIf(!hasServers)(
+  `the record and the replies of a confirmed race take no further run (${withoutServers})`,
+  async () => {
     const workload = { model: 'self', requests: { toggle: 'POST http://api/' } };
     const given = await load(losesUpdates, { cache: { service: 'redis' } }, workload);
     let builds = 0;
@@ -65,8 +67,8 @@ describe.skipIf(!hasServers)(`with a service (${withoutServers})`, () => {
       recorded: { cache: { ...services!.cache!, version: 'a Redis that is not installed' } },
     });
     expect((await runGuarded(scenario, '1', catalogue)).violations).toEqual(outcome.violations);
-  });
-});
+  },
+);
 
 test('a worker keeps what it remembers while it runs variants of a scenario', async () => {
   const loaded = await load(`throw new Error('broken');`, {}, { clients: 1 });

@@ -1,4 +1,5 @@
 /** Scenarios in tests: `check`, `assertHolds` and the matchers. */
+
 import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join, relative } from 'node:path';
@@ -12,6 +13,7 @@ import { assertHolds, check, SimulationError } from '../../sim/testing/check.ts'
 import { testCommand } from '../../sim/testing/commands.ts';
 import { ScenarioError, type ScenarioValue } from '../../sim/testing/input.ts';
 import type { CheckResult } from '../../sim/testing/run-test.ts';
+import { releaseTest } from '../release.ts';
 import '../../sim/testing/vitest.ts';
 import { checkOf } from '../run/fixture.ts';
 import { forgetfulPair } from './forgetful.ts';
@@ -104,7 +106,7 @@ describe('check', () => {
     expect(text).toContain(violationText(failure!.outcome.violations[0]!));
   });
 
-  test('runs a file in workers, with the same results', async () => {
+  releaseTest('runs a file in workers, with the same results', async () => {
     const prints = ({ outcomes }: CheckResult) => outcomes.map(({ fingerprint }) => fingerprint);
     const file = 'scenarios/caching/writers.yaml';
     const [there, here] = [await check(file, { seed: 3 }), await check(file, { seed: 3, jobs: 0 })];

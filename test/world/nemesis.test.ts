@@ -183,7 +183,7 @@ describe('a nemesis', () => {
     }
   });
 
-  test.each(sample([3, 4, 5], 2))(
+  test.each(sample([4, 3, 5]))(
     'never takes down, pauses or isolates a majority of %d servers if that is ruled out',
     async (size) => {
       let most = 0;
