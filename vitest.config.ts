@@ -83,7 +83,7 @@ const leftOut =
     : 'slow tests (npm run test:programs), the architecture (npm run check), further seeds and versions (.ci/release)';
 
 const others = [
-  ...(onlyPrograms || isRelease || named.length > 0 ? [] : programs),
+  ...(onlyPrograms || isRelease || isLong || named.length > 0 ? [] : programs),
   ...(isRelease ? [] : forReleases),
   ...houseRules,
 ].filter((path) => !(isLong && path.startsWith('test/zoo/')));

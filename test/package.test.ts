@@ -287,6 +287,11 @@ if (isRelease)
         expect(message).toContain(what);
         expect(message).toContain('npx jest guards.jest.mjs');
       });
+      test('an endless loop', async () => {
+        const body = assertBody('a loop', { protocol: 'raft', seeds: 1 }, () => { for (;;); });
+        expect((await body.catch((error) => error)).message).toContain('guards.jest.mjs:');
+        await new Promise((resolve) => setTimeout(resolve, 10));
+      }, 300_000);
       test('a fingerprint', async () => {
         const { outcomes } = await check('ledger.yaml', { seed: 1, jobs: 1 });
         expect(outcomes[0].fingerprint).toBe(process.env.FINGERPRINT);

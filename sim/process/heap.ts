@@ -1,5 +1,6 @@
 /** Finds the objects and variables of a running program as a debugger does. */
 import { Session } from 'node:inspector';
+import { runInThisContext } from 'node:vm';
 import { unguarded } from '../guards/guards.ts';
 import { expectSlowEvent } from '../guards/pump.ts';
 import type { Untyped } from './node-library.ts';
@@ -8,6 +9,9 @@ type Post = (method: string, parameters?: object) => Untyped;
 
 /** The global variable through which values pass to and from the inspector. */
 const slot = '__skerryInspected';
+
+/** In jest, `globalThis` is a sandbox. */
+const realGlobal = runInThisContext('globalThis');
 
 /** `lookUp` gets the inspector's id for `value`, and returns its id for the result. */
 function inspect(global: Untyped, value: unknown, lookUp: (post: Post, id: string) => string | undefined) {
@@ -25,7 +29,7 @@ function inspect(global: Untyped, value: unknown, lookUp: (post: Post, id: strin
     session.connect();
     global[slot] = { value };
     try {
-      if (global !== globalThis) post('enable');
+      if (global !== realGlobal) post('enable');
       const id = contexts
         .map(
           (contextId) => post('evaluate', { expression: `this.${slot}?.value`, contextId })?.result.objectId,
@@ -52,7 +56,7 @@ export const objectsOf = (global: typeof globalThis): object[] =>
 /** The variables of enclosing scopes that a function mentions, by their names. */
 export function capturedBy(closure: unknown): Record<string, Untyped> {
   if (typeof closure !== 'function') return {};
-  const scopes = inspect(globalThis, closure, (post, objectId) => {
+  const scopes = inspect(realGlobal, closure, (post, objectId) => {
     const { internalProperties = [] } = post('getProperties', { objectId, ownProperties: true });
     return internalProperties.find(({ name }: Untyped) => name === '[[Scopes]]')?.value.objectId;
   });

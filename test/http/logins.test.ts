@@ -1,7 +1,7 @@
 /** Clients log in again when their session has expired. */
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
-import { firstViolation } from '../first-violation.ts';
+import { violationsOf } from '../first-violation.ts';
 import { sweepOf } from './servers/scenarios.ts';
 
 const fixture = (name: string) => fileURLToPath(new URL(`fixtures/${name}`, import.meta.url));
@@ -67,7 +67,7 @@ test('the final reads log in again', async () => {
 
 test('a service that loses its sessions in a crash fails', async () => {
   const scenario = scenarioOf({ STORE: 'memory' }, { ...withToken, login: [logIn] });
-  expect(await firstViolation(scenario)).toMatchObject({ check: 'progress' });
+  expect(await violationsOf(scenario)).toMatchObject([{ check: 'progress' }]);
 });
 
 test('a run is inconclusive if the login cannot be repeated', async () => {

@@ -8,7 +8,7 @@ import type { ServiceProbe } from '../../sim/learn/requests/reaction.ts';
 import { seededAccounts } from '../../sim/learn/sign-in/seeded-accounts.ts';
 import { skerryIn, workplace } from '../cli/skerry.ts';
 import { hasPackages, inPackages, withoutPackages } from '../packages/installed.ts';
-import { releaseTest } from '../release.ts';
+import { isRelease, releaseTest } from '../release.ts';
 import { hasServers } from '../services/servers.ts';
 
 const { folder, write, start } = workplace('built');
@@ -166,6 +166,7 @@ describe.skipIf(!hasPackages)(`skerry init (${withoutPackages})`, { timeout: 240
       expect(workload.requests['post-shelves'].json).toEqual({ label: 'label-{key}' });
       expect(workload.unsent).toEqual({ 'POST /v2/shelves/{id}/orders': ['signature'] });
       expect(JSON.stringify(workload.requests)).not.toMatch(/v1|x-theme/);
+      expect(out).toMatch(/to reach other statements:\s+\w+\s+\S+\s+with\s+\w/);
       expect(out).toContain('7 of 9 routes and 6 of 8 writes work');
       expect(out).toContain('1 of these writes changed no database or file: POST /v2/previews');
       expect(out).toContain('a request that works needs the command xdg-open: mock');
@@ -212,7 +213,7 @@ workload: { requests: { post-likes: null } }
     },
   );
 
-  releaseTest('signs in with Passport, forms, a CSRF token and a confirmation mail', async () => {
+  test('signs in with Passport, forms, a CSRF token and a confirmation mail', async () => {
     const { init, run } = service(
       'passport',
       `import session from 'express-session';
@@ -240,7 +241,7 @@ workload: { requests: { post-likes: null } }
     const { out, error, workload } = await init();
     expect(out, error).toContain('3 of 3 writes work');
     expect(workload.requests['post-notes'].form).toEqual({ _csrf: '{csrf}', text: 'text-{key}' });
-    expect((await run()).out).toMatch(/covered: (\d+) of \1 writes worked/);
+    if (isRelease) expect((await run()).out).toMatch(/covered: (\d+) of \1 writes worked/);
   });
 
   releaseTest('finds the kind of thing, the header and the second user that a request needs', async () => {

@@ -50,39 +50,42 @@ const overtaken: Parameters<typeof scenarioOf>[0] = [
 
 describe.runIf(hasPackages && hasServers)(`findings (${withoutPackages}; ${withoutServers})`, () => {
   test.each(
-    sample([
+    sample(
       [
-        'check-then-act',
-        twice('POST /withdraw/1'),
-        'race condition in POST /withdraw/{id} on db/account',
-        /<1> \w reads .*api\.js:\d+.*> +\d+ \| [^\n]*select balance/s,
+        [
+          'check-then-act',
+          twice('POST /withdraw/1'),
+          'race condition in POST /withdraw/{id} on db/account',
+          /<1> \w reads .*api\.js:\d+.*> +\d+ \| [^\n]*select balance/s,
+        ],
+        [
+          'deadlock',
+          ['POST /transfer/1', 'POST /transfer/2'],
+          'deadlock in POST /transfer/{id}',
+          /holds +a lock on db\/account \(id = \d\).*which B holds.*takes a lock.*takes a lock.*waits here.*waits here/s,
+        ],
+        [
+          'check-then-act',
+          twice('POST /book/1'),
+          'race condition in POST /book/{id} on db/booking, with a server error',
+          /SQLSTATE 23505/,
+        ],
+        [
+          'lost update',
+          twice('POST /deposit/1'),
+          'race condition in POST /deposit/{id} on db/account',
+          /db\/account where id = 1\n.*100.*\n.*110.*\n.*105/,
+        ],
+        [
+          'write skew',
+          ['POST /leave/1', 'POST /leave/2'],
+          'race condition in POST /leave/{id} on db/doctor',
+          /two POST \/leave\/{id} both got 200/,
+        ],
+        ['missing transaction', [killed], 'partial write in POST /move/{id}', /makes this change permanent/],
       ],
-      [
-        'check-then-act',
-        twice('POST /book/1'),
-        'race condition in POST /book/{id} on db/booking, with a server error',
-        /SQLSTATE 23505/,
-      ],
-      [
-        'lost update',
-        twice('POST /deposit/1'),
-        'race condition in POST /deposit/{id} on db/account',
-        /db\/account where id = 1\n.*100.*\n.*110.*\n.*105/,
-      ],
-      [
-        'write skew',
-        ['POST /leave/1', 'POST /leave/2'],
-        'race condition in POST /leave/{id} on db/doctor',
-        /two POST \/leave\/{id} both got 200/,
-      ],
-      [
-        'deadlock',
-        ['POST /transfer/1', 'POST /transfer/2'],
-        'deadlock in POST /transfer/{id}',
-        /holds +a lock on db\/account \(id = \d\).*which B holds.*takes a lock.*takes a lock.*waits here.*waits here/s,
-      ],
-      ['missing transaction', [killed], 'partial write in POST /move/{id}', /makes this change permanent/],
-    ]),
+      2,
+    ),
   )(
     '%s in %j is named and explained, and its usual fix passes',
     async (pattern, requests, title, explanation) => {

@@ -11,17 +11,17 @@ import { bodyDriver } from '../../sim/run/drivers/test-body/body-driver.ts';
 import { releaseTest, sample } from '../release.ts';
 import { hasPackages, inPackages, withoutPackages } from './installed.ts';
 
-async function routesOf(...command: string[]): Promise<Record<string, ServiceRoute>> {
+async function findIn(...command: string[]) {
   const [file, ...args] = command;
   const set = [`machines.app=${JSON.stringify({ run: file, args })}`];
   const loading = await loadScenario(inPackages('routes/service.yaml'), { set });
   if (!loading.ok) throw new Error(loading.problems[0]!.message);
   const finder = new RouteFinder();
-  let routes: ServiceRoute[] = [];
+  let found!: Awaited<ReturnType<RouteFinder['find']>>;
   const usual = bodyDriver(
     async (world) => {
       await world.sleep('2s');
-      ({ routes } = await finder.find(async (method, url, json) => {
+      found = await finder.find(async (method, url, json) => {
         const headers = { 'content-type': 'application/json' };
         const response = await world.fetch(`http://app:3000${url}`, {
           method,
@@ -29,7 +29,7 @@ async function routesOf(...command: string[]): Promise<Record<string, ServiceRou
           body: JSON.stringify(json),
         });
         return { status: response.status, body: parsed(await response.text()) } as Received;
-      }));
+      });
     },
     () => {},
   );
@@ -41,8 +41,11 @@ async function routesOf(...command: string[]): Promise<Record<string, ServiceRou
   expect((await runGuarded(scenario, '1', catalogue, { driver: { ...usual, start } })).violations).toEqual(
     [],
   );
-  return Object.fromEntries(routes.map((route) => [titleOf(route), route]));
+  return found;
 }
+
+const routesOf = async (...command: string[]): Promise<Record<string, ServiceRoute>> =>
+  Object.fromEntries((await findIn(...command)).routes.map((route) => [titleOf(route), route]));
 
 describe.skipIf(!hasPackages)(`the routes of a running program (${withoutPackages})`, () => {
   test.each(sample(['express', 'express-4']))(
@@ -69,19 +72,33 @@ describe.skipIf(!hasPackages)(`the routes of a running program (${withoutPackage
     },
   );
 
-  test.each(
-    sample([
-      ['fastify.js', { title: { type: 'string' } }],
-      ['nest.ts', { contact: { type: 'string', format: 'email' }, seats: { type: 'number', minimum: 5 } }],
-      ['koa.js', undefined],
-      ['hono.js', undefined],
-      ['hapi.js', undefined],
-    ]),
-  )('%s has each route once, under its full path', async (file, fields) => {
-    const routes = await routesOf(`./${file}`);
-    expect(Object.keys(routes).sort()).toEqual(['GET /api/shows/{id}', 'POST /api/shows']);
-    expect(routes['POST /api/shows']!.body?.properties).toEqual(fields);
+  // Searching the heap takes seconds, so a single search has to serve all readers.
+  test('each other framework is recognised', async () => {
+    expect((await findIn('./all.js')).sources).toEqual([
+      'Express',
+      'Fastify',
+      'Koa',
+      'Hono',
+      'hapi',
+      'NestJS',
+      'its GraphQL schema',
+      'tRPC',
+      'Auth.js',
+    ]);
   });
+
+  for (const [file, fields] of [
+    ['fastify.js', { title: { type: 'string' } }],
+    ['nest.ts', { contact: { type: 'string', format: 'email' }, seats: { type: 'number', minimum: 5 } }],
+    ['koa.js', undefined],
+    ['hono.js', undefined],
+    ['hapi.js', undefined],
+  ] as const)
+    releaseTest(`${file} has each route once, under its full path`, async () => {
+      const routes = await routesOf(`./${file}`);
+      expect(Object.keys(routes).sort()).toEqual(['GET /api/shows/{id}', 'POST /api/shows']);
+      expect(routes['POST /api/shows']!.body?.properties).toEqual(fields);
+    });
 
   releaseTest('tRPC, GraphQL and Auth.js are found where they are mounted', async () => {
     const routes = await routesOf('./mounted.js');

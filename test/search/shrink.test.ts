@@ -244,7 +244,7 @@ describe('a shrunk failure', () => {
       expect(slow.file).toBe(fast.file);
     });
 
-    releaseTest('and says so if real time ended it', async () => {
+    test('and says so if real time ended it', async () => {
       const late = await shrunkBy(500, 2_000);
       expect(late).toMatchObject({ isCutShort: true, ranOutOfTime: true });
       expect(late.violations[0]?.check).toBe('election-safety');

@@ -9,6 +9,7 @@ import { troubleLines } from '../../../reports/words/trouble.ts';
 import { asRequest, asWritten } from '../../http/requests/local-steps.ts';
 import type { RouteCoverage } from '../../learn/coverage.ts';
 import type { LearntRequest, ServiceKnowledge, SignIn } from '../../learn/knowledge.ts';
+import { featureName } from '../../learn/requests/names.ts';
 import { cureLines, listOf } from '../../learn/scenario/text.ts';
 import type { LearntService } from '../../learn/service.ts';
 import type { TrialResult } from '../../learn/trial.ts';
@@ -178,7 +179,7 @@ function routeLines(
     ];
   const [writes, workingWrites] = [routes, working].map((some) => some.filter(isWrite).length);
   const features = [...requests.values()].flatMap(({ route, feature }) =>
-    feature ? `${titleOf(route)} with ${feature}` : [],
+    feature ? `${titleOf(route)} with ${featureName(feature)}` : [],
   );
   // Without any database, all data is in memory, and only a run can tell what changes it.
   const isIdle = ({ route, id, changed }: LearntRequest) =>

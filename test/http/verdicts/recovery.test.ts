@@ -2,7 +2,7 @@
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import { check, type ScenarioValue } from '../../../sim/main.ts';
-import { firstViolation } from '../../first-violation.ts';
+import { violationsOf } from '../../first-violation.ts';
 
 const run = fileURLToPath(new URL('fixtures/moods.mjs', import.meta.url));
 const api = 'http://api:8080';
@@ -21,24 +21,24 @@ function scenarioOf(MOOD: string, requests: object = { read: `GET ${api}/` }, mo
 const sweep = (...args: Parameters<typeof scenarioOf>) =>
   check(scenarioOf(...args), { seeds: 1, shrink: false, twice: false });
 const violatedBy = async (...args: Parameters<typeof scenarioOf>) =>
-  (await firstViolation(scenarioOf(...args)))?.check;
+  (await violationsOf(scenarioOf(...args))).map(({ check }) => check);
 
 describe('after a restart', () => {
   test.each(['always busy', 'not found', 'hangs up', 'fails often'])(
     'a service fails in the mood "%s"',
     async (mood) => {
-      expect(await violatedBy(mood)).toBe('progress');
+      expect(await violatedBy(mood)).toEqual(['progress']);
     },
   );
 
   test('a service may be busy now and then, as it was before, but not always', async () => {
     const requests = { read: `GET ${api}/limited` };
     expect((await sweep('', requests)).verdict).toBe('passed');
-    expect(await violatedBy('always busy', requests)).toBe('progress');
+    expect(await violatedBy('always busy', requests)).toEqual(['progress']);
   });
 
   test('a service fails even if the recovery phase is shorter than the bound of the check', async () => {
-    expect(await violatedBy('always busy', undefined, { recovery: '1s' })).toBe('progress');
+    expect(await violatedBy('always busy', undefined, { recovery: '1s' })).toEqual(['progress']);
   });
 
   test.each(['sold out', 'out of quota'])(
