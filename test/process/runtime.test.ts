@@ -79,6 +79,16 @@ test.each([
 
 // Before Node 26, there is nothing to test.
 if ('Temporal' in globalThis)
+  test('each process and each context has its own Temporal', async () => {
+    const main = `import { runInNewContext } from 'node:vm';
+      setTimeout(() => console.log(Temporal.Now.timeZoneId(), runInNewContext('Temporal.Now.timeZoneId()')), 1000);`;
+    const run = join(projectOf({ 'main.mjs': main }), 'main.mjs');
+    const machines = { a: { run, env: { TZ: 'Asia/Tokyo' } }, b: { run, env: { TZ: 'Europe/Paris' } } };
+    expect(await printed(machines)).toEqual([['Asia/Tokyo Asia/Tokyo'], ['Europe/Paris Europe/Paris']]);
+    expect(Reflect.get(globalThis, 'Temporal').Now.timeZoneId()).toBe('UTC');
+  });
+
+if ('Temporal' in globalThis)
   test('all of Temporal.Now follows the clock and the time zone of the process', async () => {
     const main = `process.env.TZ = 'Asia/Tokyo';
       await new Promise((resolve) => setTimeout(resolve, 2500));

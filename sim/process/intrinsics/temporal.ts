@@ -1,7 +1,14 @@
 /** `Temporal.Now` with the clock and the time zone of a simulated process. The rest of `Temporal` only computes. */
+import { runInContext } from 'node:vm';
 import type { Untyped } from '../node-library.ts';
 import type { Global } from '../realm/intrinsics.ts';
 import type { TimeZone } from './time-zone.ts';
+
+/** V8 creates `Temporal` on its first use, and a new context would get that of whoever uses it first. So call this before anything else does. */
+export function withOwnTemporal<Context extends object>(context: Context): Context {
+  if ('Temporal' in globalThis) runInContext('Temporal', context);
+  return context;
+}
 
 /** Does nothing before Node 26. */
 export function adaptTemporal(global: Global, now: () => number, zoneOf: () => TimeZone): void {

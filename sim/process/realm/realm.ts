@@ -13,6 +13,7 @@ import { names, untranslated } from '../../modules/syntax.ts';
 import { simulatedPaths } from '../../paths.ts';
 import type { ProcessHost } from '../../world/programs/process-host.ts';
 import { bcryptJsWrappers } from '../crypto/bcrypt.ts';
+import { withOwnTemporal } from '../intrinsics/temporal.ts';
 import { parseNodeOptions, preloadsOf } from '../node-arguments.ts';
 import type { Untyped } from '../node-library.ts';
 import { nodeHostFile, type Project } from '../project.ts';
@@ -46,7 +47,7 @@ export interface Simulated {
 const monitorKey = Symbol.for('skerry.assert');
 
 export class Realm {
-  readonly global = createContext(constants.DONT_CONTEXTIFY) as Global;
+  readonly global = withOwnTemporal(createContext(constants.DONT_CONTEXTIFY) as Global);
   /** What the main module exports, once it has been loaded. */
   mainExports = (): Readonly<Record<string, unknown>> => ({});
   readonly #intrinsics = new Intrinsics(this.global);

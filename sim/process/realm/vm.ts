@@ -1,5 +1,6 @@
 /** The module `vm` of a process: "this context" is that of the process, and new contexts get its clock and randomness. */
 import vm from 'node:vm';
+import { withOwnTemporal } from '../intrinsics/temporal.ts';
 import type { Global } from './intrinsics.ts';
 
 type Options = (vm.ScriptOptions & vm.RunningScriptInNewContextOptions) | string | undefined;
@@ -8,7 +9,7 @@ type Options = (vm.ScriptOptions & vm.RunningScriptInNewContextOptions) | string
 export function createVm(global: Global, adapt: (global: Global) => void): object {
   const createContext = (sandbox?: vm.Context, options?: vm.CreateContextOptions): vm.Context => {
     if (typeof sandbox === 'object' && sandbox !== null && vm.isContext(sandbox)) return sandbox;
-    const context = vm.createContext(sandbox, options);
+    const context = withOwnTemporal(vm.createContext(sandbox, options));
     adapt(intrinsicsOf(context));
     return context;
   };
