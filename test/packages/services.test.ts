@@ -44,6 +44,13 @@ describe.skipIf(!hasPackages || !hasServers)(
       },
     );
 
+    test('fail as their scenario expects', async () => {
+      expect(await check(file('unlocked.yaml'), { jobs: 0, twice: false })).toMatchObject({
+        ok: true,
+        verdict: 'failed',
+      });
+    });
+
     test('have counterexamples with statements, their results and their lines', async () => {
       const { failure } = await check(file('unlocked.yaml'), {
         jobs: 0,

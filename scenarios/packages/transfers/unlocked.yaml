@@ -2,4 +2,4 @@ extends: ./locked.yaml
 name: transfers that read without a lock lose updates
 machines:
   bank: { args: [unlocked] }
-expect: { verdict: failed, by: transfers keep the total, within: 20 }
+expect: { verdict: failed, by: assertions, within: 20 }
