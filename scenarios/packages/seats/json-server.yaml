@@ -5,6 +5,7 @@ machines:
 workload:
   model: self
   target: http://api:8080
+  routes: some
   ignore: [move.seat] # the response is written a moment after the change, and may show a later one
   variables: { seat: [1A, 1B] }
   requests:
