@@ -30,8 +30,8 @@ export function leaseHint({ counterexample }: Pick<Finding, 'counterexample'>): 
   const writes = events.flatMap((event) =>
     event.type === 'statement' && event.store === 'redis' ? [event] : [],
   );
-  const keys = writes.flatMap(({ text, writes }) =>
-    writes.filter((name) => /lock|mutex|lease/i.test(name) || /^SET (?=.* NX\b).* [EP]X /i.test(text)),
+  const keys = writes.flatMap(({ isLease, writes }) =>
+    writes.filter((name) => isLease || /lock|mutex|lease/i.test(name)),
   );
   const lock = keys.find(
     (key) => new Set(writes.flatMap(({ client, writes }) => (writes.includes(key) ? [client] : []))).size > 1,

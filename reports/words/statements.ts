@@ -31,7 +31,7 @@ export function outcomeText(statement: TraceEventOf<'statement'>): string {
   return `→ ${isEcho ? 'done' : cut(result)}, running since ${moment(overlapsFromUs)}`;
 }
 
-type Write = Pick<TraceEventOf<'statement'>, 'text' | 'parameters'>;
+type Write = Pick<TraceEventOf<'statement'>, 'text' | 'parameters' | 'store' | 'syntax'>;
 
 /** Longer statements were probably generated. */
 const briefMax = 100;
@@ -72,12 +72,11 @@ export function briefly(
 /** Keeps the first column of each row, those that a write changes, and as many of those that it only names as there is room for. */
 function briefResult(result: string, writes: readonly Write[]): string {
   const rankOf = (field: string, value: string): number => {
-    // ORMs put the name of the table before that of the column.
     const naming = writes.filter(({ text }) =>
       text
         .replace(/\breturning\b.*/i, '')
         .match(/\w+/g)
-        ?.some((word) => field === word || field.endsWith(`_${word}`)),
+        ?.some((word) => isColumn(field, word)),
     );
     if (naming.length === 0) return writes.length === 0 ? 1 : 0;
     return naming.some((write) => !keeps(write, field, value)) ? 2 : 1;
@@ -94,15 +93,16 @@ function briefResult(result: string, writes: readonly Write[]): string {
   return cut(short.length > briefMax && writes.length > 0 ? keeping(2) : short);
 }
 
-/** Whether a write stores the value that a column has already, as an ORM does that saves a whole row. */
-function keeps({ text, parameters = [] }: Write, field: string, value: string): boolean {
-  const assigned = [...text.matchAll(/(\w+)"? ?= ?\$(\d+)/g)].find(
-    ([, column]) => field === column || field.endsWith(`_${column}`),
+/** Whether a write leaves a column as it is, even if it stores the same value again, as an ORM does that saves a whole row. */
+function keeps({ store, syntax, parameters = [] }: Write, field: string, value: string): boolean {
+  if (syntax?.assigned === undefined) return store === 'sqlite' && parameters.includes(value);
+  return Object.entries(syntax.assigned).every(
+    ([column, number]) => !isColumn(field, column) || parameters[number - 1] === value,
   );
-  return assigned === undefined
-    ? parameters.includes(value) && text.includes('?')
-    : parameters[Number(assigned[2]) - 1] === value;
 }
+
+/** ORMs put the name of the table before that of the column. */
+const isColumn = (field: string, column: string): boolean => field === column || field.endsWith(`_${column}`);
 
 const valueMax = 40;
 

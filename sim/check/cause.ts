@@ -22,12 +22,23 @@ export const faultClasses = [
 
 export type FaultClass = (typeof faultClasses)[number];
 
+/** What a request asks for, without any values. */
+export interface Route {
+  /** Such as `POST /orders/{order}`, or the name of a function. */
+  readonly name: string;
+  /** The label of the request, where one route may stand for different code, as `POST /graphql` does. */
+  readonly label?: string;
+}
+
+/** `POST /graphql (pay)`. */
+export const routeText = ({ name, label }: Route): string =>
+  label === undefined ? name : `${name} (${label})`;
+
 /** What a baseline knows a bug by. Unlike its name, this stays the same when files move, requests get other labels, or words change. */
 export interface BugIdentity {
   /** Such as `race condition`. */
   readonly kind: string;
-  /** `POST /orders/{order}`. Where a route may stand for different code, the label of the request follows it: `POST /graphql (pay)`. */
-  readonly routes?: readonly string[];
+  readonly routes?: readonly Route[];
   /** The tables, keys or files at stake, such as `db/booking`, or the machines. */
   readonly data?: readonly string[];
   /** Whatever else tells bugs of this kind apart. */

@@ -30,6 +30,8 @@ export {
   faultClasses,
   isSameCause,
   mayShow,
+  type Route,
+  routeText,
   type Severity,
 } from './cause.ts';
 export type { Checker, CheckerOption } from './checker.ts';

@@ -16,20 +16,17 @@ export type Traits = Pick<
   'finding' | 'kind' | 'routes' | 'data' | 'details' | 'requests' | 'source'
 >;
 
-const labelledRoute = /^(.*) \((.*)\)$/;
 const sourceLengthMax = 200;
 
 /** @param folder that of the baseline */
 export function traitsOf({ name, identity }: Cause, scenario: Scenario, folder: string): Traits {
   if (identity === undefined) return { finding: name };
   const { kind, routes = [], data = [], details = [], thrownAt } = identity;
-  const labels = routes.flatMap((route) => labelledRoute.exec(route)?.[2] ?? []);
+  const labels = routes.flatMap(({ label }) => label ?? []);
   return {
     finding: name,
     kind,
-    ...(routes.length > 0 && {
-      routes: [...new Set(routes.map((route) => route.replace(labelledRoute, '$1')))],
-    }),
+    ...(routes.length > 0 && { routes: [...new Set(routes.map((route) => route.name))] }),
     ...(data.length > 0 && { data }),
     ...(details.length > 0 && { details }),
     ...(labels.length > 0 && {

@@ -8,9 +8,10 @@
  * Unhandled rejections, and errors thrown in microtasks and next-ticks, belong to the simulated program during a slice.
  * They go to the slice's `onUnhandled`, and neither end the process nor reach other listeners.
  */
-import { runInThisContext } from 'node:vm';
+
 import { Heartbeat } from '../kernel/heartbeat.ts';
 import type { Pump } from '../kernel/loop.ts';
+import { mainProcess } from './main-realm.ts';
 import { endSlice, running } from './running.ts';
 
 /** Switched on while virtual time runs, and off while Node's event loop has its turn. */
@@ -34,8 +35,6 @@ const { setImmediate, queueMicrotask } = globalThis;
 const { nextTick } = process;
 const nowMs = performance.now.bind(performance);
 const { memoryUsage } = process;
-/** jest gives each test file a copy of `process`, which hears of no unhandled errors. */
-const realProcess: NodeJS.Process = runInThisContext('process');
 
 /** Measuring the memory takes as long as a tenth of a small run. */
 const memoryEveryMs = 50;
@@ -114,24 +113,24 @@ function closeSlice(slice: Slice): void {
 /** Listens to unhandled errors of this process, and returns a function that stops listening. */
 function takeOver(): () => void {
   const events = ['unhandledRejection', 'uncaughtException', 'rejectionHandled'] as const;
-  const listeners = events.map((event) => realProcess.rawListeners(event));
+  const listeners = events.map((event) => mainProcess.rawListeners(event));
   for (const event of events) {
-    realProcess.removeAllListeners(event);
-    realProcess.on(event as 'unhandledRejection', handlers[event]);
+    mainProcess.removeAllListeners(event);
+    mainProcess.on(event as 'unhandledRejection', handlers[event]);
   }
   const theirs = { nextTick: process.nextTick, queueMicrotask: globalThis.queueMicrotask };
-  const { emitWarning } = realProcess;
-  realProcess.emitWarning = (...args: unknown[]) =>
-    Reflect.apply(running()?.substituteFor('process.emitWarning') ?? emitWarning, realProcess, args);
+  const { emitWarning } = mainProcess;
+  mainProcess.emitWarning = (...args: unknown[]) =>
+    Reflect.apply(running()?.substituteFor('process.emitWarning') ?? emitWarning, mainProcess, args);
   process.nextTick = nextTickCaught;
   globalThis.queueMicrotask = queueMicrotaskCaught;
   return () => {
-    realProcess.emitWarning = emitWarning;
+    mainProcess.emitWarning = emitWarning;
     process.nextTick = theirs.nextTick;
     globalThis.queueMicrotask = theirs.queueMicrotask;
     for (const [index, event] of events.entries()) {
-      realProcess.removeAllListeners(event);
-      for (const listener of listeners[index]!) realProcess.on(event, listener as () => void);
+      mainProcess.removeAllListeners(event);
+      for (const listener of listeners[index]!) mainProcess.on(event, listener as () => void);
     }
   };
 }

@@ -3,18 +3,19 @@
  * `interrupt` in the middle of the loop, which notes where it is and has V8 terminate the running code. That skips every `catch` and
  * `finally`: up to the end of the microtasks if the loop is in one, and otherwise up to Node's event loop.
  */
+
 import inspector from 'node:inspector';
 import timers from 'node:timers';
-import { runInThisContext } from 'node:vm';
 import { MessageChannel, threadId, Worker, workerData } from 'node:worker_threads';
 import { LoopError, looksMax, whereItLoops } from '../guards/endless-loop.ts';
 import { unguarded } from '../guards/guards.ts';
+import { mainProcess } from '../guards/main-realm.ts';
 import { stackHere } from '../guards/nondeterminism.ts';
 import { setRunning } from '../guards/running.ts';
 import { runsFromSource } from '../installation.ts';
 import { Heartbeat } from '../kernel/heartbeat.ts';
 import type { Pump } from '../kernel/loop.ts';
-import { capturedBy } from '../process/heap.ts';
+import { capturedBy } from '../modules/inspector.ts';
 import { nodeInternals } from '../process/node-library.ts';
 import { placeOf } from '../threads/hang.ts';
 import type { WatchdogSetup, WorkerSetup } from '../threads/job.ts';
@@ -22,8 +23,6 @@ import { importable } from '../threads/workers.ts';
 
 // Captured at load, because guards and fake timers replace them.
 const { setImmediate, setInterval, clearInterval } = timers;
-/** jest gives each test file a copy of `process`, which the inspector does not see. */
-const realProcess = runInThisContext('process');
 
 const memory = new SharedArrayBuffer(Heartbeat.bytes);
 /** Its `job` is -1 while nothing is watched. Otherwise it keeps changing for as long as Node's event loop is turning. */
@@ -73,12 +72,12 @@ async function startWatchdog(): Promise<void> {
   const setup: WatchdogSetup = { memory, threadId, callee: `process[Symbol.for('${key}')]` };
   const worker = new Worker(new URL(await importable(entry)), { workerData: setup, execArgv: [] });
   worker.on('error', () => {}).unref();
-  realProcess[Symbol.for(key)] = interrupt;
+  Reflect.set(mainProcess, Symbol.for(key), interrupt);
   const ticks = setInterval(() => {
     heartbeat.job = failures.size === 0 ? -1 : ++beats;
     if (failures.size > 0) return;
     clearInterval(ticks);
-    delete realProcess[Symbol.for(key)];
+    Reflect.deleteProperty(mainProcess, Symbol.for(key));
     watchdog = undefined;
     void worker.terminate();
   }, 1000).unref();

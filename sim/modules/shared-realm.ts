@@ -2,10 +2,11 @@
  * Where users' protocols, checks and scenarios run: in skerry's own realm, under the guards. A realm for each incarnation would
  * cost more than a whole run.
  */
+
 import { createRequire } from 'node:module';
 import { pathToFileURL } from 'node:url';
-import { runInThisContext } from 'node:vm';
 import { createConsole } from '../guards/console.ts';
+import { mainGlobal } from '../guards/main-realm.ts';
 import { realPaths } from '../paths.ts';
 import type { ModuleEnvironment } from './environment.ts';
 import type { Compiled } from './sources.ts';
@@ -14,7 +15,7 @@ const require = createRequire(import.meta.url);
 const functions = new WeakMap<Compiled, ReturnType<ModuleEnvironment['evaluate']>>();
 
 /** jest runs skerry in a context that only `eval` reaches. */
-const isMainRealm = runInThisContext('globalThis') === globalThis;
+const isMainRealm = mainGlobal === globalThis;
 
 function evaluate(compiled: Compiled): ReturnType<ModuleEnvironment['evaluate']> {
   if (!functions.has(compiled)) {

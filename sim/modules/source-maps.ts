@@ -1,8 +1,10 @@
 /** Source maps: for the stack traces of a program that its authors have compiled themselves, and for debuggers. */
+
 import inspector from 'node:inspector';
 import { pathToFileURL } from 'node:url';
 import { runInThisContext } from 'node:vm';
 import { unguarded } from '../guards/guards.ts';
+import { mainProcess } from '../guards/main-realm.ts';
 import { isInPackage } from '../paths.ts';
 
 /** Node ignores the source maps of scripts, but remembers those of `eval` code, under the name in its `sourceURL`. */
@@ -11,7 +13,7 @@ export function registerSourceMap(file: string, text: string): void {
     text.slice(text.lastIndexOf('//# sourceMappingURL=')),
   )?.[1];
   if (url === undefined) return;
-  runInThisContext('process').setSourceMapsEnabled(true);
+  mainProcess.setSourceMapsEnabled(true);
   runInThisContext('eval')(`//# sourceURL=${pathToFileURL(file)}\n//# sourceMappingURL=${url}`);
 }
 

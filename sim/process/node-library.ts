@@ -3,10 +3,12 @@
  * *bindings*. A process evaluates the JavaScript of the running Node again, with bindings that are simulated. So classes, checks of
  * arguments and error messages are those of that version of Node, and nothing that a process changes in them reaches another.
  */
-import { Session } from 'node:inspector';
-import { compileFunction, runInThisContext } from 'node:vm';
+
+import { compileFunction } from 'node:vm';
 import { unguarded } from '../guards/guards.ts';
+import { mainProcess } from '../guards/main-realm.ts';
 import { knownNodes } from '../installation.ts';
+import { scopesOf } from '../modules/inspector.ts';
 import { closeGaps, knownBindings } from './gaps.ts';
 
 /** Node's internal modules and bindings have no published types. */
@@ -29,51 +31,12 @@ export function nodeInternals(): Internals {
   return internals;
 }
 
-/**
- * Finds Node's internals. Without a flag on the command line, only a debugger can see them, in the closure of one of
- * Node's functions.
- */
+/** Without a flag on the command line, only a debugger can see them, in the closure of one of Node's functions. */
 function findInternals(): Internals {
-  const session = new Session();
-  session.connect();
-  // An inspector session that is connected to its own thread answers synchronously.
-  const ask = (method: string, parameters: object): Untyped => {
-    let answer: unknown;
-    session.post(method, parameters, (_, result) => {
-      answer = result;
-    });
-    return answer;
-  };
-  const propertiesOf = ({ objectId }: Untyped) =>
-    ask('Runtime.getProperties', { objectId, ownProperties: true });
-  const named = (properties: Untyped[], name: string) =>
-    properties.find((property) => property.name === name)?.value;
-  // jest gives each test file a copy of `process`, and the real one is needed here.
-  const process: NodeJS.Process = runInThisContext('process');
-  const key = Symbol.for('skerry.internals');
-  try {
-    const { result } = ask('Runtime.evaluate', { expression: 'process._linkedBinding' });
-    const scopes = propertiesOf(named(propertiesOf(result).internalProperties, '[[Scopes]]')).result;
-    const closure = scopes.find((scope: Untyped) => scope.value?.description?.startsWith('Closure'));
-    const variables = propertiesOf(closure.value).result;
-    ask('Runtime.callFunctionOn', {
-      objectId: result.objectId,
-      functionDeclaration: `(require, binding, primordials) => {
-        process[Symbol.for('${key.description}')] = { require, binding, primordials };
-      }`,
-      arguments: ['requireBuiltin', 'internalBinding', 'primordials'].map((name) => ({
-        objectId: named(variables, name).objectId,
-      })),
-    });
-    return Reflect.get(process, key);
-  } catch (cause) {
-    throw new Error(`skerry cannot simulate programs on Node ${process.version}; use Node ${knownNodes}`, {
-      cause,
-    });
-  } finally {
-    Reflect.deleteProperty(process, key);
-    session.disconnect();
-  }
+  const scopes = scopesOf(Reflect.get(mainProcess, '_linkedBinding'));
+  const { requireBuiltin: require, internalBinding: binding, primordials } = Object.assign({}, ...scopes);
+  if (require && binding && primordials) return { require, binding, primordials };
+  throw new Error(`skerry cannot simulate programs on Node ${process.version}; use Node ${knownNodes}`);
 }
 
 /** A real module or binding with some of its members replaced. */

@@ -3,10 +3,10 @@
  * had changed in the meantime, so a handler that lacks a lock is one bug, however many other operations can get in its way.
  */
 import { addTo } from '../check/collections.ts';
-import type { BugIdentity, Cause, Conflict } from '../check/index.ts';
+import { type BugIdentity, type Cause, type Conflict, type Route, routeText } from '../check/index.ts';
 import { type Access, guessRoute } from '../world/programs/accesses.ts';
 import { changedBy, type Footprint, intersect, kindOfData, readBy } from '../world/programs/footprints.ts';
-import { type Call, callsOf, type Observed, routeOf } from './experiment.ts';
+import { type Call, callsOf, type Observed, routeOf, routeTextOf, sortedRoutes } from './experiment.ts';
 import { scalarsIn } from './noise.ts';
 
 export interface Diagnosis {
@@ -77,7 +77,7 @@ function tasksIn(seen: Observed): Call[] {
   const operation = { ...callsOf(seen)[0]!.operation, id: undefined };
   return [...byTask].flatMap(([key, all]) => {
     if (typeof key !== 'string')
-      return { operation, isRead: false, footprint: all, route: guessRoute(all[0]!.task) };
+      return { operation, isRead: false, footprint: all, route: { name: guessRoute(all[0]!.task) } };
     const starts = all.flatMap(({ reads, writes }, at) =>
       at === 0 || (reads.length > 0 && writes.length === 0) ? at : [],
     );
@@ -100,7 +100,7 @@ function disturbanceOf(call: Call): Diagnosis {
   );
   return {
     cause: {
-      name: `${kind} in ${routeOf(call)}`,
+      name: `${kind} in ${routeTextOf(call)}`,
       identity: { kind, routes: [routeOf(call)] },
       severity: 'data',
       kind,
@@ -125,7 +125,7 @@ function blameRepetition(
   const webhooks = tasks.filter(({ route }) => route !== undefined);
   if (webhooks.length > 1 || (webhooks.length > 0 && fault!.by === 'late'))
     return blame(
-      `repeated or late ${routeOf(webhooks.at(-1)!)}`,
+      `repeated or late ${routeTextOf(webhooks.at(-1)!)}`,
       { kind: 'repeated webhook', routes: [routeOf(webhooks.at(-1)!)] },
       webhooks.slice(-2).flatMap(writesOf),
     );
@@ -151,7 +151,7 @@ function blameTasks(tasks: readonly Call[], entries: Entries): Diagnosis | undef
     .sort(byLastAccess);
   if (first === undefined) return undefined;
   const { call, names, conflicts } = first;
-  const name = `race condition ${call.route ? `in ${call.route}` : 'between background workers'} on ${dataNames(names, entries)}`;
+  const name = `race condition ${call.route ? `in ${routeText(call.route)}` : 'between background workers'} on ${dataNames(names, entries)}`;
   const identity = {
     kind: 'race condition',
     routes: call.route ? [call.route] : [],
@@ -163,14 +163,14 @@ function blameTasks(tasks: readonly Call[], entries: Entries): Diagnosis | undef
 function deadlockOf(group: readonly Call[]): Diagnosis {
   const writers = group.filter(({ isRead }) => !isRead);
   const culprits = writers.length > 1 ? writers : group;
-  const name = `deadlock in ${listed(culprits.map(routeOf))}`;
-  const identity = { kind: 'deadlock', routes: sorted(culprits.map(routeOf)) };
+  const name = `deadlock in ${listed(culprits.map(routeTextOf))}`;
+  const identity = { kind: 'deadlock', routes: sortedRoutes(culprits.map(routeOf)) };
   return { cause: { name, identity, severity: 'error', kind: 'deadlock' }, conflicts: [], culprits };
 }
 
 /** @param broken the operation that has ended in a server error, if that is what is wrong */
 function raceOf(group: readonly Call[], broken: Call | undefined, entries: Entries): Diagnosis {
-  const causeOf = (subject: string, routes: string[], data: string[] = []): Cause => ({
+  const causeOf = (subject: string, routes: Route[], data: string[] = []): Cause => ({
     name: `race condition in ${subject}${broken ? ', with a server error' : ''}`,
     identity: { kind: 'race condition', routes, data, details: broken ? ['server error'] : [] },
     severity: broken ? 'error' : 'data',
@@ -187,7 +187,7 @@ function raceOf(group: readonly Call[], broken: Call | undefined, entries: Entri
     const { call, rival, names, conflicts } = found;
     const general = names.map((name) => withoutValuesOf(call, name));
     const cause = causeOf(
-      `${routeOf(call)} on ${dataNames(general, entries)}`,
+      `${routeTextOf(call)} on ${dataNames(general, entries)}`,
       [routeOf(call)],
       dataIn(general, entries),
     );
@@ -205,15 +205,15 @@ function raceOf(group: readonly Call[], broken: Call | undefined, entries: Entri
   });
   const waiting = culprits.filter(({ isInstant }) => !isInstant);
   // Without any data to tell them apart, two kinds of requests to one route may well run different code.
-  const nameOf = (call: Call) =>
-    routeOf(call).includes(call.operation.f) ? routeOf(call) : `${routeOf(call)} (${call.operation.f})`;
-  const labelled = (call: Call) =>
-    call.route === undefined || call.route === call.operation.f || call.route.endsWith(')')
+  const labelled = (call: Call): Route =>
+    call.route === undefined || call.route.name === call.operation.f
       ? routeOf(call)
-      : `${call.route} (${call.operation.f})`;
+      : { label: call.operation.f, ...call.route };
+  const nameOf = (call: Call) =>
+    routeText(routeOf(call).name.includes(call.operation.f) ? routeOf(call) : labelled(call));
   const blamed = waiting.length > 0 ? waiting : culprits;
   return {
-    cause: causeOf(listed(blamed.map(nameOf)), sorted(blamed.map(labelled))),
+    cause: causeOf(listed(blamed.map(nameOf)), sortedRoutes(blamed.map(labelled))),
     conflicts,
     culprits,
   };

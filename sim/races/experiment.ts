@@ -1,5 +1,12 @@
 /** An experiment is a state, a few requests and a schedule. All of it is plain data, and can be written as a script. */
-import { answerOf, isThrottled, type Operation, type Violation } from '../check/index.ts';
+import {
+  answerOf,
+  isThrottled,
+  type Operation,
+  type Route,
+  routeText,
+  type Violation,
+} from '../check/index.ts';
 import type { OperationTraits } from '../scenario/catalogue/serial-support.ts';
 import { isStart } from '../scenario/hosts.ts';
 import type { Interruption } from '../scenario/interruption.ts';
@@ -94,7 +101,14 @@ export const durationUsOf = ({ operation }: Call): number =>
   (operation.returnUs ?? operation.callUs!) - operation.callUs!;
 
 export const statusOf = ({ operation }: Call): string => operation.answer?.label ?? answerOf(operation);
-export const routeOf = ({ route, operation }: Call): string => route ?? `"${operation.f}"`;
+export const routeOf = ({ route, operation }: Call): Route => route ?? { name: `"${operation.f}"` };
+export const routeTextOf = (call: Call): string => routeText(routeOf(call));
+
+/** Each route once, in alphabetical order. */
+export function sortedRoutes(routes: readonly Route[]): Route[] {
+  const byText = new Map(routes.map((route) => [routeText(route), route]));
+  return [...byText.keys()].sort().map((text) => byText.get(text)!);
+}
 
 /** Whether a round has anything that a serial order lacks. */
 export const isDisturbed = (round: Round): boolean =>

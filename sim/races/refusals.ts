@@ -2,7 +2,7 @@
  * A service may turn requests away for a while. If it still does so when it has been idle for hours, although the same requests one at a
  * time leave it open, then a slot, a lock or a count has leaked.
  */
-import type { Cause, Violation } from '../check/index.ts';
+import { type Cause, type Route, routeText, type Violation } from '../check/index.ts';
 import type { Retried } from './bench.ts';
 import {
   type ClientMove,
@@ -14,6 +14,7 @@ import {
   longWaitUs,
   type Observed,
   routeOf,
+  routeTextOf,
   statusOf,
   unscheduled,
 } from './experiment.ts';
@@ -83,8 +84,8 @@ export async function endlessRefusalAfter(
   return lab.endlessRefusals.set(move.f, { ...experiment, retry }).get(move.f);
 }
 
-export const refusalCause = (route: string): Cause => ({
-  name: `endless refusal of ${route}`,
+export const refusalCause = (route: Route): Cause => ({
+  name: `endless refusal of ${routeText(route)}`,
   identity: { kind: 'endless refusal', routes: [route] },
   severity: 'error',
   kind: 'endless refusal',
@@ -104,7 +105,7 @@ export function refusalViolation(
   const wait = minutes < 120 ? `${minutes} minutes` : `${Math.round(minutes / 60)} hours`;
   return {
     ...violationOf({ ...seen, probes: [call] }, { serial, deviations, omissions: [] }, entries),
-    message: `after ${occasionOf(callsOf(seen))}${times > 1 ? `, ${times} times over` : ''}, ${routeOf(call)} still got ${call.operation.answer?.label ?? 'no response'} when the service had been idle for ${wait}; after the same requests one at a time, it gets ${statusOf(usual.retried.call)}`,
+    message: `after ${occasionOf(callsOf(seen))}${times > 1 ? `, ${times} times over` : ''}, ${routeTextOf(call)} still got ${call.operation.answer?.label ?? 'no response'} when the service had been idle for ${wait}; after the same requests one at a time, it gets ${statusOf(usual.retried.call)}`,
     cause: refusalCause(routeOf(call)),
   };
 }

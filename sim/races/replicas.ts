@@ -14,6 +14,8 @@ import {
   readsReplicas,
   replicaOf,
   routeOf,
+  routeTextOf,
+  sortedRoutes,
 } from './experiment.ts';
 import type { Lab } from './lab.ts';
 import { distinctBy, duplicateOf, labelOf, type MoveSequence, type Moves, withValues } from './moves.ts';
@@ -188,10 +190,10 @@ export async function compareReplicas(
 }
 
 const staleCause = (read: Call, writes: readonly Call[]): Cause => ({
-  name: `stale replica in ${routeOf(read)} after ${distinctBy(writes.map(routeOf)).sort().join(' and ')}${writes.length > 1 ? ' at the same time' : ''}`,
+  name: `stale replica in ${routeTextOf(read)} after ${distinctBy(writes.map(routeTextOf)).sort().join(' and ')}${writes.length > 1 ? ' at the same time' : ''}`,
   identity: {
     kind: 'stale replica',
-    routes: [routeOf(read), ...distinctBy(writes.map(routeOf)).sort()],
+    routes: [routeOf(read), ...sortedRoutes(writes.map(routeOf))],
     details: writes.length > 1 ? ['concurrent writes'] : [],
   },
   severity: 'data',

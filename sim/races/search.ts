@@ -177,7 +177,7 @@ export function suspectOf({ experiment, seen, fit }: Judged, { entries }: Lab): 
 /** @param experiment has a `retry` that was turned away */
 export function refusalSuspect(experiment: Experiment): Suspect {
   const { f } = experiment.retry!.move;
-  return { experiment, culprit: f, cause: refusalCause(f), mayFade: true, routine: [] };
+  return { experiment, culprit: f, cause: refusalCause({ name: f }), mayFade: true, routine: [] };
 }
 
 class ItemSearch {

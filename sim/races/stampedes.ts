@@ -19,6 +19,7 @@ import {
   type Round,
   replicaOf,
   routeOf,
+  routeTextOf,
 } from './experiment.ts';
 import { type Lab, unlessAbandoned } from './lab.ts';
 import { kindOfLoad, loadsBeyond, loadsOf } from './loads.ts';
@@ -47,7 +48,7 @@ function repeatedLoads(calls: readonly Call[], hit: Call): Access[][] {
 }
 
 const stampedeCause = (read: Call, loads: readonly Access[], entries: Lab['entries']): Cause => ({
-  name: `cache stampede in ${routeOf(read)} on ${dataNames(
+  name: `cache stampede in ${routeTextOf(read)} on ${dataNames(
     loads.flatMap(({ reads }) => reads),
     entries,
   )}`,

@@ -58,7 +58,7 @@ export class StartUps {
       ...{ call: machine.index - world.machines.length - 1, return: 0 },
       ...(isReady ? { type: 'ok' } : { type: 'info', answer: { kind: 'error', label: 'no start' } }),
     };
-    return { operation, route, footprint: interruptions.footprintOf(id), isRead: false };
+    return { operation, route: { name: route }, footprint: interruptions.footprintOf(id), isRead: false };
   }
 
   /** Starts the other replicas, one after another, and then the clients. */

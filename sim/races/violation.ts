@@ -19,6 +19,7 @@ import {
   isTurnedAway,
   type Observed,
   routeOf,
+  routeTextOf,
   statusOf,
 } from './experiment.ts';
 import type { Deviation, Fit } from './judge.ts';
@@ -54,7 +55,9 @@ export function violationOf(seen: Observed, fit: Fit, entries: ReadonlyMap<strin
   // Of a burst, two requests are shown side by side, one of which was turned away if any was.
   const [first, second] = diagnosis.culprits;
   const culprits =
-    calls.length > 2 && diagnosis.culprits.length === calls.length && new Set(calls.map(routeOf)).size === 1
+    calls.length > 2 &&
+    diagnosis.culprits.length === calls.length &&
+    new Set(calls.map(routeTextOf)).size === 1
       ? [
           first!,
           calls.find((call) => call !== first && isTurnedAway(call) !== isTurnedAway(first!)) ?? second!,
@@ -83,7 +86,7 @@ export function violationOf(seen: Observed, fit: Fit, entries: ReadonlyMap<strin
     severity !== 'warning'
       ? withLeftovers(diagnosis.cause, leaves)
       : answer
-        ? harmlessRaceIn(routeOf(calls[answer.index]!))
+        ? harmlessRaceIn(calls[answer.index]!)
         : leftoversIn(dataIn(places.slice(0, 1), entries));
 
   const earlier = seen.earlier.filter(({ isUnsent }) => !isUnsent);
@@ -134,7 +137,7 @@ export function violationOf(seen: Observed, fit: Fit, entries: ReadonlyMap<strin
     evidence,
     cause: areStarts(calls)
       ? {
-          name: `race condition in the ${routeOf(calls[0]!)}`,
+          name: `race condition in the ${routeTextOf(calls[0]!)}`,
           identity: { kind: 'start-up race', routes: [routeOf(calls[0]!)] },
           kind: 'start-up race',
           severity,
@@ -169,9 +172,9 @@ const withLeftovers = (cause: Cause, leaves: string | undefined): Named =>
         identity: { ...cause.identity!, details: [...(cause.identity!.details ?? []), `leaves ${leaves}`] },
       };
 
-const harmlessRaceIn = (route: string): Named => ({
-  name: `harmless race condition in ${route}`,
-  identity: { kind: 'harmless race condition', routes: [route] },
+const harmlessRaceIn = (call: Call): Named => ({
+  name: `harmless race condition in ${routeTextOf(call)}`,
+  identity: { kind: 'harmless race condition', routes: [routeOf(call)] },
 });
 
 const leftoversIn = (data: string[]): Named => ({
@@ -295,7 +298,7 @@ function answerText(
   if (
     calls.length > 2 &&
     mismatch === undefined &&
-    calls.every((other) => routeOf(other) === routeOf(call))
+    calls.every((other) => routeTextOf(other) === routeTextOf(call))
   ) {
     const [got, gets] = [calls, callsOf(sample)].map(
       (all) => all.filter((other) => statusOf(other) === statusOf(call)).length,
@@ -307,7 +310,7 @@ function answerText(
   const others = calls.filter((other) => other !== call);
   const twin = others.find(
     (other) =>
-      routeOf(other) === routeOf(call) &&
+      routeTextOf(other) === routeTextOf(call) &&
       statusOf(other) === statusOf(call) &&
       mismatch?.field.reduce((value, name) => Object(value)[name], other.operation.output) ===
         mismatch?.observed,
@@ -315,7 +318,9 @@ function answerText(
   if (twin !== undefined)
     return `${namesOf(calls.filter((subject) => subject === call || subject === twin))} both got ${got}; one at a time, the second ${serially}`;
   const rivals =
-    others.length === 1 && nameOf(others[0]!) === nameOf(call) ? `another ${routeOf(call)}` : namesOf(others);
+    others.length === 1 && nameOf(others[0]!) === nameOf(call)
+      ? `another ${routeTextOf(call)}`
+      : namesOf(others);
   return `${others.length > 0 ? `during ${rivals}, ` : ''}${nameOf(call)} got ${got}; one at a time, it ${serially}`;
 }
 
@@ -376,13 +381,14 @@ const lengthMax = 60;
 
 export function nameOf(call: Call): string {
   if (call.route === undefined) return `${call.operation.client}'s "${call.operation.f}"`;
-  return titleOf(call).length > lengthMax ? call.route : titleOf(call);
+  return titleOf(call).length > lengthMax ? routeTextOf(call) : titleOf(call);
 }
 
 /** `two POST /bookings`, `POST /bookings and DELETE /bookings/3`. */
 export function namesOf(calls: readonly Call[]): string {
-  const [names, routes] = [new Set(calls.map(nameOf)), new Set(calls.map(({ route }) => route))];
-  if (routes.size > 1 || routes.has(undefined)) return calls.map(nameOf).join(' and ');
+  const [names, routes] = [new Set(calls.map(nameOf)), new Set(calls.map(routeTextOf))];
+  if (routes.size > 1 || calls.some(({ route }) => route === undefined))
+    return calls.map(nameOf).join(' and ');
   return (
     (['', '', 'two ', 'three ', 'four '][calls.length] ?? `${calls.length} `) +
     [...(names.size === 1 ? names : routes)][0]

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { unguarded } from '../guards/guards.ts';
 import { expectSlowEvent } from '../guards/pump.ts';
-import { objectsOf } from '../process/heap.ts';
+import { objectsOf } from '../modules/inspector.ts';
 import type { InspectedThread, ProgramInspector } from '../world/programs/inspector.ts';
 import { adonis } from './frameworks/adonis.ts';
 import { authJs } from './frameworks/auth-js.ts';

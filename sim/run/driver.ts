@@ -1,6 +1,6 @@
 /** A driver tells the clients of a run what to do. `drivers/` has those for workloads, scripts and test bodies. */
 import type { AnyProgram } from '../../protocols/host.ts';
-import type { Verdict, Violation } from '../check/index.ts';
+import type { Route, Verdict, Violation } from '../check/index.ts';
 import type { Catalogue } from '../scenario/catalogue/catalogue.ts';
 import type { ConfiguredWorkload, Doubt, SetUpFailure } from '../scenario/catalogue/content.ts';
 import type { System } from '../scenario/machines/system.ts';
@@ -37,7 +37,7 @@ export interface ActiveDriver {
   finalReads?(): Step | undefined;
 
   /** The route of the operation with this id. */
-  routeOf?(id: string): string | undefined;
+  routeOf?(id: string): Route | undefined;
   report(): DriverReport;
 }
 

@@ -125,8 +125,9 @@ export class ConnectionObserver implements StatementListener {
     return this.#server.notes.takeScriptWrites(command);
   }
 
-  #trace(statement: Statement, { origin, isCommit, hasChanged }: Effect, access: Access): void {
-    const { task, store, syntax, reads, writes, error } = access;
+  #trace(statement: Statement, { origin, isCommit, hasChanged, footprint }: Effect, access: Access): void {
+    const { task, reads, writes, error } = access;
+    const { store, syntax, isLease } = footprint;
     const { host, world, lastChange } = this.#server;
     const startUs = this.#startUs;
     const isDone = statement.stage === 'done';
@@ -140,7 +141,7 @@ export class ConnectionObserver implements StatementListener {
       ...statement,
       task,
       callers: origin.callers?.(),
-      ...{ store, syntax, reads, writes },
+      ...{ store, syntax, reads, writes, ...(isLease && { isLease }) },
       ...(error && { errorCode: error.code }),
       ...(overlaps && { overlapsFromUs: startUs }),
     });

@@ -45,13 +45,13 @@ async function accepting(accepted: NamedFinding) {
   return { baseline, standingOf };
 }
 
-const booking = { routes: ['POST /seats/{seat}'], data: ['db/seat'] };
+const booking = { routes: [{ name: 'POST /seats/{seat}' }], data: ['db/seat'] };
 
 test('neither the title of a finding nor the names of its variables matter', async () => {
   const { standingOf } = await accepting(finding(booking));
-  expect(standingOf(finding({ ...booking, routes: ['POST /seats/{id}'] }, { title: 'other words' }))).toBe(
-    'accepted',
-  );
+  expect(
+    standingOf(finding({ ...booking, routes: [{ name: 'POST /seats/{id}' }] }, { title: 'other words' })),
+  ).toBe('accepted');
   expect(standingOf(finding({ ...booking, details: ['server error'] }))).toBe('new');
 });
 
@@ -70,11 +70,18 @@ test('an entry follows its program and its scenario, but does not apply to anoth
 test('a request may get another label or another body, and does not stand for the others of its route', async () => {
   const [sell, deliver] = ['sell', 'deliver'].map((action) => ({ request: 'POST /stock', json: { action } }));
   const race = (label: string, requests: object) =>
-    finding({ routes: [`POST /stock (${label})`] }, { requests });
+    finding({ routes: [{ name: 'POST /stock', label }] }, { requests });
   const { standingOf } = await accepting(race('sell', { sell, deliver }));
   expect(standingOf(race('buy', { buy: sell, deliver }))).toBe('accepted');
   expect(standingOf(race('sell', { sell: 'POST /stock', deliver }))).toBe('accepted');
   expect(standingOf(race('deliver', { sell, deliver }))).toBe('new');
+});
+
+test('parentheses in the label of a request do not change its route', async () => {
+  const requests = { 'sell (cash)': 'POST /stock' };
+  await accepting(finding({ routes: [{ name: 'POST /stock', label: 'sell (cash)' }] }, { requests }));
+  const [entry] = parse(readFileSync(path(), 'utf8')).accepted;
+  expect([entry.routes, Object.keys(entry.requests)]).toEqual([['POST /stock'], ['sell (cash)']]);
 });
 
 test('a crash may move to another file, and does not stand for one with the same message', async () => {
@@ -90,7 +97,7 @@ test('a crash may move to another file, and does not stand for one with the same
 
 test('a route is only taken for renamed if the old one is no longer requested', async () => {
   const { standingOf } = await accepting(finding(booking));
-  const moved = { ...booking, routes: ['POST /places/{seat}'] };
+  const moved = { ...booking, routes: [{ name: 'POST /places/{seat}' }] };
   expect(standingOf(finding(moved, { requests: { book: 'POST /places/{seat}' } }))).toBe('renamed');
   expect(standingOf(finding(moved, { requests: { old: 'POST http://api/seats/{seat}?x=1' } }))).toBe('new');
 });

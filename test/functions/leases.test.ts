@@ -1,10 +1,12 @@
 /** Leases under faults: what the search reaches, what counts as a hindrance, and what the report says. */
+
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
 import type { Result } from '../../reports/result.ts';
 import { stepText } from '../../reports/words/counterexample.ts';
 import { leaseHint, leaseLines } from '../../reports/words/leases.ts';
 import { check, type Finding, type ScenarioValue } from '../../sim/main.ts';
+import { footprintOf, loadCommands } from '../../sim/services/redis/footprint.ts';
 
 const fixture = (name: string) => fileURLToPath(new URL(`fixtures/${name}.js`, import.meta.url));
 
@@ -114,14 +116,13 @@ test('a pass says what it has accepted, and what it has not checked', () => {
   ]);
 });
 
-test('a failed assertion about a key that looks like a lock points to the workload mutex', () => {
+test('a failed assertion about a key that looks like a lock points to the workload mutex', async () => {
+  await loadCommands();
   const hintFor = (text: string, ...others: object[]) => {
     const statements = ['w1', 'w2'].map((client) => ({
       type: 'statement',
-      store: 'redis',
       client,
-      text,
-      writes: ['db/a'],
+      ...footprintOf({ name: 'set', args: text.split(' ').slice(1) }),
     }));
     const steps = [...statements, ...others].map((event) => ({ type: 'event', event }));
     return leaseHint({ counterexample: { check: 'assertions', steps } } as unknown as Finding);

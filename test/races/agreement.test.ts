@@ -11,7 +11,7 @@ type Answer = object | string | number;
 const readsOf = (answers: readonly Answer[]): Call[] =>
   answers.map((answer, at) => {
     const [status, output] = typeof answer === 'number' ? [answer] : [200, answer];
-    const read = call(status, output, { route: 'show', isRead: true });
+    const read = call(status, output, { route: { name: 'show' }, isRead: true });
     return { ...read, operation: { ...read.operation, value: { replica: `api${(at % 2) + 1}` } } };
   });
 

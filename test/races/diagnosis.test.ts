@@ -31,7 +31,7 @@ test('a worker that repeats a call after a fault is blamed, and not the request 
 
 test('the request that acts on a stale read is blamed, whichever other one has got in between', () => {
   const slow = call(200, undefined, {
-    route: 'POST /buy',
+    route: { name: 'POST /buy' },
     footprint: [access('r db/stock', 1), access('w db/stock', 3)],
   });
   expect(nameOf(seen([call(200, undefined, { footprint: [access('w db/stock', 2)] }), slow]))).toBe(
@@ -44,7 +44,7 @@ test('a request that reads past the lock of another is blamed, even if it finish
   const observationWith = (lock: object) =>
     seen([
       call(204, undefined, {
-        route: 'DELETE /queue',
+        route: { name: 'DELETE /queue' },
         footprint: [access('r db/queue', 1, lock), access('r db/ticket', 2), access('w db/queue', 5)],
       }),
       call(201, undefined, { footprint: [access('r db/queue', 3), access('w db/ticket', 4)] }),

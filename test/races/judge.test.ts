@@ -322,10 +322,10 @@ describe('no verdict changes', () => {
     };
     const callOf = (one: Call): Call => {
       const output = extra ? { data: data(one.operation.output), ...extra() } : data(one.operation.output);
-      const route = name(one.route!);
+      const route = name(one.route!.name);
       return {
         ...one,
-        route,
+        route: { name: route },
         operation: { ...one.operation, f: route, title: route, request: { url: route }, output },
       };
     };

@@ -30,13 +30,13 @@ export const footprintOf = (...texts: string[]): Access[] =>
 
 /** A request that overlaps all others. */
 export function call(status: number, output?: unknown, more: Partial<Call> = {}): Call {
-  const { route = 'POST /things' } = more;
+  const { route = { name: 'POST /things' } } = more;
   const answer = classify(
     { method: 'POST', url: '', headers: {} },
     { status, headers: new Headers(), body: null },
   );
   const times = { call: 0, return: 9, callUs: 0, returnUs: 9_000 };
-  const operation = { process: 0, client: 'c1', f: route, title: route, answer, output, ...times };
+  const operation = { process: 0, client: 'c1', f: route.name, title: route.name, answer, output, ...times };
   return {
     operation: { ...operation, type: status < 500 ? 'ok' : 'info' },
     route,

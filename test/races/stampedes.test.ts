@@ -13,7 +13,7 @@ const readsOf = (...all: string[][]) =>
         const [what, host = 'api1'] = text.split('@');
         return access(what!, 0, { host, task: { name: 'GET /', operation: `c1.${at}` } });
       });
-      return call(200, undefined, { route: 'GET /', isRead: true, footprint });
+      return call(200, undefined, { route: { name: 'GET /' }, isRead: true, footprint });
     }),
   );
 

@@ -14,7 +14,7 @@ const booking = (client: number): Call => {
   const title = 'POST /bookings';
   return {
     isRead: false,
-    route: title,
+    route: { name: title },
     footprint: statements.flatMap(([connection, , , line], seq) => {
       return connection === client
         ? access(`${line === 13 ? 'w' : 'r'} db/booking`, 2_000 + 1_000 * seq, { reads: ['db/booking'] })

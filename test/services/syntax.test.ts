@@ -20,7 +20,12 @@ test.each([
   ['rollback to savepoint a', 'end'],
   ['create table a as select 1', 'other'],
 ])('the command of %j is %s', (sql, command) => {
-  expect([inPostgres(sql), inSqlite(sql)]).toEqual([{ command }, { command }]);
+  expect([inPostgres(sql).command, inSqlite(sql).command]).toEqual([command, command]);
+});
+
+test('an update in Postgres says which parameter each column gets', () => {
+  const sql = 'update a /* n = $9 */ set "to" = $2, b = cast($1 as int), n = n + $3 where id = $4';
+  expect(inPostgres(sql).assigned).toEqual({ to: 2, b: 1, n: 0 });
 });
 
 test.each([

@@ -47,6 +47,8 @@ export const anomalies = {
       await db.multi().del(key).sadd(key, members).exec();
       let [cursor, found] = await db.sscan(key, 0, 'COUNT', 100);
       await db.srem(key, members.slice(50));
+      // Each lookup moves a bucket to the smaller table.
+      await db.smismember(key, members);
       while (cursor !== '0') {
         const [next, more] = await db.sscan(key, cursor, 'COUNT', 100);
         [cursor, found] = [next, isFixed ? [...new Set([...found, ...more])] : [...found, ...more]];

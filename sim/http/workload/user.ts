@@ -3,6 +3,7 @@
 import type { ProgramClient } from '../../../protocols/clients.ts';
 import { hashText } from '../../../protocols/hash.ts';
 import type { Host } from '../../../protocols/host.ts';
+import type { Route } from '../../check/index.ts';
 import type { WorkloadContext } from '../../scenario/catalogue/content.ts';
 import { ServerChoice } from '../../scenario/catalogue/server-choice.ts';
 import type { Invocation, Reply, Session } from '../../scenario/catalogue/session.ts';
@@ -337,13 +338,16 @@ function identityOf(outgoing: Outgoing): Readonly<Record<string, string>> {
   return { method, url: pathname + search, ...bodyHash };
 }
 
-/** `POST /orders/{order}`. Where one path serves all operations, as with GraphQL and JSON-RPC, the name of the request is added. */
-function routeOf({ name, method, url, path }: RequestTemplate, outgoing: Outgoing): string {
+/** It has a label where one path serves all operations, as with GraphQL and JSON-RPC. */
+function routeOf({ name, method, url, path }: RequestTemplate, outgoing: Outgoing): Route {
   // The requests of a function are named after their routes already.
-  if (path[1] === 'run') return name;
+  if (path[1] === 'run') return { name };
   const body = bodyText(outgoing);
   const isShared = isGraphQl({ url: outgoing.url, body }) || body?.includes('"jsonrpc"') === true;
-  return `${method} ${url.replace(/^https?:\/\/[^/]*|\?.*/g, '') || '/'}${isShared ? ` (${name})` : ''}`;
+  return {
+    name: `${method} ${url.replace(/^https?:\/\/[^/]*|\?.*/g, '') || '/'}`,
+    ...(isShared && { label: name }),
+  };
 }
 
 /** See RFC 9110, §9.2.2 and §13.1. */

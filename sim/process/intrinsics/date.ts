@@ -1,7 +1,8 @@
 /** `Date` with the clock and the time zone of a simulated process. */
+import { mainGlobal } from '../../guards/main-realm.ts';
 import { running } from '../../guards/running.ts';
 import type { Untyped } from '../node-library.ts';
-import { type Global, mainGlobal } from '../realm/intrinsics.ts';
+import type { Global } from '../realm/intrinsics.ts';
 import { type TimeZone, timeZoneOf } from './time-zone.ts';
 
 // Captured at load, because guards and this module replace them.

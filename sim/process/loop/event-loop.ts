@@ -10,8 +10,8 @@
  */
 
 import { AsyncResource } from 'node:async_hooks';
-import { runInThisContext } from 'node:vm';
 import type { Host, Timer } from '../../../protocols/host.ts';
+import { mainProcess } from '../../guards/main-realm.ts';
 import { expectSlowEvent } from '../../guards/pump.ts';
 import { type RunningThread, setRunning } from '../../guards/running.ts';
 import type { Ready } from '../../world/machines/stall-order.ts';
@@ -22,9 +22,7 @@ import { Tasks } from '../tasks/tasks.ts';
 import { ThreadClock } from './clock.ts';
 import { TimerBinding } from './timers.ts';
 
-/** jest gives each test file a copy of `process`. */
-const realProcess = runInThisContext('process');
-const runTicks: () => void = realProcess._tickCallback;
+const runTicks: () => void = Reflect.get(mainProcess, '_tickCallback');
 
 /**
  * An iteration of the loop takes a microsecond, and one more after every this many in a row. So polling for a second
@@ -273,14 +271,14 @@ export class EventLoop {
     }
     this.clock.blockUntil(waiting.peek());
     this.#isTimerDue ||= this.#timers.dueMs <= this.clock.peek();
-    const { nextTick } = realProcess;
+    const { nextTick } = mainProcess;
     this.hurriedTick = (callback, ...args) =>
       this.#hurriedTicks.push(AsyncResource.bind(() => callback(...args)));
-    realProcess.nextTick = this.hurriedTick;
+    mainProcess.nextTick = this.hurriedTick;
     try {
       this.#enter(() => this.#allPhases());
     } finally {
-      realProcess.nextTick = nextTick;
+      mainProcess.nextTick = nextTick;
       this.hurriedTick = undefined;
     }
     this.#mayHavePromises = true;

@@ -1,9 +1,11 @@
 /** Applies the allow list: what a process gets for a built-in module, and for a global variable of Node. */
+
 import { findDescriptor, originalOf, unguarded } from '../../guards/guards.ts';
+import { mainGlobal } from '../../guards/main-realm.ts';
 import { insteadDefault, unsupported } from '../../guards/unsupported.ts';
 import { defineLazy, nodeInternals } from '../node-library.ts';
 import { type AllowListEntry, globals, handMade, languageGlobals, modules, namesIn } from './allow-list.ts';
-import { type Global, mainGlobal } from './intrinsics.ts';
+import type { Global } from './intrinsics.ts';
 import { watch } from './shared-objects.ts';
 import { ownNames } from './start-up.ts';
 

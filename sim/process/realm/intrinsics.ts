@@ -3,14 +3,12 @@
  * of the main realm. Programs must not notice: not with `instanceof`, not when they test for plain objects, and not in deep
  * comparisons.
  */
+
 import { types } from 'node:util';
-import { runInThisContext } from 'node:vm';
+import { mainGlobal } from '../../guards/main-realm.ts';
 import { nodeInternals, type Untyped } from '../node-library.ts';
 
 export type Global = typeof globalThis;
-
-/** Where Node's modules live. Under jest, skerry itself runs in another realm. */
-export const mainGlobal: Global = runInThisContext('globalThis');
 
 const errors = [
   'Error',

@@ -1,5 +1,5 @@
 /** Finds out which requests a program was serving when it crashed. */
-import type { Crash, Violation } from '../../check/index.ts';
+import { type Crash, routeText, type Violation } from '../../check/index.ts';
 import { isCluster } from '../../scenario/cluster.ts';
 import type { Scenario } from '../../scenario/index.ts';
 import type { Faults } from '../../world/faults/faults.ts';
@@ -27,7 +27,9 @@ export function explainedCrash(
     host: machine.id,
     ...facts,
     ...('error' in ending && { error: errorText(error) }),
-    ...(operation !== undefined && { request: { route: routeOf(task, run), operation, isAnswered } }),
+    ...(operation !== undefined && {
+      request: { route: routeText(routeOf(task, run)), operation, isAnswered },
+    }),
     alongside: isStart ? [] : sentAlongside(operation, run.world.nowUs, run),
     ...(occasion && { occasion }),
   };

@@ -1,6 +1,12 @@
 /** Finds out what the hanging requests at the end of a run are waiting for, and who holds it. */
 import { groupBy } from '../../check/collections.ts';
-import type { HangEvidence, Holder, LeakEvidence, Violation } from '../../check/index.ts';
+import {
+  type HangEvidence,
+  type Holder,
+  type LeakEvidence,
+  routeText,
+  type Violation,
+} from '../../check/index.ts';
 import type { StatementFacts } from '../../world/events.ts';
 import type { AccessOrigin, Dialled, ServedConnection, Task } from '../../world/programs/accesses.ts';
 import type { Run } from '../build.ts';
@@ -165,34 +171,31 @@ function explained(violation: Violation, wait: Wait, run: Run): Violation {
     type: 'hang',
     waitsFor,
     host,
-    request: { route, operation: task.operation },
+    request: { route: routeText(route), operation: task.operation },
     ...(peer !== undefined && { peer }),
     ...(connection !== undefined && { connection }),
     holders,
     ...(waitsFor === 'program' && { alongside: sentAlongside(task.operation, sinceUs + overdueUs / 2, run) }),
   };
   // Copies of one program have the same bug.
-  const [program, server] = [host, peer].map((id) => id && run.world.machine(id).entry);
-  const name = {
+  const [program, server] = [run.world.machine(host).entry, run.world.machine(peer ?? host).entry];
+  const holder = routeOf(wait.holders[all.indexOf(holders[0]!)]?.task ?? task, run);
+  const [waiting, holding] = [route, holder].map(routeText);
+  const inProgram = { name: `of ${waiting} within ${program}`, routes: [route], data: [program] };
+  const { name, ...parts } = {
     lock: holders[0]?.isAbandoned
-      ? `on a lock that a lost connection to ${server} holds`
-      : `on a lock that ${holders[0]?.route} holds`,
-    'half-open': `of ${program} on a half-open connection to ${server}`,
-    reply: `of ${route} on a reply from ${server}`,
-    pool: `on the pool of ${program}, which ${holders[0]?.route ?? route} has emptied`,
-    'second connection': `in ${route}`,
-    program: `of ${route} within ${program}`,
-    'each other': `of ${route} within ${program}`,
-  }[waitsFor];
-  const holder = holders[0]?.route ?? route;
-  const parts = {
-    lock: holders[0]?.isAbandoned ? { data: [`${server}`] } : { routes: [holder] },
-    'half-open': { data: [`${program}`, `${server}`] },
-    reply: { routes: [route], data: [`${server}`] },
-    pool: { routes: [holder], data: [`${program}`] },
-    'second connection': { routes: [route] },
-    program: { routes: [route], data: [`${program}`] },
-    'each other': { routes: [route], data: [`${program}`] },
+      ? { name: `on a lock that a lost connection to ${server} holds`, data: [server] }
+      : { name: `on a lock that ${holding} holds`, routes: [holder] },
+    'half-open': { name: `of ${program} on a half-open connection to ${server}`, data: [program, server] },
+    reply: { name: `of ${waiting} on a reply from ${server}`, routes: [route], data: [server] },
+    pool: {
+      name: `on the pool of ${program}, which ${holding} has emptied`,
+      routes: [holder],
+      data: [program],
+    },
+    'second connection': { name: `in ${waiting}`, routes: [route] },
+    program: inProgram,
+    'each other': inProgram,
   }[waitsFor];
   const details = [waitsFor === 'each other' ? 'program' : waitsFor];
   const ids = [...new Set([task.operation, holders[0]?.operation])].flatMap((id) => id ?? []);
@@ -214,14 +217,19 @@ export function explainedLeak(
   const route = routeOf({ name, operation }, run);
   return {
     ...violation,
-    cause: { name: `${kind} in ${route}`, identity: { kind, routes: [route] }, severity: 'error', kind },
+    cause: {
+      name: `${kind} in ${routeText(route)}`,
+      identity: { kind, routes: [route] },
+      severity: 'error',
+      kind,
+    },
   };
 }
 
 function holderOf({ task, number, isAbandoned }: ServedConnection, run: Run): Holder {
   const hasAnswered = run.world.programs.accesses.taskAnsweredUs.has(task);
   return {
-    route: routeOf(task, run),
+    route: routeText(routeOf(task, run)),
     operation: task.operation,
     connection: number,
     hasAnswered,

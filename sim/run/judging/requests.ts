@@ -1,5 +1,5 @@
 /** Names the requests that a crash or a hang is about. */
-import type { History, InvolvedRequest } from '../../check/index.ts';
+import { type History, type InvolvedRequest, type Route, routeText } from '../../check/index.ts';
 import { guessRoute, type Task } from '../../world/programs/accesses.ts';
 import type { World } from '../../world/world.ts';
 import type { ActiveDriver } from '../driver.ts';
@@ -11,8 +11,8 @@ export interface ServedRun {
   readonly recorder: { history(): History };
 }
 
-export const routeOf = (task: Task, { driving }: ServedRun): string =>
-  (task.operation && driving.routeOf?.(task.operation)) ?? guessRoute(task);
+export const routeOf = (task: Task, { driving }: ServedRun): Route =>
+  (task.operation && driving.routeOf?.(task.operation)) || { name: guessRoute(task) };
 
 /** The other requests that were under way between the call of an operation and some moment. Without an operation, at that moment. */
 export function sentAlongside(
@@ -27,7 +27,7 @@ export function sentAlongside(
     id === undefined || id === operation || callUs > untilUs || (returnUs ?? untilUs) < fromUs
       ? []
       : {
-          route: routeOf({ name: title, operation: id }, run),
+          route: routeText(routeOf({ name: title, operation: id }, run)),
           operation: id,
           isAnswered: type !== 'info' && !open.has(id),
         },

@@ -13,6 +13,7 @@ import type {
   Invariant,
   LockLog,
   Model,
+  Route,
   Verdict,
 } from '../../check/index.ts';
 import type { Shutdown } from '../../world/machines/shutdown.ts';
@@ -108,8 +109,8 @@ export interface ConfiguredWorkload<Client = unknown> extends Workload<Client> {
   setUp?(context: WorkloadContext<Client>, host: Host<never>): Promise<SetUpFailure | undefined>;
   /** Looks for mistakes in the scenario that only the system's answers show. It is called once before a sweep, on the first client. */
   tryOut?(context: WorkloadContext<Client>, host: Host<never>): Promise<SetUpFailure | undefined>;
-  /** The route of the operation with this id, without concrete values: `POST /orders/{order}`. */
-  routeOf?(context: WorkloadContext<Client>, id: string): string | undefined;
+  /** The route of the operation with this id. */
+  routeOf?(context: WorkloadContext<Client>, id: string): Route | undefined;
   /** What the clients cannot tell yet. */
   doubtOf?(context: WorkloadContext<Client>): Doubt;
   /** Without it, `model: self` watches what clients do, and takes the operations `get` and `read` for reads. */

@@ -1,6 +1,6 @@
 /** What `model: self` needs to know about a workload. */
 import type { Host } from '../../../protocols/host.ts';
-import type { Operation } from '../../check/index.ts';
+import type { Operation, Route } from '../../check/index.ts';
 import type { Consistency } from '../serial.ts';
 
 export interface SerialSupport<Context> {
@@ -73,8 +73,8 @@ export type RequestVariable = {
 
 /** What only the workload knows about an operation. */
 export interface OperationTraits extends AcceptedDesign {
-  /** What the program calls it, without any values: `POST /orders/{order}`. Default: its function. */
-  readonly route?: string | undefined;
+  /** Default: its function. */
+  readonly route?: Route | undefined;
   /** Set if its protocol declares that it replaces or removes something without any condition. */
   readonly idempotence?: 'replaces' | 'removes' | undefined;
   /** It was sent again after an attempt of unknown outcome, so its answer may be one for duplicates. */

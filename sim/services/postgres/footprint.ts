@@ -1,6 +1,16 @@
 /** What SQL reads and writes, according to the parser of Postgres. Views, triggers and cascades do not show in the text. */
 import { createHash } from 'node:crypto';
-import type { FuncCall, InsertStmt, RangeVar, TransactionStmt, UpdateStmt, WithClause } from 'libpg-query';
+import type {
+  FuncCall,
+  InsertStmt,
+  ParamRef,
+  RangeVar,
+  ResTarget,
+  TransactionStmt,
+  TypeCast,
+  UpdateStmt,
+  WithClause,
+} from 'libpg-query';
 import { unguarded } from '../../guards/guards.ts';
 import type { SqlSyntax, StatementFootprint } from '../../world/programs/accesses.ts';
 import { anything } from '../dialect.ts';
@@ -85,8 +95,12 @@ const commands: Readonly<Record<string, SqlSyntax['command']>> = {
 
 function syntaxOf({ write, takesLock }: Found, first: object = {}): SqlSyntax {
   const [type = '', node = {}] = Object.entries(write ?? first)[0] ?? [];
-  const { kind, whereClause }: TransactionStmt & UpdateStmt = node;
-  const syntax = { command: commands[kind ?? type] ?? 'other', ...(takesLock && { takesLock }) };
+  const { kind, whereClause, targetList = [] }: TransactionStmt & UpdateStmt = node;
+  const syntax = {
+    command: commands[kind ?? type] ?? 'other',
+    ...(takesLock && { takesLock }),
+    ...(type === 'UpdateStmt' && { assigned: Object.fromEntries(targetList.map(assignmentOf)) }),
+  };
   if (write === undefined || whereClause === undefined) return syntax;
   const parameters: number[] = [];
   const tree = JSON.stringify(whereClause, (name, value) => {
@@ -95,6 +109,12 @@ function syntaxOf({ write, takesLock }: Found, first: object = {}): SqlSyntax {
     return /location$|_(start|end)$/.test(name) ? undefined : value;
   });
   return { ...syntax, condition: { key: createHash('sha256').update(tree).digest('base64url'), parameters } };
+}
+
+function assignmentOf(target: object): [column: string, parameter: number] {
+  const { name = '', val = {} } = (target as { ResTarget: ResTarget }).ResTarget;
+  const value = 'TypeCast' in val ? (val as { TypeCast: TypeCast }).TypeCast.arg! : val;
+  return [name, (value as { ParamRef?: ParamRef }).ParamRef?.number ?? 0];
 }
 
 const statementTypes = (names: string) => new Set(names.split(' ').map((name) => `${name}Stmt`));

@@ -37,8 +37,15 @@ export function footprintOf(command: RedisCommand): StatementFootprint {
   const isWrite = hasFlag(name, 'write') || scripts.has(name);
   const keys = [...new Set(getKeyIndexes(name, args).flatMap((at) => args[at] ?? []))];
   if (keys.length === 0 && (isWrite || hasFlag(name, 'readonly'))) keys.push(anything);
-  const isBlind = blind.has(name) && !optionsOf(command).some((option) => conditions.has(option));
-  return { store: 'redis', reads: isBlind ? [] : keys, writes: isWrite ? keys : [] };
+  const options = optionsOf(command);
+  const isBlind = blind.has(name) && !options.some((option) => conditions.has(option));
+  const isLease = options.includes('nx') && (options.includes('px') || options.includes('ex'));
+  return {
+    store: 'redis',
+    reads: isBlind ? [] : keys,
+    writes: isWrite ? keys : [],
+    ...(isLease && { isLease }),
+  };
 }
 
 /** Whether a command that may write has done so, as far as its reply tells. */

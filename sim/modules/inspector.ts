@@ -1,0 +1,99 @@
+/** What only a debugger can see: the live objects of a thread, and the variables around a function. */
+import { Session } from 'node:inspector';
+import { unguarded } from '../guards/guards.ts';
+import { mainGlobal } from '../guards/main-realm.ts';
+import { expectSlowEvent } from '../guards/pump.ts';
+
+// biome-ignore lint/suspicious/noExplicitAny: the type of an answer depends on the name of the method
+type Answer = any;
+
+interface Inspection {
+  readonly session: Session;
+  /** The inspector's id for the inspected value. */
+  readonly objectId: string | undefined;
+  post(method: string, parameters?: object): Answer;
+  /** The value for which one of the inspector's ids stands. */
+  resolve(objectId: string | undefined): Answer;
+}
+
+/** The global variable through which values pass to and from the inspector. */
+const slot = '__skerryInspected';
+
+function inspect<T>(global: object, value: unknown, use: (inspection: Inspection) => T): T {
+  expectSlowEvent();
+  return unguarded(() => {
+    const session = new Session();
+    // A session that is connected to its own thread answers synchronously.
+    const post: Inspection['post'] = (method, parameters) => {
+      let answer: unknown;
+      session.post(method, parameters, (_, result) => (answer = result));
+      return answer;
+    };
+    const passed: { value: unknown; result?: unknown } = { value };
+    const resolve: Inspection['resolve'] = (objectId) => {
+      post('Runtime.callFunctionOn', {
+        objectId,
+        functionDeclaration: `function () { ${slot}.result = this; }`,
+      });
+      return passed.result;
+    };
+    const contexts: (number | undefined)[] = [undefined];
+    session.on('Runtime.executionContextCreated', ({ params }) => contexts.push(params.context.id));
+    session.connect();
+    Reflect.set(global, slot, passed);
+    try {
+      if (global !== mainGlobal) post('Runtime.enable');
+      const expression = `this.${slot}?.value`;
+      const objectId = contexts
+        .map((contextId) => post('Runtime.evaluate', { expression, contextId })?.result.objectId)
+        .find(Boolean);
+      return use({ session, objectId, post, resolve });
+    } finally {
+      Reflect.deleteProperty(global, slot);
+      session.disconnect();
+    }
+  });
+}
+
+const internalProperty = ({ post, objectId }: Inspection, wanted: string): Answer =>
+  post('Runtime.getProperties', { objectId, ownProperties: true })?.internalProperties?.find(
+    ({ name }: Answer) => name === wanted,
+  )?.value;
+
+/** The live objects and functions of a thread, except event emitters (skerry shares their class). Costs a full garbage collection. */
+export const objectsOf = (global: typeof globalThis): object[] =>
+  inspect(global, global.Object.prototype, ({ post, objectId, resolve }) =>
+    resolve(post('Runtime.queryObjects', { prototypeObjectId: objectId })?.objects.objectId),
+  ) ?? [];
+
+/** The variables of each scope around a function, from the outermost one inwards. Global variables are left out. */
+export function scopesOf(closure: object): Record<string, Answer>[] {
+  const scopes = inspect(mainGlobal, closure, (inspection) =>
+    inspection.resolve(internalProperty(inspection, '[[Scopes]]')?.objectId),
+  );
+  return Array.from<Answer>(scopes ?? [])
+    .slice(0, -1)
+    .map(({ object }) => object)
+    .reverse();
+}
+
+/** The variables of enclosing scopes that a function mentions, by their names. */
+export function capturedBy(closure: unknown): Record<string, Answer> {
+  if (typeof closure !== 'function') return {};
+  const words = new Set(Function.prototype.toString.call(closure).match(/(?<![\w$.])[\w$]+/g));
+  return Object.fromEntries(
+    scopesOf(closure).flatMap((scope) => Object.entries(scope).filter(([name]) => words.has(name))),
+  );
+}
+
+/** The URL or the path of the script in which a function is written. Empty if it has none. */
+export const scriptOf = (closure: object): string =>
+  inspect(mainGlobal, closure, (inspection) => {
+    const scriptId = internalProperty(inspection, '[[FunctionLocation]]')?.value.scriptId;
+    let url = '';
+    inspection.session.on('Debugger.scriptParsed', ({ params }) => {
+      if (params.scriptId === scriptId) url = params.url;
+    });
+    inspection.post('Debugger.enable');
+    return url;
+  });
