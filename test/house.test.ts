@@ -8,15 +8,7 @@ import { fileURLToPath } from 'node:url';
 import ts from 'typescript';
 import { describe, expect, test } from 'vitest';
 import { filesIn } from '../sim/program-hash.ts';
-import {
-  each,
-  importsOf,
-  isNameOfSomething,
-  lineOf,
-  namesDeclaredIn,
-  type Source,
-  sourceOf,
-} from './house/source.ts';
+import { each, isNameOfSomething, lineOf, namesDeclaredIn, type Source, sourceOf } from './house/source.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 
@@ -339,7 +331,7 @@ const importsWhatItMay: Rule = (source) => {
   const { path } = source;
   const layer = layerOf(path);
   if (layer === undefined) return [`${path} belongs to no layer`];
-  return importsOf(source).flatMap(({ specifier, target, isType, line }) => {
+  return source.imports.flatMap(({ specifier, target, isType, line }) => {
     const other = specifier.startsWith('.') ? layerOf(target) : undefined;
     const fits = (allowed: string) =>
       allowed === other?.name ||
@@ -538,14 +530,14 @@ const layerGraph = (sources: readonly Source[]): Graph =>
       name,
       sources
         .filter(({ path }) => layerOf(path)?.name === name)
-        .flatMap((source) => importsOf(source).flatMap(({ target }) => layerOf(target)?.name ?? []))
+        .flatMap((source) => source.imports.flatMap(({ target }) => layerOf(target)?.name ?? []))
         .filter((other) => other !== name),
     ]),
   );
 
 /** Imports of types and dynamic imports count, too. */
 const fileGraph = (sources: readonly Source[]): Graph =>
-  new Map(sources.map((source) => [source.path, importsOf(source).map(({ target }) => target)]));
+  new Map(sources.map((source) => [source.path, source.imports.map(({ target }) => target)]));
 
 /** Sets of nodes that all lead to each other (Tarjan, *Depth-First Search and Linear Graph Algorithms*, 1972). */
 function cyclesIn(graph: Graph): string[][] {

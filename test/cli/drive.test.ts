@@ -35,11 +35,19 @@ async function driven(...words: readonly string[]) {
   return { code, error, report: JSON.parse(out) };
 }
 
+/** Like `driven`, and then runs the command that the report suggests. Its report is added as `check`. */
+async function checked(...words: readonly string[]) {
+  const { report, ...rest } = await driven(...words);
+  if (report.operations.begun === 0) return { report, ...rest };
+  const { out } = await skerry(...report.next.split(' ').slice(1), '--reporter', 'json');
+  return { report: { ...report, check: JSON.parse(out) }, ...rest };
+}
+
 describe('0: done', slow, () => {
-  test('writes a history that check can read; --check checks it immediately', async () => {
+  test('writes a history, and says how to check it', async () => {
     cluster = await Cluster.start(place, 'raft', ['n1', 'n2', 'n3']);
-    const { code, error, report } = await driven(
-      ...['raft', '--servers', cluster.servers, '--operations', '200', ...brisk, '--check'],
+    const { code, error, report } = await checked(
+      ...['raft', '--servers', cluster.servers, '--operations', '200', ...brisk],
       ...['--history', 'deep/raft.jsonl', '--set', 'clients=4', '--set', 'keys=2'],
     );
     expect({ code, error }).toEqual({ code: 0, error: '' });
@@ -48,27 +56,22 @@ describe('0: done', slow, () => {
       operations: { begun: 200, ok: 200 },
       check: { verdict: 'passed', model: 'kv', operations: 200, keys: 2 },
     });
-    expect(await skerry('check', 'deep/raft.jsonl', '--model', 'kv')).toMatchObject({ code: 0 });
     const clients = read('deep/raft.jsonl').match(/"client":"c\d/g);
     expect(new Set(clients).size).toBe(4);
   });
 
-  test('a second run is not confused by data from the first; --model selects another model', async () => {
+  test('a second run is not confused by data from the first', async () => {
     const operations = ['--operations', '100', ...brisk];
-    const words = [fixture('sound'), '--servers', store.servers, ...operations, '--check'];
+    const words = [fixture('sound'), '--servers', store.servers, ...operations];
     const check = { verdict: 'passed', model: 'kv' };
-    expect(await driven(...words)).toMatchObject({ code: 0, report: { check } });
-    const unlike = ['--set', 'deletes=0', '--set', 'cas=0'];
-    expect(await driven(...words, ...unlike, '--model', 'read-your-writes')).toMatchObject({
-      code: 0,
-      report: { check: { ...check, model: 'read-your-writes' } },
-    });
+    expect(await checked(...words)).toMatchObject({ code: 0, report: { check } });
+    expect(await checked(...words)).toMatchObject({ code: 0, report: { check } });
   });
 
   test('a workload without a model is judged by its own check', async () => {
     cluster = await Cluster.start(place, 'events/log', ['n1']);
-    const words = ['events/log', '--servers', cluster.servers, '--operations', '50', '--check'];
-    expect(await driven(...words)).toMatchObject({
+    const words = ['events/log', '--servers', cluster.servers, '--operations', '50'];
+    expect(await checked(...words)).toMatchObject({
       code: 0,
       report: { check: { verdict: 'passed', model: 'event-log' } },
     });
@@ -107,9 +110,9 @@ describe('0: done', slow, () => {
       const { code, error, report } = await withEnoughTime(
         500,
         (budget) =>
-          driven(
+          checked(
             ...[fixture('sound'), '--servers', servers, ...brisk],
-            ...['--operations', '50', '--budget', `wait=${budget}`, '--check'],
+            ...['--operations', '50', '--budget', `wait=${budget}`],
           ),
         ({ report }) => !report.silent.includes('n1'),
       );
@@ -125,12 +128,12 @@ describe('0: done', slow, () => {
     }
   });
 
-  test('--duration limits the run, --set changes the workload', async () => {
+  test('--budget limits the run, --set changes the workload', async () => {
     const { code, report } = await withEnoughTime(
       500,
       (budget) =>
-        driven(
-          ...[fixture('sound'), '--servers', store.servers, '--budget', budget, ...brisk, '--check'],
+        checked(
+          ...[fixture('sound'), '--servers', store.servers, '--budget', budget, ...brisk],
           ...['--set', 'gets=0', '--set', 'cas=0', '--set', 'deletes=0'],
         ),
       ({ report }) => report.operations.ok > 0,
@@ -204,7 +207,7 @@ describe('2: unknown', slow, () => {
   test('no server answers', async () => {
     const [left, right] = await freePorts(2);
     const servers = `n1=127.0.0.1:${left},n2=127.0.0.1:${right}`;
-    const { code, report } = await driven('raft', '--servers', servers, '--budget', 'wait=300ms', '--check');
+    const { code, report } = await driven('raft', '--servers', servers, '--budget', 'wait=300ms');
     expect(report).toMatchObject({ end: 'no server', silent: ['n1', 'n2'], operations: { begun: 0 } });
     expect(code).toBe(2);
   });
@@ -217,10 +220,10 @@ describe('2: unknown', slow, () => {
       ['--set', 'requestTimeout=100ms'],
       ['n1'],
     );
-    const words = ['raft', '--servers', cluster.servers, '--operations', '10', '--check'];
+    const words = ['raft', '--servers', cluster.servers, '--operations', '10'];
     const { code, report } = await withEnoughTime(
       300,
-      (budget) => driven(...words, '--budget', `wait=${budget}`),
+      (budget) => checked(...words, '--budget', `wait=${budget}`),
       ({ report }) => !report.silent.includes('n1'),
     );
     expect(report).toMatchObject({ silent: ['n2', 'n3'], check: { verdict: 'inconclusive' } });
@@ -230,7 +233,7 @@ describe('2: unknown', slow, () => {
 
 test('130: interrupted; the history so far is kept', slow, async () => {
   const words = ['cluster', 'drive', fixture('sound'), '--servers', store.servers, '--operations', '1000000'];
-  const { child, ended } = start([...words, '--check', '--history', 'cut.jsonl', '--reporter', 'json']);
+  const { child, ended } = start([...words, '--history', 'cut.jsonl', '--reporter', 'json']);
   await until(() => read('cut.jsonl').split('\n').length > 40);
   child.kill('SIGINT');
   const { code, out } = await ended;

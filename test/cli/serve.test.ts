@@ -203,20 +203,12 @@ releaseTest('a server that runs out of file descriptors continues', slow, async 
   const closed = once(server, 'close');
   await Promise.race([once(server.stdout, 'data'), closed]);
   const hostile = Array.from({ length: 200 }, () => connect(port!, '127.0.0.1').on('error', () => {}));
-  const { code } = await skerry(
-    'cluster',
-    'drive',
-    'raft',
-    '--servers',
-    address,
-    '--operations',
-    '100',
-    '--check',
-  );
+  const { code } = await skerry('cluster', 'drive', 'raft', '--servers', address, '--operations', '100');
   for (const socket of hostile) socket.destroy();
   server.kill();
   const [ended] = await closed;
   expect({ code, ended }, await error).toEqual({ code: 0, ended: 0 });
+  expect(await skerry('check', '.skerry/history.jsonl', '--model', 'kv')).toMatchObject({ code: 0 });
 });
 
 test('connections can be protected by a secret and TLS', slow, async () => {

@@ -7,6 +7,7 @@ export interface Source {
   readonly path: string;
   readonly text: string;
   readonly tree: ts.SourceFile;
+  readonly imports: readonly Import[];
 }
 
 export interface Import {
@@ -18,7 +19,7 @@ export interface Import {
 }
 
 /** Everything a file imports: static, re-exported, dynamic, and in types. */
-export function importsOf({ path, tree }: Source): Import[] {
+function findImports(path: string, tree: ts.SourceFile): Import[] {
   const imports: Import[] = [];
   const add = (node: ts.Node, isType: boolean) => {
     // Specifiers that are computed at run time are ignored.
@@ -58,9 +59,20 @@ function isTypeImport(clause: ts.ImportClause | undefined): boolean {
 const allTypes = (elements: readonly { readonly isTypeOnly: boolean }[]): boolean =>
   elements.length > 0 && elements.every(({ isTypeOnly }) => isTypeOnly);
 
-export function each(node: ts.Node, look: (node: ts.Node) => void): void {
-  look(node);
-  ts.forEachChild(node, (child) => each(child, look));
+const nodesByRoot = new WeakMap<ts.Node, ts.Node[]>();
+
+/** Visits a node and all below it, parents first. The list is kept, because every rule walks the same trees. */
+export function each(root: ts.Node, look: (node: ts.Node) => void): void {
+  if (!nodesByRoot.has(root)) {
+    const nodes: ts.Node[] = [];
+    const add = (node: ts.Node): void => {
+      nodes.push(node);
+      ts.forEachChild(node, add);
+    };
+    add(root);
+    nodesByRoot.set(root, nodes);
+  }
+  for (const node of nodesByRoot.get(root)!) look(node);
 }
 
 export const lineOf = (tree: ts.SourceFile, node: ts.Node): number =>
@@ -91,7 +103,14 @@ export function isNameOfSomething(node: ts.Identifier): boolean {
 const parsed = new Map<string, Source>();
 
 export function sourceOf(path: string, text: string): Source {
-  if (parsed.get(path)?.text !== text)
-    parsed.set(path, { path, text, tree: ts.createSourceFile(path, text, ts.ScriptTarget.Latest, true) });
+  if (parsed.get(path)?.text !== text) {
+    const tree = ts.createSourceFile(
+      path,
+      text,
+      { languageVersion: ts.ScriptTarget.Latest, jsDocParsingMode: ts.JSDocParsingMode.ParseNone },
+      true,
+    );
+    parsed.set(path, { path, text, tree, imports: findImports(path, tree) });
+  }
   return parsed.get(path)!;
 }

@@ -26,6 +26,12 @@ test('a successful run', () => {
   ]);
 });
 
+test('the last line says how to check the history, if the workload has a model', () => {
+  expect(text({ next: 'skerry check h.jsonl --model kv' }).at(-1)).toBe(
+    '  check the history: skerry check h.jsonl --model kv',
+  );
+});
+
 test('a run with problems', () => {
   const operations = { begun: 10, ok: 7, fail: 1, info: 2 };
   expect(text({ operations, silent: ['n2', 'n3'], end: 'stalled', latenciesMs: [1] })).toEqual([

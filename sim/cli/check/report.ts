@@ -16,19 +16,19 @@ import { near, quoted } from '../arguments.ts';
  * @throws UsageError there is no such checker, or the module cannot be loaded
  */
 export async function checkerGiven(name: string): Promise<Checker> {
-  if (checkers.has(name) || !isModelFile(name)) return checkerNamed(name);
+  if (checkers.has(name)) return checkers.get(name)!;
+  if (!isModelFile(name)) {
+    const names = [...checkers.keys()];
+    throw new UsageError(
+      `there is no model ${quoted(name)}`,
+      near(name, names),
+      `Models: ${names.join(', ')}`,
+    );
+  }
   return checkerFrom(name).catch((error) => {
     if (!(error instanceof ModuleError)) throw error;
     throw new UsageError(error.problems.map(formatProblem).join('\n'));
   });
-}
-
-/** @throws UsageError there is no such checker */
-export function checkerNamed(name: string): Checker {
-  const checker = checkers.get(name);
-  if (checker !== undefined) return checker;
-  const names = [...checkers.keys()];
-  throw new UsageError(`there is no model ${quoted(name)}`, near(name, names), `Models: ${names.join(', ')}`);
 }
 
 /** @throws UsageError the history is invalid, or the checker does not understand it */

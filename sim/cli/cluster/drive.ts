@@ -1,17 +1,7 @@
 /** `skerry cluster drive`: runs the clients of a workload against real servers, and records a history. */
-import {
-  checkJson,
-  checkText,
-  type DriveReport,
-  driveData,
-  driveText,
-  duration,
-  grouped,
-} from '../../../reports/index.ts';
+import { type DriveReport, driveData, driveText, duration, grouped } from '../../../reports/index.ts';
 import { catalogue } from '../../../scenarios/catalogue.ts';
-import { judgeFile } from '../../histories/judging.ts';
 import {
-  type Checker,
   checkers,
   type HistoryEvent,
   hintFor,
@@ -26,9 +16,8 @@ import type { LoadFigures } from '../../real/load.ts';
 import type { Chosen } from '../../real/protocol.ts';
 import { fileTrouble, UsageError } from '../../usage-error.ts';
 import { milliseconds, quoted, sentence, shellWord } from '../arguments.ts';
-import { buildReport, checkerNamed, refuse } from '../check/report.ts';
 import type { Command, CommandContext, ParsedArgs } from '../command.ts';
-import { codeOfVerdict, type ExitCode, exitCodes, worst } from '../exit.ts';
+import { type ExitCode, exitCodes, worst } from '../exit.ts';
 import { jsonOption, serversOption } from '../options.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 import { loadSecurity, securityOptions } from './security.ts';
@@ -79,12 +68,6 @@ export const drive: Command = {
       about: `The file for the history. Default: ${historyDefault}`,
       example: 'history.jsonl',
     },
-    check: { about: 'Check the history, as skerry check does' },
-    model: {
-      value: 'M',
-      about: "The model for --check. Default: the workload's model",
-      example: 'causal',
-    },
     set: {
       value: 'NAME=VALUE',
       about: `Set clients (${defaults.clients}), rate (${defaults.rate} per second in total), keys (${defaults.keys}) or an option of \
@@ -96,7 +79,7 @@ the workload. options.NAME overrides a protocol option that would otherwise be r
     reporter: jsonOption,
   },
   examples: [
-    [`${usage} --check`, 'send and check a thousand key-value operations'],
+    [usage, 'send a thousand key-value operations'],
     [
       'skerry cluster drive ids/snowflake --servers n1=10.0.0.1:7001 --set clients=50 --set rate=5000 --budget 1m',
       'run 50 clients for a minute',
@@ -106,7 +89,7 @@ the workload. options.NAME overrides a protocol option that would otherwise be r
 the servers. The history is written as JSON Lines, one event per line, with times in microseconds of the monotonic clock; \
 skerry check reads it. An operation whose result is unknown is recorded as "info".
 
-Exit codes: 0 done, and passed if it was checked; 1 the check failed, or a client threw; 2 inconclusive: no server \
+Exit codes: 0 done; 1 a client threw; 2 inconclusive: no server \
 answered, no operation succeeded, or nothing finished for a minute; 64 bad arguments; 70 internal error; 130 interrupted.`,
   run: driveCommand,
 };
@@ -118,14 +101,11 @@ interface Plan {
   readonly history: string;
   readonly load: Readonly<Record<keyof typeof loadOptions, number>>;
   readonly workloadOptions: OptionValues;
-  /** The checker for the history, with `--check`. */
-  readonly checker: Checker | undefined;
 }
 
 async function driveCommand(given: ParsedArgs, context: CommandContext): Promise<ExitCode> {
   given.atMost(1);
   const plan = await buildPlan(given);
-  const reporter = given.text('reporter') ?? 'default';
   const file = await LineFile.open(plan.history).catch((error) => {
     throw new UsageError(`the history cannot be written to ${plan.history}: ${fileTrouble(error)}`);
   });
@@ -139,22 +119,12 @@ async function driveCommand(given: ParsedArgs, context: CommandContext): Promise
   }
   const report = driveReport(plan, driven);
   const { palette, columns, printText } = context.terminal;
-  if (reporter === 'default') printText(driveText(report, { palette, nameWidth: 0, columns }));
-  const judged =
-    plan.checker !== undefined && driven.begun > 0
-      ? await judgedHistory(plan.checker, plan.history, context)
-      : undefined;
-  if (reporter === 'json') {
-    const check = judged && JSON.parse(checkJson(judged));
-    printText(JSON.stringify({ ...driveData(report), check }, null, 2));
-  } else if (judged !== undefined) {
-    printText(checkText(judged, { palette, nameWidth: 0, columns }));
-  }
-  return worst([
-    codeOfDrive(driven),
-    ...(judged === undefined ? [] : [codeOfVerdict(judged.verdict)]),
-    ...(context.signal.aborted ? [exitCodes.interrupted] : []),
-  ]);
+  printText(
+    given.text('reporter') === 'json'
+      ? JSON.stringify(driveData(report), null, 2)
+      : driveText(report, { palette, nameWidth: 0, columns }),
+  );
+  return worst([codeOfDrive(driven), ...(context.signal.aborted ? [exitCodes.interrupted] : [])]);
 }
 
 /** A Jepsen-style event, which `skerry check` reads. */
@@ -169,31 +139,20 @@ async function buildPlan(given: ParsedArgs): Promise<Plan> {
     throw new UsageError('--servers is missing: specify the servers to connect to', `For example: ${usage}`);
   }
   const workload = workloadNamed(chosen, given.text('workload'));
-  const checker = given.flag('check') ? createChecker(chosen, workload, given.text('model')) : undefined;
   const words = given.list('set').filter((word) => !word.startsWith(protocolPrefix));
   const table = { ...workload.options, ...loadOptions };
   const { clients, rate, keys, ...workloadOptions } = parseOptionValues(words, table, workload);
   const load = { clients: Number(clients), rate: Number(rate), keys: Number(keys) };
   const history = given.text('history') ?? historyDefault;
-  return { chosen, workload, servers, history, load, workloadOptions, checker };
+  return { chosen, workload, servers, history, load, workloadOptions };
 }
 
-/**
- * By default, the model of the workload, or the first of its checks that only needs a history.
- * @throws UsageError there is no such model, or none was named and the workload has none
- */
-function createChecker({ catalogue }: Chosen, workload: Workload, name: string | undefined): Checker {
-  if (name !== undefined) return checkerNamed(name);
+/** The model of a workload, or the first of its checks that only needs a history. */
+function modelOf({ catalogue }: Chosen, workload: Workload): string | undefined {
   const isJudged = ({ checks }: Workload) =>
     checks.some((checkName) => catalogue.checks.get(checkName)?.kind === 'history');
   const names = workload.model !== undefined && isJudged(workload) ? [workload.model] : workload.checks;
-  const checker = names.map((checkName) => checkers.get(checkName)).find((found) => found !== undefined);
-  if (checker !== undefined) return checker;
-  throw new UsageError(
-    `--check: the workload ${quoted(workload.name)} has no default model`,
-    'Choose one, such as --model causal; skerry check --help lists them all.',
-    'Without --check, the history is still recorded.',
-  );
+  return names.find((name) => checkers.has(name));
 }
 
 /** @throws UsageError there is no such workload, or the protocol has no client for it */
@@ -323,6 +282,7 @@ function shown(terminal: Terminal, standing: () => LoadFigures, operations: numb
 
 function driveReport({ chosen, workload, history, load }: Plan, driven: Driven): DriveReport {
   const { begun, ok, fail, info, ...rest } = driven;
+  const model = modelOf(chosen, workload);
   return {
     ...rest,
     version: version(),
@@ -331,6 +291,7 @@ function driveReport({ chosen, workload, history, load }: Plan, driven: Driven):
     clients: load.clients,
     operations: { begun, ok, fail, info },
     history,
+    ...(model && { next: `skerry check ${shellWord(history)} --model ${model}` }),
   };
 }
 
@@ -338,17 +299,4 @@ function codeOfDrive({ end, ok, uncaught }: Driven): ExitCode {
   if (uncaught.length > 0) return exitCodes.violation;
   if (end === 'interrupted') return exitCodes.interrupted;
   return ok === 0 || end === 'stalled' ? exitCodes.inconclusive : exitCodes.ok;
-}
-
-/** Judges the recorded history. Undefined after an interrupt. */
-async function judgedHistory(checker: Checker, history: string, { signal }: CommandContext) {
-  if (signal.aborted) return undefined;
-  const startMs = performance.now();
-  const judged = await judgeFile({ path: history, checker: checker.name, format: 'json-lines', signal });
-  if (judged === undefined) return undefined;
-  refuse(judged);
-  const report = buildReport(judged, checker, undefined, performance.now() - startMs);
-  if (report.verdict !== 'failed') return report;
-  const command = `skerry check ${shellWord(history)} --model ${checker.name} --core core.jsonl`;
-  return { ...report, next: { command, about: 'write these operations to a file' } };
 }
