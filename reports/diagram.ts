@@ -2,6 +2,7 @@
  * Selects what a space-time diagram shows of a failed run, as plain data: the steps of its counterexample, the messages that connect
  * them, and the condition of each machine. The terminal and the HTML page draw the same selection.
  */
+import { addTo } from '../sim/check/collections.ts';
 import type {
   CounterexampleStep,
   Finding,
@@ -174,7 +175,7 @@ class Flow {
       };
       this.arrows.push(arrow);
       if (event.type === 'deliver') this.#arrivals.set(event.event, arrow);
-      this.#sent.set(sent.event, [...(this.#sent.get(sent.event) ?? []), arrow]);
+      addTo(this.#sent, sent.event, arrow);
     }
   }
 

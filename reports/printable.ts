@@ -19,6 +19,10 @@ const lineBreakSign = '⏎';
 /** Shows the line breaks in a text, so that it stays on its line. */
 export const onOneLine = (text: string): string => text.replace(lineBreak, lineBreakSign);
 
+/** The first `most` characters of a text, and an ellipsis if it has more. */
+export const cut = (text: string, most: number): string =>
+  text.length > most ? `${text.slice(0, most)}…` : text;
+
 /** The lines of a message. Line breaks in a single one are data, and are shown. */
 export const printableLines = (lines: readonly string[]): string =>
   lines.map((line) => printable(onOneLine(line))).join('\n');

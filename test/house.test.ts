@@ -308,7 +308,12 @@ const layers: readonly Layer[] = [
   {
     name: 'reports',
     at: ['reports/'],
-    mayImport: ['sim/run/observing/exposed.ts', 'sim/scenario/machines/spec.ts'],
+    mayImport: [
+      'sim/check/collections.ts',
+      'sim/source-location',
+      'sim/run/observing/exposed.ts',
+      'sim/scenario/machines/spec.ts',
+    ],
     mayImportTypes: ['sim/index'],
     isPortable: true,
   },

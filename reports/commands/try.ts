@@ -7,12 +7,12 @@ import type {
   UnhealthyProgram,
   Unsupported,
 } from '../../sim/index.ts';
+import { locationText } from '../../sim/source-location.ts';
 import { counted } from '../numbers.ts';
-import { onOneLine } from '../printable.ts';
+import { cut, onOneLine } from '../printable.ts';
 import { type Style, wrapped } from '../style.ts';
 import { startUpLines } from '../terminal/unhealthy.ts';
 import { absenceLines } from '../words/absences.ts';
-import { locationText } from '../words/locations.ts';
 import { reasonText } from '../words/reasons.ts';
 import { briefly, outcomeText, queryText } from '../words/statements.ts';
 import { unsupportedText } from '../words/unsupported.ts';
@@ -224,5 +224,5 @@ function textOf(body: unknown): string {
   const text = onOneLine(
     typeof body === 'string' ? body.replace(/\s+/g, ' ').trim() : (JSON.stringify(body ?? undefined) ?? ''),
   );
-  return text.length > bodyMax ? `${text.slice(0, bodyMax)}…` : text;
+  return cut(text, bodyMax);
 }

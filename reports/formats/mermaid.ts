@@ -1,6 +1,7 @@
 /** A Mermaid sequence diagram (https://mermaid.js.org/syntax/sequenceDiagram.html), which GitHub draws in Markdown. */
 import { type Arrow, buildDiagram, type Mark } from '../diagram.ts';
 import { moment } from '../numbers.ts';
+import { cut } from '../printable.ts';
 import { arrowText, markText } from '../words/diagram.ts';
 import type { ShownRun } from './runs.ts';
 
@@ -33,7 +34,4 @@ export function mermaidDiagram(run: ShownRun): string | undefined {
 
 /** Semicolons end a statement, and `#` begins a code. Long texts would make the diagram unreadable. */
 const escaped = (text: string): string =>
-  (text.length > 160 ? `${text.slice(0, 160)}…` : text).replace(
-    /[#;<>"%]/g,
-    (sign) => `#${sign.charCodeAt(0)};`,
-  );
+  cut(text, 160).replace(/[#;<>"%]/g, (sign) => `#${sign.charCodeAt(0)};`);

@@ -11,9 +11,11 @@ import type {
   TraceEventOf,
   Violation,
 } from '../../sim/index.ts';
+import { locationText } from '../../sim/source-location.ts';
+import { cut } from '../printable.ts';
 import type { ReportedFinding, SourceExcerpt } from '../result.ts';
 import { answerText, invocationText, stepText } from '../words/counterexample.ts';
-import { locationText, packageRelative, packageRelativeText } from '../words/locations.ts';
+import { packageRelative, packageRelativeText } from '../words/locations.ts';
 import { crashFix, duplicateFix, remedies } from '../words/patterns.ts';
 import { briefly, outcomeText, placeText, queryText } from '../words/statements.ts';
 import { effectTexts } from '../words/stores.ts';
@@ -481,7 +483,7 @@ function changeOf({
     const text = withShortTokens(
       JSON.stringify(differingFirst(value, other), other ? undefined : withShortFields),
     );
-    return text.length > rowLengthMax ? `${text.slice(0, rowLengthMax)}…` : text;
+    return cut(text, rowLengthMax);
   };
   const row = Object.entries(key)
     .map(([column, value]) => `${column} = ${textOf(value)}`)
@@ -498,9 +500,7 @@ const rowLengthMax = 200;
 const fieldLengthMax = 40;
 
 const withShortFields = (key: string, value: unknown): unknown =>
-  key !== '' && typeof value === 'string' && value.length > fieldLengthMax
-    ? `${value.slice(0, fieldLengthMax)}…`
-    : value;
+  key !== '' && typeof value === 'string' ? cut(value, fieldLengthMax) : value;
 
 function differenceOf({ field, observed, serial }: DifferingPart): RequestTable['differences'][number] {
   const textOf = (value: unknown, other: unknown) =>

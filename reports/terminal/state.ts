@@ -1,5 +1,6 @@
 /** The state of all machines at a time of a run, and what they had logged. */
 
+import { addTo } from '../../sim/check/collections.ts';
 import type { MachineState, Outcome, TraceEvent, TraceEventOf } from '../../sim/index.ts';
 import { grouped, moment } from '../numbers.ts';
 import { withoutLineBreaks } from '../printable.ts';
@@ -45,12 +46,6 @@ export function stateText(name: string, outcome: Outcome, style: Style): string 
       return faint(`  ${wrapped(`${what}: ${hosts.join(', ')}`, 4, 2, style.columns)}`);
     }),
   ].join('\n');
-}
-
-function addTo<T>(lists: Map<string, T[]>, name: string, item: T): void {
-  const list = lists.get(name);
-  if (list === undefined) lists.set(name, [item]);
-  else list.push(item);
 }
 
 const formatCondition = ({ isUp, isPaused }: MachineState): string =>

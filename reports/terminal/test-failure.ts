@@ -1,10 +1,10 @@
 /** The message of a failing test: what failed, how it came about, and what to type next. */
 
 import type { Finding, Shrunk, Sweep } from '../../sim/index.ts';
+import { locationText } from '../../sim/source-location.ts';
 import { printableLines } from '../printable.ts';
 import type { ReportedFinding } from '../result.ts';
 import { plainStyle } from '../style.ts';
-import { locationText } from '../words/locations.ts';
 import { reasonText } from '../words/reasons.ts';
 import { unsupportedText } from '../words/unsupported.ts';
 import { counterexampleLines, settingLines, violationText } from './counterexample.ts';

@@ -2,6 +2,7 @@
 
 import type { Explored, Nondeterminism, Outcome } from '../../sim/index.ts';
 import { isMaelstromNode, protocolsOf } from '../../sim/scenario/machines/spec.ts';
+import { locationText } from '../../sim/source-location.ts';
 import { compact, counted, duration, formatSeeds, grouped, moment, virtual } from '../numbers.ts';
 import {
   countViolations,
@@ -20,7 +21,6 @@ import { coveredLines, idleLines } from '../words/covered.ts';
 import { causeLines, differenceText } from '../words/difference.ts';
 import { engineLimits } from '../words/engines.ts';
 import { cureOf, leaseHint, leaseLines } from '../words/leases.ts';
-import { locationText } from '../words/locations.ts';
 import { gradingText } from '../words/maelstrom.ts';
 import { omissionLines, unusedIgnoreLines } from '../words/omissions.ts';
 import { idleFaultText, reasonText } from '../words/reasons.ts';

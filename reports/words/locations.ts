@@ -1,10 +1,6 @@
 /** Places in source code, in words. */
 import type { SourceLocation } from '../../sim/index.ts';
 
-/** `src/api.ts:12:7`, or `src/api.ts:12`. */
-export const locationText = ({ file, line, column }: SourceLocation): string =>
-  column === undefined ? `${file}:${line}` : `${file}:${line}:${column}`;
-
 /** The path of a file, which begins with the name of its package if it is in one: `better-auth/dist/api.mjs`. */
 export const packageRelative = (file: string): string => file.replace(/^(.*[\\/])?node_modules[\\/]/, '');
 

@@ -1,9 +1,9 @@
 /** Why a verdict is inconclusive or unexpected, in words. */
 
 import type { RunReason, SweepReason } from '../../sim/index.ts';
+import { locationText } from '../../sim/source-location.ts';
 import { counted, duration, grouped, moment, percent, virtual } from '../numbers.ts';
 import { idleFieldsText } from './covered.ts';
-import { locationText } from './locations.ts';
 import { untestedText } from './routes.ts';
 
 export function reasonText(reason: RunReason | SweepReason): string {

@@ -1,11 +1,10 @@
 /** SQL statements and Redis commands in words. */
 import type { TraceEventOf } from '../../sim/index.ts';
 import { moment } from '../numbers.ts';
+import { cut } from '../printable.ts';
 import { packageRelativeText } from './locations.ts';
 
 const lengthMax = 240;
-
-const cut = (text: string): string => (text.length > lengthMax ? `${text.slice(0, lengthMax)}…` : text);
 
 /** `update stock set n = $1 [4] → UPDATE 1  (api.ts:12)`. */
 export function statementText(statement: TraceEventOf<'statement'>): string {
@@ -17,7 +16,9 @@ export function statementText(statement: TraceEventOf<'statement'>): string {
 }
 
 export const queryText = ({ text, parameters }: TraceEventOf<'statement'>): string =>
-  parameters === undefined ? cut(text) : `${cut(text)} [${cut(parameters.join(', '))}]`;
+  parameters === undefined
+    ? cut(text, lengthMax)
+    : `${cut(text, lengthMax)} [${cut(parameters.join(', '), lengthMax)}]`;
 
 /** `→ UPDATE 1`, `… waits`. Empty if the result only repeats the statement. */
 export function outcomeText(statement: TraceEventOf<'statement'>): string {
@@ -27,8 +28,8 @@ export function outcomeText(statement: TraceEventOf<'statement'>): string {
   if (stage === 'wait') return '… waits';
   if (result === undefined) return '';
   const isEcho = result.toLowerCase() === text.toLowerCase().replace(/\s*;$/, '');
-  if (overlapsFromUs === undefined) return isEcho ? '' : `→ ${cut(result)}`;
-  return `→ ${isEcho ? 'done' : cut(result)}, running since ${moment(overlapsFromUs)}`;
+  if (overlapsFromUs === undefined) return isEcho ? '' : `→ ${cut(result, lengthMax)}`;
+  return `→ ${isEcho ? 'done' : cut(result, lengthMax)}, running since ${moment(overlapsFromUs)}`;
 }
 
 type Write = Pick<TraceEventOf<'statement'>, 'text' | 'parameters' | 'store' | 'syntax'>;
@@ -90,7 +91,7 @@ function briefResult(result: string, writes: readonly Write[]): string {
       )
       .replace(/(, …)+/g, ', …');
   const short = keeping(1);
-  return cut(short.length > briefMax && writes.length > 0 ? keeping(2) : short);
+  return cut(short.length > briefMax && writes.length > 0 ? keeping(2) : short, lengthMax);
 }
 
 /** Whether a write leaves a column as it is, even if it stores the same value again, as an ORM does that saves a whole row. */
@@ -106,8 +107,7 @@ const isColumn = (field: string, column: string): boolean => field === column ||
 
 const valueMax = 40;
 
-const shortValue = (value: string): string =>
-  value.length > valueMax ? `${value.slice(0, valueMax)}…` : value;
+const shortValue = (value: string): string => cut(value, valueMax);
 
 /** `db#3`: the machine that has carried out a statement, and the number of the connection if there is one. */
 export const placeText = ({ host, connection }: TraceEventOf<'statement'>): string =>

@@ -1,6 +1,7 @@
 /** What happens inside stores, in words: keys that expire, the writes of scripts, and the messages that are sent to subscribers. */
 import type { CounterexampleStep, TraceEventOf } from '../../sim/index.ts';
 import { counted, span } from '../numbers.ts';
+import { cut } from '../printable.ts';
 import { listed } from './faults.ts';
 
 type Push = TraceEventOf<'push'>;
@@ -8,10 +9,8 @@ type Push = TraceEventOf<'push'>;
 const scriptWritesMax = 4;
 const lengthMax = 100;
 
-const cut = (text: string): string => (text.length > lengthMax ? `${text.slice(0, lengthMax)}…` : text);
-
 export const expiryText = ({ key, isEvicted }: TraceEventOf<'expiry'>): string =>
-  `the key ${cut(key)} ${isEvicted ? 'was evicted to free memory' : 'expired'}`;
+  `the key ${cut(key, lengthMax)} ${isEvicted ? 'was evicted to free memory' : 'expired'}`;
 
 /** `the script ran SET lock a PX 1000`, `app2 was not subscribed at the time, and missed the message`. */
 export function effectTexts(
@@ -23,7 +22,7 @@ export function effectTexts(
   const { byAll = false, by = [] } = missed ?? {};
   const absent = `${listed(by)} ${by.length > 1 ? 'were' : 'was'} not subscribed at the time`;
   return [
-    ...shown.map(({ text }, at) => `${at === 0 ? 'the script ran' : 'then'} ${cut(text)}`),
+    ...shown.map(({ text }, at) => `${at === 0 ? 'the script ran' : 'then'} ${cut(text, lengthMax)}`),
     ...(rest > 0 ? [`then ${counted(rest, 'more write')}`] : []),
     ...(byAll ? [`the message reached nobody${by.length > 0 ? `: ${absent}` : ''}`] : []),
     ...(!byAll && by.length > 0 ? [`${absent}, and missed the message`] : []),
@@ -31,9 +30,9 @@ export function effectTexts(
 }
 
 const subjectOf = ({ kind, channel, service }: Push): string =>
-  kind === 'change' ? `a replicated change from ${service}` : `a ${kind} on ${cut(channel)}`;
+  kind === 'change' ? `a replicated change from ${service}` : `a ${kind} on ${cut(channel, lengthMax)}`;
 
-const contentsOf = ({ text }: Push): string => (text === '' ? '' : `: ${cut(text)}`);
+const contentsOf = ({ text }: Push): string => (text === '' ? '' : `: ${cut(text, lengthMax)}`);
 
 /** `a message on prices reached app1 after 0.6 ms and app2 after 2 s: clear`. One that is only sent has not arrived. */
 export function pushText(push: Push, copies: readonly Push[] = []): string {

@@ -27,6 +27,12 @@ export function groupBy<Item, Key>(items: Iterable<Item>, keyOf: (item: Item) =>
   return groups;
 }
 
+/** Keeps the first of the items whose keys are equal as JSON. */
+export function distinctBy<T>(items: readonly T[], keyOf: (item: T) => unknown = (item) => item): T[] {
+  const keys = new Set<string>();
+  return items.filter((item) => keys.size < keys.add(JSON.stringify(keyOf(item))).size);
+}
+
 /** The number of items at the beginning of a sorted list for which a condition holds, by binary search. */
 export function countWhile<Item>(sorted: ArrayLike<Item>, holds: (item: Item) => boolean): number {
   let [low, high] = [0, sorted.length];

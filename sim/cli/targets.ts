@@ -2,6 +2,7 @@
 import { existsSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { dirname } from 'node:path';
+import { distinctBy } from '../check/collections.ts';
 import type { Problem } from '../index.ts';
 import { type Loaded, loadScenario } from '../load/load.ts';
 import { builtInScenarios, defaultScenario, findScenarios } from '../load/scenario-files.ts';
@@ -32,7 +33,7 @@ export async function loadScenarios(
     if (loading.ok) loaded.push(loading.loaded);
     else problems.push(...loading.problems);
   }
-  if (problems.length > 0) throw badScenarios(distinct(problems));
+  if (problems.length > 0) throw badScenarios(distinctBy(problems));
   return loaded;
 }
 
@@ -49,11 +50,6 @@ export async function oneScenario(target: string, set: readonly string[], verb: 
     `${target} contains ${scenarios.length} scenarios, but only one can be ${verb} at a time`,
     names,
   );
-}
-
-/** A problem with `--set` occurs for every file, but is reported once. */
-function distinct(problems: readonly Problem[]): Problem[] {
-  return [...new Map(problems.map((problem) => [JSON.stringify(problem), problem])).values()];
 }
 
 /** @throws UsageError nothing was named, or a name does not exist */

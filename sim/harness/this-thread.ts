@@ -3,7 +3,6 @@
  * `interrupt` in the middle of the loop, which notes where it is and has V8 terminate the running code. That skips every `catch` and
  * `finally`: up to the end of the microtasks if the loop is in one, and otherwise up to Node's event loop.
  */
-
 import inspector from 'node:inspector';
 import timers from 'node:timers';
 import { MessageChannel, threadId, Worker, workerData } from 'node:worker_threads';

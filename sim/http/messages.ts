@@ -30,6 +30,15 @@ export interface Received {
   readonly changesCookies: boolean;
 }
 
+/** Without the percent-encoding of URLs. Text with invalid escapes stays as it is. */
+export function percentDecoded(text: string): string {
+  try {
+    return decodeURIComponent(text);
+  } catch {
+    return text;
+  }
+}
+
 /** Text as JSON, if it is that. Null if it is empty. */
 export function parsed(text: string): unknown {
   if (text === '') return null;

@@ -1,5 +1,4 @@
 /** Finds the module that exports a value. */
-
 import { isAbsolute } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { scopesOf, scriptOf } from './inspector.ts';

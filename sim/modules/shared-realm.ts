@@ -2,7 +2,6 @@
  * Where users' protocols, checks and scenarios run: in skerry's own realm, under the guards. A realm for each incarnation would
  * cost more than a whole run.
  */
-
 import { createRequire } from 'node:module';
 import { pathToFileURL } from 'node:url';
 import { createConsole } from '../guards/console.ts';

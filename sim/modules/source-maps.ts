@@ -1,5 +1,4 @@
 /** Source maps: for the stack traces of a program that its authors have compiled themselves, and for debuggers. */
-
 import inspector from 'node:inspector';
 import { pathToFileURL } from 'node:url';
 import { runInThisContext } from 'node:vm';

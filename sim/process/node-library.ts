@@ -3,7 +3,6 @@
  * *bindings*. A process evaluates the JavaScript of the running Node again, with bindings that are simulated. So classes, checks of
  * arguments and error messages are those of that version of Node, and nothing that a process changes in them reaches another.
  */
-
 import { compileFunction } from 'node:vm';
 import { unguarded } from '../guards/guards.ts';
 import { mainProcess } from '../guards/main-realm.ts';

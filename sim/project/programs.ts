@@ -1,18 +1,15 @@
-/** The entries of `machines` that run ordinary Node programs, as roles. */
-
-import { existsSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { dirname } from 'node:path';
 import type { Host } from '../../protocols/host.ts';
 import type { Role } from '../../protocols/protocol.ts';
 import { loadOnTestedNode } from '../harness/self-test.ts';
 import { EntryError } from '../modules/module-error.ts';
-import { foldersFrom } from '../modules/resolver.ts';
 import { nextPid } from '../process/children/launcher.ts';
 import type { LoadedProgram, NodeLaunch } from '../process/process.ts';
 import type { ProgramSpec } from '../scenario/machines/spec.ts';
 import type { Path } from '../scenario/problem.ts';
 import type { Absence } from '../world/programs/absences.ts';
 import type { ProcessHost } from '../world/programs/process-host.ts';
+import { packageAround } from './commands/files.ts';
 import { launchesOf } from './commands/launches.ts';
 import { CommandError } from './commands/shell.ts';
 import { noteProject } from './secrets/secrets.ts';
@@ -32,9 +29,6 @@ export async function loadVersions(name: string, spec: ProgramSpec, folder: stri
   };
 }
 
-const packageAround = (file: string): string =>
-  foldersFrom(dirname(file)).find((folder) => existsSync(join(folder, 'package.json'))) ?? dirname(file);
-
 type StartCommand = (host: ProcessHost, onStop: () => void) => void;
 
 /**
@@ -46,7 +40,7 @@ export async function loadCommand(spec: ProgramSpec, folder: string, path: Path)
   const absences: Absence[] = [];
   try {
     for (const launch of launchesOf(spec.run, folder, spec.env, absences)) {
-      noteProject(launch.place?.root ?? packageAround(launch.file));
+      noteProject(launch.place?.root ?? packageAround(dirname(launch.file)));
       programs.push({ ...launch, ...(await loadOnTestedNode(launch, folder, spec)) });
     }
   } catch (error) {

@@ -1,6 +1,6 @@
 /** Everything that a sweep tries, the likeliest first, and divided into parts. It depends on nothing but the scenario and the programs. */
 
-import { groupBy } from '../check/collections.ts';
+import { distinctBy, groupBy } from '../check/collections.ts';
 import type { Outcome } from '../run/outcome.ts';
 import { entriesOf } from '../scenario/machines/spec.ts';
 import type { Scenario } from '../scenario/scenario.ts';
@@ -16,7 +16,7 @@ import {
 import type { OtherRequests } from './judge.ts';
 import { type Concern, freshStart, Lab } from './lab.ts';
 import { loadsBeyond } from './loads.ts';
-import { distinctBy, duplicateOf, labelOf, type MoveSequence, Moves, withValues } from './moves.ts';
+import { duplicateOf, labelOf, type MoveSequence, Moves, withValues } from './moves.ts';
 import { type Meeting, meetingsOf, ranks } from './pairs.ts';
 import { affects, dataOf, Profiler, type Situation, stateOf } from './profiles.ts';
 import { ReplicaPlan } from './replicas.ts';

@@ -3,7 +3,7 @@
  * deterministic as the world itself.
  */
 import type { Host, HostId } from '../../protocols/host.ts';
-import { groupBy } from '../check/collections.ts';
+import { distinctBy, groupBy } from '../check/collections.ts';
 import { answerOf, type Operation, type Violation } from '../check/index.ts';
 import type { Run } from '../run/build.ts';
 import type { Driver } from '../run/driver.ts';
@@ -33,7 +33,7 @@ import {
   unscheduled,
 } from './experiment.ts';
 import type { Order } from './judge.ts';
-import { distinctBy, duplicateOf, labelAfter, labelOf, withValues } from './moves.ts';
+import { duplicateOf, labelAfter, labelOf, withValues } from './moves.ts';
 import { StartUps } from './start-up.ts';
 import type { TestedSystem } from './system.ts';
 

@@ -2,6 +2,7 @@
  * A burst is one request, sent many times at once. Its copies are interchangeable, so it has as many serial orders as there are numbers
  * of requests that may have got through, instead of one for each permutation.
  */
+import { distinctBy } from '../check/collections.ts';
 import type { ListedRequest } from '../scenario/catalogue/serial-support.ts';
 import { changedBy } from '../world/programs/footprints.ts';
 import {
@@ -15,7 +16,7 @@ import {
   statusOf,
 } from './experiment.ts';
 import type { Order, SerialRuns } from './judge.ts';
-import { distinctBy, duplicateOf, valuesOf, withValues } from './moves.ts';
+import { duplicateOf, valuesOf, withValues } from './moves.ts';
 import { type FieldPath, leavesOf, mapLeaves, mismatches, scalarsIn, Varying } from './noise.ts';
 import type { ComparedResult } from './result.ts';
 

@@ -1,4 +1,5 @@
 /** Builds moves for the requests that a scenario lists. These are guesses: they choose what is tried, and never decide a verdict. */
+import { distinctBy } from '../check/collections.ts';
 import type { ListedRequest, RequestVariable } from '../scenario/catalogue/serial-support.ts';
 import type { ClientMove } from './experiment.ts';
 
@@ -18,12 +19,6 @@ export const labelOf = (move: ClientMove): unknown => valuesOf(move).label;
 export const labelAfter = (count: number, client: string): string => `${client}.${count + 1}`;
 /** The label of the move from whose response a value comes. */
 export const sourceOf = (value: unknown): unknown => Object(value).from;
-
-/** Keeps the first of the items whose keys are equal as JSON. */
-export function distinctBy<T>(items: readonly T[], keyOf: (item: T) => unknown = (item) => item): T[] {
-  const keys = new Set<string>();
-  return items.filter((item) => keys.size < keys.add(JSON.stringify(keyOf(item))).size);
-}
 
 /** The same request once more, including what is usually new in each one, such as an idempotency key. */
 export const duplicateOf = (move: ClientMove, suffix = 'b'): ClientMove =>

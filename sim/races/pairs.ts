@@ -1,8 +1,8 @@
 /** Chooses which listed requests meet, in which states, and with which clients and values. */
+import { distinctBy } from '../check/collections.ts';
 import { intersect, isSql, readBy } from '../world/programs/footprints.ts';
 import type { ClientMove } from './experiment.ts';
 import {
-  distinctBy,
   duplicateOf,
   labelOf,
   type MoveSequence,

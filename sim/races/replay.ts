@@ -2,6 +2,7 @@
  * Judges a script. It runs from a fresh start, as does each serial order, so nothing that was undone can have a part in the verdict.
  * Only this can make a sweep fail.
  */
+import { distinctBy } from '../check/collections.ts';
 import { answerOf, serialEquivalenceCheck, type Violation } from '../check/index.ts';
 import type { Omission, Outcome } from '../run/outcome.ts';
 import { writtenBy } from '../world/programs/footprints.ts';
@@ -29,7 +30,7 @@ import {
 } from './experiment.ts';
 import { type Fit, hasFault } from './judge.ts';
 import { freshStart, Lab, unlessAbandoned } from './lab.ts';
-import { distinctBy, labelOf, Moves, withValues } from './moves.ts';
+import { labelOf, Moves, withValues } from './moves.ts';
 import { notComparedIn, undecided } from './outcomes.ts';
 import { isEndless, refusalViolation, usualRetry } from './refusals.ts';
 import { compareReplicas } from './replicas.ts';

@@ -1,4 +1,5 @@
 /** Reads from every replica of a program after a write. `agreement.ts` has the rules by which their answers are compared. */
+import { distinctBy } from '../check/collections.ts';
 import { type Cause, serialEquivalenceCheck, shownByOperations, type Violation } from '../check/index.ts';
 import type { Omission } from '../run/outcome.ts';
 import { changedBy, intersect, readBy } from '../world/programs/footprints.ts';
@@ -18,7 +19,7 @@ import {
   sortedRoutes,
 } from './experiment.ts';
 import type { Lab } from './lab.ts';
-import { distinctBy, duplicateOf, labelOf, type MoveSequence, type Moves, withValues } from './moves.ts';
+import { duplicateOf, labelOf, type MoveSequence, type Moves, withValues } from './moves.ts';
 import { type Meeting, ranks } from './pairs.ts';
 import { affects, dataOf, type Profiler } from './profiles.ts';
 import type { Declarations } from './result.ts';

@@ -1,5 +1,5 @@
 /** What a seed means with `model: self`: a part of the agenda, the replay of a script, or all other schedules of a script. */
-import { groupBy } from '../check/collections.ts';
+import { distinctBy, groupBy } from '../check/collections.ts';
 import { bySeverity, serialEquivalenceCheck, type Violation } from '../check/index.ts';
 import { hashText } from '../kernel/choices.ts';
 import type { Pump } from '../kernel/loop.ts';
@@ -27,7 +27,7 @@ import {
 } from './experiment.ts';
 import { type Concern, freshStart, Lab } from './lab.ts';
 import { tryLimit } from './limits.ts';
-import { distinctBy, duplicateOf, Moves, valuesOf } from './moves.ts';
+import { duplicateOf, Moves, valuesOf } from './moves.ts';
 import { notComparedIn, onlyKinds, totalOf, undecided } from './outcomes.ts';
 import { tryBurst } from './overload.ts';
 import { needsPremise, sendInTurn } from './premise.ts';

@@ -3,6 +3,7 @@
  * SIGMOD 2017, §3). Most races need only one switch from a request to another (Musuvathi and Qadeer, *Iterative Context Bounding for
  * Systematic Testing of Multithreaded Programs*, PLDI 2007, §4), or that two requests take turns.
  */
+import { distinctBy } from '../check/collections.ts';
 import { isCrashPoint, isOn } from '../run/drivers/interruptions.ts';
 import { callFaults, type Interruption } from '../scenario/interruption.ts';
 import type { Scenario } from '../scenario/scenario.ts';
@@ -20,7 +21,7 @@ import {
 } from '../world/programs/footprints.ts';
 import { type Call, type ClientMove, durationUsOf, type Round, roundUs } from './experiment.ts';
 import type { Lab } from './lab.ts';
-import { distinctBy, withValues } from './moves.ts';
+import { withValues } from './moves.ts';
 import type { TestedSystem } from './system.ts';
 
 /** A request that is silent for longer than this waits for a timer or for work in memory, where it cannot be held. */

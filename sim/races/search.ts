@@ -1,4 +1,5 @@
 /** Tries the schedules of an item of the agenda. What it finds is only a suspect until a fresh start has confirmed it. */
+import { distinctBy } from '../check/collections.ts';
 import type { Cause, SerialEvidence } from '../check/index.ts';
 import type { Omission, RaceCoverage } from '../run/outcome.ts';
 import type { Interruption } from '../scenario/interruption.ts';
@@ -21,7 +22,7 @@ import {
 } from './experiment.ts';
 import type { Fit, Order, OtherRequests } from './judge.ts';
 import { freshStart, type Lab, unlessAbandoned } from './lab.ts';
-import { distinctBy, withValues } from './moves.ts';
+import { withValues } from './moves.ts';
 import { mismatches } from './noise.ts';
 import { endlessRefusalAfter, refusalCause, retryAfter } from './refusals.ts';
 import { compareReplicas } from './replicas.ts';

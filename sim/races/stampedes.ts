@@ -2,7 +2,7 @@
  * A *stampede* is a burst of reads that all miss a cache, and each load the entry for themselves (Nishtala et al., *Scaling Memcache at
  * Facebook*, NSDI 2013, §3.2.1, where it is called a thundering herd). The evidence for a cache is that reads one at a time share a load.
  */
-import { groupBy } from '../check/collections.ts';
+import { distinctBy, groupBy } from '../check/collections.ts';
 import { type Cause, serialEquivalenceCheck, shownByOperations, type Violation } from '../check/index.ts';
 import type { Access } from '../world/programs/accesses.ts';
 import { kindOfData } from '../world/programs/footprints.ts';
@@ -23,7 +23,7 @@ import {
 } from './experiment.ts';
 import { type Lab, unlessAbandoned } from './lab.ts';
 import { kindOfLoad, loadsBeyond, loadsOf } from './loads.ts';
-import { distinctBy, duplicateOf } from './moves.ts';
+import { duplicateOf } from './moves.ts';
 import type { SearchContext, TriedItem } from './search.ts';
 import type { TestedSystem } from './system.ts';
 import { evidenceOf, namesOf, roughly } from './violation.ts';

@@ -1,4 +1,5 @@
 /** Measures a sweep against the routes that its programs have today. */
+import { distinctBy } from '../check/collections.ts';
 import type { RequestSettings } from '../http/requests/notation.ts';
 import { planRequests, type RequestTemplate, stepsOf } from '../http/requests/plan.ts';
 import { isSelected, lineOf, namesRoute, routesFor, titleOf } from '../http/requests/routes.ts';
@@ -29,8 +30,7 @@ export function testedRoutes(
       if (routes.length === 0) routes.push(...routesFor(lineOf(step), others));
     const prepared = setUp.flatMap((step) => routesFor(lineOf(step), served));
     const received = outcomes.flatMap(({ exercised }) => exercised?.received ?? []);
-    const distinct = new Map(received.map((request) => [JSON.stringify(request), request]));
-    const called = [...distinct.values()].flatMap((line) =>
+    const called = distinctBy(received).flatMap((line) =>
       line.entry === program ? routesFor(line, served) : [],
     );
     const requestsTo = (route: ServedRoute) => steps.filter((step) => routesOf.get(step)!.includes(route));

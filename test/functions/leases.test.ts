@@ -1,5 +1,4 @@
 /** Leases under faults: what the search reaches, what counts as a hindrance, and what the report says. */
-
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
 import type { Result } from '../../reports/result.ts';

@@ -5,7 +5,7 @@
  */
 import type { WorkloadContext } from '../../scenario/catalogue/content.ts';
 import { formatJsonPath, type PathStep, select } from '../../scenario/json-path.ts';
-import { bodyText, type Outgoing, parsed, type Received } from '../messages.ts';
+import { bodyText, type Outgoing, parsed, percentDecoded, type Received } from '../messages.ts';
 import type { Template } from '../requests/fill.ts';
 import { escapeTemplate } from '../template.ts';
 import type { Bindings, Memory, Reference } from './memory.ts';
@@ -167,14 +167,6 @@ export class References {
 
 type Replace = (text: string, place: Place, written?: string) => string;
 
-function decoded(text: string): string {
-  try {
-    return decodeURIComponent(text);
-  } catch {
-    return text;
-  }
-}
-
 function urlTemplate({ origin, pathname, search }: URL, replace: Replace): string {
   // The whole path may be a `Location`.
   const whole = isDistinctive(pathname) ? replace(pathname, { name: '' }) : pathname;
@@ -184,12 +176,12 @@ function urlTemplate({ origin, pathname, search }: URL, replace: Replace): strin
     segments
       .map((segment, index) => ({ segment, name: segments[index - 1] ?? '' }))
       .reverse()
-      .map(({ segment, name }) => replace(decoded(segment), { name, isAddress: true }, segment))
+      .map(({ segment, name }) => replace(percentDecoded(segment), { name, isAddress: true }, segment))
       .reverse()
       .join('/');
   const address = whole === pathname ? origin + inSegments() : whole;
   const inParameter = (_: string, name: string, equals = '', value = '') =>
-    escapeTemplate(name) + equals + replace(decoded(value), { name }, value);
+    escapeTemplate(name) + equals + replace(percentDecoded(value), { name }, value);
   return address + search.replace(/([^&=]+)(=)?([^&]*)/g, inParameter);
 }
 

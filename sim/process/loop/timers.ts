@@ -1,5 +1,4 @@
 /** What libuv does for the module `timers`, of which each thread has a copy: it keeps one alarm, and calls back. */
-
 import type { Clock, Timer } from '../../../protocols/host.ts';
 import { mainGlobal } from '../../guards/main-realm.ts';
 import { derive, type NodeLibrary, nodeInternals, type Untyped } from '../node-library.ts';

@@ -1,5 +1,4 @@
 /** Applies the allow list: what a process gets for a built-in module, and for a global variable of Node. */
-
 import { findDescriptor, originalOf, unguarded } from '../../guards/guards.ts';
 import { mainGlobal } from '../../guards/main-realm.ts';
 import { insteadDefault, unsupported } from '../../guards/unsupported.ts';

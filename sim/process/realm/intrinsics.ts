@@ -3,7 +3,6 @@
  * of the main realm. Programs must not notice: not with `instanceof`, not when they test for plain objects, and not in deep
  * comparisons.
  */
-
 import { types } from 'node:util';
 import { mainGlobal } from '../../guards/main-realm.ts';
 import { nodeInternals, type Untyped } from '../node-library.ts';

@@ -2,7 +2,6 @@
  * Which global variables and which functions of `process` are Node's own. A look at the real objects does not tell, because test
  * runners and packages add theirs. Node's are those that the scripts which start Node name.
  */
-
 import { runInNewContext } from 'node:vm';
 import { mainGlobal } from '../../guards/main-realm.ts';
 import { nodeInternals } from '../node-library.ts';

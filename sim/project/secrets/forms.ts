@@ -1,4 +1,5 @@
 /** Which values of an env file are secrets, and the forms in which they may turn up. */
+import { percentDecoded } from '../../http/messages.ts';
 
 export interface SecretForm {
   /** The name of the variable, followed by the part or the encoding: `DATABASE_URL.password.base64`. */
@@ -76,17 +77,9 @@ function partsOf(value: string): (readonly [name: string, part: string])[] {
     .filter(([name]) => secretName.test(name));
   const tokens = (value.match(/[\w+-]{16,}/g) ?? []).filter((token) => /\d/.test(token));
   return [
-    ['password', decoded(password)],
+    ['password', percentDecoded(password)],
     ['password.written', password],
     ...fields.map(([name, text], at) => [`${name}${at + 1}`, text] as const),
     ...tokens.map((token, at) => [`token${at + 1}`, token] as const),
   ];
-}
-
-function decoded(text: string): string {
-  try {
-    return decodeURIComponent(text);
-  } catch {
-    return text;
-  }
 }

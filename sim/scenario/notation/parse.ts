@@ -1,4 +1,5 @@
 /** Turns a text, or a value that a module exports, into a scenario, or into all its problems. */
+import { distinctBy } from '../../check/collections.ts';
 import type { Catalogue } from '../catalogue/catalogue.ts';
 import { shortForm } from '../machines/spec.ts';
 import { variedSettings, withIncidents } from '../open.ts';
@@ -72,8 +73,7 @@ export function parseDraft(draft: Draft, options: Omit<ParseOptions, 'file'>): P
   }
   if (scenario !== undefined && problems.length === 0) return { ok: true, scenario };
   // An invalid value with several aliases is one problem.
-  const distinct = new Map(problems.map((problem) => [JSON.stringify(problem), problem]));
-  return { ok: false, problems: [...distinct.values()].sort(byLocation) };
+  return { ok: false, problems: distinctBy(problems).sort(byLocation) };
 }
 
 function checkAll(
