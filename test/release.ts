@@ -1,5 +1,5 @@
 /**
- * CI tries every feature once, so that it stays within twenty minutes. `.ci/release` runs all tests again, with further
+ * CI tries a feature only once, so that it stays within twenty minutes. `.ci/release` runs all tests again, with further
  * seeds, variants and versions.
  */
 import { type TestFunction, type TestOptions, test } from 'vitest';

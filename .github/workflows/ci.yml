@@ -14,7 +14,7 @@ concurrency:
 
 jobs:
   everything:
-    name: Every feature on Linux
+    name: Tests on Linux
     runs-on: ubuntu-latest
     timeout-minutes: 45
     # The script expects root on Debian, and the tests of `init --record` create namespaces and mounts.
