@@ -18,7 +18,7 @@ import { modulesOn } from '../client/on-machine.ts';
 import { signPath } from '../requests/local-steps.ts';
 import { fillJson, fillText } from '../template.ts';
 import { MockRecords } from './mock-records.ts';
-import type { MockFault, MockSpec, Route } from './notation.ts';
+import type { MockFault, MockRoute, MockSpec } from './notation.ts';
 import { issuerBehind, OpenIdProvider, placesOf } from './openid.ts';
 import { findRoute, parseBody } from './routes.ts';
 import { answer, serve, statusOf } from './serving.ts';
@@ -249,7 +249,7 @@ class Mock {
   }
 
   /** Returns the body of the response. */
-  #perform(call: RecordedCall, { status, json, webhook }: Route, parameters: object): unknown {
+  #perform(call: RecordedCall, { status, json, webhook }: MockRoute, parameters: object): unknown {
     const { method, path, body } = call;
     const takesEffect = method !== 'GET' && status < 400;
     const id = takesEffect ? this.#records.add(call) : 0;

@@ -30,7 +30,7 @@ export interface BalancerSpec extends InfrastructureSpec {
 export interface MockSpec extends InfrastructureSpec {
   readonly kind: 'mock';
   /** By method and path: `POST /customers/{customer}/charges`. */
-  readonly routes: Readonly<Record<string, Route>>;
+  readonly routes: Readonly<Record<string, MockRoute>>;
   readonly port: number;
   /** The name of the outside host for which it answers, in lower case. */
   readonly host?: string;
@@ -44,7 +44,7 @@ export interface MockSpec extends InfrastructureSpec {
 export type MockFault = 'error' | 'timeout' | 'late' | 'twice';
 
 /** Texts in `json` and in the webhook may contain placeholders. */
-export interface Route {
+export interface MockRoute {
   readonly status: number;
   readonly json?: Json;
   readonly webhook?: { readonly url: string; readonly json?: Json };
@@ -112,7 +112,7 @@ const route = map({
     .describe('A webhook to send after each call that takes effect. It is retried until it is accepted.'),
 });
 
-function checkRoute(name: string, value: Route, context: Context): void {
+function checkRoute(name: string, value: MockRoute, context: Context): void {
   if (!/^(GET|POST|PUT|PATCH|DELETE) \/[^\s?]*$/.test(name)) {
     const [message, hint] = [`"${name}" is not a method and a path`, 'write POST /orders/{order}/charges'];
     report(context, { code: 'invalid-value', expected: ['route'], message, hint }, [name]);

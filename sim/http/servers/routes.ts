@@ -1,14 +1,14 @@
 /** What a mock makes of a request: its route, and its body as data. */
 import { parsed } from '../messages.ts';
 import { solePlaceholder, type Values } from '../template.ts';
-import type { Route } from './notation.ts';
+import type { MockRoute } from './notation.ts';
 
 /** The first route that fits, with the parameters of the path. */
 export function findRoute(
-  routes: Readonly<Record<string, Route>>,
+  routes: Readonly<Record<string, MockRoute>>,
   method: string,
   path: string,
-): { readonly route: Route; readonly parameters: Values } | undefined {
+): { readonly route: MockRoute; readonly parameters: Values } | undefined {
   const given = `${method} ${path}`.split('/');
   for (const [name, route] of Object.entries(routes)) {
     const parameters: Record<string, string> = {};
