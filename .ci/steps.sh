@@ -46,19 +46,33 @@ readme_on_node() {
   echo "== FAILED: two commands of the README must pass on Node $1" | tee -a "$work/failures"
 }
 
-# In CI, a skipped test is a failure, so this installs all that any test needs. The three downloads run side by side.
-install_all() {
-  local package missing='' debian published
+# In CI, a skipped test is a failure, so these two install all that any test needs.
+install_from_debian() {
+  local package missing=''
   for package in chromium-headless-shell redis-server postgresql gcc libc6-dev iproute2; do
     dpkg -s $package >/dev/null 2>&1 || missing+=" $package"
   done
-  { [ -z "$missing" ] || { apt-get update -qq && DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends $missing; }; } >/dev/null &
-  debian=$!
-  { npm ci --ignore-scripts --loglevel error --prefix scenarios/packages && npm run generate --prefix scenarios/packages; } &
-  published=$!
-  npm ci && wait $debian && wait $published
+  [ -n "$missing" ] || return 0
+  apt-get update -qq &&
+    DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends -o Dpkg::Options::=--force-unsafe-io $missing >/dev/null
 }
-export -f install_all
+install_from_npm() {
+  { npm ci --ignore-scripts --loglevel error --prefix scenarios/packages && npm run generate --prefix scenarios/packages; } &
+  npm ci && wait $!
+}
+export -f install_from_debian install_from_npm
+
+# in_background <name> <minutes> <command…>: starts a command, of which `finish_step <name> <title>` later makes a step.
+declare -A started
+in_background() {
+  timeout --kill-after=30s "$2m" "${@:3}" >"$work/$1" 2>&1 &
+  started[$1]=$!
+}
+finish_step() {
+  local status=0
+  wait "${started[$1]}" || status=$?
+  step 1 "$2" bash -c "cat '$work/$1'; exit $status"
+}
 
 # Repeats the failures, because some services only show the end of a log.
 finish() {

@@ -30,13 +30,12 @@ export interface DriveReport {
   readonly availability?: Availability;
   /** The history file. */
   readonly history: string;
-  /** The command that checks the history. Absent if the workload has no model. */
+  /** The command that checks the history. It has the placeholder `MODEL` if the workload has no model. Absent if the history is empty. */
   readonly next?: string;
 }
 
 export function driveText(report: DriveReport, { palette, columns }: Style): string {
-  const { protocol, workload, operations, loadMs, silent, uncaught, end, history, next } =
-    withoutLineBreaks(report);
+  const { protocol, workload, operations, loadMs, silent, uncaught, end, next } = withoutLineBreaks(report);
   const { begun, ok, fail, info } = operations;
   const figures = [
     `${counted(begun, 'operation')} in ${duration(loadMs)}: ${grouped(ok)} ok`,
@@ -62,10 +61,7 @@ export function driveText(report: DriveReport, { palette, columns }: Style): str
   const why = reasons[end];
   if (why !== undefined) lines.push(indented(why, { columns }, palette.doubt));
   for (const error of uncaught) lines.push(`  ${palette.bad(error)}`);
-  if (begun > 0)
-    lines.push(
-      next ? `  check the history: ${palette.command(next)}` : `  ${palette.faint(`history: ${history}`)}`,
-    );
+  if (next !== undefined) lines.push(`  check the history: ${palette.command(next)}`);
   return lines.join('\n');
 }
 

@@ -34,7 +34,7 @@ export interface Route {
 export const routeText = ({ name, label }: Route): string =>
   label === undefined ? name : `${name} (${label})`;
 
-/** What a baseline knows a bug by. Unlike its name, this stays the same when files move, requests get other labels, or words change. */
+/** What a baseline knows a bug by. Unlike its name, this stays the same when files move or words change. */
 export interface BugIdentity {
   /** Such as `race condition`. */
   readonly kind: string;

@@ -7,6 +7,8 @@ import type { NamedValue, TraceEvent, TraceEventOf } from '../world/events.ts';
 import type { FaultKind, TimedFault } from '../world/spec.ts';
 import type { Scene } from './scene.ts';
 
+type ShownEventType = CounterexampleEventType | 'statement' | 'expiry' | 'push';
+
 /** One step of a counterexample. `atUs` is virtual time since the start of the run, in microseconds. */
 export type CounterexampleStep = { readonly atUs: number } & (
   | {
@@ -16,7 +18,7 @@ export type CounterexampleStep = { readonly atUs: number } & (
       /** Of a statement that takes a lock or waits for it, if both are shown. */
       readonly lock?: ContestedLock;
       /** A push is shown when it is received. It is shown when it is sent only if it had not been received by the violation. */
-      readonly event: TraceEventOf<CounterexampleEventType | 'statement' | 'expiry' | 'push'>;
+      readonly event: TraceEventOf<ShownEventType>;
       /** For a push: the same contents at the other clients that received them before the next step. */
       readonly copies?: readonly TraceEventOf<'push'>[];
       /** For a statement that publishes: whether a message reached no subscriber, and who subscribes only at other times. */

@@ -1,7 +1,5 @@
-/** jest runs each test file in a context of its own, with a copy of `process`. Node's modules and the inspector see neither. */
+/** The real global object and the real `process`. Under jest, skerry runs in another realm, which only has a copy of `process`. */
 import { runInThisContext } from 'node:vm';
 
-/** The global object of the realm in which Node's modules live. */
 export const mainGlobal: typeof globalThis = runInThisContext('globalThis');
-
 export const mainProcess: NodeJS.Process = mainGlobal.process;

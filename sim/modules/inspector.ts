@@ -73,8 +73,17 @@ export function scopesOf(closure: object): Record<string, Answer>[] {
   );
   return Array.from<Answer>(scopes ?? [])
     .slice(0, -1)
-    .map(({ object }) => object)
+    .map(({ object }) => Object.fromEntries(Object.keys(object).flatMap((name) => initialized(object, name))))
     .reverse();
+}
+
+/** A variable and its value. Nothing if it is not initialized yet, in which case newer versions of V8 throw. */
+function initialized(scope: Answer, name: string): [string, Answer][] {
+  try {
+    return [[name, scope[name]]];
+  } catch {
+    return [];
+  }
 }
 
 /** The variables of enclosing scopes that a function mentions, by their names. */
@@ -87,7 +96,7 @@ export function capturedBy(closure: unknown): Record<string, Answer> {
 }
 
 /** The URL or the path of the script in which a function is written. Empty if it has none. */
-export const scriptOf = (closure: object): string =>
+export const scriptUrlOf = (closure: object): string =>
   inspect(mainGlobal, closure, (inspection) => {
     const scriptId = internalProperty(inspection, '[[FunctionLocation]]')?.value.scriptId;
     let url = '';

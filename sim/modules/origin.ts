@@ -1,7 +1,7 @@
 /** Finds the module that exports a value. */
 import { isAbsolute } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { scopesOf, scriptOf } from './inspector.ts';
+import { scopesOf, scriptUrlOf } from './inspector.ts';
 
 /** A top-level variable of a module. */
 export interface VariableOrigin {
@@ -21,7 +21,7 @@ export function originOf(value: object, witness: object): VariableOrigin | undef
       ([name, held], at) => held === value && variables.findIndex(([other]) => other === name) === at,
     ) ?? [];
   if (variable === undefined) return undefined;
-  const url = scriptOf(witness);
+  const url = scriptUrlOf(witness);
   const file = url.startsWith('file:') ? fileURLToPath(url) : url;
   return isAbsolute(file) ? { file, variable } : undefined;
 }

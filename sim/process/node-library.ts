@@ -30,7 +30,7 @@ export function nodeInternals(): Internals {
   return internals;
 }
 
-/** Without a flag on the command line, only a debugger can see them, in the closure of one of Node's functions. */
+/** Without a flag on the command line, only a debugger can see Node's internals, in the closure of one of Node's functions. */
 function findInternals(): Internals {
   const scopes = scopesOf(Reflect.get(mainProcess, '_linkedBinding'));
   const { requireBuiltin: require, internalBinding: binding, primordials } = Object.assign({}, ...scopes);

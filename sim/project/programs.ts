@@ -1,3 +1,4 @@
+/** The entries of `machines` that run ordinary Node programs, as roles. */
 import { dirname } from 'node:path';
 import type { Host } from '../../protocols/host.ts';
 import type { Role } from '../../protocols/protocol.ts';

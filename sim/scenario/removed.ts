@@ -7,7 +7,7 @@ const replacements: ReadonlyMap<string, string> = new Map([
   ],
   ['skerry check --html', '--reporter html:PATH'],
   ['skerry replay --html', '--reporter html:PATH'],
-  ['skerry cluster drive --check', 'skerry check, as the last line of its report says'],
+  ['skerry cluster drive --check', 'skerry check, whose arguments drive prints when it ends'],
   ['skerry cluster drive --model', 'skerry check --model'],
   ['skerry maelstrom test --nodes', '--node-count'],
   ['skerry maelstrom test --test-count', '--seeds'],

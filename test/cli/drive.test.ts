@@ -38,7 +38,6 @@ async function driven(...words: readonly string[]) {
 /** Like `driven`, and then runs the command that the report suggests. Its report is added as `check`. */
 async function checked(...words: readonly string[]) {
   const { report, ...rest } = await driven(...words);
-  if (report.operations.begun === 0) return { report, ...rest };
   const { out } = await skerry(...report.next.split(' ').slice(1), '--reporter', 'json');
   return { report: { ...report, check: JSON.parse(out) }, ...rest };
 }
@@ -75,6 +74,19 @@ describe('0: done', slow, () => {
       code: 0,
       report: { check: { verdict: 'passed', model: 'event-log' } },
     });
+  });
+
+  test('the model is left to the user if the workload has none', async () => {
+    cluster = await Cluster.start(place, 'gossip/map', ['n1']);
+    const { report } = await driven(
+      'gossip/map',
+      '--servers',
+      cluster.servers,
+      '--operations',
+      '5',
+      ...brisk,
+    );
+    expect(report.next).toBe('skerry check .skerry/history.jsonl --model MODEL');
   });
 
   test('clients use the options of the servers, except for client options', async () => {

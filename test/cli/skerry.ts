@@ -12,6 +12,7 @@ import type { JsonReport } from '../../reports/formats/json.ts';
 import { program } from '../../sim/cli/program.ts';
 import { openTerminal } from '../../sim/cli/terminal/terminal.ts';
 import type { JobRunner, WorkerPool } from '../../sim/runner/worker-pool.ts';
+import { v8Flags } from '../v8-flags.ts';
 
 /** The built program. */
 export const main = fileURLToPath(new URL('../../dist/skerry.js', import.meta.url));
@@ -66,7 +67,7 @@ export function workplace(how: 'here' | 'built' = 'here'): Workplace {
   afterAll(() => rmSync(folder, { recursive: true, force: true }));
   const start: Workplace['start'] = (words, environment = {}, within = '.') => {
     const { NO_COLOR: _, FORCE_COLOR: __, ...inherited } = process.env;
-    const child = spawn(process.execPath, ['--require', oneProcessor, main, ...words], {
+    const child = spawn(process.execPath, [...v8Flags, '--require', oneProcessor, main, ...words], {
       cwd: join(folder, within),
       env: { ...inherited, ...environment },
     });

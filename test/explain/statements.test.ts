@@ -150,9 +150,10 @@ test('a long row keeps the column that a write changes, and not those that it wr
     '1 update item set a = $1, b = $2, c = $3, stock = $4',
   );
   const result = `(id: 1, a: ${parameters[0]}, b: ${parameters[1]}, c: ${parameters[2]}, stock: 1)`;
-  expect(briefly({ ...read!, result }, [{ ...write!, parameters: [...parameters, '0'] }]).result).toBe(
-    '(id: 1, …, stock: 1)',
-  );
+  const inPostgres = { ...write!, parameters: [...parameters, '0'] };
+  const inSqlite = { ...inPostgres, store: 'sqlite', syntax: { command: 'update' } } as const;
+  for (const update of [inPostgres, inSqlite])
+    expect(briefly({ ...read!, result }, [update]).result).toBe('(id: 1, …, stock: 1)');
 });
 
 test('files that were not found are left out, unless somebody has removed them', () => {

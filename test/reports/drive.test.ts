@@ -7,6 +7,7 @@ const good: DriveReport = {
   workload: 'kv',
   clients: 5,
   history: 'h.jsonl',
+  next: 'skerry check h.jsonl --model kv',
   end: 'operations',
   operations: { begun: 1000, ok: 1000, fail: 0, info: 0 },
   silent: [],
@@ -22,14 +23,8 @@ test('a successful run', () => {
   expect(text()).toEqual([
     '✓ raft kv  1,000 operations in 2s: 1,000 ok',
     '  500 per second · 50% within 500ms, 99% within 990ms, all within 1s',
-    '  history: h.jsonl',
-  ]);
-});
-
-test('the last line says how to check the history, if the workload has a model', () => {
-  expect(text({ next: 'skerry check h.jsonl --model kv' }).at(-1)).toBe(
     '  check the history: skerry check h.jsonl --model kv',
-  );
+  ]);
 });
 
 test('a run with problems', () => {
@@ -39,7 +34,7 @@ test('a run with problems', () => {
     '  4 per second · 50% within 1ms, 99% within 1ms, all within 1ms',
     '  n2, n3 never answered',
     '  stopped: no operation completed for a minute',
-    '  history: h.jsonl',
+    '  check the history: skerry check h.jsonl --model kv',
   ]);
   expect(text({ uncaught: ['c1 did not catch Error: x'] })[0]).toMatch(/^✗/);
 });

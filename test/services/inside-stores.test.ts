@@ -61,6 +61,14 @@ describe.skipIf(!hasServers)(`the trace of Redis (${withoutServers})`, () => {
     expect(lean.outcome.fingerprint).toBe(outcome.fingerprint);
   });
 
+  test('says which commands take a lease', async () => {
+    const run = await withRedis({ app: ['100 SET a 1 NX PX 10', '200 SET b 1 PX 10', '300 SET c 1 NX'] });
+    const { trace } = await run({ record: true });
+    expect(
+      trace.flatMap((event) => (event.type === 'statement' && event.isLease ? event.writes : [])),
+    ).toEqual(['db/a']);
+  });
+
   const engines = hasPackages ? ['installed', 'embedded'] : ['installed'];
   test.for(engines)(
     'has a message when it is sent, and again when a subscriber reads it (%s)',

@@ -20,12 +20,15 @@ test.each([
   ['rollback to savepoint a', 'end'],
   ['create table a as select 1', 'other'],
 ])('the command of %j is %s', (sql, command) => {
-  expect([inPostgres(sql).command, inSqlite(sql).command]).toEqual([command, command]);
+  expect([{ ...inPostgres(sql), assigned: undefined }, inSqlite(sql)]).toEqual([{ command }, { command }]);
 });
 
-test('an update in Postgres says which parameter each column gets', () => {
+test('an update or upsert in Postgres says which parameter each column gets', () => {
   const sql = 'update a /* n = $9 */ set "to" = $2, b = cast($1 as int), n = n + $3 where id = $4';
   expect(inPostgres(sql).assigned).toEqual({ to: 2, b: 1, n: 0 });
+  expect(inPostgres('insert into a values ($1) on conflict (id) do update set n = $2').assigned).toEqual({
+    n: 2,
+  });
 });
 
 test.each([

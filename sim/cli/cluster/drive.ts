@@ -282,7 +282,6 @@ function shown(terminal: Terminal, standing: () => LoadFigures, operations: numb
 
 function driveReport({ chosen, workload, history, load }: Plan, driven: Driven): DriveReport {
   const { begun, ok, fail, info, ...rest } = driven;
-  const model = modelOf(chosen, workload);
   return {
     ...rest,
     version: version(),
@@ -291,7 +290,9 @@ function driveReport({ chosen, workload, history, load }: Plan, driven: Driven):
     clients: load.clients,
     operations: { begun, ok, fail, info },
     history,
-    ...(model && { next: `skerry check ${shellWord(history)} --model ${model}` }),
+    ...(begun > 0 && {
+      next: `skerry check ${shellWord(history)} --model ${modelOf(chosen, workload) ?? 'MODEL'}`,
+    }),
   };
 }
 

@@ -179,18 +179,19 @@ function explained(violation: Violation, wait: Wait, run: Run): Violation {
   };
   // Copies of one program have the same bug.
   const [program, server] = [run.world.machine(host).entry, run.world.machine(peer ?? host).entry];
-  const holder = routeOf(wait.holders[all.indexOf(holders[0]!)]?.task ?? task, run);
-  const [waiting, holding] = [route, holder].map(routeText);
+  const blamed = wait.holders.find((_, at) => all[at] === holders[0]);
+  const blamedRoute = blamed === undefined ? route : routeOf(blamed.task, run);
+  const [waiting, holding] = [route, blamedRoute].map(routeText);
   const inProgram = { name: `of ${waiting} within ${program}`, routes: [route], data: [program] };
   const { name, ...parts } = {
     lock: holders[0]?.isAbandoned
       ? { name: `on a lock that a lost connection to ${server} holds`, data: [server] }
-      : { name: `on a lock that ${holding} holds`, routes: [holder] },
+      : { name: `on a lock that ${holding} holds`, routes: [blamedRoute] },
     'half-open': { name: `of ${program} on a half-open connection to ${server}`, data: [program, server] },
     reply: { name: `of ${waiting} on a reply from ${server}`, routes: [route], data: [server] },
     pool: {
       name: `on the pool of ${program}, which ${holding} has emptied`,
-      routes: [holder],
+      routes: [blamedRoute],
       data: [program],
     },
     'second connection': { name: `in ${waiting}`, routes: [route] },

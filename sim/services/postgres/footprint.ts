@@ -95,11 +95,12 @@ const commands: Readonly<Record<string, SqlSyntax['command']>> = {
 
 function syntaxOf({ write, takesLock }: Found, first: object = {}): SqlSyntax {
   const [type = '', node = {}] = Object.entries(write ?? first)[0] ?? [];
-  const { kind, whereClause, targetList = [] }: TransactionStmt & UpdateStmt = node;
+  const { kind, whereClause, targetList, onConflictClause }: TransactionStmt & UpdateStmt & InsertStmt = node;
+  const targets = type === 'UpdateStmt' ? targetList : onConflictClause?.targetList;
   const syntax = {
     command: commands[kind ?? type] ?? 'other',
     ...(takesLock && { takesLock }),
-    ...(type === 'UpdateStmt' && { assigned: Object.fromEntries(targetList.map(assignmentOf)) }),
+    ...(targets && { assigned: Object.fromEntries(targets.map(assignmentOf)) }),
   };
   if (write === undefined || whereClause === undefined) return syntax;
   const parameters: number[] = [];

@@ -172,7 +172,7 @@ export interface SqlSyntax {
   readonly command: 'select' | 'insert' | 'update' | 'delete' | 'merge' | 'begin' | 'end' | 'other';
   /** Whether it asks for a lock, as `FOR UPDATE`, `LOCK TABLE` and `pg_advisory_lock` do. */
   readonly takesLock?: boolean;
-  /** The columns that an update in Postgres sets, each with the number of its parameter, or 0 if it gets another value. */
+  /** The columns that an update or upsert in Postgres sets, each with the number of its parameter, or 0 if its value is not a plain parameter. */
   readonly assigned?: Readonly<Record<string, number>>;
   /** The `WHERE` clause of an update or a delete. Equal clauses have the same `key`, and `parameters` are the numbers of those it uses. */
   readonly condition?: { readonly key: string; readonly parameters: readonly number[] };
@@ -183,7 +183,7 @@ export interface StatementFootprint {
   readonly store: DataStore;
   /** Absent unless it is SQL that could be parsed. */
   readonly syntax?: SqlSyntax | undefined;
-  /** It creates a key that expires, unless that exists: `SET … NX PX` in Redis. */
+  /** Whether it sets a key with an expiry only if the key is absent: `SET … NX PX` in Redis. */
   readonly isLease?: boolean;
   /** The tables, keys, files or machines that it reads. Names begin with the machine that holds them: `db/account`, or `shared/data/a` on a shared disk. `db/*` is anything there. */
   readonly reads: readonly string[];
