@@ -3,7 +3,7 @@
  * succeeded, with and without faults. Computed from operations and the times of faults alone, so it applies to histories
  * of any system.
  */
-import { getOrCreate, groupBy } from './collections.ts';
+import { getOrCreate, groupBy, maxBy } from './collections.ts';
 import type { History, Operation } from './history.ts';
 import { formatCaller } from './wording.ts';
 
@@ -103,7 +103,7 @@ export function measureAvailability(
   };
   let longestGap: ClientGap | undefined;
   for (const client of measured.clients) {
-    const gap = longestOf(measured.gaps('all', client));
+    const gap = maxBy(measured.gaps('all', client), lengthOf);
     if (gap !== undefined && (longestGap === undefined || lengthOf(gap) > lengthOf(longestGap)))
       longestGap = { client, ...gap };
   }
@@ -163,7 +163,7 @@ export class Measurement {
     latenciesUs.sort((left, right) => left - right);
     const rank = (percent: number): number | null =>
       latenciesUs[Math.ceil((latenciesUs.length * percent) / 100) - 1] ?? null;
-    const gap = longestOf(this.gaps(during, client)) ?? { fromUs: first.fromUs, toUs: first.fromUs };
+    const gap = maxBy(this.gaps(during, client), lengthOf) ?? { fromUs: first.fromUs, toUs: first.fromUs };
     return {
       operations: judged.length,
       inTime: judged.filter(({ result }) => result === 'in time').length,
@@ -247,14 +247,6 @@ function gapsOf(attempts: readonly ClientAttempt[]): PeriodUs[] {
     sinceUs = toUs;
   }
   return gaps;
-}
-
-function longestOf<Period extends PeriodUs>(periods: readonly Period[]): Period | undefined {
-  let longest: Period | undefined;
-  for (const period of periods) {
-    if (longest === undefined || lengthOf(period) > lengthOf(longest)) longest = period;
-  }
-  return longest;
 }
 
 const lengthOf = ({ fromUs, toUs }: PeriodUs): number => toUs - fromUs;

@@ -33,6 +33,10 @@ export function distinctBy<T>(items: readonly T[], keyOf: (item: T) => unknown =
   return items.filter((item) => keys.size < keys.add(JSON.stringify(keyOf(item))).size);
 }
 
+/** The first of the items with the greatest measure. */
+export const maxBy = <Item>(items: readonly Item[], measure: (item: Item) => number): Item | undefined =>
+  items.reduce((most, item) => (measure(item) > measure(most!) ? item : most), items[0]);
+
 /** The number of items at the beginning of a sorted list for which a condition holds, by binary search. */
 export function countWhile<Item>(sorted: ArrayLike<Item>, holds: (item: Item) => boolean): number {
   let [low, high] = [0, sorted.length];

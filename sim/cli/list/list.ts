@@ -1,4 +1,5 @@
 /** `skerry list`: everything that is built in, from an overview down to the page of one entry. */
+import { groupBy } from '../../check/collections.ts';
 import { listed } from '../../index.ts';
 import { UsageError } from '../../usage-error.ts';
 import { near, quoted } from '../arguments.ts';
@@ -175,12 +176,8 @@ const next = ({ palette }: ListStyle, ...commands: readonly string[]): string[] 
 ];
 
 function byFamily(entries: readonly ListEntry[]): Map<string, ListEntry[]> {
-  const families = new Map<string, ListEntry[]>();
-  for (const entry of entries) {
-    if (entry.family !== undefined)
-      families.set(entry.family, [...(families.get(entry.family) ?? []), entry]);
-  }
-  return families;
+  const inFamilies = entries.filter(({ family }) => family !== undefined);
+  return groupBy(inFamilies, ({ family }) => family!);
 }
 
 function unknownName(name: string, names: readonly string[]): UsageError {

@@ -8,6 +8,7 @@ import type { Scenario } from '../../scenario/index.ts';
 import { postgresPrimaries } from '../../scenario/invariants.ts';
 import { machineKindOf } from '../../scenario/machines/section.ts';
 import type { InvariantSpec } from '../../scenario/scenario.ts';
+import { isPromise } from '../../world/machines/host.ts';
 import type { Machine } from '../../world/machines/machine.ts';
 import type { World } from '../../world/world.ts';
 import { toJson } from '../observing/exposed.ts';
@@ -241,9 +242,6 @@ function isCondition(expression: string): boolean {
   const outer = expression.replace(/'[^']*'|"[^"]*"|\([^()']*\)|\bcase\b.*?\bend\b|->>?|<<|>>/is, ' _ ');
   return outer === expression ? /[=<>]|^(not|exists)\b/i.test(outer) : isCondition(outer);
 }
-
-const isPromise = (value: unknown): value is PromiseLike<unknown> =>
-  typeof (value as Partial<PromiseLike<unknown>> | null | undefined)?.then === 'function';
 
 /** The end of the violation's message, or undefined if the result shows that the invariant holds. */
 function wrongIn(result: unknown): string | undefined {

@@ -299,7 +299,7 @@ function refuseMalformed(incarnation: Incarnation, packet: Packet, reason: strin
   if (!isDamaged && !isForged) world.dispatcher.uncaught(index, new TypeError(reason));
 }
 
-function isPromise(value: unknown): value is PromiseLike<unknown> {
+export function isPromise(value: unknown): value is PromiseLike<unknown> {
   return (
     typeof value === 'object' && value !== null && typeof (value as { then?: unknown }).then === 'function'
   );

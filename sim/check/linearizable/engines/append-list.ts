@@ -2,6 +2,7 @@
  * Lists to which each element is appended once. The longest read fixes the order of its elements, every other read
  * must be a prefix of it, and all other elements were appended later. Linear in the size of the reads.
  */
+import { maxBy } from '../../collections.ts';
 import type { Operation } from '../../history.ts';
 import { show } from '../../plain.ts';
 import { calledAt, named, returnedAt } from '../../wording.ts';
@@ -27,7 +28,7 @@ export const appendListEngine: LinearizabilityEngine = {
         else appends.push(operation);
       } else if (operation.type === 'ok') reads.push(operation);
     }
-    const longest = longestOf(reads);
+    const longest = maxBy(reads, (read) => listOf(read).length);
     const order = longest === undefined ? [] : listOf(longest).map((element) => values.find(element));
     const wrong = longest && wrongRead(reads, longest, values, order);
     if (wrong !== undefined) return wrong;
@@ -39,14 +40,6 @@ export const appendListEngine: LinearizabilityEngine = {
 };
 
 const listOf = ({ output }: Operation): readonly unknown[] => (output ?? []) as readonly unknown[];
-
-function longestOf(reads: readonly Operation[]): Operation | undefined {
-  let longest: Operation | undefined;
-  for (const read of reads) {
-    if (longest === undefined || listOf(read).length > listOf(longest).length) longest = read;
-  }
-  return longest;
-}
 
 /** A read that contains an element which was never appended, or that is not a prefix of the longest one. */
 function wrongRead(
