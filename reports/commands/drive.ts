@@ -61,7 +61,7 @@ export function driveText(report: DriveReport, { palette, columns }: Style): str
   const why = reasons[end];
   if (why !== undefined) lines.push(indented(why, { columns }, palette.doubt));
   for (const error of uncaught) lines.push(`  ${palette.bad(error)}`);
-  if (next !== undefined) lines.push(`  check the history: ${palette.command(next)}`);
+  if (next !== undefined) lines.push(`  the history is not checked yet; run: ${palette.command(next)}`);
   return lines.join('\n');
 }
 

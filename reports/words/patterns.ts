@@ -27,7 +27,7 @@ export const remedies: Readonly<Record<Pattern, Remedy>> = {
   'lost update': {
     about:
       'A request writes a value that it has computed from an earlier read, and so overwrites what another request wrote in between.',
-    fix: 'Compute the value in the statement (SET n = n + 1) and write only the columns that change. Or read with SELECT … FOR UPDATE in a transaction, or check a version column.',
+    fix: 'Compute the value in the statement (SET n = n + 1) and write only the columns that change. If the row always exists, you can also read it with SELECT … FOR UPDATE in a transaction, or check a version column.',
     elsewhere: {
       redis:
         'Use a command that changes the value in place (INCRBY, HSET, RPUSH), a Lua script, or WATCH with MULTI.',

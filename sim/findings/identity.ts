@@ -73,12 +73,12 @@ export function distinctIn({ scenario }: FindingSubject, { violations, scripts }
   });
 }
 
-/** Whether a failed run shows nothing but warnings and accepted findings, as far as one can tell without shrinking it. */
-export const looksTolerated = (
-  subject: FindingSubject,
-  outcome: Outcome,
-  baseline: Baseline | undefined,
-): boolean => distinctIn(subject, outcome).every((violation) => mayBeTolerated(subject, violation, baseline));
+/** The first bug of a run that is neither a warning nor accepted, as far as one can tell without shrinking it. */
+export const firstUntolerated = (subject: FindingSubject, outcome: Outcome, baseline?: Baseline) =>
+  distinctIn(subject, outcome).find((violation) => !mayBeTolerated(subject, violation, baseline));
+
+export const looksTolerated = (subject: FindingSubject, outcome: Outcome, baseline?: Baseline): boolean =>
+  firstUntolerated(subject, outcome, baseline) === undefined;
 
 /** Whether two findings are the same bug. If they were not shrunk, different incidents suggest different bugs. */
 export function isSameFinding(left: Identified, right: Identified): boolean {

@@ -59,7 +59,7 @@ export function isSameBug(entry: Traits, seen: Traits, scenario: Scenario, folde
     isOfSameKind(entry, seen) &&
     haveSameRoutes(entry, seen) &&
     areSame(entry.data, seen.data) &&
-    haveSameRequests(entry, seen) &&
+    haveSameRequests(entry, seen, scenario) &&
     haveSameSource(entry, seen, folder)
   );
 }
@@ -89,12 +89,30 @@ const patternOf = (route: string): string =>
 const haveSameRoutes = (entry: Traits, seen: Traits): boolean =>
   areSame(entry.routes?.map(patternOf), seen.routes?.map(patternOf));
 
-function haveSameRequests({ requests: written }: Traits, { requests = {} }: Traits): boolean {
+/** A request may have another label or other contents. Its old label does not count if the request is now listed under a new one. */
+function haveSameRequests(
+  { requests: written }: Traits,
+  { requests = {} }: Traits,
+  scenario: Scenario,
+): boolean {
   if (written === undefined) return true;
+  const names = Object.keys(Object(scenario.workload.settings?.requests));
+  const isListed = (label: string, hash: string) =>
+    names.some(
+      (name) =>
+        hashOfRequest(
+          label.replace(/^[^/]*/, () => name),
+          scenario,
+        ) === hash,
+    );
   const [before, now] = [Object.entries(written), Object.entries(requests)];
   return (
     before.length === now.length &&
-    now.every(([label, hash]) => before.some(([oldLabel, oldHash]) => label === oldLabel || hash === oldHash))
+    now.every(([label, hash]) =>
+      before.some(
+        ([oldLabel, oldHash]) => hash === oldHash || (label === oldLabel && !isListed(label, oldHash)),
+      ),
+    )
   );
 }
 
@@ -105,7 +123,8 @@ function haveSameSource({ source: before }: Traits, { source: now }: Traits, fol
 }
 
 /** How much a finding looks like that of an entry after a renaming. 0 if it does not. */
-export function likenessOf(entry: Traits, seen: Traits, { workload }: Scenario): number {
+export function likenessOf(entry: Traits, seen: Traits, scenario: Scenario): number {
+  const { workload } = scenario;
   const requested = new Set(routesIn(workload));
   const isGone = (route: string) => !requested.has(patternOf(route));
   if (entry.kind === undefined) return likenessOfNames(entry.finding, seen.finding, isGone);
@@ -118,7 +137,7 @@ export function likenessOf(entry: Traits, seen: Traits, { workload }: Scenario):
   // Another request to the same route is another bug as long as the accepted one is there.
   if (
     missing.length === 0 &&
-    !haveSameRequests(entry, seen) &&
+    !haveSameRequests(entry, seen, scenario) &&
     labels.every((label) => label in Object(workload.settings?.requests))
   )
     return 0;

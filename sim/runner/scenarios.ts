@@ -1,9 +1,9 @@
 /** The loop under `skerry run` and under every test: sweep the seeds, then examine, shrink and save the failures. */
 
 import { counted, type ReportedFinding, type Result } from '../../reports/index.ts';
-import { isUnexpected, looksTolerated } from '../findings/identity.ts';
+import { firstUntolerated, isUnexpected, looksTolerated } from '../findings/identity.ts';
 import { areAllAccepted, type TriageOptions, triage } from '../findings/triage.ts';
-import { judgeSweep, type Nondeterminism, type Outcome, type SeedRequest } from '../index.ts';
+import { judgeSweep, type Nondeterminism, type Outcome, type SeedRequest, type Violation } from '../index.ts';
 import { expectsFailure, type Loaded } from '../load/load.ts';
 import { hasRoutes, withRoutes } from '../routes/table.ts';
 import { dueSeeds, endsSweep } from '../search/batches.ts';
@@ -53,8 +53,8 @@ export interface Plan
 export interface ScenarioListener extends ExamineListener {
   /** A sweep of one scenario starts, or of several in turns. */
   sweeping?(sweep: SweepStart): SweepListener;
-  /** A run has failed unexpectedly. It is examined when its sweep is over. */
-  failed?(loaded: Loaded, outcome: Outcome): void;
+  /** A run has failed unexpectedly, by a violation that is neither accepted nor a warning. It is examined when its sweep is over. */
+  failed?(loaded: Loaded, seed: string, violation: Violation): void;
 }
 
 interface SweepStart {
@@ -213,7 +213,8 @@ async function sweepScenario(
       );
       if (outcome.raceCoverage !== undefined && parts++ === 0)
         progress?.expect(dueSeeds(scenario, { seeds, whole: options.whole }, [outcome]).length - 1);
-      if (isUnexpected(scenario, outcome) && !isTolerated(outcome)) listener?.failed?.(loaded, outcome);
+      const untolerated = isUnexpected(scenario, outcome) && firstUntolerated(loaded, outcome, plan.baseline);
+      if (untolerated) listener?.failed?.(loaded, outcome.seed, untolerated);
       if (outcome.verdict === 'failed' && isWorthShrinking(loaded, outcome, plan.shrink))
         deadline?.reserveFor(loaded);
     },

@@ -75,6 +75,8 @@ test('a request may get another label or another body, and does not stand for th
   expect(standingOf(race('buy', { buy: sell, deliver }))).toBe('accepted');
   expect(standingOf(race('sell', { sell: 'POST /stock', deliver }))).toBe('accepted');
   expect(standingOf(race('deliver', { sell, deliver }))).toBe('new');
+  // The accepted request has been renamed, and another one has taken its label.
+  expect(standingOf(race('sell', { buy: sell, sell: deliver }))).not.toBe('accepted');
 });
 
 test('parentheses in the label of a request do not change its route', async () => {

@@ -1,6 +1,7 @@
 /** Which failures of a sweep are examined. */
 import { beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { Baseline } from '../../sim/findings/baseline.ts';
+import { firstUntolerated } from '../../sim/findings/identity.ts';
 import { type Examiner, triage } from '../../sim/findings/triage.ts';
 import type { FaultClass, Outcome, Shrunk } from '../../sim/index.ts';
 import { incidentPath } from '../../sim/run/settings/incidents.ts';
@@ -196,4 +197,12 @@ test.each([
     expected: true,
     outcomes: seeds.map((seed) => ({ seed })),
   });
+});
+
+test('the failure that a sweep announces is the first one that is not accepted', () => {
+  const [accepted] = outcomes[0]!.violations;
+  const other = { ...accepted!, cause: { name: 'another bug', severity: 'data' } } as const;
+  const outcome = { ...outcomes[0]!, violations: [accepted!, other] };
+  expect(firstUntolerated(loaded, outcome)).toBe(accepted);
+  expect(firstUntolerated(loaded, outcome, accepting(['crash']))).toBe(other);
 });

@@ -23,7 +23,7 @@ test('a successful run', () => {
   expect(text()).toEqual([
     '✓ raft kv  1,000 operations in 2s: 1,000 ok',
     '  500 per second · 50% within 500ms, 99% within 990ms, all within 1s',
-    '  check the history: skerry check h.jsonl --model kv',
+    '  the history is not checked yet; run: skerry check h.jsonl --model kv',
   ]);
 });
 
@@ -34,7 +34,7 @@ test('a run with problems', () => {
     '  4 per second · 50% within 1ms, 99% within 1ms, all within 1ms',
     '  n2, n3 never answered',
     '  stopped: no operation completed for a minute',
-    '  check the history: skerry check h.jsonl --model kv',
+    '  the history is not checked yet; run: skerry check h.jsonl --model kv',
   ]);
   expect(text({ uncaught: ['c1 did not catch Error: x'] })[0]).toMatch(/^✗/);
 });

@@ -53,12 +53,12 @@ export async function* sweeps(
     );
   }
   const announcements = new Map<Loaded, NodeJS.Timeout>();
-  const failed: ScenarioListener['failed'] = (loaded, { seed, violations }) => {
+  const failed: ScenarioListener['failed'] = (loaded, seed, violation) => {
     if (announcements.has(loaded) || plan.isThorough) return;
     const announce = () => {
       terminal.say(
         terminal.sayPalette.bad(
-          printable(`${loaded.name} fails with seed ${seed}: ${violationText(violations[0]!)}`),
+          printable(`${loaded.name} fails with seed ${seed}: ${violationText(violation)}`),
         ),
       );
       terminal.say(
