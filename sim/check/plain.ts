@@ -40,6 +40,15 @@ export function showUs(us: number): string {
   return `${sign}${whole}${fraction}s`;
 }
 
+/** The value that a text has as JSON, or else the text itself. */
+export function jsonOrText(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return text;
+  }
+}
+
 /** `1 operation`, `3 operations`. */
 export function counted(count: number, noun: string): string {
   return `${count} ${noun}${count === 1 ? '' : 's'}`;

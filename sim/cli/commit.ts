@@ -1,5 +1,5 @@
 /** The commit that is being tested. */
-import { execFileSync } from 'node:child_process';
+import { git, unlessFailed } from '../routes/changes/git.ts';
 
 /** Where CI systems name the commit: GitHub, GitLab, Jenkins and images that you build yourself, Buildkite, CircleCI. */
 export const commitVariables = [
@@ -12,16 +12,8 @@ export const commitVariables = [
 
 /** The hash of the checked-out commit, or else of the one that the CI system names; undefined without either. */
 export function currentCommit(environment: NodeJS.ProcessEnv = process.env): string | undefined {
-  return [checkedOut(), ...commitVariables.map((name) => environment[name])].find(
+  const checkedOut = unlessFailed(() => git('.', 'rev-parse', 'HEAD'))?.trim();
+  return [checkedOut, ...commitVariables.map((name) => environment[name])].find(
     (commit) => commit !== undefined && /^[0-9a-f]{40,64}$/.test(commit),
   );
-}
-
-function checkedOut(): string | undefined {
-  try {
-    return execFileSync('git', ['rev-parse', 'HEAD'], { encoding: 'utf8', stdio: 'pipe' }).trim();
-  } catch {
-    // No git, no repository, or no commit in it yet.
-    return undefined;
-  }
 }

@@ -1,7 +1,7 @@
 /** `skerry play`: writes pages on which a cluster can be watched and broken by hand, with or without a lesson. */
 import { spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { mkdir, readdir, stat } from 'node:fs/promises';
+import { readdir, stat } from 'node:fs/promises';
 import { basename, resolve } from 'node:path';
 import { wrapped } from '../../reports/index.ts';
 import type { CourseEntry } from '../../reports/page/lesson/lesson.ts';
@@ -10,7 +10,7 @@ import { buildFinding } from '../index.ts';
 import { expectsFailure, type Loaded } from '../load/load.ts';
 import { sandboxOf } from '../load/sandbox.ts';
 import { builtInFolder } from '../load/scenario-files.ts';
-import { writeWhole } from '../modules/whole-file.ts';
+import { writeWithFolder } from '../modules/whole-file.ts';
 import { LessonError, type LoadedLesson, loadLesson } from '../pages/lessons/lesson-file.ts';
 import { rehearse } from '../pages/lessons/rehearsal.ts';
 import { coursePage, lessonPage, playgroundPage } from '../pages/page.ts';
@@ -195,8 +195,7 @@ const entryOf = ({ lesson: { name, title, prediction } }: LoadedLesson): CourseE
 async function write(folder: string, name: string, text: string): Promise<string> {
   const path = joinPath(folder, `${name}.html`);
   try {
-    await mkdir(folder, { recursive: true });
-    await writeWhole(path, text);
+    await writeWithFolder(path, text);
   } catch (error) {
     throw new UsageError(`the page could not be written to ${path}: ${fileTrouble(error)}`);
   }

@@ -1,6 +1,6 @@
 /** Failure files: everything that it takes to repeat a failed run, as JSON. */
 
-import { mkdir, open, readFile } from 'node:fs/promises';
+import { open, readFile } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { z } from 'zod';
 import { jsonTape } from '../../reports/formats/json.ts';
@@ -9,7 +9,7 @@ import { bySeverity } from '../check/index.ts';
 import type { Finding } from '../explain/finding.ts';
 import { version } from '../installation.ts';
 import { near } from '../modules/module-error.ts';
-import { writeWhole } from '../modules/whole-file.ts';
+import { writeWithFolder } from '../modules/whole-file.ts';
 import { joinPath } from '../paths.ts';
 import { sha256 } from '../program-hash.ts';
 import { type EnvHashes, envHashesIn, masked, missingSecrets, unmasked } from '../project/secrets/secrets.ts';
@@ -215,8 +215,7 @@ export async function writeFailure(
     ...(services && { services: withReplies(services, masked) }),
   };
   const file = resolve(folder, path);
-  await mkdir(dirname(file), { recursive: true });
-  await writeWhole(file, `${JSON.stringify(stored, undefined, 2)}\n`);
+  await writeWithFolder(file, `${JSON.stringify(stored, undefined, 2)}\n`);
   return path;
 }
 

@@ -1,11 +1,10 @@
 /** Writes regression tests as short files that run where they are. */
 
-import { mkdir } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { Document, isCollection, isSeq, visit } from 'yaml';
 import { type Catalogue, type Outcome, type Scenario, writeScenario } from '../index.ts';
-import { writeWhole } from '../modules/whole-file.ts';
+import { writeWithFolder } from '../modules/whole-file.ts';
 import { relativePath } from '../paths.ts';
 import { masked } from '../project/secrets/secrets.ts';
 import { extend, keepTested, relocatePrograms, testedSections } from '../scenario/notation/extends.ts';
@@ -50,8 +49,7 @@ export async function saveRegression(
   if (module !== undefined)
     relocatePrograms(written, (file) => fromFolder(fileNamed(file, { scenario, module })));
   const { schema, ...rest } = written;
-  await mkdir(folder, { recursive: true });
-  await writeWhole(
+  await writeWithFolder(
     path,
     compactYaml(changes ? { schema: schema!, extends: fromFolder(resolve(base.file)), ...rest } : written),
   );

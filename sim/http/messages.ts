@@ -1,5 +1,6 @@
 /** Requests and responses as the clients of a scenario handle them. */
 import type { Answer } from '../check/index.ts';
+import { jsonOrText } from '../check/plain.ts';
 
 export interface Outgoing {
   readonly method: string;
@@ -40,14 +41,7 @@ export function percentDecoded(text: string): string {
 }
 
 /** Text as JSON, if it is that. Null if it is empty. */
-export function parsed(text: string): unknown {
-  if (text === '') return null;
-  try {
-    return JSON.parse(text);
-  } catch {
-    return text;
-  }
-}
+export const parsed = (text: string): unknown => (text === '' ? null : jsonOrText(text));
 
 /** The body of a request as text. Undefined if it has none, or if its bytes are not UTF-8. */
 export function bodyText({ body }: Pick<Outgoing, 'body'>): string | undefined {

@@ -1,6 +1,7 @@
 /** Reads and writes files as a whole. */
 import { readFileSync } from 'node:fs';
-import { realpath, rename, rm, stat, writeFile } from 'node:fs/promises';
+import { mkdir, realpath, rename, rm, stat, writeFile } from 'node:fs/promises';
+import { dirname } from 'node:path';
 
 /** Empty if it cannot be read: code may be generated, or only be on a simulated disk or on another computer. */
 export function readSource(file: string): string {
@@ -30,6 +31,12 @@ export async function writeWhole(path: string, parts: string | Iterable<string>)
     await rm(unfinished, { force: true });
     throw error;
   }
+}
+
+/** Like `writeWhole`, but creates the folder of the file if necessary. */
+export async function writeWithFolder(path: string, text: string): Promise<void> {
+  await mkdir(dirname(path), { recursive: true });
+  await writeWhole(path, text);
 }
 
 const blockLength = 100_000;

@@ -1,7 +1,5 @@
 /** Examines a failed run, and saves it as a failure file and a page. */
 
-import { mkdir } from 'node:fs/promises';
-import { dirname } from 'node:path';
 import type { ReportedFinding } from '../../reports/index.ts';
 import { type Failure, ownFailurePath, saveFailure } from '../findings/failure-file.ts';
 import { isUnexpected } from '../findings/identity.ts';
@@ -10,7 +8,7 @@ import type { Examiner } from '../findings/triage.ts';
 import type { Finding, NotShrunkReason, Outcome, ShrinkBudget, ShrinkProgress } from '../index.ts';
 import { buildFinding, withoutRecord } from '../index.ts';
 import type { Loaded } from '../load/load.ts';
-import { writeWhole } from '../modules/whole-file.ts';
+import { writeWithFolder } from '../modules/whole-file.ts';
 import { focusedOn } from '../run/judging/causes.ts';
 import { asShrunk, scriptFor } from '../search/shrink/shrink.ts';
 import { isWarning } from '../search/sweep.ts';
@@ -168,8 +166,7 @@ async function save(
     const page = file.replace(/json$/, 'html');
     // Imported on first use, so that tests that pass need not load the code for pages.
     const { findingPage } = await import('../pages/page.ts');
-    await mkdir(dirname(page), { recursive: true });
-    await writeWhole(page, await findingPage(loaded, { ...finding, ...saved }));
+    await writeWithFolder(page, await findingPage(loaded, { ...finding, ...saved }));
     return { ...saved, page };
   } catch (error) {
     // An unwritable folder must not lose the result.

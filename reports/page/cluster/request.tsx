@@ -1,5 +1,7 @@
 /** The form with which a client is asked to send a request. */
+
 import { useRef, useState } from 'preact/hooks';
+import { jsonOrText } from '../../../sim/check/plain.ts';
 import type { Controls } from './actions.ts';
 import { useKeys } from './keys.ts';
 import type { ClusterScene } from './scene.ts';
@@ -26,7 +28,13 @@ export function RequestForm({ scene, controls, clients }: RequestFormProps) {
   const { key = suggested.key, value = suggested.value } = typed;
   const send = (event: Event) => {
     event.preventDefault();
-    controls.act({ type: 'request', client, f, ...(key && { key }), ...(value && { value: parsed(value) }) });
+    controls.act({
+      type: 'request',
+      client,
+      f,
+      ...(key && { key }),
+      ...(value && { value: jsonOrText(value) }),
+    });
     setTyped({ client, f, ...(typed.key && { key: typed.key }) });
   };
   return (
@@ -95,13 +103,4 @@ function suggestionFor(
     0,
   );
   return { key, value: JSON.stringify(typeof sample === 'number' ? highest + 1 : sample) };
-}
-
-/** JSON, or else the text itself. */
-function parsed(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return text;
-  }
 }

@@ -1,9 +1,8 @@
 /** `skerry maelstrom`: runs programs for Maelstrom, with its flags, and protocols of skerry under Maelstrom. */
 import { existsSync } from 'node:fs';
-import { mkdir } from 'node:fs/promises';
 import { basename } from 'node:path';
 import { createInterface } from 'node:readline';
-import { writeWhole } from '../../modules/whole-file.ts';
+import { writeWithFolder } from '../../modules/whole-file.ts';
 import { faultKinds } from '../../scenario/faults/kinds.ts';
 import { fileTrouble, UsageError } from '../../usage-error.ts';
 import { parseOptionValues, protocolNamed } from '../cluster/servers.ts';
@@ -127,8 +126,7 @@ async function testCommand(given: ParsedArgs, context: CommandContext): Promise<
   const program = basename(bin).replace(/\.\w+$/, '');
   const file = `${folder}/${program === workload ? '' : `${program}-`}${workload}.yaml`;
   try {
-    await mkdir(folder, { recursive: true });
-    await writeWhole(file, formatScenario(workload, bin, file, given));
+    await writeWithFolder(file, formatScenario(workload, bin, file, given));
   } catch (error) {
     if (error instanceof UsageError) throw error;
     throw new UsageError(`${file} cannot be written: ${fileTrouble(error)}`);

@@ -3,12 +3,13 @@
  * was learnt, and gives it `machines` if it has none. The learnt file is written afresh each time.
  */
 
-import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, mkdirSync, rmSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 import { type Document, type Node, parse, parseDocument, type YAMLMap } from 'yaml';
 import { withBases, writtenBases } from '../../load/drafts.ts';
 import { learntFileOf } from '../../load/scenario-files.ts';
 import { writeWhole } from '../../modules/whole-file.ts';
+import { textIn } from '../../project/commands/files.ts';
 import { type DraftMock, mocksIn, mocksText } from '../../project/draft/mocks.ts';
 import { maskedExcept } from '../../project/secrets/secrets.ts';
 import { basesOf } from '../../scenario/notation/extends.ts';
@@ -16,8 +17,6 @@ import { type DataMap, isMap } from '../../scenario/notation/source.ts';
 import { readYaml } from '../../scenario/notation/yaml.ts';
 import { badScenarios, fileTrouble, UsageError } from '../../usage-error.ts';
 import { newScenarioText } from './text.ts';
-
-const textOf = (file: string): string => (existsSync(file) ? readFileSync(file, 'utf8') : '');
 
 export class ScenarioFiles {
   /** Both are in the working directory. */
@@ -39,11 +38,11 @@ export class ScenarioFiles {
   private constructor(file: string) {
     [this.file, this.learntFile, this.#draftFile] = [file, learntFileOf(file), `.skerry/${file}.draft`];
     this.schemaFile = `./${file.replace(/\.ya?ml$/, '')}.schema.sql`;
-    this.#text = textOf(file).trim() === '' ? newScenarioText(this.learntFile) : textOf(file);
-    const { source, problems } = readYaml(textOf(this.learntFile), this.learntFile);
+    this.#text = textIn(file).trim() === '' ? newScenarioText(this.learntFile) : textIn(file);
+    const { source, problems } = readYaml(textIn(this.learntFile), this.learntFile);
     this.earlier = problems.length === 0 && isMap(source.root) ? source.root : {};
     this.#learntWorkload =
-      (this.earlier.workload && /^workload:.*/ms.exec(textOf(this.learntFile))?.[0]) || '';
+      (this.earlier.workload && /^workload:.*/ms.exec(textIn(this.learntFile))?.[0]) || '';
   }
 
   /** @throws UsageError the scenario is not valid YAML, or something that it extends is missing */
@@ -70,7 +69,7 @@ export class ScenarioFiles {
   }
 
   get #draft(): string | undefined {
-    const draft = textOf(this.#draftFile);
+    const draft = textIn(this.#draftFile);
     const isUnchanged = draft !== '' && this.#text.includes(draft);
     return isUnchanged && isDeepStrictEqual(parse(draft).machines, parse(this.#text).machines)
       ? draft
@@ -97,7 +96,7 @@ export class ScenarioFiles {
   /** Saves the tables that a watched command has created, or removes them again. A file that somebody else has written stays. */
   async writeSchema(sql: string | undefined): Promise<void> {
     const head = '-- The tables that your start command created when skerry init watched it.\n';
-    if (existsSync(this.schemaFile) && !textOf(this.schemaFile).startsWith(head)) return;
+    if (existsSync(this.schemaFile) && !textIn(this.schemaFile).startsWith(head)) return;
     if (sql === undefined) rmSync(this.schemaFile, { force: true });
     else await write(this.schemaFile, head + sql);
   }
@@ -131,7 +130,7 @@ export class ScenarioFiles {
       this.learntFile,
       maskedExcept(`${head}schema: 1\n${mocksText(mocks)}${workload}`, this.#text),
     );
-    if (this.#text !== textOf(this.file)) await write(this.file, this.#text);
+    if (this.#text !== textIn(this.file)) await write(this.file, this.#text);
   }
 }
 

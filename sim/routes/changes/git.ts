@@ -21,10 +21,10 @@ export interface Edit {
   readonly removed: string;
 }
 
-const git = (folder: string, ...args: string[]): string =>
+export const git = (folder: string, ...args: string[]): string =>
   execFileSync('git', args, { cwd: folder, encoding: 'utf8', stdio: 'pipe', maxBuffer: 1 << 30 });
 
-function unlessFailed(run: () => string): string | undefined {
+export function unlessFailed(run: () => string): string | undefined {
   try {
     return run();
   } catch {
