@@ -22,6 +22,15 @@ export function badScenarios(problems: readonly Problem[]): UsageError {
   return new UsageError(`${count} ${where}; nothing was run`, ...problems.flatMap(problemLines));
 }
 
+/** For `catch`: explains why a file could not be written. `what` names its contents, such as `the report`. */
+export const unwritable =
+  (path: string, what?: string) =>
+  (error: unknown): never => {
+    const failure =
+      what === undefined ? `${path} could not be written` : `${what} could not be written to ${path}`;
+    throw new UsageError(`${failure}: ${fileTrouble(error)}`);
+  };
+
 /** Why a file or folder could not be used. */
 export function fileTrouble(error: unknown): string {
   const { code, syscall, path = '' } = (error ?? {}) as Partial<NodeJS.ErrnoException>;

@@ -19,7 +19,7 @@ import { runFully } from '../runner/one-run.ts';
 import { findFailingSeed } from '../runner/sweep.ts';
 import { type JobRunner, withWorkerPool } from '../runner/worker-pool.ts';
 import { shellArguments, shellWord } from '../shell.ts';
-import { badScenarios, fileTrouble, UsageError } from '../usage-error.ts';
+import { badScenarios, UsageError, unwritable } from '../usage-error.ts';
 import { near, quoted } from './arguments.ts';
 import type { Command, CommandContext, ParsedArgs } from './command.ts';
 import { type ExitCode, exitCodes } from './exit.ts';
@@ -194,11 +194,7 @@ const entryOf = ({ lesson: { name, title, prediction } }: LoadedLesson): CourseE
 
 async function write(folder: string, name: string, text: string): Promise<string> {
   const path = joinPath(folder, `${name}.html`);
-  try {
-    await writeWithFolder(path, text);
-  } catch (error) {
-    throw new UsageError(`the page could not be written to ${path}: ${fileTrouble(error)}`);
-  }
+  await writeWithFolder(path, text).catch(unwritable(path, 'the page'));
   return path;
 }
 

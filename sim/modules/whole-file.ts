@@ -34,9 +34,9 @@ export async function writeWhole(path: string, parts: string | Iterable<string>)
 }
 
 /** Like `writeWhole`, but creates the folder of the file if necessary. */
-export async function writeWithFolder(path: string, text: string): Promise<void> {
+export async function writeWithFolder(path: string, parts: string | Iterable<string>): Promise<void> {
   await mkdir(dirname(path), { recursive: true });
-  await writeWhole(path, text);
+  await writeWhole(path, parts);
 }
 
 const blockLength = 100_000;

@@ -14,7 +14,7 @@ import { type Abouts, type Driven, drive as start } from '../../real/drive.ts';
 import { LineFile } from '../../real/line-file.ts';
 import type { LoadFigures } from '../../real/load.ts';
 import type { Chosen } from '../../real/protocol.ts';
-import { fileTrouble, UsageError } from '../../usage-error.ts';
+import { UsageError, unwritable } from '../../usage-error.ts';
 import { milliseconds, quoted, sentence, shellWord } from '../arguments.ts';
 import type { Command, CommandContext, ParsedArgs } from '../command.ts';
 import { type ExitCode, exitCodes, worst } from '../exit.ts';
@@ -106,16 +106,12 @@ interface Plan {
 async function driveCommand(given: ParsedArgs, context: CommandContext): Promise<ExitCode> {
   given.atMost(1);
   const plan = await buildPlan(given);
-  const file = await LineFile.open(plan.history).catch((error) => {
-    throw new UsageError(`the history cannot be written to ${plan.history}: ${fileTrouble(error)}`);
-  });
+  const file = await LineFile.open(plan.history).catch(unwritable(plan.history, 'the history'));
   let driven: Driven;
   try {
     driven = await driveServers(given, plan, context, (event) => file.add(eventLine(event)));
   } finally {
-    await file.close().catch((error) => {
-      throw new UsageError(`the history could not be written to ${plan.history}: ${fileTrouble(error)}`);
-    });
+    await file.close().catch(unwritable(plan.history, 'the history'));
   }
   const report = driveReport(plan, driven);
   const { palette, columns, printText } = context.terminal;

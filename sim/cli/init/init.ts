@@ -15,7 +15,7 @@ import {
 } from '../../project/reading/scripts.ts';
 import { serviceFolders } from '../../project/reading/workspaces.ts';
 import { shellWord } from '../../shell.ts';
-import { fileTrouble, UsageError } from '../../usage-error.ts';
+import { UsageError, unwritable } from '../../usage-error.ts';
 import { milliseconds, quoted } from '../arguments.ts';
 import type { Command, CommandContext, ParsedArgs } from '../command.ts';
 import { type ExitCode, exitCodes } from '../exit.ts';
@@ -150,12 +150,8 @@ async function initProtocol(path: string, terminal: Terminal): Promise<ExitCode>
     'Choose another name: skerry init <name>',
   );
   for (const { path, text } of files) {
-    try {
-      await mkdir(folder, { recursive: true });
-      await writeFile(path, text, { flag: 'wx' });
-    } catch (error) {
-      throw new UsageError(`${path} could not be written: ${fileTrouble(error)}`);
-    }
+    await mkdir(folder, { recursive: true }).catch(unwritable(path));
+    await writeFile(path, text, { flag: 'wx' }).catch(unwritable(path));
   }
   const { palette, print } = terminal;
   for (const { path, about } of files) print(`${palette.good('✓')} ${path}  ${palette.faint(about)}`);

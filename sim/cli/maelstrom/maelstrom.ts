@@ -4,7 +4,7 @@ import { basename } from 'node:path';
 import { createInterface } from 'node:readline';
 import { writeWithFolder } from '../../modules/whole-file.ts';
 import { faultKinds } from '../../scenario/faults/kinds.ts';
-import { fileTrouble, UsageError } from '../../usage-error.ts';
+import { UsageError, unwritable } from '../../usage-error.ts';
 import { parseOptionValues, protocolNamed } from '../cluster/servers.ts';
 import type { Command, CommandContext, ParsedArgs } from '../command.ts';
 import { type ExitCode, exitCodes } from '../exit.ts';
@@ -125,12 +125,7 @@ async function testCommand(given: ParsedArgs, context: CommandContext): Promise<
   if (!existsSync(bin)) throw new UsageError(`there is no program ${bin}`);
   const program = basename(bin).replace(/\.\w+$/, '');
   const file = `${folder}/${program === workload ? '' : `${program}-`}${workload}.yaml`;
-  try {
-    await writeWithFolder(file, formatScenario(workload, bin, file, given));
-  } catch (error) {
-    if (error instanceof UsageError) throw error;
-    throw new UsageError(`${file} cannot be written: ${fileTrouble(error)}`);
-  }
+  await writeWithFolder(file, formatScenario(workload, bin, file, given)).catch(unwritable(file));
   return run.run(given.for(run, [file]), context);
 }
 

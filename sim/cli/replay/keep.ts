@@ -20,7 +20,7 @@ import { mergeReports } from '../../runner/merge.ts';
 import { runOne } from '../../runner/one-run.ts';
 import { reproduce } from '../../runner/reproduce.ts';
 import { withWorkerPool } from '../../runner/worker-pool.ts';
-import { fileTrouble, UsageError } from '../../usage-error.ts';
+import { UsageError, unwritable } from '../../usage-error.ts';
 import { jobCount, quoted, seedChoice, shellWord } from '../arguments.ts';
 import type { Command, CommandContext, ParsedArgs } from '../command.ts';
 import { type ExitCode, exitCodes } from '../exit.ts';
@@ -138,9 +138,7 @@ async function writeRegression(given: ParsedArgs, context: CommandContext): Prom
     failure ? { ...loaded, ...failure.scenario, scenario: failure.scenario.value } : loaded,
   );
   await saveRegression(path, regression, loaded, { outcome: finding.shrunk?.outcome, base }).catch(
-    (error) => {
-      throw new UsageError(`${path} could not be written: ${fileTrouble(error)}`);
-    },
+    unwritable(path),
   );
   context.terminal.print(path);
   for (const line of engineLimits(regression)) context.terminal.say(line);
@@ -211,12 +209,9 @@ async function accept(given: ParsedArgs, context: CommandContext): Promise<ExitC
   if (signal.aborted) return exitCodes.interrupted;
 
   const path = near(baseline.path);
-  const unwritable = (error: unknown): never => {
-    throw new UsageError(`${path} could not be written: ${fileTrouble(error)}`);
-  };
   if (reason === 'renamed') {
     const renames = baseline.renamesIn(findings);
-    await baseline.update(renames).catch(unwritable);
+    await baseline.update(renames).catch(unwritable(path));
     for (const [{ finding }, { cause }] of renames) terminal.print(`renamed: ${finding} → ${cause.name}`);
     terminal.say(
       renames.size === 0
@@ -230,7 +225,7 @@ async function accept(given: ParsedArgs, context: CommandContext): Promise<ExitC
       findings.filter(({ isAccepted }) => !isAccepted),
       reason,
     )
-    .catch(unwritable);
+    .catch(unwritable(path));
   for (const { finding: name, faults } of added) terminal.print(`accepted: ${causeText({ name, faults })}`);
   terminal.say(
     added.length === 0

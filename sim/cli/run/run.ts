@@ -5,7 +5,7 @@ import type { Shrinking } from '../../runner/examine.ts';
 import { Journal } from '../../runner/journal.ts';
 import { failingRun } from '../../runner/reproduce.ts';
 import { type JobRunner, WorkerPool } from '../../runner/worker-pool.ts';
-import { fileTrouble, UsageError } from '../../usage-error.ts';
+import { UsageError, unwritable } from '../../usage-error.ts';
 import {
   jobCount,
   milliseconds,
@@ -231,9 +231,7 @@ async function openJournal(
 ): Promise<Journal | undefined> {
   if (report === undefined || report.startsWith('/dev/')) return undefined;
   const path = `${report}.journal`;
-  const journal = await Journal.open(path).catch((error) => {
-    throw new UsageError(`the report could not be written to ${report}: ${fileTrouble(error)}`);
-  });
+  const journal = await Journal.open(path).catch(unwritable(report, 'the report'));
   if (journal.size > 0) {
     terminal.say(`continuing after ${counted(journal.size, 'run')}; to start over, delete ${path}`);
   }

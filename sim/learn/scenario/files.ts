@@ -3,19 +3,19 @@
  * was learnt, and gives it `machines` if it has none. The learnt file is written afresh each time.
  */
 
-import { existsSync, mkdirSync, rmSync } from 'node:fs';
+import { existsSync, rmSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 import { type Document, type Node, parse, parseDocument, type YAMLMap } from 'yaml';
 import { withBases, writtenBases } from '../../load/drafts.ts';
 import { learntFileOf } from '../../load/scenario-files.ts';
-import { writeWhole } from '../../modules/whole-file.ts';
+import { writeWhole, writeWithFolder } from '../../modules/whole-file.ts';
 import { textIn } from '../../project/commands/files.ts';
 import { type DraftMock, mocksIn, mocksText } from '../../project/draft/mocks.ts';
 import { maskedExcept } from '../../project/secrets/secrets.ts';
 import { basesOf } from '../../scenario/notation/extends.ts';
 import { type DataMap, isMap } from '../../scenario/notation/source.ts';
 import { readYaml } from '../../scenario/notation/yaml.ts';
-import { badScenarios, fileTrouble, UsageError } from '../../usage-error.ts';
+import { badScenarios, UsageError, unwritable } from '../../usage-error.ts';
 import { newScenarioText } from './text.ts';
 
 export class ScenarioFiles {
@@ -148,11 +148,5 @@ function extending(text: string, bases: readonly string[]): string {
   return `${text.slice(0, at)}extends: ${value}${separator}${text.slice(at)}`;
 }
 
-async function write(file: string, text: string): Promise<void> {
-  try {
-    if (file.startsWith('.skerry/')) mkdirSync('.skerry', { recursive: true });
-    await writeWhole(file, text);
-  } catch (error) {
-    throw new UsageError(`${file} could not be written: ${fileTrouble(error)}`);
-  }
-}
+const write = (file: string, text: string): Promise<void> =>
+  (file.startsWith('.skerry/') ? writeWithFolder : writeWhole)(file, text).catch(unwritable(file));
