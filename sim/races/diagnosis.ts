@@ -93,7 +93,8 @@ function disturbanceOf(call: Call): Diagnosis {
   const isRetry =
     call.footprint.some(({ repeatsUs }) => repeatsUs !== undefined) ||
     (callsAgain && new Set(calls).size < calls.length);
-  const kind = call.wasRepeated || isRetry ? 'unsafe retry' : 'partial write';
+  const isWebhook = call.fault?.by === 'late' || call.fault?.by === 'twice';
+  const kind = call.wasRepeated || isRetry || isWebhook ? 'unsafe retry' : 'partial write';
   const committed = writesOf(call).filter(({ committedUs }) => committedUs !== undefined);
   const failed = writesOf(call).filter(
     ({ error, committedUs }) => error !== undefined && committedUs === undefined,

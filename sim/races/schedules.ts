@@ -271,6 +271,11 @@ export function disturbances(
       )
       .map((by): Interruption => ({ by, on, after }));
   });
+  // A request that is sent straight to a mock has no accesses, and only its webhook concerns the service.
+  const mock = call.footprint.length === 0 ? call.servedBy : undefined;
+  const ofWebhook = (['late', 'twice'] as const)
+    .filter((by) => mock !== undefined && allowed(mock).includes(by))
+    .map((by): Interruption => ({ by, on: mock, after: 1 }));
   const takesJobs = intersect(
     readBy(background.filter(({ writes }) => writes.length === 0)),
     changedBy(call.footprint),
@@ -282,10 +287,12 @@ export function disturbances(
     ? [1, 2, 3, 4].map((part) => Math.max(1, Math.floor((durationUsOf(call) * part) / 4000) - 1))
     : [];
   return distinctBy([
-    ...[...ofRivals, ...ofRequest, ...afterResponse, ...ofMocks, ...ofWorkers].map((interrupt) => ({
-      ...move,
-      interrupt,
-    })),
+    ...[...ofRivals, ...ofRequest, ...afterResponse, ...ofMocks, ...ofWebhook, ...ofWorkers].map(
+      (interrupt) => ({
+        ...move,
+        interrupt,
+      }),
+    ),
     ...patiencesMs.map((hangUpMs) => withValues(move, { hangUpMs })),
   ]);
 }

@@ -132,6 +132,17 @@ describe('schedules', () => {
     expect(disturbances(round[0]!, usual, () => [])).toEqual([]);
   });
 
+  test('delay and repeat the webhook of a request that is sent straight to a mock', () => {
+    const usual = {
+      call: { ...lead, footprint: [], servedBy: 'bank' },
+      background: [],
+      isRetried: false,
+      usesMemory: false,
+    };
+    const faults = disturbances(round[0]!, usual, () => ['error', 'late', 'twice']);
+    expect(faults.map(({ interrupt }) => textOf(interrupt!))).toEqual(['late bank#1', 'twice bank#1']);
+  });
+
   test('survive being written as a script', () => {
     const rounds: Round[] = [
       [{ ...round[0]!, restUs: 5_000_000 }],

@@ -29,6 +29,11 @@ test('a worker that repeats a call after a fault is blamed, and not the request 
   expect(nameOf(seen([struck]))).toBe('partial write in POST /things');
 });
 
+test('a late webhook is no partial write, even if its handler only changes memory', () => {
+  const struck = call(202, undefined, { fault: { by: 'late', on: 'bank' } });
+  expect(nameOf(seen([struck]))).toBe('unsafe retry in POST /things');
+});
+
 test('the request that acts on a stale read is blamed, whichever other one has got in between', () => {
   const slow = call(200, undefined, {
     route: { name: 'POST /buy' },

@@ -200,7 +200,7 @@ class Mock {
   #handle(request: http.IncomingMessage, bytes: Buffer, response: http.ServerResponse) {
     const host = this.#host;
     const { method = '', url = '', headers } = request;
-    const { disturbances } = host.run;
+    const { disturbances, accesses } = host.run;
     const { effects, responses } = this.#records;
     const effectsBefore = effects.length;
     let earlierUs: number | undefined;
@@ -229,6 +229,10 @@ class Mock {
     const json =
       key && responses.has(key) ? responses.get(key) : this.#perform(call, found.route, found.parameters);
     if (key) responses.set(key, json);
+    const { operation, sender } = callOn(request.socket) ?? {};
+    // The race finder learns from this which mock to disturb if a client itself triggers a webhook.
+    if (found.route.webhook && operation !== undefined && sender === undefined && accesses.isFollowing)
+      accesses.answers.set(operation, { servedBy: host.id, isInstant: false });
     const isSilent = this.#strikes('timeout');
     earlierUs = this.#noteAttempt(call, isSilent);
     if (!isSilent) return respond(found.route.status, json);
