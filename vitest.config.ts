@@ -78,7 +78,7 @@ class SlowestFirst extends BaseSequencer {
 }
 
 const leftOut =
-  onlyPrograms || isLong || named.length > 0
+  onlyPrograms || isRelease || isLong || named.length > 0
     ? undefined
     : 'slow tests (npm run test:programs), the architecture (npm run check), further seeds and versions (.ci/release)';
 

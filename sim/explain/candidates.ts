@@ -7,6 +7,7 @@ import type { NamedValue, TraceEvent, TraceEventOf } from '../world/events.ts';
 import type { FaultKind, TimedFault } from '../world/spec.ts';
 import type { Scene } from './scene.ts';
 
+/** @public Without `export`, its name in report.schema.json would contain offsets in this file. */
 export type ShownEventType = CounterexampleEventType | 'statement' | 'expiry' | 'push';
 
 /** One step of a counterexample. `atUs` is virtual time since the start of the run, in microseconds. */

@@ -10,7 +10,7 @@ export interface Source {
   readonly imports: readonly Import[];
 }
 
-export interface Import {
+interface Import {
   readonly specifier: string;
   /** From the root of the repository if it is relative, else the specifier. */
   readonly target: string;
