@@ -132,7 +132,7 @@ describe('requests of the scenario', () => {
   });
 });
 
-test('copies of a Yjs document converge, unless they do not catch up', async () => {
+releaseTest('copies of a Yjs document converge, unless they do not catch up', async () => {
   const editors = (name: string) =>
     fileURLToPath(new URL(`../../scenarios/programs/yjs/${name}.yaml`, import.meta.url));
   const { seed, violations } = await failureOf(editors('no-catching-up'));
