@@ -7,7 +7,6 @@ const good: DriveReport = {
   workload: 'kv',
   clients: 5,
   history: 'h.jsonl',
-  next: 'skerry check h.jsonl --model kv',
   end: 'operations',
   operations: { begun: 1000, ok: 1000, fail: 0, info: 0 },
   silent: [],
@@ -19,8 +18,10 @@ const good: DriveReport = {
 const text = (change: Partial<DriveReport> = {}): string[] =>
   driveText({ ...good, ...change }, { palette: plainPalette, nameWidth: 0 }).split('\n');
 
+const next = 'skerry check h.jsonl --model kv';
+
 test('a successful run', () => {
-  expect(text()).toEqual([
+  expect(text({ next })).toEqual([
     '✓ raft kv  1,000 operations in 2s: 1,000 ok',
     '  500 per second · 50% within 500ms, 99% within 990ms, all within 1s',
     '  the history is not checked yet; run: skerry check h.jsonl --model kv',
@@ -29,7 +30,7 @@ test('a successful run', () => {
 
 test('a run with problems', () => {
   const operations = { begun: 10, ok: 7, fail: 1, info: 2 };
-  expect(text({ operations, silent: ['n2', 'n3'], end: 'stalled', latenciesMs: [1] })).toEqual([
+  expect(text({ operations, silent: ['n2', 'n3'], end: 'stalled', latenciesMs: [1], next })).toEqual([
     '? raft kv  10 operations in 2s: 7 ok, 1 refused, 2 with unknown outcome',
     '  4 per second · 50% within 1ms, 99% within 1ms, all within 1ms',
     '  n2, n3 never answered',
