@@ -50,7 +50,8 @@ readme_on_node() {
 install_from_debian() {
   local package missing=''
   for package in chromium-headless-shell redis-server postgresql gcc libc6-dev iproute2; do
-    dpkg -s $package >/dev/null 2>&1 || missing+=" $package"
+    # dpkg also knows packages that have been removed.
+    [ "$(dpkg-query -Wf '${db:Status-Status}' $package 2>/dev/null)" = installed ] || missing+=" $package"
   done
   [ -n "$missing" ] || return 0
   apt-get update -qq &&
