@@ -4,6 +4,7 @@ import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promis
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { publint } from 'publint';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { nodeOfVersion } from './node-versions.ts';
 import { isRelease } from './release.ts';
@@ -81,6 +82,11 @@ beforeAll(async () => {
 });
 
 afterAll(() => rm(work, { recursive: true }));
+
+test('publint finds no fault with it', async () => {
+  const pack = { tarball: new Uint8Array(await readFile(tarball)).buffer };
+  expect((await publint({ pack, strict: true })).messages).toEqual([]);
+});
 
 /** Follows the guide to testing, but only its commands that match. */
 function followGuide(project: Project, wanted: RegExp): void {
@@ -212,12 +218,12 @@ describe('in an empty project', () => {
   });
 
   test('the program runs a built-in scenario', async () => {
-    const report = await project.output('npx skerry run raft/partition --seed 1 --reporter json');
+    const report = await project.output('npx skerry run ids/counter --seed 1 --reporter json');
     expect(JSON.parse(report)).toMatchObject({
       tool: 'skerry',
       version: manifest.version,
       ok: true,
-      results: [{ scenario: 'raft/partition', seed: '1', verdict: 'passed' }],
+      results: [{ scenario: 'ids/counter', seed: '1', verdict: 'passed' }],
     });
   });
 

@@ -245,11 +245,12 @@ function libraryEntries() {
   return entries;
 }
 
+/** Checking the types would take more than twice as long, and `npm run check` does it. */
 function writeDeclarations() {
   // TypeScript 7. The package `typescript` is version 6, whose programming interface typedoc and the architecture test use.
   const compiler = 'node_modules/@typescript/native/bin/tsc';
   try {
-    execFileSync(process.execPath, [compiler, '-p', 'tsconfig.json'], { stdio: 'inherit' });
+    execFileSync(process.execPath, [compiler, '-p', 'tsconfig.json', '--noCheck'], { stdio: 'inherit' });
   } catch {
     // The compiler has reported the errors.
     process.exit(1);

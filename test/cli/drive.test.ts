@@ -67,7 +67,7 @@ describe('0: done', slow, () => {
     expect(await checked(...words)).toMatchObject({ code: 0, report: { check } });
   });
 
-  test('a workload without a model is judged by its own check', async () => {
+  releaseTest('a workload without a model is judged by its own check', async () => {
     cluster = await Cluster.start(place, 'events/log', ['n1']);
     const words = ['events/log', '--servers', cluster.servers, '--operations', '50'];
     expect(await checked(...words)).toMatchObject({
@@ -89,7 +89,7 @@ describe('0: done', slow, () => {
     expect(report.next).toBe('skerry check .skerry/history.jsonl --model MODEL');
   });
 
-  test('clients use the options of the servers, except for client options', async () => {
+  releaseTest('clients use the options of the servers, except for client options', async () => {
     cluster = await Cluster.start(place, fixture('diary'), ['w1'], ['--set', 'copies=7']);
     const words = [
       'cluster',
@@ -224,7 +224,7 @@ describe('2: unknown', slow, () => {
     expect(code).toBe(2);
   });
 
-  test('too few servers answer for any operation to succeed', async () => {
+  releaseTest('too few servers answer for any operation to succeed', async () => {
     cluster = await Cluster.start(
       place,
       'raft',

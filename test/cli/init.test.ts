@@ -167,19 +167,22 @@ describe('skerry init', slow, () => {
     );
   });
 
-  test("names the variable with an unknown host first, and leaves the owner's machines alone", async () => {
-    const text = `schema: 1\nname: mine\nextends: ./skerry.learnt.yaml\nmachines: { api: { run: ./main.js, env: { STORE: 'postgres:5432' } } }\n`;
-    const { skerry, scenario } = project('unknown-host', {
-      'skerry.yaml': text,
-      'openapi.yaml': `{ openapi: 3.0.0, info: { title: t, version: '1' }, paths: { /items: { post: {} } } }`,
-      'main.js': `require('http').createServer((_, response) =>
+  releaseTest(
+    "names the variable with an unknown host first, and leaves the owner's machines alone",
+    async () => {
+      const text = `schema: 1\nname: mine\nextends: ./skerry.learnt.yaml\nmachines: { api: { run: ./main.js, env: { STORE: 'postgres:5432' } } }\n`;
+      const { skerry, scenario } = project('unknown-host', {
+        'skerry.yaml': text,
+        'openapi.yaml': `{ openapi: 3.0.0, info: { title: t, version: '1' }, paths: { /items: { post: {} } } }`,
+        'main.js': `require('http').createServer((_, response) =>
         require('net').connect(...process.env.STORE.split(':').reverse()).on('error', () => response.writeHead(500).end())).listen(80);`,
-    });
-    const { code, out } = await skerry('init');
-    expect(out).toMatch(/^✗ no route works, because the host postgres is unknown\n/);
-    expect(out).toContain('STORE: db:5432\n      db:\n        service: postgres');
-    expect([code, scenario()]).toEqual([2, text]);
-  });
+      });
+      const { code, out } = await skerry('init');
+      expect(out).toMatch(/^✗ no route works, because the host postgres is unknown\n/);
+      expect(out).toContain('STORE: db:5432\n      db:\n        service: postgres');
+      expect([code, scenario()]).toEqual([2, text]);
+    },
+  );
 
   test('writes no protocol in a project that depends on packages', async () => {
     const { skerry } = project('scriptless', { 'package.json': '{ "dependencies": { "some-cms": "*" } }' });

@@ -45,7 +45,7 @@ describe.skipIf(!hasServers)(`a lost update in Redis (${withoutServers})`, () =>
     expect({ code, out }).toEqual({ code: 1, out: expect.stringContaining('cache/likes') });
   });
 
-  test('stops at the given time, from its file and from its seed', async () => {
+  releaseTest('stops at the given time, from its file and from its seed', async () => {
     for (const subject of [[file], ['skerry.yaml', '--seed', '1']])
       expect(await skerry('replay', ...subject, '--until', '1005ms')).toMatchObject({
         code: 0,
@@ -82,37 +82,39 @@ describe.skipIf(!hasServers)(`a lost update in Redis (${withoutServers})`, () =>
   });
 });
 
-describe.skipIf(!hasServers)(`a service with a read (${withoutServers})`, () => {
-  const run = (handler: string) => {
-    write('skerry.yaml', scenario.replace('like: ', 'likes: GET http://api/, like: '));
-    write('api.mjs', serving(handler));
-    return skerry('run', 'skerry.yaml', '--bail', ...(isRelease ? [] : ['--seeds', '1']));
-  };
-  const counting = `
+// `test/http/races.test.ts` tries a cache without a real server.
+if (isRelease)
+  describe.skipIf(!hasServers)(`a service with a read (${withoutServers})`, () => {
+    const run = (handler: string) => {
+      write('skerry.yaml', scenario.replace('like: ', 'likes: GET http://api/, like: '));
+      write('api.mjs', serving(handler));
+      return skerry('run', 'skerry.yaml', '--bail');
+    };
+    const counting = `
     if (method === 'GET') return ask('GET likes');
     await ask('INCR likes');`;
 
-  releaseTest('needs no fresh starts if it counts all requests in its store', async () => {
-    const { code, out } = await run(`await ask('INCR requests'); ${counting}`);
-    expect({ code, out }).toEqual({ code: 0, out: expect.not.stringContaining('slow') });
-  });
+    test('needs no fresh starts if it counts all requests in its store', async () => {
+      const { code, out } = await run(`await ask('INCR requests'); ${counting}`);
+      expect({ code, out }).toEqual({ code: 0, out: expect.not.stringContaining('slow') });
+    });
 
-  test('fails if the read fills its cache too late', async () => {
-    const { code, out } = await run(`
+    test('fails if the read fills its cache too late', async () => {
+      const { code, out } = await run(`
       if (method === 'GET') return (cached ??= await ask('GET likes'));
       await ask('INCR likes');
       cached = undefined;`);
-    expect({ code, out }).toEqual({
-      code: 1,
-      out: expect.stringContaining('returned 0; one at a time, it returns 1'),
+      expect({ code, out }).toEqual({
+        code: 1,
+        out: expect.stringContaining('returned 0; one at a time, it returns 1'),
+      });
     });
-  });
 
-  releaseTest('starts afresh for a cached read alone, and says so', async () => {
-    const { code, out } = await run(`
+    test('starts afresh for a cached read alone, and says so', async () => {
+      const { code, out } = await run(`
       if (method === 'GET') return (cached ??= ask('GET likes'));
       await ask('INCR likes');
       cached = undefined;`);
-    expect({ code, out }).toEqual({ code: 0, out: expect.stringMatching(/slow, since .*: likes$/m) });
+      expect({ code, out }).toEqual({ code: 0, out: expect.stringMatching(/slow, since .*: likes$/m) });
+    });
   });
-});

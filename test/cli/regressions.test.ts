@@ -123,26 +123,29 @@ describe('the life of a bug', slow, () => {
     expect(await skerryIn(join(folder, 'twin'), ['replay', join('..', failure)])).toMatchObject({ code: 1 });
   });
 
-  test('a copy of the project runs its own program, even if the scenario was named by an absolute path', async () => {
-    for (const name of ['store.mjs', 'store.yaml']) write(`first/${name}`, read(name));
-    const words = [
-      'run',
-      join(folder, 'first/store.yaml'),
-      '--seed',
-      '1',
-      '--no-shrink',
-      '--reporter',
-      'json',
-    ];
-    const file = failureIn(JSON.parse((await skerryIn(join(folder, 'first'), words)).out));
-    cpSync(join(folder, 'first'), join(folder, 'second'), { recursive: true });
-    write('first/store.mjs', store(true));
-    expect(await skerryIn(join(folder, 'second'), ['replay', file, '--no-shrink'])).toMatchObject({
-      code: 1,
-    });
-  });
+  releaseTest(
+    'a copy of the project runs its own program, even if the scenario was named by an absolute path',
+    async () => {
+      for (const name of ['store.mjs', 'store.yaml']) write(`first/${name}`, read(name));
+      const words = [
+        'run',
+        join(folder, 'first/store.yaml'),
+        '--seed',
+        '1',
+        '--no-shrink',
+        '--reporter',
+        'json',
+      ];
+      const file = failureIn(JSON.parse((await skerryIn(join(folder, 'first'), words)).out));
+      cpSync(join(folder, 'first'), join(folder, 'second'), { recursive: true });
+      write('first/store.mjs', store(true));
+      expect(await skerryIn(join(folder, 'second'), ['replay', file, '--no-shrink'])).toMatchObject({
+        code: 1,
+      });
+    },
+  );
 
-  test('merge reports it even if it cannot save it', async () => {
+  releaseTest('merge reports it even if it cannot save it', async () => {
     // A file in place of the folder stops root, too.
     write('blocked/.skerry', '');
     await skerry('run', 'store.yaml', '--seed', '1', '--reporter', 'json:blocked/part.json');
@@ -158,8 +161,8 @@ describe('the life of a bug', slow, () => {
   test('everything is green once it is fixed', async () => {
     write('store.mjs', store(true));
     expect(await signal('run', 'store.yaml', '--seed', '1')).toBe(green);
-    // Each of these tries thousands of timings.
-    for (const words of sample(commands())) expect(await signal(...words), words.join(' ')).toBe(green);
+    // Each of these tries thousands of timings, as does the replay below.
+    for (const words of sample(commands(), 0)) expect(await signal(...words), words.join(' ')).toBe(green);
     expect(await replayed()).toEqual({
       code: 0,
       out: expect.stringMatching(/^✓[\s\S]* fixed: .* other timings/),

@@ -69,31 +69,34 @@ describe.skipIf(!hasPackages)(`a service in a repository (${withoutPackages})`, 
     ]);
   });
 
-  test('a new route that nothing requests is inconclusive, even if the service dies of any other path', async () => {
-    write(
-      'api.js',
-      api(
-        atomic,
-        "app.post('/coupon', (_, response) => {\n  response.end();\n});\napp.use(() => process.exit(1));\n",
-      ),
-    );
-    write(
-      'clean.yaml',
-      '{ extends: ./skerry.yaml, schema: 1, name: clean, workload: { requests: { restock: null, double: null } } }',
-    );
-    git('add', 'clean.yaml');
-    git('commit', '-qm', 'second');
-    const { code, out } = await skerry(
-      'run',
-      'clean.yaml',
-      '--changed',
-      'HEAD',
-      '--set',
-      'workload.leftOut={ other: [/restock, /double] }',
-    );
-    expect(out).toMatch(/POST \/coupon may change data.*run skerry init clean\.yaml/s);
-    expect(code).toBe(2);
-  });
+  releaseTest(
+    'a new route that nothing requests is inconclusive, even if the service dies of any other path',
+    async () => {
+      write(
+        'api.js',
+        api(
+          atomic,
+          "app.post('/coupon', (_, response) => {\n  response.end();\n});\napp.use(() => process.exit(1));\n",
+        ),
+      );
+      write(
+        'clean.yaml',
+        '{ extends: ./skerry.yaml, schema: 1, name: clean, workload: { requests: { restock: null, double: null } } }',
+      );
+      git('add', 'clean.yaml');
+      git('commit', '-qm', 'second');
+      const { code, out } = await skerry(
+        'run',
+        'clean.yaml',
+        '--changed',
+        'HEAD',
+        '--set',
+        'workload.leftOut={ other: [/restock, /double] }',
+      );
+      expect(out).toMatch(/POST \/coupon may change data.*run skerry init clean\.yaml/s);
+      expect(code).toBe(2);
+    },
+  );
 
   releaseTest('a change to the documentation selects nothing', async () => {
     write('api.js', api(atomic));

@@ -42,7 +42,7 @@ describe.each(sample(scenarioNames))('%s', async (name) => {
     expect(essence(await outcomeOf(scenario, '4', { way: 'hop' }))).toEqual(alone[3]);
   });
 
-  test('1 and 2 workers give the results of a single thread, in the same order', async () => {
+  releaseTest('1 and 2 workers give the results of a single thread, in the same order', async () => {
     for (const jobs of [1, 2]) {
       const { outcomes, nondeterministic } = await sweep({ ...loaded, scenario }, { pool, seeds, jobs });
       expect(outcomes.map(essence), `${jobs} workers`).toEqual(alone);

@@ -166,9 +166,8 @@ describe.each(Object.entries(cases).filter(([title]) => isRelease || oneOfEachKi
   },
 );
 
-test.each(sample(['an invalidation that stays on its replica', 'a cache that is filled at the start']))(
-  'the failure file of %s fails as a regression test until the bug is fixed',
-  async (title) => {
+for (const title of ['an invalidation that stays on its replica', 'a cache that is filled at the start'])
+  releaseTest(`the failure file of ${title} fails as a regression test until the bug is fixed`, async () => {
     const [broken, fixed] = [true, false].map((hasBug) => scenarioOf(cases[title]![0], hasBug));
     const { shrunk } = (await sweepOf(broken!)).failure!;
     const { catalogue } = (await loadInput(broken!, {})).loaded;
@@ -179,8 +178,7 @@ test.each(sample(['an invalidation that stays on its replica', 'a cache that is 
     const verdictWith = async ({ machines }: ScenarioValue) =>
       (await check({ ...written, machines }, { jobs: 0, twice: false })).verdict;
     expect([await verdictWith(broken!), await verdictWith(fixed!)]).toEqual(['failed', 'passed']);
-  },
-);
+  });
 
 test('responses that name their replica are no race, and a pass lists that field', async () => {
   const named = {

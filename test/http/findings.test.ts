@@ -2,6 +2,7 @@
 import { expect, test } from 'vitest';
 import { check, type ScenarioValue } from '../../sim/main.ts';
 import { projectOf } from '../process/projects.ts';
+import { releaseTest } from '../release.ts';
 
 const program = `
   const sleep = require('node:timers/promises').setTimeout;
@@ -45,7 +46,7 @@ async function findingsOf(actions: readonly string[], { method = 'POST', env = {
   return findings.map(({ severity, title }) => `${severity}: ${title}`);
 }
 
-test('a race is named after the request that waits, even if others share its route', async () => {
+releaseTest('a race is named after the request that waits, even if others share its route', async () => {
   expect(await findingsOf(['add', 'add'])).toEqual(['data: race condition in POST / (add)']);
   expect(await findingsOf(['add', 'bonus'])).toEqual(['data: race condition in POST / (add)']);
   expect(await findingsOf(['double', 'double'])).toEqual(['data: race condition in POST / (double)']);
@@ -74,8 +75,10 @@ test('a regression test finds its race in a program that starts after its durati
   expect(await findingsOf(['add', 'add'], kept)).toEqual(['data: race condition in POST / (add)']);
 });
 
-test('a worker that retries an unanswered call is blamed for it, and not the requests that queued its jobs', async () => {
-  const worker = `
+releaseTest(
+  'a worker that retries an unanswered call is blamed for it, and not the requests that queued its jobs',
+  async () => {
+    const worker = `
     const jobs = [];
     let count = 0;
     require('node:http').createServer((_, response) => response.end(void jobs.push(++count))).listen(80);
@@ -83,22 +86,23 @@ test('a worker that retries an unanswered call is blamed for it, and not the req
       for (const job of jobs.splice(0))
         fetch('http://bank/charges', { method: 'POST', body: String(job), signal: AbortSignal.timeout(200) }).catch(() => jobs.push(job));
     }, 500);`;
-  const scenario = {
-    machines: {
-      api: `${projectOf({ 'api.cjs': worker })}/api.cjs`,
-      bank: { routes: { 'POST /charges': {} }, faults: { timeout: '100%' } },
-    },
-    duration: '2s',
-    workload: {
-      model: 'self',
-      requests: { order: { request: 'POST http://api/', background: true } },
-    },
-  };
-  const { findings, text } = await check(scenario as ScenarioValue, {
-    seed: '1',
-    shrink: false,
-    twice: false,
-  });
-  expect(findings).toMatchObject([{ title: 'retried background call to bank' }]);
-  expect(text).toMatch(/api\.cjs:7.*Pattern: unsafe retry/s);
-});
+    const scenario = {
+      machines: {
+        api: `${projectOf({ 'api.cjs': worker })}/api.cjs`,
+        bank: { routes: { 'POST /charges': {} }, faults: { timeout: '100%' } },
+      },
+      duration: '2s',
+      workload: {
+        model: 'self',
+        requests: { order: { request: 'POST http://api/', background: true } },
+      },
+    };
+    const { findings, text } = await check(scenario as ScenarioValue, {
+      seed: '1',
+      shrink: false,
+      twice: false,
+    });
+    expect(findings).toMatchObject([{ title: 'retried background call to bank' }]);
+    expect(text).toMatch(/api\.cjs:7.*Pattern: unsafe retry/s);
+  },
+);

@@ -133,7 +133,7 @@ test('a scenario without a write is inconclusive', async () => {
   expect(reasons).toEqual([{ type: 'never-worked', writes: [] }]);
 });
 
-test('a function may send a request while it waits for another', async () => {
+releaseTest('a function may send a request while it waits for another', async () => {
   const folder = projectOf({
     'client.mjs': `export default async ({ fetch, sleep }) => {
       const first = fetch('/exclusive', { method: 'POST' });

@@ -393,7 +393,7 @@ workload: { requests: { post-likes: null } }
     },
   );
 
-  test('stops when its time is up', async () => {
+  releaseTest('stops when its time is up', async () => {
     const { code, out } = await service('hurry', `app.post('/likes', (_, res) => res.json({}));`).init(
       '--budget',
       '1ms',

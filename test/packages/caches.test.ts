@@ -47,7 +47,7 @@ describe.runIf(hasPackages && hasServers)(`caches (${withoutPackages}; ${without
     expect(failure!.counterexample!.pattern).toBe(subject.page.replace('-', ' '));
   });
 
-  test('a query that sets up each connection is no stampede', async () => {
+  releaseTest('a query that sets up each connection is no stampede', async () => {
     expect((await sweepOf('uncached', pages[1]!)).findings).toEqual([]);
   });
 

@@ -99,7 +99,7 @@ describe.runIf(hasPackages && hasServers)(`findings (${withoutPackages}; ${witho
     },
   );
 
-  test('a race has the same name whichever request gets in the way', async () => {
+  releaseTest('a race has the same name whichever request gets in the way', async () => {
     const { findings } = await once(scenarioOf(overtaken));
     expect(findings).toMatchObject([{ title: 'race condition in POST /deposit/{id} on db/account' }]);
   });
@@ -160,14 +160,13 @@ describe.runIf(hasPackages && hasServers)(`findings (${withoutPackages}; ${witho
     expect(findings.map(({ severity }) => severity)).toEqual(['data', 'error']);
   });
 
-  test.each(
-    sample([
-      ['a race', overtaken],
-      ['a partial write', [killed]],
-    ]),
-  )('the regression test of %s still fails after a statement and a pause are added', async (_, requests) => {
-    const kept = scenarioOf(requests, { DRIFT: '1' }, { regression: 'serial-equivalence' });
-    const { failing } = await check(kept, { seeds: 2, twice: false });
-    expect(failing).toEqual([expect.stringContaining('+timing')]);
-  });
+  for (const [name, requests] of Object.entries({ 'a race': overtaken, 'a partial write': [killed] }))
+    releaseTest(
+      `the regression test of ${name} still fails after a statement and a pause are added`,
+      async () => {
+        const kept = scenarioOf(requests, { DRIFT: '1' }, { regression: 'serial-equivalence' });
+        const { failing } = await check(kept, { seeds: 2, twice: false });
+        expect(failing).toEqual([expect.stringContaining('+timing')]);
+      },
+    );
 });

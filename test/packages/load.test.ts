@@ -76,20 +76,17 @@ describe.runIf(hasPackages && hasServers)(`load (${withoutPackages}; ${withoutSe
 
   const pools = inPackages('load/pools.js');
 
-  test.each(
-    sample([
-      ['pg', 14],
-      ['sequelize', 5],
-      ['knex', 10],
-      ['postgres', 10],
-    ]),
-  )('the pool of %s deadlocks with its %i connections, at the line that waits', async (library, size) => {
-    const { text } = await sweepOf({ run: pools, args: [library] }, { note: 'POST /notes' });
-    expect(text).toContain(`the pool of api has ${size} connections to db`);
-    expect(text).toMatch(/waits here for a second one: \S*pools\.js:\d+/);
-  });
+  for (const [library, size] of Object.entries({ pg: 14, sequelize: 5, knex: 10, postgres: 10 }))
+    releaseTest(
+      `the pool of ${library} deadlocks with its ${size} connections, at the line that waits`,
+      async () => {
+        const { text } = await sweepOf({ run: pools, args: [library] }, { note: 'POST /notes' });
+        expect(text).toContain(`the pool of api has ${size} connections to db`);
+        expect(text).toMatch(/waits here for a second one: \S*pools\.js:\d+/);
+      },
+    );
 
-  test('a request that goes on without its second connection is no deadlock', async () => {
+  releaseTest('a request that goes on without its second connection is no deadlock', async () => {
     const { verdict, findings } = await sweepOf(
       { run: pools, args: ['pg', 'detached'] },
       { note: 'POST /notes' },

@@ -103,7 +103,7 @@ async function expectDamage(module: string, races: readonly RaceCase[]): Promise
 }
 
 describe.runIf(hasPackages && hasServers)(`races (${withoutPackages}; ${withoutServers})`, () => {
-  test.each(sample(cases, 2))('$name is reported as $pattern, in the words of its page', async (race) => {
+  test.each(sample(cases))('$name is reported as $pattern, in the words of its page', async (race) => {
     const outcome = await run(raceScenario(race === cacheCase ? 'ioredis/broken' : 'pg/broken', [race]));
     const violation = outcome.violations[0]!;
     expect(buildCounterexample(outcome)?.pattern).toBe(race.pattern);

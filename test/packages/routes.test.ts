@@ -8,7 +8,7 @@ import { RouteFinder } from '../../sim/routes/finder.ts';
 import { type ServiceRoute, titleOf } from '../../sim/routes/route.ts';
 import type { Driver } from '../../sim/run/driver.ts';
 import { bodyDriver } from '../../sim/run/drivers/test-body/body-driver.ts';
-import { releaseTest, sample } from '../release.ts';
+import { releaseTest } from '../release.ts';
 import { hasPackages, inPackages, withoutPackages } from './installed.ts';
 
 async function findIn(...command: string[]) {
@@ -48,32 +48,34 @@ const routesOf = async (...command: string[]): Promise<Record<string, ServiceRou
   Object.fromEntries((await findIn(...command)).routes.map((route) => [titleOf(route), route]));
 
 describe.skipIf(!hasPackages)(`the routes of a running program (${withoutPackages})`, () => {
-  test.each(sample(['express', 'express-4']))(
-    '%s has nested routers, a document with a wrong base, and a hidden sign-up',
-    async (name) => {
-      const routes = await routesOf('./express.js', name);
-      expect(Object.keys(routes)).toEqual([
-        'GET /v1.0/shows/{show}/seats',
-        'PUT /v1.0/shows/{show}/seats/{seat}',
-        'PATCH /v1.0/shows/{id}',
-        'DELETE /admin/users/{id}',
-        'DELETE /staff/users/{id}',
-        'POST /queue/jobs',
-        'POST /a',
-        'POST /b',
-        'GET /docs-json',
-        'POST /auth/sign-up/email',
-        'POST /auth/sign-in/email',
-        'GET /auth/get-session',
-      ]);
-      const { body, parameters } = routes['PATCH /v1.0/shows/{id}']!;
-      expect(body!.properties!.sequel).toBe(body);
-      expect(parameters!.properties).toEqual({ id: { type: 'integer' } });
-    },
-  );
+  // Every test of `skerry init` reads the routes of Express, too.
+  for (const name of ['express', 'express-4'])
+    releaseTest(
+      `${name} has nested routers, a document with a wrong base, and a hidden sign-up`,
+      async () => {
+        const routes = await routesOf('./express.js', name);
+        expect(Object.keys(routes)).toEqual([
+          'GET /v1.0/shows/{show}/seats',
+          'PUT /v1.0/shows/{show}/seats/{seat}',
+          'PATCH /v1.0/shows/{id}',
+          'DELETE /admin/users/{id}',
+          'DELETE /staff/users/{id}',
+          'POST /queue/jobs',
+          'POST /a',
+          'POST /b',
+          'GET /docs-json',
+          'POST /auth/sign-up/email',
+          'POST /auth/sign-in/email',
+          'GET /auth/get-session',
+        ]);
+        const { body, parameters } = routes['PATCH /v1.0/shows/{id}']!;
+        expect(body!.properties!.sequel).toBe(body);
+        expect(parameters!.properties).toEqual({ id: { type: 'integer' } });
+      },
+    );
 
   // Searching the heap takes seconds, so a single search has to serve all readers.
-  test('each other framework is recognised', async () => {
+  test('each framework is recognised', async () => {
     expect((await findIn('./all.js')).sources).toEqual([
       'Express',
       'Fastify',

@@ -51,5 +51,5 @@ transcript(
     expect(text).toContain(finding.replay);
     return `run ${outcome.fingerprint}\n${text}`;
   },
-  2,
+  1,
 );

@@ -60,6 +60,9 @@ function workshop(): string {
   for (const name of hasPackages ? ['express', 'pg', 'ioredis', 'redlock', 'lru-cache'] : [])
     symlinkSync(inPackages(`node_modules/${name}`), join(modules, name), 'dir');
   writeFileSync(join(folder, 'package.json'), '{ "type": "module" }');
+  // Vitest does not transform an installed package, but it takes a linked one for source code.
+  const config = 'export default { test: { server: { deps: { external: [/\\/dist\\/[^/]+\\.js$/] } } } };';
+  writeFileSync(join(folder, '../vitest.config.mjs'), config);
   return folder;
 }
 

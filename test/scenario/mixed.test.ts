@@ -2,6 +2,7 @@
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import { assertBody, check, type ScenarioValue } from '../../sim/main.ts';
+import { releaseTest } from '../release.ts';
 
 const fixture = (name: string) => fileURLToPath(new URL(`fixtures/mixed/${name}`, import.meta.url));
 
@@ -41,7 +42,7 @@ describe('protocols under machines', () => {
     expect(verdict).toBe('passed');
   });
 
-  test('have their own options, and a violation names the entry and its machines', async () => {
+  releaseTest('have their own options, and a violation names the entry and its machines', async () => {
     const machines = {
       ...twoClusters.machines,
       front: { protocol: fixture('front.ts'), options: { limit: 2 } },

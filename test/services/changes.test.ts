@@ -2,6 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { collectingReplies } from '../../sim/services/replies.ts';
 import { trackChanges } from '../../sim/world/programs/changes.ts';
+import { releaseTest } from '../release.ts';
 import { inSteps, restart } from '../world/tracked.ts';
 import { postgresSteps, redisSteps } from './changes.ts';
 import { hasServers, withoutServers } from './servers.ts';
@@ -22,7 +23,7 @@ describe.skipIf(!hasServers)(`changes (${withoutServers})`, () => {
     },
   );
 
-  test('are tracked once a lock is released, undone on replicas too, and lost with the disk', () => {
+  releaseTest('are tracked once a lock is released, undone on replicas too, and lost with the disk', () => {
     const machines = {
       db: { service: 'postgres', database: 'shop' },
       reader: { service: 'postgres', replicaOf: 'db' },

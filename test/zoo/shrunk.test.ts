@@ -8,7 +8,7 @@ import type { Loaded } from '../../sim/load/load.ts';
 import { shortForm, systemName } from '../../sim/scenario/machines/spec.ts';
 import { toScript } from '../../sim/search/shrink/script.ts';
 import { loadedNamed, outcomeOf, shortened } from '../determinism/runs.ts';
-import { sample } from '../release.ts';
+import { releaseTest, sample } from '../release.ts';
 import { failingRun } from './pins.ts';
 import { isLong, knownBad } from './zoo.ts';
 
@@ -62,7 +62,7 @@ test.each(isLong ? knownBad.map(({ name }) => name) : sample(ofEachFamily, 3))('
   ]);
 });
 
-test('the script of a workload with two connections is the same run', async () => {
+releaseTest('the script of a workload with two connections is the same run', async () => {
   const loaded = await loadedNamed('events/members');
   const scenario = shortened(loaded.scenario);
   const run = await outcomeOf(scenario, '1', { record: 'full' });

@@ -30,8 +30,14 @@ const namesIn = (folder: string): string[] =>
 
 export const knownBad: readonly Loaded[] = await loadedIn('zoo');
 
-/** All known bugs for a release, and otherwise the first of each family: `zoo/raft-…`. */
-export const knownBadToFind: readonly Loaded[] = firstOfEach(knownBad, '-');
+/** Each of these takes seconds to find, and its family has cheaper bugs. (`shipping` belongs to `events`.) */
+const slowToFind = /^zoo\/(shipping|shards-(?!split)|hlc-(?!forgets-counter)|multi-primary-answers)/;
+
+/** All known bugs for a release, and otherwise one of each family: `zoo/raft-…`. */
+export const knownBadToFind: readonly Loaded[] = firstOfEach(
+  knownBad.filter(({ name }) => isRelease || !slowToFind.test(name)),
+  '-',
+);
 
 /** The folders of protocol families have scenarios that correct protocols pass. */
 const others = ['demo', 'faults', 'lessons', 'presets', 'packages', 'programs', 'regressions', 'zoo'];

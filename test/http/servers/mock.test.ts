@@ -5,7 +5,6 @@ import { formatScenario, parseScenario } from '../../../sim/index.ts';
 import { assertBody, type TestWorld } from '../../../sim/main.ts';
 import { loadInput } from '../../../sim/testing/input.ts';
 import { firstViolation } from '../../first-violation.ts';
-import { sample } from '../../release.ts';
 import { fixture, problemOf, sweepOf } from './scenarios.ts';
 
 const shop = fixture('shop.js');
@@ -72,19 +71,17 @@ test('delivers webhooks twice and out of order, and until they are accepted', ()
     expect(received().at(-1)).toBe(11);
   }));
 
-describe.each(
-  sample<[string, object]>([
-    ['no-key', { requests: { order: 'POST http://shop:8080/orders/{value}' } }],
-    [
-      'last-wins',
-      {
-        consistency: 'eventual',
-        requests: { change: 'PUT http://payments/plan/{value}' },
-        observe: ['GET http://shop:8080/plan'],
-      },
-    ],
-  ]),
-)('a shop that is its own model, with the bug %s', (bug, workload) => {
+describe.each<[string, object]>([
+  ['no-key', { requests: { order: 'POST http://shop:8080/orders/{value}' } }],
+  [
+    'last-wins',
+    {
+      consistency: 'eventual',
+      requests: { change: 'PUT http://payments/plan/{value}' },
+      observe: ['GET http://shop:8080/plan'],
+    },
+  ],
+])('a shop that is its own model, with the bug %s', (bug, workload) => {
   const scenario = (BUG: string) => ({
     machines: { shop: { run: shop, env: { BUG } }, payments: { routes } },
     duration: '3s',
