@@ -31,14 +31,24 @@ step() {
   failed=$((failed + $(count failed)))
 }
 
+# with_node <version> <command…>: the command and all that it starts use this Node, which is downloaded unless this machine has it.
+with_node() {
+  local node
+  if [[ $(node --version) != v$1.* ]]; then
+    node=$(npx -y -p "node@$1" node -p process.execPath) || return
+    local -x PATH=${node%/*}:$PATH
+  fi
+  "${@:2}"
+}
+export -f with_node
+
 # on_node <version> <title> <arguments of vitest…>
 on_node() {
-  step 20 "$2, on Node $1" npx -y -p "node@$1" node node_modules/vitest/vitest.mjs run "${@:3}"
+  step 20 "$2, on Node $1" bash -c 'with_node "$@"' - "$1" node node_modules/vitest/vitest.mjs run "${@:3}"
 }
 
-# readme_on_node <version>: unless that is the Node of this machine, on which all other tests run.
+# readme_on_node <version>
 readme_on_node() {
-  [[ $(node --version) != v$1.* ]] || return 0
   on_node "$1" 'the service in the README' test/reports/docs.test.ts -t 'README.md npx skerry (init|run --bail)$'
   # If the README changes, the pattern may match nothing, which vitest takes for a pass.
   [ "$(count passed)" -ne 2 ] || return 0

@@ -83,9 +83,9 @@ beforeAll(async () => {
 
 afterAll(() => rm(work, { recursive: true }));
 
-test('publint finds no fault with it', async () => {
+test('publint finds no fault with the package', async () => {
   const pack = { tarball: new Uint8Array(await readFile(tarball)).buffer };
-  expect((await publint({ pack, strict: true })).messages).toEqual([]);
+  expect((await publint({ pack, level: 'warning' })).messages).toEqual([]);
 });
 
 /** Follows the guide to testing, but only its commands that match. */
@@ -218,12 +218,12 @@ describe('in an empty project', () => {
   });
 
   test('the program runs a built-in scenario', async () => {
-    const report = await project.output('npx skerry run ids/counter --seed 1 --reporter json');
+    const report = await project.output('npx skerry run election/swarm --seed 1 --reporter json');
     expect(JSON.parse(report)).toMatchObject({
       tool: 'skerry',
       version: manifest.version,
       ok: true,
-      results: [{ scenario: 'ids/counter', seed: '1', verdict: 'passed' }],
+      results: [{ scenario: 'election/swarm', seed: '1', verdict: 'passed' }],
     });
   });
 

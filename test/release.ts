@@ -17,7 +17,7 @@ interface Declare {
 
 const declareNothing: Declare = () => {};
 
-/** Declares a slow test of a feature that a cheaper test already tries. It only exists for a release. */
+/** Declares a slow test of a further case of a feature that other tests already try. It only exists for a release. */
 export const releaseTest: Declare & { skipIf(condition: boolean): Declare } = isRelease
   ? test
   : Object.assign(() => {}, { skipIf: () => declareNothing });

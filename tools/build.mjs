@@ -245,7 +245,7 @@ function libraryEntries() {
   return entries;
 }
 
-/** Checking the types would take more than twice as long, and `npm run check` does it. */
+/** Does not check the types, which would more than double the time. `npm run check` checks them. */
 function writeDeclarations() {
   // TypeScript 7. The package `typescript` is version 6, whose programming interface typedoc and the architecture test use.
   const compiler = 'node_modules/@typescript/native/bin/tsc';

@@ -100,7 +100,7 @@ test('an accepted finding that no longer occurs is pointed out', async () => {
   });
 });
 
-releaseTest('a warning only fails if the scenario says so', async () => {
+test('a warning only fails if the scenario says so', async () => {
   write('skerry-baseline.yaml', '# Nothing is accepted.\n');
   writeService(['/draft']);
   const warned = await run('--bail');

@@ -81,7 +81,7 @@ describe('1: a violation', slow, () => {
         ['throwing-program', 'no-uncaught-error', 'no map to be found'],
         ['zero-time-loop', 'no-livelock', ''],
       ],
-      4,
+      5,
     ),
   )('%s', async (name, check, ...parts) => {
     const file = write(`${name}.yaml`, scenario(fixture(name)));

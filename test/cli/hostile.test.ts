@@ -1,6 +1,6 @@
 /** Text from users and from the network never controls the terminal, whichever command prints it. */
 import { expect, test } from 'vitest';
-import { releaseTest, sample } from '../release.ts';
+import { sample } from '../release.ts';
 import { Cluster } from './cluster.ts';
 import { type Ended, fixture, scenario, workplace } from './skerry.ts';
 
@@ -81,7 +81,7 @@ test.each(
   expectHarmless(ended);
 });
 
-releaseTest('servers, their states, and clients of them', async () => {
+test('servers, their states, and clients of them', async () => {
   const cluster = await Cluster.start(place, fixture('hostile'), ['n1']);
   try {
     expectHarmless(await colored('cluster', 'state', cluster.servers));

@@ -68,7 +68,7 @@ describe('replay with a debugger', { timeout: 120_000 }, () => {
     expect(ticksIn(out + error)).toEqual(printed);
   });
 
-  releaseTest('pauses in an ordinary program at a time, and then stops at a breakpoint', async () => {
+  test('pauses in an ordinary program at a time, and then stops at a breakpoint', async () => {
     const { client, ended } = await debugged('timer.yaml', '--pause-at', '1.2s');
     const frame = await client.nextPause('Runtime.runIfWaitingForDebugger');
     expect(frame.location.lineNumber).toBe(3);

@@ -69,7 +69,7 @@ describe.skipIf(!hasRedis)('a queue (skipped without redis-server)', { timeout: 
     expect(await Promise.all(others.map(({ ended }) => ended))).toMatchObject(
       others.map(() => ({ code: 0 })),
     );
-    const alone = await skerry(...command, 'json:alone.json');
+    const alone = await start([...command, 'json:alone.json']).ended;
     expect(code).toBe(alone.code);
     expect(reportIn('queue.json')).toEqual(reportIn('alone.json'));
   });

@@ -3,7 +3,7 @@
 import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, beforeEach, describe, expect, test } from 'vitest';
-import { releaseTest, sample } from '../release.ts';
+import { isRelease, releaseTest } from '../release.ts';
 import { failureIn, scenario, skerryIn, workplace } from './skerry.ts';
 
 const { folder, write, skerry, reported } = workplace();
@@ -161,8 +161,9 @@ describe('the life of a bug', slow, () => {
   test('everything is green once it is fixed', async () => {
     write('store.mjs', store(true));
     expect(await signal('run', 'store.yaml', '--seed', '1')).toBe(green);
-    // Each of these tries thousands of timings, as does the replay below.
-    for (const words of sample(commands(), 0)) expect(await signal(...words), words.join(' ')).toBe(green);
+    // Each of these tries thousands of timings, so CI only runs the replay below.
+    if (isRelease)
+      for (const words of commands()) expect(await signal(...words), words.join(' ')).toBe(green);
     expect(await replayed()).toEqual({
       code: 0,
       out: expect.stringMatching(/^✓[\s\S]* fixed: .* other timings/),

@@ -1,9 +1,9 @@
 /** Failure files replay without the servers, from their recorded replies. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, test } from 'vitest';
-import { releaseTest } from '../release.ts';
-import { hasServers } from '../services/servers.ts';
+import { describe, expect, test } from 'vitest';
+import { isRelease } from '../release.ts';
+import { hasServers, withoutServers } from '../services/servers.ts';
 import { failureIn, workplace } from './skerry.ts';
 
 const here = workplace('built');
@@ -39,11 +39,8 @@ await setTimeout(300);
 if ((await ask('EXISTS ${key}')) !== ':1') throw new Error('the write is lost');
 `;
 
-// `races.test.ts` has a simpler case.
-releaseTest.skipIf(!hasServers)(
-  'a failure file with services replays without them, until the program sends other requests',
-  { timeout: 300_000 },
-  async () => {
+describe.skipIf(!hasServers)(`a failure file with services (${withoutServers})`, () => {
+  test('replays without them, until the program sends other requests', { timeout: 300_000 }, async () => {
     here.write('app.mjs', program('order'));
     const { report } = await here.reported(
       'run',
@@ -52,6 +49,7 @@ releaseTest.skipIf(!hasServers)(
       '1',
       '--jobs',
       '1',
+      ...(isRelease ? [] : ['--budget', 'shrink=200']),
     );
     const file = failureIn(report);
     const stored = JSON.parse(readFileSync(join(here.folder, file), 'utf8'));
@@ -80,8 +78,8 @@ releaseTest.skipIf(!hasServers)(
       'after app sent "SET other 1 PX 200", this run no longer matches',
     );
     expect(changed.code).toBe(2);
-  },
-);
+  });
+});
 
 test('the message for a missing server mentions the embedded engine', { timeout: 60_000 }, async () => {
   const { error } = await here.start(['run', here.write('a.yaml', scenario)], { PATH: here.folder }).ended;

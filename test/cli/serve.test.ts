@@ -49,7 +49,7 @@ describe('a signal to stop', slow, () => {
     },
   );
 
-  releaseTest('the second signal ends it immediately', async () => {
+  test('the second signal ends it immediately', async () => {
     const cluster = await diary('w1', '--set', 'delay=1h');
     const again = setInterval(() => void cluster.kill('w1', 'SIGTERM'), 100);
     const { code } = await cluster.kill('w1', 'SIGTERM');
@@ -92,7 +92,7 @@ describe('files', slow, () => {
     expect(n1).toEqual({ lives: 1, peers: ['w2', 'n1'], seen: { n1: [1, 2] } });
   });
 
-  releaseTest('can be used by one server at a time, and belong to one server of one protocol', async () => {
+  test('can be used by one server at a time, and belong to one server of one protocol', async () => {
     const serve = (...words: string[]) =>
       skerry('cluster', 'serve', ...words, '--listen', '127.0.0.1:0', '--data', 'data/w3');
     cluster = await Cluster.start(place, fixture('diary'), ['w3']);
@@ -163,7 +163,7 @@ describe('errors', slow, () => {
     expect(code).toBe(0);
   });
 
-  releaseTest('an error in a handler is printed, and the server continues', async () => {
+  test('an error in a handler is printed, and the server continues', async () => {
     cluster = await Cluster.start(place, fixture('diary'), ['w5']);
     const words = ['--operations', '2', '--set', 'clients=1', '--set', 'gets=0', '--reporter', 'json'];
     const driven = await skerry('cluster', 'drive', fixture('diary'), '--servers', cluster.servers, ...words);

@@ -129,7 +129,7 @@ releaseTest('the requests of a function pass if the service is correct', async (
   expect(await verdictOf(withBugs(visitor, ''), 3)).toBe('passed');
 });
 
-releaseTest('the requests of a function find a race', async () => {
+test('the requests of a function find a race', async () => {
   expect((await found(withBugs(visitor, 'unlocked'))).rows).not.toEqual([]);
 });
 

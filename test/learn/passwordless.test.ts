@@ -8,7 +8,7 @@ import { hintedValues } from '../../sim/learn/requests/values.ts';
 import { insertion, userTables } from '../../sim/learn/sign-in/user-rows.ts';
 import { workplace } from '../cli/skerry.ts';
 import { hasPackages, inPackages, withoutPackages } from '../packages/installed.ts';
-import { isRelease } from '../release.ts';
+import { releaseTest } from '../release.ts';
 import { hasServers } from '../services/servers.ts';
 
 const { folder, write, start } = workplace('built');
@@ -38,35 +38,35 @@ async function init(name: string, guard: string, routes: string, files: Readonly
 
 const note = "app.post('/notes', (req, res) => res.json({}));";
 
-// `learning.test.ts` tries one way to sign in without a release, and `test/http/sign-in.test.ts` signs tokens.
-if (isRelease)
-  describe.skipIf(!hasPackages)(`skerry init (${withoutPackages})`, { timeout: 120_000 }, () => {
-    test.skipIf(!hasServers)(
-      'adds users and an administrator, and signs the claims that are read',
-      async () => {
-        const { out, workload } = await init(
-          'secret',
-          `const { payload } = await jose.jwtVerify(token, Buffer.from(process.env.SIGNING_KEY), { issuer: process.env.ISSUER });
+describe.skipIf(!hasPackages)(`skerry init (${withoutPackages})`, { timeout: 120_000 }, () => {
+  test.skipIf(!hasServers)(
+    'adds users and an administrator, and signs the claims that are read',
+    async () => {
+      const { out, workload } = await init(
+        'secret',
+        `const { payload } = await jose.jwtVerify(token, Buffer.from(process.env.SIGNING_KEY), { issuer: process.env.ISSUER });
       return (await db.query('select * from member where id = $1 and epoch = $2', [payload.memberId, payload.epoch])).rows[0];`,
-          `import pg from 'pg';
+        `import pg from 'pg';
       const db = new pg.Pool({ connectionString: process.env.DATABASE_URL });
       ${note}
       app.post('/rules', (req, res) => res.sendStatus(req.user.rank === 'admin' ? 201 : 403));`,
-          {
-            '.env.example': `${[...'ABCDE'].map((name) => `${name}_SECRET=${name}\n`).join('')}SIGNING_KEY=right\nISSUER=us`,
-            'schema.sql': `create table member (id serial primary key, nick text not null unique, epoch int default 7,
+        {
+          '.env.example': `${[...'ABCDE'].map((name) => `${name}_SECRET=${name}\n`).join('')}SIGNING_KEY=right\nISSUER=us`,
+          'schema.sql': `create table member (id serial primary key, nick text not null unique, epoch int default 7,
           rank varchar(9) check (rank is null or (epoch > 0 and rank in ('admin', 'helper'))))`,
-          },
-        );
-        expect(out).toContain('2 of 2 writes work');
-        expect(workload.login).toMatchObject([
-          { sql: `insert into member ("nick") values ('{client}') returning *` },
-          { sign: { iss: 'us', memberId: '{user_id}', epoch: '{user_epoch}' }, secret: 'right' },
-        ]);
-      },
-    );
+        },
+      );
+      expect(out).toContain('2 of 2 writes work');
+      expect(workload.login).toMatchObject([
+        { sql: `insert into member ("nick") values ('{client}') returning *` },
+        { sign: { iss: 'us', memberId: '{user_id}', epoch: '{user_epoch}' }, secret: 'right' },
+      ]);
+    },
+  );
 
-    test('mocks the provider whose keys the service fetches, and exchanges its token for a session', async () => {
+  releaseTest(
+    'mocks the provider whose keys the service fetches, and exchanges its token for a session',
+    async () => {
       const { out, machines, workload } = await init(
         'provider',
         'return sessions.has(token);',
@@ -86,14 +86,15 @@ if (isRelease)
         by: 'auth',
         as: 'id_token',
       });
-    });
+    },
+  );
 
-    test('shows how to sign a token if the scenario lacks the secret', async () => {
-      const guard = "return jose.jwtVerify(token, Buffer.from(process.env.JWT_SECRET ?? 'default'));";
-      const { out } = await init('unknown', guard, note, {});
-      expect(out).toMatch(/It has looked for JWT_SECRET.*\n.*\n +login:\n +- \{ sign: .*secret: YOUR_SECRET/);
-    });
+  releaseTest('shows how to sign a token if the scenario lacks the secret', async () => {
+    const guard = "return jose.jwtVerify(token, Buffer.from(process.env.JWT_SECRET ?? 'default'));";
+    const { out } = await init('unknown', guard, note, {});
+    expect(out).toMatch(/It has looked for JWT_SECRET.*\n.*\n +login:\n +- \{ sign: .*secret: YOUR_SECRET/);
   });
+});
 
 test('the row of a user keeps its schema, quotes its columns and is active, and is only added to Postgres', () => {
   const table = { store: 'postgres', table: 'users', relation: 'auth.users', type: 'boolean' } as const;

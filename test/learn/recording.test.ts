@@ -269,25 +269,22 @@ describe.skipIf(!canIsolate || !hasServers || !hasPackages)(
       expect(read('tests/skerry.learnt.yaml')).toContain('POST /notes');
     });
 
-    releaseTest(
-      'that needs a real shell is watched until it has settled, and gives the programs and the schema',
-      async () => {
-        const query = `import pg from 'pg'; await new pg.Pool({ connectionString: process.env.STORE }).query('table notes');`;
-        project('script', query);
-        symlinkSync(inPackages('node_modules'), join(folder, 'script/node_modules'));
-        write('script/local.conf', 'STORE=postgres://ann:hunter@localhost:5544/notes');
-        write('script/jobs.js', `${query} setInterval(() => {}, 1000);`);
-        write(
-          'script/dev.sh',
-          `set -a; . ./local.conf; psql "$STORE" -c 'create table notes (id int)'; node jobs.js & node server.js`,
-        );
-        const { out, error } = await start(['init', 'sh dev.sh'], {}, 'script').ended;
-        expect(out, error).toContain(
-          'prepared by ./skerry.schema.sql\n✓ app: ./server.js listens on port 3000\n✓ jobs: ./jobs.js',
-        );
-        expect(read('script/skerry.yaml')).toContain('STORE: postgres://ann@db:5432/notes');
-      },
-    );
+    test('that needs a real shell is watched until it has settled, and gives the programs and the schema', async () => {
+      const query = `import pg from 'pg'; await new pg.Pool({ connectionString: process.env.STORE }).query('table notes');`;
+      project('script', query);
+      symlinkSync(inPackages('node_modules'), join(folder, 'script/node_modules'));
+      write('script/local.conf', 'STORE=postgres://ann:hunter@localhost:5544/notes');
+      write('script/jobs.js', `${query} setInterval(() => {}, 1000);`);
+      write(
+        'script/dev.sh',
+        `set -a; . ./local.conf; psql "$STORE" -c 'create table notes (id int)'; node jobs.js & node server.js`,
+      );
+      const { out, error } = await start(['init', 'sh dev.sh'], {}, 'script').ended;
+      expect(out, error).toContain(
+        'prepared by ./skerry.schema.sql\n✓ app: ./server.js listens on port 3000\n✓ jobs: ./jobs.js',
+      );
+      expect(read('script/skerry.yaml')).toContain('STORE: postgres://ann@db:5432/notes');
+    });
 
     releaseTest('serves a browser until Ctrl-C', async () => {
       const { child, ended } = project('development')('node server.js');

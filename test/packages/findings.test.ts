@@ -160,13 +160,14 @@ describe.runIf(hasPackages && hasServers)(`findings (${withoutPackages}; ${witho
     expect(findings.map(({ severity }) => severity)).toEqual(['data', 'error']);
   });
 
-  for (const [name, requests] of Object.entries({ 'a race': overtaken, 'a partial write': [killed] }))
-    releaseTest(
-      `the regression test of ${name} still fails after a statement and a pause are added`,
-      async () => {
-        const kept = scenarioOf(requests, { DRIFT: '1' }, { regression: 'serial-equivalence' });
-        const { failing } = await check(kept, { seeds: 2, twice: false });
-        expect(failing).toEqual([expect.stringContaining('+timing')]);
-      },
-    );
+  test.each(
+    sample([
+      ['a race', overtaken],
+      ['a partial write', [killed]],
+    ]),
+  )('the regression test of %s still fails after a statement and a pause are added', async (_, requests) => {
+    const kept = scenarioOf(requests, { DRIFT: '1' }, { regression: 'serial-equivalence' });
+    const { failing } = await check(kept, { seeds: 2, twice: false });
+    expect(failing).toEqual([expect.stringContaining('+timing')]);
+  });
 });

@@ -48,7 +48,7 @@ const routesOf = async (...command: string[]): Promise<Record<string, ServiceRou
   Object.fromEntries((await findIn(...command)).routes.map((route) => [titleOf(route), route]));
 
 describe.skipIf(!hasPackages)(`the routes of a running program (${withoutPackages})`, () => {
-  // Every test of `skerry init` reads the routes of Express, too.
+  // `test/learn/learning.test.ts` reads the routes of Express, too.
   for (const name of ['express', 'express-4'])
     releaseTest(
       `${name} has nested routers, a document with a wrong base, and a hidden sign-up`,

@@ -6,7 +6,6 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, test } from 'vitest';
 import { loadScenario } from '../../sim/load/load.ts';
 import { sweep } from '../../sim/runner/sweep.ts';
-import { releaseTest } from '../release.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'skerry-children-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -58,7 +57,7 @@ describe.skipIf(process.platform === 'win32')('a child process', () => {
     expect(violations[0]!.message).toMatch(/exits\.sh .*3.*no such module/);
   });
 
-  releaseTest('that floods its output with anything but messages breaks the run', async () => {
+  test('that floods its output with anything but messages breaks the run', async () => {
     const { violations } = await outcomeOf('floods', 'yes words >&2 & yes garbage');
     expect(violations).toMatchObject([{ check: 'no-uncaught-error' }]);
     expect(violations[0]!.message).toContain('garbage');

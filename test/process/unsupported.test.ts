@@ -2,7 +2,6 @@
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { check, type ScenarioValue } from '../../sim/main.ts';
-import { releaseTest } from '../release.ts';
 import { printedBy, projectOf, simulated } from './projects.ts';
 
 const outcomeOf = (files: Readonly<Record<string, string | object>>) =>
@@ -102,7 +101,7 @@ test('a program that dies at its start is reported with its own output, before a
   await expect(check(scenario as unknown as ScenarioValue, { seeds: 1 })).rejects.toThrow('no licence');
 });
 
-releaseTest('a failed assertion is a failure, although Node reads a real file to explain it', async () => {
+test('a failed assertion is a failure, although Node reads a real file to explain it', async () => {
   const machines = { api: join(projectOf({ 'main.js': 'require("assert").ok(1 > 2);' }), 'main.js') };
   const { outcomes } = await check({ machines, duration: '1s' }, { seeds: 1, shrink: false, jobs: 1 });
   expect(outcomes[0]?.violations).toMatchObject([{ check: 'no-uncaught-error' }]);

@@ -136,7 +136,7 @@ test.skipIf(!hasPackages || !hasServers)(
   },
 );
 
-releaseTest.skipIf(!hasServers)(
+test.skipIf(!hasServers)(
   'a seed repeats, changes no real file, and runs again when a file that it has read changes',
   async () => {
     const folder = projectOf({

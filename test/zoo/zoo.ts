@@ -30,7 +30,7 @@ const namesIn = (folder: string): string[] =>
 
 export const knownBad: readonly Loaded[] = await loadedIn('zoo');
 
-/** Each of these takes seconds to find, and its family has cheaper bugs. (`shipping` belongs to `events`.) */
+/** Each of these takes seconds to find, and its family has cheaper bugs. The `shipping` bugs count as part of the `events` family. */
 const slowToFind = /^zoo\/(shipping|shards-(?!split)|hlc-(?!forgets-counter)|multi-primary-answers)/;
 
 /** All known bugs for a release, and otherwise one of each family: `zoo/raft-…`. */
